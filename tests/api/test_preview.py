@@ -30,7 +30,7 @@ def test_calls_are_passed_on_and_leave_no_trace_in_the_audit_trail(
     out = {"method": "PATCH", "path": "osd/3", "body": {"in": False}}
     purge = {"method": "POST", "path": "osd/4/command/purge"}
     assert ask(operator, out, purge).status_code == 200
-    assert cthulhu.calls[-1].body == {"changes": [out, purge | {"body": {}}]}
+    assert cthulhu.calls[-1].body == {"changes": [out, purge]}
     assert AuditRecord.objects.count() == before
 
 

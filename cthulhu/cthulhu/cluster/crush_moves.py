@@ -5,6 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any
 
+from calamari_api.inputs import UNSET
+from calamari_api.resources.crush_node import CrushItemInput, CrushParent
+
 from ..errors import Invalid, NotFound
 from .crush import ONE, Crush, CrushBucket
 from .osd_map import OsdMap
@@ -16,7 +19,7 @@ WEIGHT_STEP = 2
 
 
 def checked_items(
-    osd_map: OsdMap, items: Sequence[dict[str, Any]], inside: Iterable[int] = ()
+    osd_map: OsdMap, items: Sequence[CrushItemInput], inside: Iterable[int] = ()
 ) -> dict[int, float | None]:
     """Item id to the requested weight (None: unchanged). `inside`: the bucket and its ancestors.
 
@@ -25,7 +28,7 @@ def checked_items(
     above = set(inside)
     found: dict[int, float | None] = {}
     for number, item in enumerate(items):
-        identifier = item["id"]
+        identifier = item.id
         if identifier in found:
             raise Invalid(f"{identifier} is listed twice", field=f"items.{number}.id")
         if identifier < 0 and identifier not in osd_map.crush.node_by_id:
@@ -39,15 +42,15 @@ def checked_items(
                 field=f"items.{number}.id",
             )
         # Clients may echo a bucket's weight, which is only the sum of its items.
-        found[identifier] = item.get("weight") if identifier >= 0 else None
+        found[identifier] = None if identifier < 0 or item.weight is UNSET else item.weight
     return found
 
 
-def bucket_named(crush: Crush, to: dict[str, str]) -> CrushBucket:
+def bucket_named(crush: Crush, to: CrushParent) -> CrushBucket:
     """The destination of a `move`, by `type` and `name`. Raises Invalid."""
-    found = crush.node_by_id.get(crush.id_by_name.get(to["name"], 0))
-    if found is None or found.type_name != to["type"]:
-        raise Invalid(f"There is no {to['type']} {to['name']}", field="to.name")
+    found = crush.node_by_id.get(crush.id_by_name.get(to.name, 0))
+    if found is None or found.type_name != to.type:
+        raise Invalid(f"There is no {to.type} {to.name}", field="to.name")
     return found
 
 

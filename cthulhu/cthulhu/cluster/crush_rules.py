@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from calamari_api.resources.crush_rule import CrushRuleRow
+from calamari_api.resources.crush_rule import OPCODES, CrushRuleRow
 
 from .crush import CrushRule
-from .crush_steps import CHOOSE_MSR, OPCODES, Triple, shown
+from .crush_steps import CHOOSE_MSR, Triple, shown
 from .osd_map import OsdMap
 
 TYPES = {"replicated": 1, "erasure": 3}

@@ -11,29 +11,12 @@ from typing import Any
 
 import msgspec
 
-from calamari_api.resources.crush_rule import CrushStep
+from calamari_api.inputs import UNSET
+from calamari_api.resources.crush_rule import OPCODES, CrushStep, StepInput
 
+from ..errors import Invalid
 from .crush import Crush
 
-OPCODES = {
-    "noop": 0,
-    "take": 1,
-    "choose_firstn": 2,
-    "choose_indep": 3,
-    "emit": 4,
-    "chooseleaf_firstn": 6,
-    "chooseleaf_indep": 7,
-    "set_choose_tries": 8,
-    "set_chooseleaf_tries": 9,
-    "set_choose_local_tries": 10,
-    "set_choose_local_fallback_tries": 11,
-    "set_chooseleaf_vary_r": 12,
-    "set_chooseleaf_stable": 13,
-    # Squid and later: multi-step retry
-    "set_msr_descents": 14,
-    "set_msr_collision_tries": 15,
-    "choosemsr": 16,
-}
 NAMES = {code: name for name, code in OPCODES.items()}
 CHOOSE_MSR = "choosemsr"
 CHOOSES = frozenset(
@@ -46,18 +29,9 @@ MEMBERS = {
     **dict.fromkeys(SETS, frozenset({"num"})),
 }
 """The fields of each operation."""
-MAX_INT = 2**31 - 1
 
 Triple = list[int]
 """Opcode, first argument, second argument."""
-
-
-class BadSteps(Exception):
-    """`errors`: path below `steps` (such as `2.item`) to its messages."""
-
-    def __init__(self, errors: dict[str, list[str]]) -> None:
-        super().__init__(next(iter(errors.values()))[0])
-        self.errors = errors
 
 
 def shown(step: Mapping[str, Any]) -> CrushStep:
@@ -80,65 +54,62 @@ def stored(step: Mapping[str, Any], crush: Crush) -> Triple:
     return [OPCODES[op], int(step.get("num", 0)), kind]
 
 
-def parse(steps: Sequence[Mapping[str, Any]], crush: Crush) -> list[Triple]:
-    """A client's steps in the form of the compiled map. Raises BadSteps with every error."""
+def parse(steps: Sequence[StepInput], crush: Crush) -> list[Triple]:
+    """A client's steps in the form of the compiled map. Raises Invalid with every error."""
     errors: dict[str, list[str]] = {}
     triples = []
     for number, step in enumerate(steps):
         try:
             triples.append(_parse_one(step, crush))
-        except BadSteps as bad:
-            errors |= {f"{number}.{name}": messages for name, messages in bad.errors.items()}
-    if not errors:
-        errors = _order(steps, triples)
-    if errors:
-        raise BadSteps(errors)
+        except Invalid as bad:
+            errors |= {f"{number}.{name}": texts for name, texts in (bad.errors or {}).items()}
+    if errors := errors or _order(steps, triples):
+        raise Invalid.fields({f"steps.{path}": texts for path, texts in errors.items()})
     return triples
 
 
-def _parse_one(step: Mapping[str, Any], crush: Crush) -> Triple:
-    op = step.get("op")
-    if op not in OPCODES:
-        raise BadSteps({"op": [f"Must be one of {', '.join(OPCODES)}"]})
+def _parse_one(step: StepInput, crush: Crush) -> Triple:
+    op = step.op
     allowed = MEMBERS.get(op, frozenset())
     # Old clients send every field, empty where it does not apply.
-    extra = [name for name, value in step.items() if name not in {"op", *allowed} and value]
+    extra = [name for name, value in step.given().items() if name not in {"op", *allowed} and value]
     if extra:
-        raise BadSteps({name: [f"A {op} step has no {name}"] for name in extra})
+        raise Invalid.fields({name: [f"A {op} step has no {name}"] for name in extra})
     if op == "take":
         return [OPCODES[op], _taken(step, crush), 0]
     if "num" not in allowed:
         return [OPCODES[op], 0, 0]
-    number = step.get("num")
-    least = 0 if op in SETS else -MAX_INT
-    if isinstance(number, bool) or not isinstance(number, int) or not least <= number <= MAX_INT:
-        raise BadSteps({"num": [f"A {op} step needs num, an integer of at least {least}"]})
+    if step.num is UNSET:
+        raise Invalid.fields({"num": [f"A {op} step needs num"]})
     if op in SETS:
-        return [OPCODES[op], number, 0]
-    kind = step.get("type")
-    if not isinstance(kind, str) or kind not in crush.type_by_name:
-        raise BadSteps({"type": [f"There is no bucket type {kind}"]})
-    return [OPCODES[op], number, crush.type_by_name[kind]]
+        if step.num < 0:
+            raise Invalid.fields({"num": [f"Must not be negative in a {op} step"]})
+        return [OPCODES[op], step.num, 0]
+    if not step.type:
+        raise Invalid.fields({"type": [f"A {op} step needs type"]})
+    if step.type not in crush.type_by_name:
+        raise Invalid.fields({"type": [f"There is no bucket type {step.type}"]})
+    return [OPCODES[op], step.num, crush.type_by_name[step.type]]
 
 
-def _taken(step: Mapping[str, Any], crush: Crush) -> int:
+def _taken(step: StepInput, crush: Crush) -> int:
     """The item of a `take`, given by id, by name (`default~ssd` for a device class), or by both."""
-    item, name = step.get("item"), step.get("item_name")
+    item, name = step.item, step.item_name
     if name:
-        found = crush.id_by_name.get(str(name))
+        found = crush.id_by_name.get(name)
         if found is None:
-            raise BadSteps({"item_name": [f"There is no bucket {name}"]})
-        if item is not None and item != found:
-            raise BadSteps({"item": [f"{name} has the id {found}"]})
+            raise Invalid.fields({"item_name": [f"There is no bucket {name}"]})
+        if item not in (UNSET, found):
+            raise Invalid.fields({"item": [f"{name} has the id {found}"]})
         return found
-    if isinstance(item, bool) or not isinstance(item, int):
-        raise BadSteps({"item": ["A take step needs item or item_name"]})
-    if item not in crush.bucket_by_id and item not in crush.id_by_name.values():
-        raise BadSteps({"item": [f"There is no bucket {item}"]})
+    if item is UNSET:
+        raise Invalid.fields({"item": ["A take step needs item or item_name"]})
+    if item not in crush.id_by_name.values():
+        raise Invalid.fields({"item": [f"There is no bucket {item}"]})
     return item
 
 
-def _order(steps: Sequence[Mapping[str, Any]], triples: Sequence[Triple]) -> dict[str, list[str]]:
+def _order(steps: Sequence[StepInput], triples: Sequence[Triple]) -> dict[str, list[str]]:
     """Errors in the order of the steps: Ceph would accept such a rule and map nothing with it.
 
     The mons test a new rule and index an array by what it emits. An emitted bucket is an
@@ -146,7 +117,7 @@ def _order(steps: Sequence[Mapping[str, Any]], triples: Sequence[Triple]) -> dic
     """
     holding = osds = False
     for number, (step, (_, argument, kind)) in enumerate(zip(steps, triples, strict=True)):
-        op = step["op"]
+        op = step.op
         if op == "take":
             holding, osds = True, argument >= 0
         elif (op in CHOOSES or op == "emit") and not holding:
@@ -157,6 +128,6 @@ def _order(steps: Sequence[Mapping[str, Any]], triples: Sequence[Triple]) -> dic
             return {f"{number}.op": ["This would emit buckets: choose OSDs before emit"]}
         elif op == "emit":
             holding = False
-    if not steps or steps[-1]["op"] != "emit":
-        return {f"{max(0, len(steps) - 1)}.op": ["The last step must be emit"]}
+    if steps[-1].op != "emit":
+        return {f"{len(steps) - 1}.op": ["The last step must be emit"]}
     return {}

@@ -8,11 +8,6 @@ from calamari_api.resources.pool import NOT_SET
 
 from .osd_map import ERASURE, Pool
 
-TYPES = ("replicated", "erasure")
-AUTOSCALE_MODES = ("on", "warn", "off")
-COMPRESSION_MODES = ("none", "passive", "aggressive", "force", NOT_SET)
-COMPRESSION_ALGORITHMS = ("none", "lz4", "snappy", "zlib", "zstd", NOT_SET)
-
 FLAGS = (
     "hashpspool",
     "nodelete",
@@ -24,7 +19,6 @@ FLAGS = (
 )
 PERMANENT = {"allow_ec_overwrites": "ec_overwrites", "allow_ec_optimizations": "ec_optimizations"}
 """Switches of erasure-coded pools that cannot be turned off, with their flags."""
-SWITCHES = frozenset({*FLAGS, *PERMANENT, "fast_read"})
 QUOTAS = {"quota_max_objects": "max_objects", "quota_max_bytes": "max_bytes"}
 OPTIONS: dict[str, Any] = {
     "target_size_ratio": 0.0,
@@ -36,34 +30,6 @@ OPTIONS: dict[str, Any] = {
     "compression_required_ratio": 0.0,
 }
 """Options that the mons store only when set, with the value that means "not set"."""
-CHOICES: dict[str, tuple[str, ...]] = {
-    "type": TYPES,
-    "pg_autoscale_mode": AUTOSCALE_MODES,
-    "compression_mode": COMPRESSION_MODES,
-    "compression_algorithm": COMPRESSION_ALGORITHMS,
-}
-RATIOS = {"target_size_ratio": None, "compression_required_ratio": 1.0}
-"""Non-negative floats, with their maximum."""
-NUMBERS = frozenset(
-    {
-        "pg_num",
-        "pgp_num",
-        "size",
-        "min_size",
-        "crash_replay_interval",
-        "crush_ruleset",
-        "target_size_bytes",
-        "pg_num_min",
-        "pg_num_max",
-        *QUOTAS,
-    }
-)
-NAMES = frozenset({"name", "erasure_code_profile", "crush_rule"})
-
-CHANGEABLE = frozenset(
-    {"name", "crush_rule", "applications", *NUMBERS, *SWITCHES, *OPTIONS, "pg_autoscale_mode"}
-)
-CREATABLE = CHANGEABLE | {"type", "erasure_code_profile"}
 
 
 def current(pool: Pool) -> dict[str, Any]:

@@ -11,16 +11,13 @@ import re
 import shlex
 from collections.abc import Container, Sequence
 from dataclasses import dataclass
-from typing import Any
 
 from calamari_agent.protocol.secret_rule import hidden_words, scope_of_output
+from calamari_api.resources.cli import CommandInput, split_command
 
 from ..cluster.view import ClusterView
-from ..errors import CommandNotValid, Invalid, NotReady
+from ..errors import CommandNotValid, NotReady
 
-TOOLS = ("ceph", "rbd", "radosgw-admin")
-MAX_WORDS = 500
-MAX_LENGTH = 64 * 1024
 MAX_SHOWN = 150
 
 _OPTIONS = frozenset(
@@ -105,7 +102,7 @@ _COMMANDS = {
 
 @dataclass(frozen=True)
 class Program:
-    """One of TOOLS and its arguments."""
+    """A tool of Ceph and its arguments."""
 
     tool: str
     arguments: tuple[str, ...]
@@ -124,26 +121,8 @@ class Program:
         return text if len(text) <= MAX_SHOWN else f"{text[:MAX_SHOWN]}…"
 
 
-def parse(command: Any) -> Program:
-    """From a string or a list of arguments; the default tool is `ceph`. Raises Invalid."""
-    if isinstance(command, str):
-        try:
-            words = shlex.split(command)
-        except ValueError as error:
-            raise Invalid(f"Invalid command line: {error}", field="command") from error
-    elif isinstance(command, list) and all(isinstance(word, str) for word in command):
-        words = list(command)
-    else:
-        raise Invalid("Must be a string or a list of strings", field="command")
-    if not words:
-        raise Invalid("This command is empty", field="command")
-    if len(words) > MAX_WORDS or sum(map(len, words)) > MAX_LENGTH:
-        raise Invalid("This command is too long", field="command")
-    if any("\0" in word for word in words):
-        raise Invalid("Arguments must not contain the character NUL", field="command")
-    if words[0] in TOOLS:
-        return Program(words[0], tuple(words[1:]))
-    return Program("ceph", tuple(words))
+def parse(body: CommandInput) -> Program:
+    return Program(*split_command(body.command))
 
 
 def checked(program: Program, view: ClusterView) -> Program:

@@ -5,16 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from calamari_api.resources.cli import CliReply
+from calamari_api.resources.cli import CliCommand, CliReply
 from cthulhu.cluster.command_output import typed
-from cthulhu.errors import Invalid
 from cthulhu.manager import Manager
 from cthulhu.rados.command_lines import Program, checked, parse
 from cthulhu.resource import Caller, Result
 from cthulhu.resources.shared.bases import PostOnlyResource
 
-TIMEOUT = 60
-MAX_TIMEOUT = 300
 GRACE = 15.0
 """Seconds that the reply may take beyond the command's timeout."""
 
@@ -28,19 +25,15 @@ class CliResource(PostOnlyResource):
     name = "cli"
 
     def create(
-        self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
+        self, manager: Manager, fsid: str | None, body: CliCommand, caller: Caller
     ) -> Result:
         """Returns 200 whatever the exit status."""
         cluster = manager.cluster(fsid or "")
-        program = parse(attributes.get("command"))
-        timeout = attributes.get("timeout", TIMEOUT)
-        if type(timeout) is not int or not 1 <= timeout <= MAX_TIMEOUT:
-            raise Invalid(f"Must be from 1 to {MAX_TIMEOUT} seconds", field="timeout")
-        program = checked(program, cluster.view)
+        program, timeout = checked(parse(body), cluster.view), body.timeout
         function, given = _call_of(program, cluster.fsid)
         given = [*given, timeout]
-        if attributes.get("public_key"):
-            given.append(attributes["public_key"])
+        if body.public_key:
+            given.append(body.public_key)
         answer = cluster.view.call(function, *given, timeout=timeout + GRACE, resume=False)
         cluster.view.changes += 1  # any command may have made cached replies stale
         return Result(200, typed(answer, _Sealed))

@@ -8,10 +8,10 @@ from calamari_api.resources.config import ConfigRow
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotReady
-from cthulhu.resources.shared.bases import NamedResource
+from cthulhu.resource import ClusterResource
 
 
-class ConfigResource(NamedResource):
+class ConfigResource(ClusterResource):
     name = "config"
     maps = (SyncType.CONFIG,)
 

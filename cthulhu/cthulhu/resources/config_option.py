@@ -12,90 +12,27 @@ from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import CalamariError, Invalid
 from cthulhu.persistence.encryption import keyed_digest
+from cthulhu.rados.configuration import database
 from cthulhu.rados.configuration.library import LIBRARY
-from cthulhu.rados.configuration.mclock import check_mclock
 from cthulhu.rados.configuration.options import Option, is_secret, services_of, target_of, text_of
-from cthulhu.requests.factory import RequestFactory
-from cthulhu.requests.plan import Plan
-from cthulhu.resource import Query
-from cthulhu.resources.shared.bases import NamedResource
+from cthulhu.resource import ClusterResource, Query
 
 MAX_MATCHES = 100
 
 
-class ConfigOptionRequestFactory(RequestFactory):
-    def create(self, attributes: dict[str, Any]) -> Plan | None:
-        """`{"who": "osd/class:hdd", "name", "value"}`."""
-        errors = {
-            name: ["Required during POST"]
-            for name in ("who", "name", "value")
-            if not isinstance(attributes.get(name), str)
-        }
-        if errors:
-            raise Invalid.fields(errors)
-        # Ceph accepts spaces in names, as in ceph.conf.
-        name = "_".join(attributes["name"].split())
-        return self._set(attributes["who"], name, attributes["value"])
-
-    def update(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
-        if not isinstance(attributes.get("value"), str):
-            raise Invalid("Required during PATCH", field="value")
-        who, name = _parts(identifier)
-        return self._set(who, name, attributes["value"])
-
-    def replace(self, identifier: str, attributes: dict[str, Any]) -> Plan | None:
-        return self.update(identifier, attributes)
-
-    def delete(self, identifier: str) -> Plan:
-        who, name = _parts(identifier)
-        return Plan(
-            kind="rados",
-            headline=f"Removing the option {name} of {who} from {self.view.name}",
-            commands=[("config rm", {"who": who, "name": name})],
-        )
-
-    def _set(self, who: str, name: str, value: str) -> Plan | None:
-        target = target_of(who)
-        if target is None:
-            raise Invalid(f"unrecognized config target {who!r:.200}", field="who")
-        stored = _stored(self.view, *target, name)
-        if stored is not None and digest_of(stored) == digest_of(value):
-            return None  # even if it was set with `--force`, and would not pass the checks
-        option = LIBRARY.checked(self.view, name, value)
-        if target[0].partition(".")[0] in ("global", "osd"):
-            check_mclock(self.view, name, target[0])
-        # Ceph keeps 0.25 as 0.250000.
-        is_float = option.type == "float" and not is_secret(name, value)
-        if stored is not None and is_float and float(stored) == float(value):
-            return None
-        shown = "***" if is_secret(name, value) else value
-        return Plan(
-            kind="rados",
-            headline=f"Setting the option {name}={shown:.100} for {who} in {self.view.name}",
-            commands=[("config set", {"who": who, "name": name, "value": value})],
-        )
-
-
-class ConfigOptionResource(NamedResource):
+class ConfigOptionResource(ClusterResource):
     name = "config_option"
     maps = (SyncType.CONFIG,)
     # Per-daemon entries are in no map, but changing them bumps that map's version.
     max_age = 10.0
-    factory = ConfigOptionRequestFactory
+    factory = database.ConfigOptionRequestFactory
 
     def rows(self, view: ClusterView) -> Sequence[ConfigOptionRow]:
-        entries = _dump(view)
-        options = LIBRARY.options(view, [str(entry["name"]) for entry in entries])
+        entries = database.stored_options(view)
+        options = LIBRARY.options(view, [entry.name for entry in entries])
         rows = [
-            _row(
-                str(entry["name"]),
-                entry["section"],
-                entry["mask"],
-                entry["value"],
-                "database",
-                options.get(str(entry["name"])),
-            )
-            for entry in entries
+            _row(it.name, it.section, it.mask or "", it.value, "database", options.get(it.name))
+            for it in entries
         ]
         return sorted(rows, key=lambda row: row.id)
 
@@ -103,7 +40,7 @@ class ConfigOptionResource(NamedResource):
         if not row.secret:
             return None
         try:
-            value = _stored(view, row.section, row.mask, row.name)
+            value = database.stored_value(view, row.section, row.mask, row.name)
         except CalamariError:
             return uuid4().hex  # the row is still shown, with a tag that no write matches
         return keyed_digest(f"{view.fsid} {digest_of(value)}")
@@ -160,27 +97,6 @@ def _default(option: Option) -> Any:
     return option.default if option.daemon_default == "" else option.daemon_default
 
 
-def _dump(view: ClusterView) -> list[dict[str, Any]]:
-    (reply,) = view.ask([("config dump", {})])
-    return [
-        {
-            "name": str(entry.get("name", "")),
-            "section": str(entry.get("section", "")),
-            "mask": str(entry.get("mask") or ""),
-            "value": entry.get("value"),
-        }
-        for entry in reply or []
-        if isinstance(entry, dict)
-    ]
-
-
-def _stored(view: ClusterView, section: str | None, mask: str, name: str) -> str | None:
-    for entry in _dump(view):
-        if (entry["section"], entry["mask"], entry["name"]) == (section, mask, name):
-            return text_of(entry["value"])
-    return None
-
-
 def _of_daemon(view: ClusterView, daemon: str) -> list[ConfigOptionRow]:
     target = target_of(daemon)
     if target is None or "." not in daemon or target[1]:
@@ -201,7 +117,7 @@ def _row(
 ) -> ConfigOptionRow:
     secret = is_secret(name, text_of(value))
     return ConfigOptionRow(
-        id=_identifier(section or "", mask, name),
+        id=database.option_id(section or "", mask, name),
         name=name,
         section=section,
         mask=mask,
@@ -222,17 +138,6 @@ def _row(
         long_description=option.long_desc.strip() if option else None,
         settable=option.settable if option else None,
     )
-
-
-def _identifier(section: str, mask: str, name: str) -> str:
-    """`osd~class:hdd:osd_recovery_sleep`: `~` stands for a slash, which would split the URL."""
-    who = f"{section}/{mask}" if mask else section
-    return f"{who}:{name}".replace("/", "~")
-
-
-def _parts(identifier: str) -> tuple[str, str]:
-    who, _, name = identifier.replace("~", "/").rpartition(":")
-    return who, name
 
 
 RESOURCE = ConfigOptionResource()

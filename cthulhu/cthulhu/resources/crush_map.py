@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from calamari_api.inputs import UNSET
+from calamari_api.resources.crush_map import CrushMapText
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, Invalid, NotReady
@@ -18,10 +20,9 @@ COMPILE_TIMEOUT = 60.0
 class CrushMapRequestFactory(RequestFactory):
     """Replaces the whole map. The text is compiled on a minion before the request is accepted."""
 
-    def create(self, attributes: dict[str, Any]) -> Plan | None:
-        """`text`, and optionally `prior_version`: the version of the map that was edited."""
-        text = attributes.get("text")
-        if not isinstance(text, str) or not text.strip():
+    def create(self, body: CrushMapText) -> Plan | None:
+        text, prior = body.text, body.prior_version
+        if not text.strip():
             raise Invalid("The body must be the text of a CRUSH map", field="text")
         checked = self.view.call(
             "ceph.crush_check", self.view.fsid, self.view.conf_name, text, timeout=COMPILE_TIMEOUT
@@ -29,8 +30,7 @@ class CrushMapRequestFactory(RequestFactory):
         if not checked["ok"]:
             raise Invalid(str(checked["message"]), field="text")
         version = int(checked["version"])
-        prior = attributes.get("prior_version")
-        if prior is not None and prior != version:
+        if prior not in (UNSET, version):
             raise Conflict(
                 f"The CRUSH map has changed since version {prior}: it has version {version} now",
                 field="prior_version",

@@ -5,10 +5,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from calamari_api.resources.crush_rule import CrushRuleRow
+from calamari_api.inputs import UNSET
+from calamari_api.resources.crush_rule import (
+    CrushRuleCreate,
+    CrushRuleRow,
+    CrushRuleUpdate,
+    StepInput,
+)
 from cthulhu.cluster.crush import SHADOW, CrushRule
-from cthulhu.cluster.crush_rules import rule_row, type_number
-from cthulhu.cluster.crush_steps import BadSteps, Triple, parse, stored
+from cthulhu.cluster.crush_rules import MAX_SIZE, MIN_SIZE, TYPES, rule_row, type_number
+from cthulhu.cluster.crush_steps import Triple, parse, stored
 from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
@@ -24,31 +30,23 @@ EDIT = "calamari crush edit"
 class CrushRuleRequestFactory(RequestFactory):
     """Rules given as steps are edited into the compiled map; Ceph creates the simple ones."""
 
-    def create(self, attributes: dict[str, Any]) -> Plan | None:
-        """One of three forms: `steps`; `root` and `failure_domain`; `erasure_code_profile`."""
-        osd_map = self.view.osd_map
-        name = attributes["name"]
+    def create(self, body: CrushRuleCreate) -> Plan | None:
+        osd_map, name = self.view.osd_map, body.name
         self._check_name(osd_map, name)
         expected = CrushRuleIs(name=name)
-        if "root" in attributes:
-            command = _replicated(osd_map, name, attributes)
-        elif "erasure_code_profile" in attributes:
-            command = _erasure(osd_map, name, attributes["erasure_code_profile"])
-        else:
-            steps = _steps(osd_map, attributes["steps"])
-            _check_ruleset(osd_map, attributes.get("ruleset"))
-            rule: dict[str, Any] = {
-                "id": None,
-                "name": name,
-                "type": type_number(attributes["type"], steps),
-                "steps": steps,
-            }
-            rule |= {size: attributes[size] for size in _SIZES if size in attributes}
-            if "ruleset" in attributes:
-                rule["place"] = attributes["ruleset"]
-            _check_sizes(rule.get("min_size", 1), rule.get("max_size", 10))
-            command = (EDIT, {"rule": rule})
+        if body.erasure_code_profile:
+            command = _erasure(osd_map, name, body.erasure_code_profile)
+        elif body.steps and body.type:
+            steps = _steps(osd_map, body.steps)
+            kind = type_number(body.type, steps)
+            rule: dict[str, Any] = {"id": None, "name": name, "type": kind, "steps": steps}
+            if body.ruleset is not UNSET:
+                _check_ruleset(osd_map, body.ruleset)
+                rule["place"] = body.ruleset
+            command = (EDIT, {"rule": rule | _sizes(body, MIN_SIZE, MAX_SIZE)})
             expected = CrushRuleIs(name=name, steps=steps)
+        else:
+            command = _replicated(osd_map, body)
         return Plan(
             kind="osd_map",
             headline=f"Creating CRUSH rule in {self.view.name}",
@@ -56,14 +54,14 @@ class CrushRuleRequestFactory(RequestFactory):
             expect=[expected],
         )
 
-    def update(self, rule_id: int, attributes: dict[str, Any]) -> Plan | None:
+    def update(self, rule_id: int, body: CrushRuleUpdate) -> Plan | None:
         osd_map = self.view.osd_map
         rule = osd_map.rule_by_id[rule_id]
-        if attributes.get("ruleset", _ruleset(rule)) != _ruleset(rule):
+        if body.ruleset not in (UNSET, _ruleset(rule)):
             raise Invalid(
                 "Since Luminous a rule's ruleset is its id and cannot be changed", field="ruleset"
             )
-        changes = _changes(osd_map, rule, attributes)
+        changes = _changes(osd_map, rule, body)
         if not changes:
             return None
         if "name" in changes:
@@ -97,62 +95,60 @@ class CrushRuleRequestFactory(RequestFactory):
             raise Conflict(f"CRUSH rule with name {name} already exists", field="name")
 
 
-_SIZES = ("min_size", "max_size")
-
-
-def _changes(osd_map: OsdMap, rule: CrushRule, attributes: dict[str, Any]) -> dict[str, Any]:
+def _changes(osd_map: OsdMap, rule: CrushRule, body: CrushRuleUpdate) -> dict[str, Any]:
     """What differs from the rule, as the agent takes it."""
     changes: dict[str, Any] = {}
-    if attributes.get("name", rule.rule_name) != rule.rule_name:
-        changes["name"] = attributes["name"]
+    if body.name not in (UNSET, rule.rule_name):
+        changes["name"] = body.name
     row = rule_row(osd_map, rule)
-    sizes = {size: attributes.get(size, getattr(row, size)) for size in _SIZES}
-    _check_sizes(**sizes)
-    for size, value in sizes.items():
+    for size, value in _sizes(body, row.min_size, row.max_size).items():
         # Releases that report no sizes have none to change.
-        if getattr(rule, size) is not None and value != getattr(rule, size):
+        if getattr(rule, size) not in (None, value):
             changes[size] = value
-    if "steps" in attributes:
-        steps = _steps(osd_map, attributes["steps"])
+    if body.steps:
+        steps = _steps(osd_map, body.steps)
         if steps != [stored(step, osd_map.crush) for step in rule.steps]:
             changes["steps"] = steps
+            if row.type in TYPES and type_number(row.type, steps) != rule.type:
+                # The rule keeps its type, and would map nothing.
+                raise Invalid("Only a new rule can change to or from choosemsr", field="steps")
     return changes
 
 
-def _steps(osd_map: OsdMap, steps: Sequence[dict[str, Any]]) -> list[Triple]:
-    try:
-        return parse(steps, osd_map.crush)
-    except BadSteps as bad:
-        raise Invalid.fields(
-            {f"steps.{path}": messages for path, messages in bad.errors.items()}
-        ) from None
+def _steps(osd_map: OsdMap, steps: Sequence[StepInput]) -> list[Triple]:
+    for number, step in enumerate(steps):
+        if "msr" in step.op and not osd_map.is_at_least("squid"):
+            raise Invalid(f"{step.op} needs Ceph 19 (squid) or later", field=f"steps.{number}.op")
+    return parse(steps, osd_map.crush)
 
 
-def _check_sizes(min_size: int, max_size: int) -> None:
-    if min_size > max_size:
+def _sizes(body: CrushRuleUpdate, min_size: int, max_size: int) -> dict[str, int]:
+    """The sizes that were given. The arguments stand in for the others. Raises Invalid."""
+    given = {name: size for name, size in body.given().items() if name.endswith("_size")}
+    if given.get("min_size", min_size) > given.get("max_size", max_size):
         raise Invalid("Must not be greater than max_size", field="min_size")
+    return given
 
 
 def _ruleset(rule: CrushRule) -> int:
     return rule.rule_id if rule.ruleset is None else rule.ruleset
 
 
-def _check_ruleset(osd_map: OsdMap, ruleset: int | None) -> None:
+def _check_ruleset(osd_map: OsdMap, ruleset: int) -> None:
     """Since Luminous a rule's ruleset is its id, which must be unused."""
-    if ruleset is not None and any(_ruleset(rule) == ruleset for rule in osd_map.crush.rules):
-        raise Conflict(f"There is a rule in the set {ruleset} already", field="ruleset")
+    if any(_ruleset(rule) == ruleset for rule in osd_map.crush.rules):
+        raise Conflict(f"Another rule already has the ruleset {ruleset}", field="ruleset")
 
 
-def _replicated(osd_map: OsdMap, name: str, attributes: dict[str, Any]) -> Command:
+def _replicated(osd_map: OsdMap, body: CrushRuleCreate) -> Command:
     crush = osd_map.crush
-    root, domain = attributes["root"], attributes["failure_domain"]
+    root, domain = body.root or "", body.failure_domain or ""
     if SHADOW in root or root not in crush.id_by_name or crush.id_by_name[root] >= 0:
         raise NotFound.of("crush_node", root)
     if domain not in crush.type_by_name:
         raise Invalid(f"There is no bucket type {domain}", field="failure_domain")
-    arguments = {"name": name, "root": root, "type": domain}
-    device_class = attributes.get("device_class")
-    if device_class:
+    arguments = {"name": body.name, "root": root, "type": domain}
+    if device_class := body.device_class:
         if f"{root}{SHADOW}{device_class}" not in crush.id_by_name:
             raise Invalid(f"No OSD below {root} has the class {device_class}", field="device_class")
         arguments["class"] = device_class

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
-from calamari_api.resources.crush_tunables import CrushTunablesRow
+from calamari_api.inputs import UNSET
+from calamari_api.resources.crush_tunables import UNKNOWN, CrushTunablesRow, CrushTunablesUpdate
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Invalid
@@ -13,33 +12,29 @@ from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Command, Plan
 from cthulhu.resource import ClusterResource
 
-UNKNOWN = "unknown"
 _PROFILE_MARKERS: dict[str, dict[str, int | str]] = {
     "optimal": {"optimal_tunables": 1},
     "default": {},
     "legacy": {"legacy_tunables": 1},
 }
 """Profiles that the map reports under another name, and the values that identify them."""
-
-
 VALUES = CrushTunablesRow.__struct_fields__[4:]
 
 
 class CrushTunablesRequestFactory(RequestFactory):
     """Sets a profile, or edits single values in the compiled map: most have no mon command."""
 
-    def update(self, _: None, attributes: dict[str, Any]) -> Plan | None:
-        held = self.view.osd_map.crush.tunables
-        profile = attributes.get("profile")
-        if profile == held.get("profile", UNKNOWN) and (len(attributes) > 1 or profile == UNKNOWN):
-            # The row has both, and may come back with a changed value
-            profile, attributes = None, {it: attributes[it] for it in VALUES if it in attributes}
+    def update(self, _: None, body: CrushTunablesUpdate) -> Plan | None:
+        held, profile = self.view.osd_map.crush.tunables, body.profile
+        values = {name: value for name, value in body.given().items() if name in VALUES}
+        if profile == held.get("profile", UNKNOWN) and (values or profile == UNKNOWN):
+            profile = UNSET  # a client has sent the row back, perhaps with a changed value
         if profile == UNKNOWN:
-            raise Invalid("This is no profile that can be set", field="profile")
+            raise Invalid("The profile `unknown` cannot be set", field="profile")
         command: Command
         expected: dict[str, int | str]
-        if profile is not None:
-            if len(attributes) > 1:
+        if profile:
+            if values:
                 raise Invalid(
                     "A profile sets all values: give either a profile or values", field="profile"
                 )
@@ -48,10 +43,10 @@ class CrushTunablesRequestFactory(RequestFactory):
                 return None
             command = ("osd crush tunables", {"profile": profile})
         else:
-            missing = [name for name in attributes if name not in held]
+            missing = [name for name in values if name not in held]
             if missing:
                 raise Invalid("This release of Ceph has no such tunable", field=missing[0])
-            expected = {name: value for name, value in attributes.items() if value != held[name]}
+            expected = {name: value for name, value in values.items() if value != held[name]}
             if not expected:
                 return None
             command = ("calamari crush edit", {"tunables": expected})

@@ -12,8 +12,8 @@ from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
 from cthulhu.rados.osds.smart import last_reading
-from cthulhu.resource import Query
-from cthulhu.resources.shared.bases import NamedResource, ceph_time
+from cthulhu.resource import ClusterResource, Query
+from cthulhu.resources.shared.bases import ceph_time
 
 
 class _Device(msgspec.Struct):
@@ -28,7 +28,7 @@ class _Device(msgspec.Struct):
     life_expectancy_stamp: str = ""
 
 
-class DeviceResource(NamedResource):
+class DeviceResource(ClusterResource):
     name = "device"
     maps = ()
     max_age = 60.0

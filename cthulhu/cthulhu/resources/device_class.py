@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
 
-from calamari_api.resources.device_class import DeviceClassRow
+from calamari_api.resources.device_class import DeviceClassCreate, DeviceClassRow, DeviceClassUpdate
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict
@@ -13,7 +12,7 @@ from cthulhu.requests.crush_expectations import DeviceClassIs
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.query_expectations import DeviceClassExists
-from cthulhu.resources.shared.bases import NamedResource
+from cthulhu.resource import ClusterResource
 
 
 def class_names(view: ClusterView) -> list[str]:
@@ -25,8 +24,8 @@ def class_names(view: ClusterView) -> list[str]:
 class DeviceClassRequestFactory(RequestFactory):
     """An OSD's class is changed through the `osd` resource."""
 
-    def create(self, attributes: dict[str, Any]) -> Plan | None:
-        name = attributes["name"]
+    def create(self, body: DeviceClassCreate) -> Plan | None:
+        name = body.name
         self._check_name(name)
         return Plan(
             kind="osd_map",
@@ -35,8 +34,8 @@ class DeviceClassRequestFactory(RequestFactory):
             asks=[DeviceClassExists(name, True)],
         )
 
-    def update(self, old: str, attributes: dict[str, Any]) -> Plan | None:
-        new = attributes.get("name", old)
+    def update(self, old: str, body: DeviceClassUpdate) -> Plan | None:
+        new = body.name or old
         if new == old:
             return None
         self._check_name(new)
@@ -72,7 +71,7 @@ class DeviceClassRequestFactory(RequestFactory):
             raise Conflict(f"Device class with name {name} already exists", field="name")
 
 
-class DeviceClassResource(NamedResource):
+class DeviceClassResource(ClusterResource):
     name = "device_class"
     maps = (SyncType.OSD_MAP,)
     factory = DeviceClassRequestFactory

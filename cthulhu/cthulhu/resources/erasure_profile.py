@@ -5,53 +5,36 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from calamari_api.resources.erasure_profile import ErasureProfileRow
+from calamari_api.resources.erasure_profile import ErasureProfileCreate, ErasureProfileRow
 from calamari_api.resources.preview import Warned
 from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, Invalid
-from cthulhu.rados.pools.erasure import (
-    FIELDS,
-    ceph_name,
-    check_parameters,
-    default_plugin,
-    plugin_for,
-)
-from cthulhu.rados.pools.validation import is_name
+from cthulhu.rados.pools import erasure
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.pool_expectations import ProfileIs
-from cthulhu.resources.shared.bases import NamedResource
+from cthulhu.resource import ClusterResource
 
 
 class ErasureProfileRequestFactory(RequestFactory):
-    def create(self, attributes: dict[str, Any]) -> Plan | None:
-        name, force = attributes.get("name"), bool(attributes.get("force"))
-        given = {
-            key: value
-            for key, value in attributes.items()
-            if key not in ("name", "force") and value is not None
-        }
-        errors = {key: ["Not allowed during POST"] for key in sorted(given.keys() - set(FIELDS))}
-        given = {key: value for key, value in given.items() if key in FIELDS}
-        warnings = []
-        if "plugin" not in given:
-            default = default_plugin(self.view)
-            given["plugin"] = plugin_for(self.view.osd_map, given, default)
-            if given["plugin"] != default:
+    def create(self, body: ErasureProfileCreate) -> Plan | None:
+        osd_map, name = self.view.osd_map, body.name
+        plugin, warnings = body.plugin, []
+        if not plugin:
+            default = erasure.default_plugin(self.view)
+            plugin = erasure.plugin_for(osd_map, body, default)
+            if plugin != default:
                 why = f"the cluster's default, {default}, does not take these parameters"
                 warnings.append(Warned("plugin", f"The plugin is jerasure, because {why}"))
-        errors |= check_parameters(self.view.osd_map, given)
-        if not is_name(name):
-            errors["name"] = ["Must be a non-empty string without control characters"]
-        if errors:
+        if errors := erasure.errors_of(osd_map, body, plugin):
             raise Invalid.fields(errors)
-        assert is_name(name)
-        exists = name in self.view.osd_map.erasure_code_profiles
+        exists = name in osd_map.erasure_code_profiles
         if exists:
-            self._check_overwriting(name, force)
-        values = {ceph_name(key): str(value) for key, value in given.items()}
+            self._check_overwriting(name, body.force)
+        given = erasure.parameters_of(body) | {"plugin": plugin}
+        values = {erasure.ceph_name(key): str(value) for key, value in given.items()}
         arguments: dict[str, Any] = {
             "name": name,
             "profile": [f"{key}={value}" for key, value in values.items()],
@@ -98,7 +81,7 @@ def _pools(names: list[str]) -> str:
     return f"{'pool' if len(names) == 1 else 'the pools'} {', '.join(names)}"
 
 
-class ErasureProfileResource(NamedResource):
+class ErasureProfileResource(ClusterResource):
     name = "erasure_profile"
     maps = (SyncType.OSD_MAP,)
     factory = ErasureProfileRequestFactory

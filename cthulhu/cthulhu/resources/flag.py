@@ -4,23 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime, timedelta
-from typing import Any
 
 from calamari_api.common import RequestAccepted
-from calamari_api.resources.flag import FlagRow
+from calamari_api.inputs import TEN_YEARS
+from calamari_api.resources.flag import FlagCreate, FlagRow
 from cthulhu.base.clock import iso, now
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Invalid, MethodNotAllowed
 from cthulhu.manager import Manager
 from cthulhu.persistence.flags import FlagHold
-from cthulhu.persistence.listing import moment
 from cthulhu.rados.flags.scopes import ScopedFlag, flags_in, validated_flag
 from cthulhu.requests.detail import command_lines
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.bases import ListedResource
-
-MAX_EXPIRY = 10 * 365 * 86400
 
 
 class FlagResource(ListedResource):
@@ -37,16 +34,15 @@ class FlagResource(ListedResource):
         return [_row(scoped, holds.get(scoped), scoped in in_map) for scoped in [*in_map, *waiting]]
 
     def create(
-        self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
+        self, manager: Manager, fsid: str | None, body: FlagCreate, caller: Caller
     ) -> Result:
         """Set a flag, or replace the reason and expiry of one that is set."""
         view, fsid = _view(manager, fsid)
         known = manager.requests.known(caller)
         if known is not None:
             return Result(202, RequestAccepted(known))
-        scoped = _requested(manager, view, attributes)
-        reason = str(attributes.get("reason") or "")
-        expires_at = _expiry(attributes)
+        scoped = _requested(manager, view, body)
+        reason, expires_at = body.reason, _expiry(body)
         hold = manager.flags.hold(fsid, scoped)
         if (
             hold is not None
@@ -76,22 +72,20 @@ class FlagResource(ListedResource):
         fsid: str | None,
         method: str,
         rest: Sequence[str],
-        attributes: dict[str, Any],
+        body: FlagCreate | None,
     ) -> Sequence[str]:
         view, _ = _view(manager, fsid)
-        on = method == "POST"
-        scoped = _requested(manager, view, attributes) if on else ScopedFlag.of_id(rest[0])
-        return command_lines(scoped.plan(on, view.name))
+        scoped = _requested(manager, view, body) if body else ScopedFlag.of_id(rest[0])
+        return command_lines(scoped.plan(body is not None, view.name))
 
 
-def _requested(manager: Manager, view: ClusterView, attributes: dict[str, Any]) -> ScopedFlag:
+def _requested(manager: Manager, view: ClusterView, body: FlagCreate) -> ScopedFlag:
     """Raises Invalid."""
-    scope = str(attributes.get("scope", "cluster"))
-    target = str(attributes.get("target") or "")
-    if scope == "host":
+    target = body.target or ""
+    if body.scope == "host":
         target = _host_name(manager, target)
     host_type = manager.config.crush_host_type
-    return validated_flag(str(attributes.get("flag", "")), scope, target, view.osd_map, host_type)
+    return validated_flag(body.flag, body.scope, target, view.osd_map, host_type)
 
 
 def _view(manager: Manager, fsid: str | None) -> tuple[ClusterView, str]:
@@ -126,27 +120,13 @@ def _host_name(manager: Manager, target: str) -> str:
     return next((s.hostname for s in manager.servers.servers() if s.fqdn == target), target)
 
 
-def _expiry(attributes: dict[str, Any]) -> datetime | None:
-    """From `expires_in` (seconds) or `expires_at` (ISO 8601). Raises Invalid."""
-    seconds, when = attributes.get("expires_in"), attributes.get("expires_at")
-    if seconds is not None and when is not None:
-        raise Invalid("Either expires_in or expires_at, not both", field="expires_in")
-    if seconds is not None:
-        if (
-            isinstance(seconds, bool)
-            or not isinstance(seconds, int | float)
-            or not (1 <= seconds <= MAX_EXPIRY)
-        ):
-            raise Invalid(f"Must be a number of seconds from 1 to {MAX_EXPIRY}", field="expires_in")
-        return now() + timedelta(seconds=seconds)
-    if when is None:
-        return None
-    try:
-        end = moment(str(when))
-    except (ValueError, OverflowError):
-        raise Invalid("Must be a time in ISO 8601", field="expires_at") from None
-    if not now() < end <= now() + timedelta(seconds=MAX_EXPIRY):
-        raise Invalid("Must be in the future, by ten years at most", field="expires_at")
+def _expiry(body: FlagCreate) -> datetime | None:
+    """Raises Invalid."""
+    if body.expires_in:
+        return now() + timedelta(seconds=body.expires_in)
+    end = datetime.fromisoformat(body.expires_at) if body.expires_at else None
+    if end and not now() < end <= now() + timedelta(seconds=TEN_YEARS):
+        raise Invalid("Must be in the future, and at most ten years from now", field="expires_at")
     return end
 
 

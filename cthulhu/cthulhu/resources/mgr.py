@@ -9,7 +9,7 @@ import msgspec
 from calamari_api.resources.mgr import MgrRow
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
-from cthulhu.resources.shared.bases import NamedResource
+from cthulhu.resource import ClusterResource
 
 
 class _Standby(msgspec.Struct):
@@ -29,7 +29,7 @@ class _Metadata(msgspec.Struct):
     hostname: str | None = None
 
 
-class MgrResource(NamedResource):
+class MgrResource(ClusterResource):
     name = "mgr"
     maps = ()
     max_age = 10.0

@@ -7,15 +7,15 @@ from typing import Any
 
 import msgspec
 
-from calamari_api.resources.mgr_module import MgrModuleRow, ModuleOptionRow
+from calamari_api.resources.mgr_module import MgrModuleRow, MgrModuleUpdate, ModuleOptionRow
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
-from cthulhu.errors import Conflict, Invalid, NotFound
+from cthulhu.errors import Conflict, NotFound
 from cthulhu.rados.configuration.options import is_secret, text_of
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.query_expectations import ModuleIs
-from cthulhu.resources.shared.bases import NamedResource
+from cthulhu.resource import ClusterResource
 
 QUERIES: list[tuple[str, dict[str, Any]]] = [("mgr module ls", {}), ("mgr dump", {})]
 
@@ -52,10 +52,8 @@ class _Modules(msgspec.Struct):
 
 
 class MgrModuleRequestFactory(RequestFactory):
-    def update(self, name: str, attributes: dict[str, Any]) -> Plan | None:
-        enabled = attributes.get("enabled")
-        if not isinstance(enabled, bool):
-            raise Invalid("Required during PATCH", field="enabled")
+    def update(self, name: str, body: MgrModuleUpdate) -> Plan | None:
+        enabled = body.enabled
         listed, dumped = self.view.ask(QUERIES)
         row = next((row for row in rows_of(listed, dumped, []) if row.id == name), None)
         if row is None:
@@ -76,7 +74,7 @@ class MgrModuleRequestFactory(RequestFactory):
         )
 
 
-class MgrModuleResource(NamedResource):
+class MgrModuleResource(ClusterResource):
     name = "mgr_module"
     maps = ()
     max_age = 10.0

@@ -11,11 +11,10 @@ from cthulhu.cluster.quorum import Quorum, quorum_of
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
-from cthulhu.resource import Query
-from cthulhu.resources.shared.bases import NamedResource
+from cthulhu.resource import ClusterResource, Query
 
 
-class MonResource(NamedResource):
+class MonResource(ClusterResource):
     """Without a mon map the answer is 404, as in the original."""
 
     name = "mon"

@@ -12,7 +12,7 @@ from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import CalamariError
 from cthulhu.rados.osds.counters import counters_of
-from cthulhu.resources.shared.bases import NamedResource
+from cthulhu.resource import ClusterResource
 
 TIMEOUT = 5.0
 """Seconds for a monitor's host to return its counters."""
@@ -41,7 +41,7 @@ class _Clocks(msgspec.Struct):
     time_skew_status: dict[str, _Clock] = {}
 
 
-class MonMetadataResource(NamedResource):
+class MonMetadataResource(ClusterResource):
     name = "mon_metadata"
     maps = ()
     max_age = 10.0

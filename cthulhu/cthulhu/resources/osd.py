@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from typing import Any
 
 from calamari_api.resources.osd import CountersRow, OkToStopRow, OsdRow, SafeToDestroyRow
@@ -10,26 +10,11 @@ from cthulhu.base.yielding import BIG, yield_now, yielding
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
-from cthulhu.rados.osds import changes, commands, safety
-from cthulhu.rados.osds.commands import MORE, SCRUBS
+from cthulhu.rados.osds import safety
+from cthulhu.rados.osds.commands import MORE, OsdRequestFactory
 from cthulhu.rados.osds.counters import counters_of
 from cthulhu.rados.osds.rows import row_of
-from cthulhu.requests.factory import RequestFactory
-from cthulhu.requests.plan import Plan
 from cthulhu.resource import ClusterResource, Query, integer_of
-
-
-class OsdRequestFactory(RequestFactory):
-    def update(self, osd_id: int, attributes: dict[str, Any]) -> Plan | None:
-        return changes.plan_change(self.view, self.view.osd_map.osd_by_id[osd_id], attributes)
-
-    def apply(self, osd_id: int, command: str, arguments: dict[str, Any]) -> Plan | None:
-        osd = self.view.osd_map.osd_by_id[osd_id]
-        return commands.plan_command(self.view, osd, command, arguments)
-
-    def valid_commands(self, osd_ids: Iterable[int]) -> dict[int, list[str]]:
-        osds = [self.view.osd_map.osd_by_id[osd_id] for osd_id in osd_ids]
-        return {osd.id: [*commands.valid_scrubs(osd), *commands.valid_more(osd)] for osd in osds}
 
 
 class OsdResource(ClusterResource):
@@ -37,7 +22,6 @@ class OsdResource(ClusterResource):
     maps = (SyncType.OSD_MAP,)
     follows_servers = True
     factory = OsdRequestFactory
-    commands = SCRUBS
     more_commands = MORE
 
     def rows(self, view: ClusterView) -> Sequence[OsdRow]:

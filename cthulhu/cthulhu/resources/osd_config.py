@@ -2,42 +2,23 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 import msgspec
 
-from calamari_api.resources.osd_config import OsdConfigRow
+from calamari_api.resources.osd_config import OsdConfigRow, OsdConfigUpdate
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
-from cthulhu.errors import CommandNotValid
 from cthulhu.requests.expectations import FlagIs
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Command, Plan
 from cthulhu.resource import ClusterResource
 
-
-class OsdConfigInvalid(CommandNotValid):
-    """The original answers 403, not 400, to a body that is not a set of flags."""
-
-    code, title = "invalid", "Invalid input"
-
-
 FLAGS = tuple(field.encode_name for field in msgspec.structs.fields(OsdConfigRow))
 
 
 class OsdConfigRequestFactory(RequestFactory):
-    def update(self, _: None, attributes: dict[str, Any]) -> Plan | None:
-        errors = {}
-        for name, value in attributes.items():
-            if name not in FLAGS:
-                errors[name] = ["Not allowed during PATCH"]
-            elif not isinstance(value, bool):
-                errors[name] = ["Must be true or false"]
-        if errors:
-            first = next(iter(errors))
-            raise OsdConfigInvalid(errors[first][0], field=first, errors=errors)
+    def update(self, _: None, body: OsdConfigUpdate) -> Plan | None:
         held = msgspec.to_builtins(_row(self.view))
-        changes = {name: value for name, value in attributes.items() if value != held[name]}
+        changes = {name: value for name, value in body.given().items() if value != held[name]}
         if not changes:
             return None
         commands: list[Command] = [

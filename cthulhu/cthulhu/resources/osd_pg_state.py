@@ -9,7 +9,6 @@ from calamari_api.resources.osd_pg_state import OsdPgStateRow
 from cthulhu.base.yielding import yielding
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
-from cthulhu.errors import NotFound
 from cthulhu.resource import ClusterResource
 
 
@@ -33,11 +32,6 @@ class OsdPgStateResource(ClusterResource):
             OsdPgStateRow(word, count, len(holders[word]), holders[word])
             for word, count in sorted(groups.items())
         ]
-
-    def parse_id(self, text: str) -> str:
-        if not text.isascii() or not text.replace("_", "").isalpha():
-            raise NotFound.of(self.name, text)
-        return text
 
 
 RESOURCE = OsdPgStateResource()

@@ -10,6 +10,7 @@ from typing import Any
 
 import msgspec
 
+from calamari_api.resources import pg as api
 from calamari_api.resources.pg import PgDetail, PgListedRow, PgRow
 from cthulhu.cluster.osd_map import Pool
 from cthulhu.cluster.placement_groups import GroupList, PgBrief
@@ -22,8 +23,6 @@ from cthulhu.resource import Fetched, FetchedResource, Query, integer_of
 
 log = logging.getLogger(__name__)
 
-COMMANDS = ("scrub", "deep_scrub", "repair")
-_PGID = re.compile(r"([0-9]{1,10})\.([0-9a-f]{1,8})")
 _STUCK_PGID = re.compile(r"^([0-9]+\.[0-9a-f]+)\s", re.MULTILINE)
 STUCK = ("inactive", "unclean", "stale", "undersized", "degraded")
 STATS = ("last_scrub", "last_deep_scrub", "objects", "bytes")
@@ -34,7 +33,9 @@ Filter = Callable[[PgBrief], bool]
 class PgRequestFactory(RequestFactory):
     """Schedules scrubs and repairs on the primary OSD."""
 
-    def apply(self, pgid: str, command: str, arguments: dict[str, Any]) -> Plan | None:
+    commands = api.RESOURCE.commands
+
+    def apply(self, pgid: str, command: str, arguments: None) -> Plan | None:
         verb = command.replace("_", "-")
         return Plan(
             kind="rados",
@@ -46,14 +47,13 @@ class PgRequestFactory(RequestFactory):
         """A PG without a primary has no commands."""
         groups = self.view.placement_groups
         primaries = {pgid: groups.one(pgid)[0].acting_primary for pgid in pgids}
-        return {pgid: list(COMMANDS) if primary >= 0 else [] for pgid, primary in primaries.items()}
+        return {pgid: [*self.commands] if osd >= 0 else [] for pgid, osd in primaries.items()}
 
 
 class PgResource(FetchedResource):
     name = "pg"
     maps = (SyncType.PG_SUMMARY,)
     factory = PgRequestFactory
-    commands = COMMANDS
 
     def rows(self, view: ClusterView) -> Sequence[PgRow]:
         pools = sorted(view.osd_map.pools, key=lambda pool: pool.id)
@@ -82,7 +82,7 @@ class PgResource(FetchedResource):
         return Fetched(rows, lambda: (listed.when, listed.unconfirmed), row_type)
 
     def current(self, view: ClusterView, identifier: str) -> Any:
-        """Without the query, which hangs for just those that need a command."""
+        """Leaves out `pg query`, which hangs for the very PGs that are likely to need a repair."""
         groups = view.placement_groups
         return _row(groups.one(identifier)[0], groups.pool_of(identifier))
 
@@ -103,7 +103,7 @@ class PgResource(FetchedResource):
         view.placement_groups.pool_of(identifier)
 
     def parse_id(self, text: str) -> str:
-        if not _PGID.fullmatch(text):
+        if not re.fullmatch(api.RESOURCE.id_pattern, text):
             raise NotFound.of(self.name, text)
         return text
 

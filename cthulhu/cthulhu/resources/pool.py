@@ -11,7 +11,7 @@ from cthulhu.cluster.pool_attributes import OPTIONS, PERMANENT, current, type_of
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound, NotReady
-from cthulhu.rados.pools.changes import COMMANDS, PoolRequestFactory
+from cthulhu.rados.pools.changes import PoolRequestFactory
 from cthulhu.rados.pools.settings import number
 from cthulhu.rados.pools.sizes import default_rule, min_size
 from cthulhu.resource import ClusterResource, Query
@@ -23,7 +23,6 @@ class PoolResource(ClusterResource):
     name = "pool"
     maps = (SyncType.OSD_MAP,)
     factory = PoolRequestFactory
-    commands = COMMANDS
 
     def rows(self, view: ClusterView) -> Sequence[PoolRow]:
         osd_map = view.osd_map

@@ -8,7 +8,7 @@ from typing import Any, cast
 
 import msgspec
 
-from calamari_api.resources.preview import Preview, Warned
+from calamari_api.resources.preview import Preview, PreviewInput, Warned
 from cthulhu.cluster.command_output import typed
 from cthulhu.errors import NotFound
 from cthulhu.manager import Manager
@@ -28,7 +28,7 @@ class PreviewResource(PostOnlyResource):
     name = "preview"
 
     def create(
-        self, manager: Manager, fsid: str | None, attributes: dict[str, Any], caller: Caller
+        self, manager: Manager, fsid: str | None, body: PreviewInput, caller: Caller
     ) -> Result:
         """200: nothing is changed, and there is no request."""
         view = manager.cluster(fsid or "").view
@@ -46,27 +46,27 @@ class PreviewResource(PostOnlyResource):
         commands: list[Command] = []
         warnings: list[Warned] = []
         uncounted = False
-        for call in attributes["changes"]:
-            name, *rest = call["path"].split("/")
+        for call in body.changes:
+            name, *rest = call.path.split("/")
             resource = manager.resources[name]
             assert isinstance(resource, ClusterResource)
             assert resource.factory is not None
             plan = plan_call(
                 resource.factory(view),
                 resource,
-                call["method"],
+                call.method,
                 rest,
                 # A preview skips the safety check.
-                call.get("body", {}) | ({"force": True} if REMOVALS & {*rest} else {}),
+                call.body | ({"force": True} if REMOVALS & {*rest} else {}),
                 partial(existing, resource),
             )
             if plan is not None:
                 commands += plan.commands
                 warnings += plan.warnings
-                uncounted |= call["method"] == "PATCH" and moves_pools(plan.commands)
+                uncounted |= call.method == "PATCH" and moves_pools(plan.commands)
         changes = changes_of(view.osd_map, commands)
         sums = Sums(pgs=sum(pool.pg_num for pool in view.osd_map.pools))
-        if any(call["path"].partition("/")[0] != POOL for call in attributes["changes"]):
+        if any(call.path.partition("/")[0] != POOL for call in body.changes):
             given = msgspec.to_builtins(changes)
             answer = view.call("ceph.preview", view.fsid, view.conf_name, given, timeout=TIMEOUT)
             sums = typed(answer, Sums)

@@ -6,29 +6,26 @@ import re
 from collections.abc import Sequence
 from typing import Any
 
-from calamari_api.resources.snapshot import SnapshotRow
+from calamari_api.inputs import UNSET
+from calamari_api.resources.snapshot import SnapshotCreate, SnapshotRow
 from cthulhu.cluster.osd_map import Pool, PoolSnap
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, Invalid, NotFound
-from cthulhu.rados.pools.validation import is_name
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.pool_expectations import SnapshotIs
-from cthulhu.resource import ClusterResource, Query
+from cthulhu.resource import ClusterResource, Query, integer_of
 
 SELF_MANAGED = ("rbd", "cephfs")
 """Applications that use self-managed snapshots, which exclude pool snapshots."""
 
 
 class SnapshotRequestFactory(RequestFactory):
-    def create(self, attributes: dict[str, Any]) -> Plan | None:
-        if attributes.get("pool") is None:
+    def create(self, body: SnapshotCreate) -> Plan | None:
+        if body.pool is UNSET:  # optional only because the URL may have it
             raise Invalid("Required during POST", field="pool")
-        pool = _pool(self.view, attributes["pool"])
-        name = attributes.get("name")
-        if not is_name(name):
-            raise Invalid("Must be a non-empty string without control characters", field="name")
+        pool, name = _pool(self.view, body.pool), body.name
         if any(snap.name == name for snap in pool.pool_snaps):
             raise Conflict(f"pool {pool.name} snap {name} already exists", field="name")
         if "selfmanaged_snaps" in pool.flags:
@@ -37,7 +34,7 @@ class SnapshotRequestFactory(RequestFactory):
                 " self-managed snapshots"
             )
         clients = [app for app in SELF_MANAGED if app in pool.application_metadata]
-        if clients and not pool.pool_snaps and not attributes.get("force"):
+        if clients and not pool.pool_snaps and not body.force:
             raise Conflict(
                 f"Pool {pool.name} belongs to {', '.join(clients)}: a pool snapshot would prevent"
                 " self-managed snapshots (and new RBD images). Set `force` if the pool is not"
@@ -61,13 +58,10 @@ class SnapshotRequestFactory(RequestFactory):
         )
 
 
-def _pool(view: ClusterView, number: Any) -> Pool:
-    """Raises NotFound."""
-    text = str(number)
-    pool = view.osd_map.pool_by_id.get(int(text)) if re.fullmatch(r"[0-9]{1,10}", text) else None
-    if pool is None:
-        raise NotFound.of("pool", text)
-    return pool
+def _pool(view: ClusterView, pool_id: int) -> Pool:
+    if pool_id not in view.osd_map.pool_by_id:
+        raise NotFound.of("pool", pool_id)
+    return view.osd_map.pool_by_id[pool_id]
 
 
 class SnapshotResource(ClusterResource):
@@ -85,7 +79,7 @@ class SnapshotResource(ClusterResource):
     def select(self, view: ClusterView, rows: Sequence[Any], query: Query) -> Sequence[Any]:
         if "pool" not in query:
             return rows
-        pool = _pool(view, query["pool"][-1])
+        pool = _pool(view, integer_of("pool", query["pool"][-1]))
         return [row for row in rows if row.pool == pool.id]
 
     def parse_id(self, text: str) -> tuple[int, int]:

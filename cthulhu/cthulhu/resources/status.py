@@ -1,4 +1,4 @@
-"""`ceph status`, as the monitors answer it now."""
+"""`ceph status`, as the monitors report it."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from cthulhu.resource import ClusterResource
 class StatusResource(ClusterResource):
     name = "status"
     maps = (SyncType.PG_SUMMARY,)
-    """Or a cached reply would contradict the PG states that the stream has just announced."""
+    """Without this map, a cached reply could contradict the PG states that the stream has just announced."""
     max_age = 2.0
     singleton = True
 

@@ -8,10 +8,10 @@ from typing import Any
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.monitoring.health.legacy_report import with_legacy_fields
-from cthulhu.resources.shared.bases import NamedResource
+from cthulhu.resource import ClusterResource
 
 
-class SyncObjectResource(NamedResource):
+class SyncObjectResource(ClusterResource):
     name = "sync_object"
     maps = tuple(SyncType)
 

@@ -6,15 +6,17 @@ from typing import Annotated
 
 from calamari_api.common import RequestAccepted
 from calamari_api.declaration import UPDATE, WITH_KEY, Operation, Resource
-from calamari_api.inputs import UNSET, CommandLine, Input, Seconds, Unset, between
+from calamari_api.inputs import Seconds, between
+from calamari_api.resources.cli import CommandInput
 from calamari_api.scopes import Scope
 
+MAX_TIMEOUT = 7 * 86400 - 3600
+"""The minion's journal remembers a request for seven days."""
 
-class AsyncCommand(Input):
-    command: CommandLine
-    """As for cli: a ceph, rbd or radosgw-admin command, as a string or a list of words"""
-    timeout: Annotated[Seconds, between(1, 7 * 86400 - 3600)] | Unset = UNSET
-    """Timeout in seconds; one hour by default"""
+
+class AsyncCommand(CommandInput):
+    timeout: Annotated[Seconds, between(1, MAX_TIMEOUT)] = 3600
+    """Seconds after which the command is stopped"""
 
 
 RESOURCE = Resource(

@@ -27,21 +27,21 @@ class CacheTierRow(msgspec.Struct):
     """Name of the cache pool"""
     cache_pool_id: int
     mode: str
-    """writeback: the cache serves reads and writes; proxy: the base pool does, and cached objects
-    stay cached; readproxy: like proxy, but the cache serves the objects that it has; readonly: may
-    serve stale data; none: off"""
+    """With writeback, the cache serves reads and writes. With proxy, the base pool does, and cached
+    objects stay cached. With readproxy, the cache also serves the objects that it has. With
+    readonly, it may serve stale data. With none, it is off"""
     overlay: bool
-    """Clients of the base pool are redirected to the cache"""
+    """Redirect the clients of the base pool to the cache"""
     hit_set_type: str
-    """How recent accesses are tracked; none: not at all"""
+    """How recent accesses are tracked; with none, they are not tracked"""
     hit_set_period: int
     """Seconds that one hit set covers"""
     hit_set_count: int
     """Number of hit sets kept"""
     target_max_bytes: int
-    """Size at which the cache evicts; 0: unset, it never does"""
+    """Size at which the cache evicts objects; 0 means no limit"""
     target_max_objects: int
-    """Object count at which the cache evicts; 0: unset"""
+    """Number of objects at which the cache evicts some; 0 means no limit"""
 
 
 class CacheTierUpdate(Input):
@@ -53,12 +53,14 @@ class CacheTierUpdate(Input):
     target_max_bytes: Bytes | Unset = UNSET
     target_max_objects: int | Unset = UNSET
     force: bool = False
-    """Needed for readonly, and to add a cache pool that is not empty"""
+    """Allow the mode readonly, and allow adding a cache pool that is not empty"""
 
 
 class CacheTierCreate(CacheTierUpdate, kw_only=True):
     pool: Name
     cache_pool: Name
+    mode: Annotated[str, one_of(*MODES)] = "writeback"
+    overlay: bool = True
 
 
 RESOURCE = Resource(

@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+import shlex
 from typing import Annotated
 
 import msgspec
 
 from calamari_api.declaration import NEVER, UPDATE, Operation, Resource
-from calamari_api.inputs import INTERNAL, UNSET, CommandLine, Input, Seconds, Unset, between
+from calamari_api.inputs import INTERNAL, CommandLine, Input, InvalidInput, Seconds, between
 from calamari_api.scopes import Scope
+
+TOOLS = ("ceph", "rbd", "radosgw-admin")
+MAX_WORDS = 500
+MAX_LENGTH = 64 * 1024
 
 
 class CliReply(msgspec.Struct):
@@ -22,13 +27,34 @@ class CliReply(msgspec.Struct):
     """Exit status; 110 after a timeout"""
 
 
-class CliCommand(Input):
+def split_command(command: CommandLine) -> tuple[str, tuple[str, ...]]:
+    """The tool, which is `ceph` by default, and its arguments. Raises InvalidInput."""
+    try:
+        words = shlex.split(command) if isinstance(command, str) else command
+    except ValueError as error:
+        raise InvalidInput.of("command", f"Invalid command line: {error}") from error
+    if not words:
+        raise InvalidInput.of("command", "This command is empty")
+    if len(words) > MAX_WORDS or sum(map(len, words)) > MAX_LENGTH:
+        raise InvalidInput.of("command", "This command is too long")
+    if any("\0" in word for word in words):
+        raise InvalidInput.of("command", "Arguments must not contain the character NUL")
+    return (words[0], tuple(words[1:])) if words[0] in TOOLS else ("ceph", tuple(words))
+
+
+class CommandInput(Input):
     command: CommandLine
-    """A string or a list of words: "osd tree", ["rbd", "ls", "data"]. Without a leading ceph, rbd
-    or radosgw-admin, ceph is assumed. No shell is involved. Arguments that read or write host
-    files, change the cephx user or use admin sockets are refused with 403"""
-    timeout: Annotated[Seconds, between(1, 300)] | Unset = UNSET
-    """Timeout in seconds; 60 by default"""
+    """The command, as a string or a list of words: "osd tree", ["rbd", "ls", "data"]. Without a
+    leading ceph, rbd or radosgw-admin, ceph is assumed. No shell is involved. Arguments that read
+    or write host files, change the cephx user or use admin sockets are refused with 403"""
+
+    def check(self) -> None:
+        split_command(self.command)
+
+
+class CliCommand(CommandInput):
+    timeout: Annotated[Seconds, between(1, 300)] = 60
+    """Seconds after which the command is stopped"""
     public_key: Annotated[str, INTERNAL] = ""
     """Output with secrets is sealed for this key"""
 

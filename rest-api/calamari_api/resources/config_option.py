@@ -15,10 +15,8 @@ from calamari_api.declaration import (
     Parameter,
     Resource,
 )
-from calamari_api.inputs import BLANK, EXACT, UNSET, Input, Unset, at_most, matching
+from calamari_api.inputs import BLANK, EXACT, Input, at_most, matching
 from calamari_api.scopes import Scope
-
-NAME = r"[a-zA-Z0-9_./ -]{1,255}"
 
 
 class ConfigOptionRow(msgspec.Struct):
@@ -28,11 +26,11 @@ class ConfigOptionRow(msgspec.Struct):
     """`<who>:<name>`, with ~ for each slash"""
     name: str
     section: str | None
-    """Section: global, osd, osd.3, ...; null: the option is not set"""
+    """Section, such as global, osd or osd.3; null if the option is not set"""
     mask: str
-    """Limits the section: class:hdd, host:node1"""
+    """Limits the option to some daemons of the section, such as class:hdd or host:node1"""
     value: str | None
-    """null: it is secret, and never shown"""
+    """The value, or null if it is secret"""
     secret: bool
     source: str
     """database or default; for a daemon: mon, file, override or default"""
@@ -45,7 +43,7 @@ class ConfigOptionRow(msgspec.Struct):
     needs_restart: bool | None
     """A new value takes effect only when the daemon restarts"""
     enum_values: list[str]
-    """Allowed values; empty: not an enumeration"""
+    """Allowed values; empty unless the option is an enumeration"""
     min: str | None
     max: str | None
     services: list[str]
@@ -54,25 +52,19 @@ class ConfigOptionRow(msgspec.Struct):
     """Related options"""
     long_description: str | None
     settable: bool | None
-    """false: it can only be set in ceph.conf"""
-
-
-class ConfigOptionSet(Input):
-    who: Annotated[str, at_most(300)]
-    """global, osd, osd.3, osd/class:hdd, client.rgw.a, ..."""
-    name: Annotated[str, matching(NAME)]
-    """Name of the option; `osd max backfills` is `osd_max_backfills`"""
-    value: Annotated[str, at_most(65536), BLANK, EXACT]
-    """As `ceph config set` takes it"""
+    """If false, the option can only be set in ceph.conf"""
 
 
 class ConfigOptionUpdate(Input):
-    value: Annotated[str, at_most(65536), BLANK, EXACT] | Unset = UNSET
-    """As `ceph config set` takes it"""
-
-
-class ConfigOptionReplace(ConfigOptionUpdate):
     value: Annotated[str, at_most(65536), BLANK, EXACT]
+    """The new value, in the form that `ceph config set` takes"""
+
+
+class ConfigOptionSet(ConfigOptionUpdate):
+    who: Annotated[str, at_most(300)]
+    """The daemons that the option applies to, such as global, osd, osd.3 or osd/class:hdd"""
+    name: Annotated[str, matching(r"[a-zA-Z0-9_./ -]{1,255}")]
+    """Name of the option. Spaces can stand for underscores"""
 
 
 RESOURCE = Resource(
@@ -114,7 +106,7 @@ RESOURCE = Resource(
         "Change the value of an option that is set", UPDATE, WITH_KEY, ConfigOptionUpdate
     ),
     replace=Operation(
-        "Set the option with this id", (CREATE, UPDATE), WITH_KEY, ConfigOptionReplace
+        "Set the option with this id", (CREATE, UPDATE), WITH_KEY, ConfigOptionUpdate
     ),
     delete=Operation("Restore the option's default", DELETE, WITH_KEY),
 )

@@ -11,11 +11,13 @@ from calamari_api.scopes import Scope
 
 
 class CrushMapText(Input):
-    """By REST, the text is the body, and the version is a query parameter."""
+    """In the REST API, the text is the body, and the version is a query parameter."""
 
     text: Annotated[str, EXACT]
+    """The CRUSH map, in the format that `crushtool -d` writes"""
     prior_version: Int32 | Unset = UNSET
-    """Version of the map that was edited (`version` of `crush_dump`); 409 if it is outdated"""
+    """Version of the map that was edited (`version` of `crush_dump`). The change is refused with
+    409 if the map has changed since"""
 
 
 RESOURCE = Resource(

@@ -23,9 +23,10 @@ class CrushNodeRow(msgspec.Struct, gc=False):
     """A CRUSH bucket and its items."""
 
     bucket_type: str
-    """Name of its crush_type"""
+    """Type of the bucket, such as host or rack"""
     hash: str
     name: str
+    """Name of the bucket"""
     weight: float
     """By convention 1.0 for 1 TiB"""
     alg: str
@@ -36,15 +37,18 @@ class CrushNodeRow(msgspec.Struct, gc=False):
 
 class CrushParent(Input):
     type: Name
+    """Type of the bucket, such as host or rack"""
     name: Name
+    """Name of the bucket"""
 
 
 class CrushItemInput(Input):
     id: Annotated[int, between(-MAX_INT32, MAX_INT32)]
+    """Id of an OSD, or the negative id of a bucket"""
     weight: Annotated[float, between(0.0, 65535.0)] | Unset = UNSET
     """CRUSH weight of an OSD; unchanged if omitted. A bucket's weight is the sum of its items"""
     pos: Int32 | Unset = UNSET
-    """Ignored"""
+    """This value is ignored"""
 
 
 class CrushNodeUpdate(Input):
@@ -54,7 +58,7 @@ class CrushNodeUpdate(Input):
     """The complete list of items. New items are moved here. An omitted OSD is removed from the
     CRUSH map; an omitted bucket becomes a root, or is removed if it is empty"""
     id: Annotated[int, between(-MAX_INT32, MAX_INT32)] | Unset = UNSET
-    """Assigned by Ceph"""
+    """Id of the bucket. Ceph assigns it, and it cannot be changed"""
 
 
 class CrushNodeCreate(CrushNodeUpdate, kw_only=True):
@@ -73,11 +77,12 @@ class CrushNodeMove(Input):
 
 class CrushNodeRename(Input):
     name: Annotated[Name, matching(CRUSH_NAME)]
+    """New name of the bucket"""
 
 
 class CrushNodeReweight(Input):
     weight: Annotated[float, between(0.0, 65535.0)]
-    """CRUSH weight of each OSD below it"""
+    """New CRUSH weight of each OSD below the bucket"""
 
 
 RESOURCE = Resource(

@@ -20,26 +20,31 @@ from calamari_api.inputs import (
     between,
     matching,
 )
+from calamari_api.resources.pool import TYPES
 from calamari_api.scopes import Scope
 
 _BY_STEPS = ("steps", "min_size", "max_size", "ruleset")
 _BY_ROOT = ("root", "failure_domain", "device_class")
-OPS = (
-    "noop",
-    "take",
-    "choose_firstn",
-    "choose_indep",
-    "emit",
-    "chooseleaf_firstn",
-    "chooseleaf_indep",
-    "set_choose_tries",
-    "set_chooseleaf_tries",
-    "set_choose_local_tries",
-    "set_choose_local_fallback_tries",
-    "set_chooseleaf_vary_r",
-    "set_chooseleaf_stable",
-)
-TYPES = ("replicated", "erasure")
+OPCODES = {
+    "noop": 0,
+    "take": 1,
+    "choose_firstn": 2,
+    "choose_indep": 3,
+    "emit": 4,
+    "chooseleaf_firstn": 6,
+    "chooseleaf_indep": 7,
+    "set_choose_tries": 8,
+    "set_chooseleaf_tries": 9,
+    "set_choose_local_tries": 10,
+    "set_choose_local_fallback_tries": 11,
+    "set_chooseleaf_vary_r": 12,
+    "set_chooseleaf_stable": 13,
+    # Squid and later: multi-step retry
+    "set_msr_descents": 14,
+    "set_msr_collision_tries": 15,
+    "choosemsr": 16,
+}
+"""The operations of steps, with their numbers in the compiled map."""
 
 
 class CrushStep(msgspec.Struct, omit_defaults=True):
@@ -47,13 +52,13 @@ class CrushStep(msgspec.Struct, omit_defaults=True):
 
     op: str
     item: int | None = None
-    """take: id of a bucket or an OSD"""
+    """Id of the bucket or OSD of a take step"""
     item_name: str | None = None
-    """take: its name; `default~ssd` is limited to a device class"""
+    """Name of that item; `default~ssd` is limited to a device class"""
     num: int | None = None
-    """choose: how many; set: the value"""
+    """How many items a choose step selects, or the value of a set step"""
     type: str | None = None
-    """choose: the type of bucket"""
+    """Type of the buckets that a choose step selects"""
 
 
 class CrushRuleRow(msgspec.Struct):
@@ -61,6 +66,7 @@ class CrushRuleRow(msgspec.Struct):
 
     id: int
     name: str
+    """Name of the rule"""
     ruleset: int
     """Equal to the id on releases without rule sets"""
     type: str
@@ -75,43 +81,47 @@ class CrushRuleRow(msgspec.Struct):
 
 
 class StepInput(Input):
-    op: Annotated[str, one_of(*OPS)]
+    op: Annotated[str, one_of(*OPCODES)]
+    """Operation of the step. Those with `msr` need Ceph 19"""
     item: Annotated[int, between(-MAX_INT32, MAX_INT32)] | Unset = UNSET
-    """take: id of the bucket"""
+    """Id of the bucket of a take step"""
     item_name: Annotated[Name, BLANK] | Unset = UNSET
-    """take: the bucket's name; `default~ssd` limits it to a device class"""
+    """Name of the bucket of a take step; `default~ssd` limits it to a device class"""
     num: Annotated[int, between(-MAX_INT32, MAX_INT32)] | Unset = UNSET
-    """choose: how many, 0 for the pool's size, -1 for one less; set: the value"""
+    """How many items a choose step selects (0 for the pool's size, -1 for one less), or the value
+    of a set step"""
     type: Annotated[Name, BLANK] | Unset = UNSET
-    """choose: the type of bucket"""
+    """Type of the buckets that a choose step selects"""
 
 
 class CrushRuleUpdate(Input):
     name: Annotated[Name, matching(CRUSH_NAME)] | Unset = UNSET
     ruleset: Annotated[int, at_most(255)] | Unset = UNSET
-    """The rule's id: cannot be changed"""
+    """Id of the rule, which cannot be changed"""
     min_size: Annotated[int, at_most(255)] | Unset = UNSET
-    """Ignored since Quincy"""
+    """Smallest pool size that the rule is for; ignored since Quincy"""
     max_size: Annotated[int, at_most(255)] | Unset = UNSET
-    """Ignored since Quincy"""
+    """Largest pool size that the rule is for; ignored since Quincy"""
     steps: Annotated[list[StepInput], between(1, None)] | Unset = UNSET
+    """All steps of the rule, in order"""
 
 
 class CrushRuleCreate(CrushRuleUpdate, kw_only=True):
-    """Defined by steps, by root and failure domain, or by an erasure code profile."""
+    """A rule is defined by steps, by root and failure domain, or by an erasure code profile."""
 
     name: Annotated[Name, matching(CRUSH_NAME)]
     ruleset: Annotated[int, at_most(255)] | Unset = UNSET
-    """The rule's id; 409 if it is in use"""
+    """Id for the new rule, which no other rule may have"""
     type: Annotated[str, one_of(*TYPES)] | Unset = UNSET
+    """Type of the pools that the rule is for; required with steps"""
     root: Name | Unset = UNSET
-    """Instead of steps: place replicas below this bucket"""
+    """Bucket below which replicas are placed, for a rule without steps"""
     failure_domain: Name | Unset = UNSET
-    """Failure domain: the bucket type across which replicas are separated"""
+    """Bucket type across which replicas are spread; required with root"""
     device_class: Name | Unset = UNSET
-    """Only on OSDs of this class"""
+    """Device class of the OSDs on which replicas are placed"""
     erasure_code_profile: Name | Unset = UNSET
-    """Instead of steps: place chunks according to this profile"""
+    """Erasure code profile from which Ceph derives the steps"""
 
     def check(self) -> None:
         given = self.given()

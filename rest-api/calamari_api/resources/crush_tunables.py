@@ -11,6 +11,9 @@ from calamari_api.formats import one_of
 from calamari_api.inputs import UNSET, Input, Unset, at_most, between
 from calamari_api.scopes import Scope
 
+PROFILES = ("legacy", "argonaut", "bobtail", "firefly", "hammer", "jewel", "optimal", "default")
+UNKNOWN = "unknown"
+
 
 class CrushTunablesRow(msgspec.Struct):
     """The CRUSH tunables and their profile."""
@@ -23,36 +26,27 @@ class CrushTunablesRow(msgspec.Struct):
     minimum_required_version: str
     """Oldest release that clients may run"""
     choose_local_tries: int
+    """Number of retries within a bucket (a legacy setting)"""
     choose_local_fallback_tries: int
+    """Number of retries before all items of a bucket are tried (a legacy setting)"""
     choose_total_tries: int
+    """Total number of attempts to choose an item"""
     chooseleaf_descend_once: int
+    """With 1, a chooseleaf step descends into a bucket only once for each attempt"""
     chooseleaf_vary_r: int
+    """With 1 or more, each attempt of a chooseleaf step varies its choice inside a bucket"""
     chooseleaf_stable: int
+    """With 1, less data moves when an OSD is marked out"""
     straw_calc_version: int
+    """Version of the weight calculation in straw buckets"""
     allowed_bucket_algs: int
-    """Bit 1 << algorithm for each"""
+    """Bit mask of the allowed bucket algorithms"""
 
 
 class CrushTunablesUpdate(Input):
-    profile: (
-        Annotated[
-            str,
-            one_of(
-                "legacy",
-                "argonaut",
-                "bobtail",
-                "firefly",
-                "hammer",
-                "jewel",
-                "optimal",
-                "default",
-                "unknown",
-            ),
-        ]
-        | Unset
-    ) = UNSET
-    """Sets all tunables. Only the present profile, which may be `unknown`, can be combined with
-    other fields"""
+    profile: Annotated[str, one_of(*PROFILES, UNKNOWN)] | Unset = UNSET
+    """The profile, which sets all tunables. Only the current profile, which may be `unknown`, can
+    be combined with other fields"""
     choose_local_tries: Annotated[int, at_most(10000)] | Unset = UNSET
     choose_local_fallback_tries: Annotated[int, at_most(10000)] | Unset = UNSET
     choose_total_tries: Annotated[int, between(1, 10000)] | Unset = UNSET

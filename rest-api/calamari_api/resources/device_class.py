@@ -18,6 +18,7 @@ class DeviceClassRow(msgspec.Struct):
     id: str
     """The name"""
     name: str
+    """Name of the device class"""
     osds: list[int]
     """Ids of the OSDs that have it"""
     crush_rules: list[int]

@@ -14,9 +14,9 @@ class Space(msgspec.Struct):
     total_bytes: int
     total_avail_bytes: int
     total_used_bytes: int
-    """Without the object stores' overhead"""
+    """Used space without the overhead of the object stores"""
     total_used_raw_bytes: int = 0
-    """With that overhead"""
+    """Used space with that overhead"""
     total_used_raw_ratio: float = 0.0
     """0 to 1"""
 
@@ -34,9 +34,9 @@ class PoolSpace(msgspec.Struct):
     max_avail: int = 0
     """Bytes that can still be written"""
     quota_objects: int = 0
-    """0: none"""
+    """Maximum number of objects; 0 means no quota"""
     quota_bytes: int = 0
-    """0: none"""
+    """Maximum number of bytes; 0 means no quota"""
     dirty: int = 0
     rd: int = 0
     """Read operations"""

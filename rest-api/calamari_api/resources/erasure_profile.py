@@ -8,10 +8,13 @@ import msgspec
 
 from calamari_api.declaration import CREATE, DELETE, WITH_KEY, Operation, Resource
 from calamari_api.formats import one_of
-from calamari_api.inputs import MAX_INT32, UNSET, Bytes, Input, Name, Unset, at_most, between
+from calamari_api.inputs import MAX_INT32, UNSET, Bytes, Name, Unset, at_most, between
+from calamari_api.resources.pool import PrintableInput
 from calamari_api.scopes import Scope
 
 PLUGINS = ("jerasure", "isa", "lrc", "shec", "clay")
+MAX_CHUNKS = 254
+Count = Annotated[int, between(1, MAX_CHUNKS)]
 
 
 class ErasureProfileRow(msgspec.Struct):
@@ -20,62 +23,64 @@ class ErasureProfileRow(msgspec.Struct):
     id: str
     """The name"""
     name: str
+    """Name of the profile"""
     plugin: str
     technique: str | None
     k: int | None
-    """Data chunks, at least 2"""
+    """Number of data chunks, at least 2"""
     m: int | None
-    """Coding chunks: the number that may be lost"""
+    """Number of coding chunks, which is how many chunks may be lost"""
     l: int | None  # noqa: E741 (Ceph's name)
-    """lrc: chunks in a locality group; k + m is a multiple of it"""
+    """Number of chunks in a locality group of lrc; k + m must be a multiple of it"""
     c: int | None
-    """shec: durability estimator, at most m"""
+    """Durability estimator of shec, at most m"""
     d: int | None
-    """clay: chunks read for a repair, from k to k + m - 1"""
+    """Number of chunks that clay reads for a repair, from k to k + m - 1"""
     w: int | None
-    """jerasure, shec: word size in bits"""
+    """Word size of jerasure or shec, in bits"""
     crush_root: str | None
-    """CRUSH bucket below which chunks are placed; default: `default`"""
+    """CRUSH bucket below which chunks are placed; `default` if not set"""
     crush_failure_domain: str | None
-    """CRUSH type across which chunks are spread; default: `host`"""
+    """CRUSH type across which chunks are spread; `host` if not set"""
     crush_device_class: str | None
-    """Only OSDs of this class"""
+    """Device class of the OSDs on which chunks are placed"""
     pools: list[str]
     """Pools that use it"""
     parameters: dict[str, str]
     """All parameters, as Ceph stores them"""
 
 
-class ErasureProfileCreate(Input):
+class ErasureProfileCreate(PrintableInput):
     name: Name
     plugin: Annotated[str, one_of(*PLUGINS)] | Unset = UNSET
-    """By default the cluster's (isa since Ceph 20), or jerasure if only that takes the other
-    parameters"""
+    """The erasure code plugin. The default is the cluster's (isa since Ceph 20), or jerasure if
+    only jerasure accepts the other parameters"""
     technique: Annotated[str, at_most(64)] | Unset = UNSET
-    """jerasure: reed_sol_van, reed_sol_r6_op, cauchy_orig, cauchy_good, liberation, blaum_roth,
-    liber8tion; isa: reed_sol_van, cauchy; shec: single, multiple"""
+    """The plugin's technique. jerasure has reed_sol_van, reed_sol_r6_op, cauchy_orig, cauchy_good,
+    liberation, blaum_roth and liber8tion; isa has reed_sol_van and cauchy; shec has single and
+    multiple"""
     packetsize: Annotated[Bytes, between(1, MAX_INT32)] | Unset = UNSET
-    """jerasure: bytes"""
+    """Size of the packets that jerasure encodes"""
     stripe_unit: Annotated[Bytes, between(1, MAX_INT32)] | Unset = UNSET
-    """Bytes of a stripe per chunk"""
+    """Amount of data in each chunk of a stripe"""
     mapping: Annotated[str, at_most(4096)] | Unset = UNSET
-    """lrc, instead of k, m and l"""
+    """Positions of the chunks for lrc, instead of k, m and l"""
     layers: Annotated[str, at_most(4096)] | Unset = UNSET
-    """lrc, instead of k, m and l: a JSON string"""
+    """Layers of lrc as a JSON string, instead of k, m and l"""
     crush_steps: Annotated[str, at_most(4096)] | Unset = UNSET
-    """lrc with layers: a JSON string"""
+    """Steps of the CRUSH rule as a JSON string, for lrc with layers"""
     crush_locality: Name | Unset = UNSET
-    """lrc: CRUSH type that holds a locality group"""
+    """CRUSH type that holds each locality group of lrc"""
     scalar_mds: Annotated[str, one_of("jerasure", "isa", "shec")] | Unset = UNSET
-    """clay: the plugin underneath"""
+    """The plugin that clay builds on"""
     force: bool = False
-    """Replace a profile of that name, unless a pool uses it"""
-    k: Annotated[int, between(1, 254)] | Unset = UNSET
-    m: Annotated[int, between(1, 254)] | Unset = UNSET
-    l: Annotated[int, between(1, 254)] | Unset = UNSET  # noqa: E741
-    c: Annotated[int, between(1, 254)] | Unset = UNSET
-    d: Annotated[int, between(1, 254)] | Unset = UNSET
-    w: Annotated[int, between(1, 254)] | Unset = UNSET
+    """Replace an existing profile with this name, unless a pool uses it"""
+    k: Count | Unset = UNSET
+    m: Count | Unset = UNSET
+    l: Count | Unset = UNSET  # noqa: E741
+    c: Count | Unset = UNSET
+    d: Count | Unset = UNSET
+    w: Count | Unset = UNSET
     crush_root: Name | Unset = UNSET
     crush_failure_domain: Name | Unset = UNSET
     crush_device_class: Name | Unset = UNSET

@@ -13,6 +13,7 @@ from calamari_api.inputs import (
     TEN_YEARS,
     UNSET,
     Input,
+    InvalidInput,
     Name,
     Seconds,
     Unset,
@@ -28,33 +29,40 @@ class FlagRow(msgspec.Struct):
     """A flag that is set, or about to be."""
 
     id: str
-    """noout, noout.host.node1, noup.osd.3"""
+    """The flag with its target, such as noout, noout.host.node1 or noup.osd.3"""
     flag: str
-    scope: Annotated[str, one_of("cluster", "host", "bucket", "class", "osd")]
-    """What it applies to: the cluster, a host, another CRUSH bucket, a device class or an OSD"""
+    scope: Annotated[str, one_of(*SCOPES)]
+    """What the flag applies to: the cluster, a host, another CRUSH bucket, a device class or an
+    OSD"""
     target: str | None
-    """Name of the bucket or class, id of the OSD"""
+    """Name of the bucket or device class, or id of the OSD"""
     set_by: str | None
-    """null: not set through Calamari"""
+    """The user who set the flag; null if it was not set through Calamari"""
     reason: str | None
+    """Why the flag is set"""
     expires_at: Time | None
     """When Calamari unsets it"""
     since: Time | None
     state: Annotated[str, one_of("set", "setting", "unsetting")]
-    """setting, unsetting: the request is still running"""
+    """While it is setting or unsetting, the request is still running"""
 
 
 class FlagCreate(Input):
     flag: Annotated[str, at_most(32)]
-    """For the cluster, any flag of `ceph osd set`; for other scopes noup, nodown, noin or noout"""
-    scope: Annotated[str, one_of(*SCOPES)] | Unset = UNSET
-    target: Annotated[Name, BLANK] | Unset | None = UNSET
-    """Host (short name or FQDN), CRUSH bucket, device class, or OSD (3 or osd.3)"""
-    reason: Annotated[str, at_most(1000), BLANK] | Unset = UNSET
+    """Name of the flag: any flag of `ceph osd set` for the cluster, and noup, nodown, noin or noout
+    for other scopes"""
+    scope: Annotated[str, one_of(*SCOPES)] = "cluster"
+    target: Annotated[Name, BLANK] | None = None
+    """The host (short name or FQDN), CRUSH bucket, device class or OSD (3 or osd.3) to set it on"""
+    reason: Annotated[str, at_most(1000), BLANK] = ""
     expires_in: Annotated[Seconds, between(1, TEN_YEARS)] | Unset = UNSET
-    """Seconds until it is unset"""
+    """Seconds after which Calamari unsets the flag"""
     expires_at: Time | Unset = UNSET
-    """When it is unset"""
+    """Time at which Calamari unsets the flag"""
+
+    def check(self) -> None:
+        if self.expires_in and self.expires_at:
+            raise InvalidInput.of("expires_in", "Give either expires_in or expires_at, not both")
 
 
 RESOURCE = Resource(
@@ -65,7 +73,7 @@ RESOURCE = Resource(
     "set records the given reason and expiry.",
     row=FlagRow,
     in_cluster=True,
-    id_pattern=r"[a-z-]{1,32}(?:\.(?:host|bucket|class|osd)\.[A-Za-z0-9_.-]{1,255})?",
+    id_pattern=rf"[a-z-]{{1,32}}(?:\.(?:{'|'.join(SCOPES[1:])})\.[A-Za-z0-9_.-]{{1,255}})?",
     identity="set_by since",
     create=Operation("Set a flag", CREATE, WITH_KEY, FlagCreate),
     delete=Operation("Unset the flag", DELETE, WITH_KEY),

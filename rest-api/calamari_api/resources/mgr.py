@@ -14,9 +14,9 @@ class MgrRow(msgspec.Struct):
 
     name: str
     active: bool
-    """false: a standby"""
+    """If false, the manager is a standby"""
     available: bool
-    """Active, and serves commands"""
+    """The manager is active and serves commands"""
     server: str | None
     """FQDN of the host"""
     addr: str | None

@@ -6,7 +6,7 @@ import msgspec
 
 from calamari_api.declaration import UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import WORD
-from calamari_api.inputs import UNSET, Input, Unset
+from calamari_api.inputs import Input
 from calamari_api.scopes import Scope
 
 
@@ -16,18 +16,18 @@ class ModuleOptionRow(msgspec.Struct):
     id: str
     """Name in the configuration database (`config_option`), where it is set"""
     name: str
-    """As the module calls it"""
+    """Name of the option in its module"""
     type: str
     level: str
     """basic, advanced or dev"""
     description: str
     default: str
     value: str | None
-    """null: it is secret, and never shown"""
+    """The value, or null if it is secret"""
     is_set: bool
-    """false: the value is the default"""
+    """If false, the value is the default"""
     enum_values: list[str]
-    """Allowed values; empty: not an enumeration"""
+    """Allowed values; empty unless the option is an enumeration"""
 
 
 class MgrModuleRow(msgspec.Struct):
@@ -39,16 +39,16 @@ class MgrModuleRow(msgspec.Struct):
     always_on: bool
     """This release of Ceph always runs it: it cannot be disabled"""
     can_run: bool | None
-    """null: no manager has reported it yet"""
+    """Whether the module can run; null until a manager has reported it"""
     error: str | None
     """Why it cannot run"""
     options: list[ModuleOptionRow]
 
 
 class MgrModuleUpdate(Input):
-    enabled: bool | Unset = UNSET
-    """Every change restarts the active manager: usage and PG statistics are unavailable for a few
-    seconds"""
+    enabled: bool
+    """Whether the module runs. Every change restarts the active manager, so usage and PG statistics
+    are unavailable for a few seconds"""
 
 
 RESOURCE = Resource(

@@ -16,7 +16,7 @@ from calamari_api.declaration import (
     Resource,
 )
 from calamari_api.formats import Time, one_of
-from calamari_api.inputs import UNSET, Input, Int32, Unset, between, matching
+from calamari_api.inputs import UNSET, Input, Int32, InvalidInput, Unset, between, matching
 from calamari_api.resources.crush_node import CrushParent
 from calamari_api.scopes import Scope
 
@@ -31,7 +31,7 @@ class OsdRow(msgspec.Struct, gc=False):
     in_: bool = msgspec.field(name="in")
     """Data is placed on it"""
     reweight: float
-    """Override weight, 0 to 1"""
+    """Override weight, from 0 to 1"""
     server: str | None
     """FQDN of the host"""
     pools: list[int]
@@ -47,13 +47,13 @@ class OsdRow(msgspec.Struct, gc=False):
     osd_data: str | None
     osd_journal: str | None
     crush_weight: float | None
-    """CRUSH weight, usually in TiB; null: not in the CRUSH map"""
+    """CRUSH weight, usually in TiB; null if the OSD is not in the CRUSH map"""
     device_class: str | None
-    """hdd, ssd, nvme or your own"""
+    """Device class, such as hdd, ssd or nvme"""
     primary_affinity: float
     """Relative likelihood of being chosen as primary, 0 to 1"""
     destroyed: bool
-    """Destroyed: its id is kept for a replacement disk"""
+    """The OSD was destroyed, and its id is kept for a replacement disk"""
     more_commands: tuple[str, ...]
     """Which of lost, destroy, purge and move can be applied now"""
 
@@ -91,7 +91,7 @@ class SafeToDestroyRow(msgspec.Struct):
     """The OSDs checked"""
     safe: bool
     reason: str | None
-    """The mgr's reason, if not"""
+    """The mgr's reason if it is not safe"""
     safe_to_destroy: list[int] = []
     """OSDs that are safe to destroy"""
     active: list[int] = []
@@ -109,7 +109,7 @@ class OkToStopRow(msgspec.Struct):
     """The OSDs checked"""
     ok_to_stop: bool
     reason: str | None
-    """The mgr's reason, if not"""
+    """The mgr's reason if they must not be stopped"""
     num_ok_pgs: int | None = None
     num_not_ok_pgs: int | None = None
     unknown_pgs: list[str] = []
@@ -128,18 +128,25 @@ class OkToStopRow(msgspec.Struct):
 
 class OsdUpdate(Input):
     up: bool | Unset = UNSET
-    """false marks it down; a running OSD comes back up automatically"""
+    """Set it to false to mark the OSD down. A running OSD comes back up by itself"""
     reweight: Annotated[float, between(0.0, 1.0)] | Unset = UNSET
     crush_weight: Annotated[float, between(0.0, 10000.0)] | Unset = UNSET
+    """CRUSH weight, usually the capacity in TiB"""
     device_class: Annotated[str, matching(r"[A-Za-z0-9_.-]{1,64}")] | Unset | None = UNSET
-    """Overrides the detected device class; null removes the class"""
+    """Device class to use instead of the detected one; null removes the class"""
     primary_affinity: Annotated[float, between(0.0, 1.0)] | Unset = UNSET
     in_: bool | Unset = msgspec.field(name="in", default=UNSET)
+    """Mark the OSD in, so that data is placed on it, or out"""
 
 
 class OsdLost(Input):
     confirm: bool
-    """Must be true: data stored only on this OSD is lost"""
+    """Confirm that the data stored only on this OSD is lost; must be true"""
+
+    def check(self) -> None:
+        if not self.confirm:
+            message = "Must be true: declaring an OSD lost can lose data permanently"
+            raise InvalidInput.of("confirm", message)
 
 
 class OsdEnd(Input):

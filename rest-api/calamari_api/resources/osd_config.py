@@ -10,26 +10,26 @@ from calamari_api.scopes import Scope
 
 
 class OsdConfigRow(msgspec.Struct):
-    """Each flag of the OSD map, set or not."""
+    """Whether each flag of the OSD map is set."""
 
     pause: bool
-    """Client reads and writes are paused"""
+    """Pause all client reads and writes"""
     noup: bool
-    """OSDs are not marked up"""
+    """Do not mark starting OSDs up"""
     nodown: bool
-    """OSDs are not marked down"""
+    """Do not mark unresponsive OSDs down"""
     noout: bool
-    """OSDs that are down are not marked out"""
+    """Do not mark OSDs out when they stay down"""
     noin: bool
-    """OSDs are not marked in"""
+    """Do not mark starting OSDs in"""
     nobackfill: bool
-    """No backfill"""
+    """Suspend backfill"""
     norecover: bool
-    """No recovery"""
+    """Suspend recovery"""
     noscrub: bool
-    """No scrubbing"""
+    """Suspend scrubbing"""
     nodeep_scrub: bool = msgspec.field(name="nodeep-scrub")
-    """No deep scrubbing"""
+    """Suspend deep scrubbing"""
 
 
 class OsdConfigUpdate(Input):

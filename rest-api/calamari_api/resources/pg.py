@@ -26,9 +26,9 @@ class PgRow(msgspec.Struct, gc=False):
     acting: tuple[int, ...]
     """OSDs that serve it now; 2147483647 stands for none"""
     up_primary: int
-    """-1: none"""
+    """Primary OSD of `up`, or -1 if there is none"""
     acting_primary: int
-    """-1: none"""
+    """Primary OSD of `acting`, or -1 if there is none"""
 
 
 class PgDetail(PgRow, gc=False):

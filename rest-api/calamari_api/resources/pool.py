@@ -38,8 +38,8 @@ NOT_SET = "unset"
 KINDS = ("rbd_image", "filesystem", "subvolume", "rgw", "bucket", "nfs_export")
 ROLES = ("data", "metadata", "trash", "index", "multipart", "log", "control", "configuration")
 AUTOSCALE_MODES = ("on", "warn", "off")
-COMPRESSION_ALGORITHMS = ("none", "lz4", "snappy", "zlib", "zstd", "unset")
-COMPRESSION_MODES = ("none", "passive", "aggressive", "force", "unset")
+COMPRESSION_ALGORITHMS = ("none", "lz4", "snappy", "zlib", "zstd", NOT_SET)
+COMPRESSION_MODES = ("none", "passive", "aggressive", "force", NOT_SET)
 TYPES = ("replicated", "erasure")
 
 
@@ -48,12 +48,15 @@ class PoolRow(msgspec.Struct):
 
     id: int | None
     name: str | None
-    type: Annotated[str, one_of("replicated", "erasure")]
+    """Name of the pool"""
+    type: Annotated[str, one_of(*TYPES)]
+    """Whether the pool keeps replicas or erasure-coded chunks"""
     size: int
     """Number of replicas (replicated) or chunks (erasure)"""
     min_size: int
     """Fewest replicas or chunks with which I/O continues"""
     pg_num: int | None
+    """Number of placement groups"""
     pgp_num: int | None
     crush_ruleset: int
     """Id of the CRUSH rule"""
@@ -65,51 +68,52 @@ class PoolRow(msgspec.Struct):
     """Hash the pool's id into the placement of its objects"""
     full: bool | None
     quota_max_objects: int
-    """0: no quota"""
+    """Maximum number of objects; 0 means no quota"""
     quota_max_bytes: int
-    """0: no quota"""
+    """Maximum number of bytes stored; 0 means no quota"""
     erasure_code_profile: str | None
     pg_autoscale_mode: str | None
     """on, warn or off; null before Nautilus"""
     target_size_ratio: float = 0.0
-    """Share of the cluster that the pool is expected to take, for the autoscaler; 0: unknown"""
+    """Share of the cluster that the autoscaler expects the pool to use; 0 means not set"""
     target_size_bytes: int = 0
-    """Size that the pool is expected to reach, for the autoscaler; 0: unknown"""
+    """Size that the autoscaler expects the pool to reach; 0 means not set"""
     pg_num_min: int = 0
-    """Fewest PGs the autoscaler chooses; 0: unset"""
+    """Fewest placement groups that the autoscaler chooses; 0 means no limit"""
     pg_num_max: int = 0
-    """Most PGs the autoscaler chooses; 0: unset"""
+    """Most placement groups that the autoscaler chooses; 0 means no limit"""
     applications: list[str] = []
-    """What uses the pool, such as rbd, cephfs or rgw"""
+    """Applications that use the pool, such as rbd, cephfs or rgw"""
     compression_mode: str = NOT_SET
-    """`unset`: as the OSDs are configured"""
+    """When data is compressed; with `unset`, the OSDs' configuration applies"""
     compression_algorithm: str = NOT_SET
-    """`unset`: as the OSDs are configured"""
+    """How data is compressed; with `unset`, the OSDs' configuration applies"""
     compression_required_ratio: float = 0.0
-    """Compressed size to original size above which chunks are stored as they are; 0: unset"""
+    """Largest ratio of compressed to original size at which data is stored compressed; 0 means not
+    set"""
     allow_ec_overwrites: bool = False
-    """Allow overwrites in an erasure-coded pool (RBD and CephFS need them); cannot be undone"""
+    """Allow overwrites in an erasure-coded pool, as RBD and CephFS need. This cannot be undone"""
     allow_ec_optimizations: bool = False
-    """Faster small reads and writes, and less padding, in an erasure-coded pool; needs Ceph 20,
-    and cannot be undone"""
+    """Speed up small reads and writes in an erasure-coded pool, and reduce its padding. This needs
+    Ceph 20, and cannot be undone"""
     fast_read: bool = False
-    """An erasure-coded pool reads all shards at once and takes the first that suffice"""
+    """Read all shards of an erasure-coded pool at once, and use the first that suffice"""
     bulk: bool = False
-    """Expected to be big: the autoscaler starts with many placement groups"""
+    """Expect the pool to be large, so that the autoscaler starts with many placement groups"""
     nodelete: bool = False
-    """The pool cannot be deleted"""
+    """Prevent the deletion of the pool"""
     nopgchange: bool = False
-    """pg_num and pgp_num cannot be changed"""
+    """Prevent changes to pg_num and pgp_num"""
     nosizechange: bool = False
-    """size and min_size cannot be changed"""
+    """Prevent changes to size and min_size"""
     noscrub: bool = False
-    """No scrubbing of this pool"""
+    """Do not scrub the pool"""
     nodeep_scrub: bool = msgspec.field(name="nodeep-scrub", default=False)
-    """No deep scrubbing of this pool"""
+    """Do not deep-scrub the pool"""
 
 
 class PoolPart(msgspec.Struct):
-    """Things of one kind that keep something in the pool."""
+    """Resources of one kind that store data in the pool."""
 
     kind: Annotated[str, one_of(*KINDS)]
     """rgw: the object gateway itself"""
@@ -117,11 +121,12 @@ class PoolPart(msgspec.Struct):
     """The images' namespace (`pool` or `pool/name`), the file system, the buckets' placement
     target, or the NFS cluster"""
     role: Annotated[str, one_of(*ROLES)] | None = None
-    """What they keep here. Images with a data pool keep only `metadata` in their own"""
+    """What they store in this pool. Images with a data pool store only `metadata` in their own
+    pool"""
     count: int | None = None
-    """null: not known, or not countable"""
+    """How many there are; null if that is unknown or they cannot be counted"""
     used_bytes: int | None = None
-    """Before replication; null: not known. That of a file system includes its subvolumes"""
+    """Bytes before replication, or null if unknown. A file system includes its subvolumes"""
     link: str | None = None
     """Where the API lists them, below `cluster/<fsid>/`"""
     state: Annotated[str, one_of("known", "incomplete", "unknown")] = "known"
@@ -131,40 +136,46 @@ class PoolPart(msgspec.Struct):
 
 
 class PoolContents(msgspec.Struct):
-    """What lives in a pool. Data that programs store with librados is not recognised."""
+    """What is stored in a pool. Data that programs store with librados is not recognised."""
 
     parts: list[PoolPart]
     hidden: list[str]
     """The kinds that were left out because the caller may not read them"""
 
 
-class PoolUpdate(Input):
+class PrintableInput(Input):
+    """An input whose strings become names in the OSD map."""
+
+    def check(self) -> None:
+        for field, value in self.given().items():
+            if not all(str(it).isprintable() for it in (value if type(value) is list else [value])):
+                raise InvalidInput.of(field, "Must not contain control characters")
+
+
+class PoolUpdate(PrintableInput):
     name: Name | Unset = UNSET
     pg_num: Annotated[int, between(1, MAX_INT32)] | Unset = UNSET
-    """Can be increased and, since Nautilus, decreased"""
+    """Number of placement groups. Decreasing it needs Nautilus or later"""
     pgp_num: Annotated[int, between(1, MAX_INT32)] | Unset = UNSET
-    """Follows pg_num automatically"""
+    """Number of placement groups used for placement. It follows pg_num automatically"""
     size: Annotated[int, between(1, 255)] | Unset = UNSET
     min_size: Annotated[int, at_most(255)] | Unset = UNSET
-    """At most size; 0: Ceph's default"""
+    """Fewest replicas or chunks with which I/O continues, at most size; 0 selects Ceph's default"""
     crash_replay_interval: Int32 | Unset = UNSET
-    """Accepted, but ignored since Luminous"""
+    """This value is ignored, because Ceph has not had the setting since Luminous"""
     crush_ruleset: Int32 | Unset = UNSET
     crush_rule: Name | Unset = UNSET
     quota_max_objects: int | Unset = UNSET
     quota_max_bytes: Bytes | Unset = UNSET
     pg_autoscale_mode: Annotated[str, one_of(*AUTOSCALE_MODES)] | Unset = UNSET
-    """`on`: the autoscaler chooses pg_num. Setting pg_num without this field changes `on` to
+    """With `on`, the autoscaler chooses pg_num. Setting pg_num without this field changes `on` to
     `warn`"""
     target_size_ratio: Annotated[float, between(0, None)] | Unset = UNSET
     target_size_bytes: Bytes | Unset = UNSET
     pg_num_min: Int32 | Unset = UNSET
-    """0: unset"""
     pg_num_max: Int32 | Unset = UNSET
-    """0: unset"""
     applications: Annotated[list[Annotated[str, at_most(128)]], at_most(64)] | Unset = UNSET
-    """Enabled applications, such as rbd, cephfs or rgw. The complete list: omitted ones are
-    disabled"""
+    """All applications to enable, such as rbd, cephfs or rgw. Any others are disabled"""
     compression_mode: Annotated[str, one_of(*COMPRESSION_MODES)] | Unset = UNSET
     compression_algorithm: Annotated[str, one_of(*COMPRESSION_ALGORITHMS)] | Unset = UNSET
     compression_required_ratio: Annotated[float, between(0, 1)] | Unset = UNSET
@@ -180,6 +191,7 @@ class PoolUpdate(Input):
     nodeep_scrub: bool | Unset = msgspec.field(name="nodeep-scrub", default=UNSET)
 
     def check(self) -> None:
+        super().check()
         if self.pg_num and self.pgp_num and self.pgp_num > self.pg_num:
             raise InvalidInput.of("pgp_num", "Must be less than or equal to pg_num")
 
@@ -187,20 +199,20 @@ class PoolUpdate(Input):
 class PoolCreate(PoolUpdate, kw_only=True):
     name: Name
     pg_num: Annotated[int, between(1, MAX_INT32)]
-    type: Annotated[str, one_of(*TYPES)] | Unset = UNSET
-    erasure_code_profile: Annotated[Name, BLANK] | Unset | None = UNSET
-    """For an erasure-coded pool; `default` if omitted"""
+    type: Annotated[str, one_of(*TYPES)] = "replicated"
+    erasure_code_profile: Annotated[Name, BLANK] | None = None
+    """Profile of an erasure-coded pool; `default` if omitted"""
 
     def check(self) -> None:
         super().check()
         if self.type == "erasure" and self.size is not UNSET:
-            message = "Not allowed for an erasure-coded pool: its profile decides"
+            message = "Not allowed for an erasure-coded pool, whose profile determines the size"
             raise InvalidInput.of("size", message)
 
 
 class PoolRemove(Input):
     force: bool = False
-    """Delete it even if it is in use (see `used_by`), or may be"""
+    """Delete the pool even if it is in use (see `used_by`), or if that is unknown"""
 
 
 RESOURCE = Resource(

@@ -6,10 +6,12 @@ from typing import Annotated, Any
 
 import msgspec
 
+from calamari_api.catalogue import declarations
 from calamari_api.declaration import ALWAYS, UPDATE, Operation, Resource
 from calamari_api.formats import Time, one_of
-from calamari_api.inputs import UNSET, Input, Unset, between, matching
+from calamari_api.inputs import Input, InvalidInput, between, matching
 from calamari_api.scopes import Scope
+from calamari_api.validation import validated
 
 
 class Fullest(msgspec.Struct):
@@ -90,15 +92,28 @@ class PreviewRow(Preview, kw_only=True):
 
 class ChangeInput(Input):
     method: Annotated[str, one_of("PATCH", "POST")]
+    """HTTP method of the call"""
     path: Annotated[
         str,
         matching(
             r"(?:(?:osd|crush_node)/-?[0-9]{1,10}(?:/command/[a-z_]{1,64})?|pool(?:/[0-9]{1,10})?)"
         ),
     ]
-    """Below the cluster, such as osd/3, osd/3/command/purge or pool"""
-    body: Any | Unset = UNSET
-    """Body of that call"""
+    """Path of the call below the cluster, such as osd/3, osd/3/command/purge or pool"""
+    body: Any = {}
+    """Body of the call"""
+
+    def check(self) -> None:
+        """Checks the body as the call itself would."""
+        name, *rest = self.path.split("/")
+        if (self.method == "PATCH") != (len(rest) == 1):
+            raise InvalidInput.of("method", f"{self.method} is not supported on this path")
+        operation = declarations()[name].operation(self.method, "".join(rest[2:]))
+        try:
+            validated((operation and operation.input) or Input, self.body, self.method)
+        except InvalidInput as error:
+            problems = [(("body", *path), text, code) for path, text, code in error.problems]
+            raise InvalidInput(problems) from None
 
 
 class PreviewInput(Input):

@@ -6,7 +6,8 @@ import msgspec
 
 from calamari_api.declaration import CREATE, DELETE, WITH_KEY, Operation, Parameter, Resource
 from calamari_api.formats import Time
-from calamari_api.inputs import UNSET, Input, Int32, Name, Unset
+from calamari_api.inputs import UNSET, Int32, Name, Unset
+from calamari_api.resources.pool import PrintableInput
 from calamari_api.scopes import Scope
 
 
@@ -24,12 +25,14 @@ class SnapshotRow(msgspec.Struct):
     created_at: Time
 
 
-class SnapshotCreate(Input):
+class SnapshotCreate(PrintableInput):
     name: Name
+    """Name of the snapshot"""
     pool: Int32 | Unset = UNSET
-    """Id of the pool; implied below `pool/<id>`"""
+    """Id of the pool. It is required unless the URL is below `pool/<id>`"""
     force: bool = False
-    """Allow it on an RBD or CephFS pool, which then can no longer have self-managed snapshots"""
+    """Take the snapshot even in an RBD or CephFS pool, which then can no longer have self-managed
+    snapshots"""
 
 
 RESOURCE = Resource(

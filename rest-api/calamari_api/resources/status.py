@@ -1,4 +1,4 @@
-"""`ceph status`, as the monitors answer it now."""
+"""`ceph status`, as the monitors report it."""
 
 from __future__ import annotations
 
@@ -23,15 +23,15 @@ class StatusRow(msgspec.Struct):
     quorum_age: int = 0
     """Seconds since the last election"""
     monmap: dict[str, Any] = {}
-    """Monitors, in brief"""
+    """Monitors (summary)"""
     osdmap: dict[str, Any] = {}
-    """OSDs, in brief"""
+    """OSDs (summary)"""
     pgmap: dict[str, Any] = {}
     """Placement groups, space and current throughput"""
     fsmap: dict[str, Any] = {}
-    """File systems, in brief"""
+    """File systems (summary)"""
     mgrmap: dict[str, Any] = {}
-    """Managers, in brief"""
+    """Managers (summary)"""
     servicemap: dict[str, Any] = {}
     """Other daemons that report to the manager"""
     progress_events: dict[str, Any] = {}

@@ -1,6 +1,5 @@
 from __future__ import annotations
 
-import shlex
 from typing import Any
 
 import msgspec
@@ -10,7 +9,7 @@ from rest_framework.request import Request
 from calamari_agent.protocol import cephx_hiding
 from calamari_agent.protocol.sealing import OneTimeKey
 from calamari_agent.protocol.secret_rule import hidden_text, scope_of_output
-from calamari_api.resources.cli import RESOURCE
+from calamari_api.resources.cli import RESOURCE, split_command
 from calamari_rest.base import json_response
 from calamari_rest.faces import Scope, face_of
 from calamari_rest.permissions import may_update
@@ -24,7 +23,7 @@ class CliViewSet(ResourceViewSet):
         """Output that can contain a secret travels sealed. Making a key pair takes a tenth of a
         second, so other commands get none."""
         role, body = role_of_request(request), self.validated(request, self.endpoint.create)
-        scope = _secret_scope(body["command"])
+        scope = scope_of_output(*split_command(body["command"]))
         if scope is None:
             return super().create(request, fsid, **kwargs)
         ours = OneTimeKey()
@@ -40,16 +39,6 @@ class CliViewSet(ResourceViewSet):
                     text if may_update(role, Scope.CEPHX_KEY) else cephx_hiding.hidden(text)
                 )
         return json_response(msgspec.json.encode(result), headers={"Cache-Control": "no-store"})
-
-
-def _secret_scope(command: str | list[str]) -> str | None:
-    try:
-        tool, *words = shlex.split(command) if isinstance(command, str) else command
-    except ValueError:
-        return None  # cthulhu refuses it, and says why
-    if tool in ("ceph", "rbd", "radosgw-admin"):
-        return scope_of_output(tool, words)
-    return scope_of_output("ceph", [tool, *words])
 
 
 FACE = face_of(RESOURCE, view=CliViewSet)

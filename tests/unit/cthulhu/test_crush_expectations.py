@@ -24,6 +24,7 @@ from cthulhu.requests.expectations import Expectation
 from cthulhu.resources.crush_tunables import CrushTunablesRequestFactory
 from cthulhu.resources.device_class import DeviceClassRequestFactory
 
+from .checked_factory import Checked
 from .crush_world import ONE, a_map
 from .maps_only import Maps
 from .world import as_osd_map
@@ -98,7 +99,7 @@ def maps() -> Maps:
 
 
 def test_tunables_become_a_profile_or_single_values() -> None:
-    factory = CrushTunablesRequestFactory(maps().view)
+    factory = Checked("crush_tunables", CrushTunablesRequestFactory(maps().view))
     for nothing in ({}, {"choose_total_tries": 50}, {"profile": "jewel"}, {"profile": "optimal"}):
         assert factory.update(None, nothing) is None
     plan = factory.update(None, {"choose_total_tries": 60, "chooseleaf_vary_r": 1})
@@ -114,7 +115,7 @@ def test_tunables_become_a_profile_or_single_values() -> None:
 
 
 def test_a_device_class_in_use_is_not_taken_from_its_osds() -> None:
-    factory = DeviceClassRequestFactory(maps().view)
+    factory = Checked("device_class", DeviceClassRequestFactory(maps().view))
     with pytest.raises(Conflict, match="3 OSDs"):
         factory.delete("hdd")
     with pytest.raises(Conflict, match="used by: fast"):

@@ -13,16 +13,17 @@ from cthulhu.requests.expectations import all_hold
 from cthulhu.requests.query_expectations import OptionIs
 from cthulhu.resources.crush_node import RESOURCE, CrushNodeRequestFactory
 
+from .checked_factory import Checked
 from .crush_world import ONE, RACK, a_map, bucket, crush
 from .maps_only import Maps
 from .world import as_osd_map
 
 
 @pytest.fixture
-def factory() -> CrushNodeRequestFactory:
+def factory() -> Checked:
     maps = Maps()
     maps.receive(SyncType.OSD_MAP, a_map())
-    return CrushNodeRequestFactory(maps.view)
+    return Checked("crush_node", CrushNodeRequestFactory(maps.view))
 
 
 def with_buckets(**changed: dict[str, Any]) -> Any:
@@ -34,7 +35,7 @@ def with_buckets(**changed: dict[str, Any]) -> Any:
 
 
 def test_the_rows_have_the_originals_fields_and_no_shadows(
-    factory: CrushNodeRequestFactory,
+    factory: Checked,
 ) -> None:
     rows = {row.name: row for row in RESOURCE.rows(factory.view)}
     assert sorted(rows) == ["a", "b", "default", "empty", "lonely", "rack1", "rack2"]
@@ -44,7 +45,7 @@ def test_the_rows_have_the_originals_fields_and_no_shadows(
     assert [(item.id, item.weight, item.pos) for item in row.items] == [(0, 1.0, 0), (1, 1.0, 1)]
 
 
-def test_a_new_bucket_gets_buckets_and_osds_without_a_gap(factory: CrushNodeRequestFactory) -> None:
+def test_a_new_bucket_gets_buckets_and_osds_without_a_gap(factory: Checked) -> None:
     body = {"name": "new", "bucket_type": "rack", "items": [{"id": -6, "weight": 1.0}]}
     plan = factory.create(body)
     assert plan is not None
@@ -58,7 +59,7 @@ def test_a_new_bucket_gets_buckets_and_osds_without_a_gap(factory: CrushNodeRequ
 
 
 def test_an_osd_is_moved_in_one_command_and_stays_there_when_it_restarts(
-    factory: CrushNodeRequestFactory,
+    factory: Checked,
 ) -> None:
     items = [{"id": 3, "weight": 1.0}, {"id": 2, "weight": 0.5}]
     plan = factory.create({"name": "n", "bucket_type": "host", "items": items, "parent": -2})
@@ -77,7 +78,7 @@ def test_an_osd_is_moved_in_one_command_and_stays_there_when_it_restarts(
     assert plan.repeatable
 
 
-def test_an_osd_that_goes_home_needs_no_location(factory: CrushNodeRequestFactory) -> None:
+def test_an_osd_that_goes_home_needs_no_location(factory: Checked) -> None:
     plan = factory.update(-4, {"items": [{"id": 1}, {"id": 0}, {"id": 2}]})
     assert plan is not None
     assert plan.commands[-1][1]["value"] == "root=default rack=rack1 host=a"
@@ -89,24 +90,26 @@ def test_an_osd_that_goes_home_needs_no_location(factory: CrushNodeRequestFactor
     raw["buckets"][3]["items"] = raw["buckets"][3]["items"][1:]
     raw["buckets"][5]["items"].append({"id": 0, "weight": ONE, "pos": 1})
     maps.receive(SyncType.OSD_MAP, a_map(crush=raw))
-    back = CrushNodeRequestFactory(maps.view).update(-4, {"items": [{"id": 1}, {"id": 0}]})
+    back = Checked("crush_node", CrushNodeRequestFactory(maps.view)).update(
+        -4, {"items": [{"id": 1}, {"id": 0}]}
+    )
     assert back is not None
     assert back.commands[-1] == ("config rm", {"who": "osd.0", "name": "crush_location"})
     assert back.asks == [OptionIs("osd.0", "crush_location", None)]
 
 
-def test_an_osd_that_the_crush_map_lacks_is_added(factory: CrushNodeRequestFactory) -> None:
+def test_an_osd_that_the_crush_map_lacks_is_added(factory: Checked) -> None:
     raw = crush()
     raw["buckets"] = [b for b in raw["buckets"] if b["name"] != "lonely"]
     maps = Maps()
     maps.receive(SyncType.OSD_MAP, a_map(crush=raw))
     items = [{"id": 2}, {"id": 3, "weight": 0.25}]
-    plan = CrushNodeRequestFactory(maps.view).update(-5, {"items": items})
+    plan = Checked("crush_node", CrushNodeRequestFactory(maps.view)).update(-5, {"items": items})
     assert plan is not None
     assert plan.commands[0] == ("osd crush add", {"id": 3, "weight": 0.25, "args": ["host=b"]})
 
 
-def test_a_weight_is_changed_in_place(factory: CrushNodeRequestFactory) -> None:
+def test_a_weight_is_changed_in_place(factory: Checked) -> None:
     plan = factory.update(-4, {"items": [{"id": 0, "weight": 1.5}, {"id": 1, "weight": 1.0}]})
     assert plan is not None
     assert plan.commands == [("osd crush set", {"id": 0, "weight": 1.5, "args": ["host=a"]})]
@@ -115,7 +118,7 @@ def test_a_weight_is_changed_in_place(factory: CrushNodeRequestFactory) -> None:
 
 
 def test_what_is_left_out_leaves_the_bucket_and_nothing_below_is_lost(
-    factory: CrushNodeRequestFactory,
+    factory: Checked,
 ) -> None:
     plan = factory.update(-4, {"items": [{"id": 1}]})
     assert plan is not None
@@ -126,7 +129,7 @@ def test_what_is_left_out_leaves_the_bucket_and_nothing_below_is_lost(
 
 
 def test_name_and_type_are_changed_where_the_bucket_stands(
-    factory: CrushNodeRequestFactory,
+    factory: Checked,
 ) -> None:
     plan = factory.update(-2, {"name": "row1", "bucket_type": "row"})
     assert plan is not None
@@ -152,9 +155,7 @@ def test_name_and_type_are_changed_where_the_bucket_stands(
         {"items": [{"id": 0, "weight": 1.00001, "pos": 5}, {"id": 1, "weight": 1.0}]},
     ],
 )
-def test_what_is_so_already_needs_no_request(
-    factory: CrushNodeRequestFactory, attributes: dict[str, Any]
-) -> None:
+def test_what_is_so_already_needs_no_request(factory: Checked, attributes: dict[str, Any]) -> None:
     assert factory.update(-4, attributes) is None
 
 
@@ -176,7 +177,7 @@ def test_what_is_so_already_needs_no_request(
     ],
 )
 def test_what_cannot_be_names_its_field(
-    factory: CrushNodeRequestFactory,
+    factory: Checked,
     bucket_id: int,
     attributes: dict[str, Any],
     error: type[CalamariError],
@@ -188,7 +189,7 @@ def test_what_cannot_be_names_its_field(
 
 
 def test_only_an_empty_bucket_that_no_rule_takes_is_removed(
-    factory: CrushNodeRequestFactory,
+    factory: Checked,
 ) -> None:
     plan = factory.delete(-7)
     assert plan is not None
@@ -202,10 +203,10 @@ def test_only_an_empty_bucket_that_no_rule_takes_is_removed(
     maps = Maps()
     maps.receive(SyncType.OSD_MAP, a_map(crush=raw))
     with pytest.raises(Conflict, match="replicated_rule"):
-        CrushNodeRequestFactory(maps.view).delete(-7)
+        Checked("crush_node", CrushNodeRequestFactory(maps.view)).delete(-7)
 
 
-def test_a_bucket_is_moved_with_all_it_holds(factory: CrushNodeRequestFactory) -> None:
+def test_a_bucket_is_moved_with_all_it_holds(factory: Checked) -> None:
     plan = factory.apply(-5, "move", {"to": {"type": "rack", "name": "rack1"}})
     assert plan is not None
     assert plan.commands == [("osd crush move", {"name": "b", "args": ["rack=rack1"]})]
@@ -222,7 +223,7 @@ def test_a_bucket_is_moved_with_all_it_holds(factory: CrushNodeRequestFactory) -
         factory.apply(-1, "move", {"to": {"type": "host", "name": "a"}})
 
 
-def test_a_subtree_is_weighted(factory: CrushNodeRequestFactory) -> None:
+def test_a_subtree_is_weighted(factory: Checked) -> None:
     plan = factory.apply(-2, "reweight", {"weight": 2.0})
     assert plan is not None
     assert plan.commands == [("osd crush reweight-subtree", {"name": "rack1", "weight": 2.0})]

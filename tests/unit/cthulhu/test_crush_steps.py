@@ -9,9 +9,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from calamari_api.inputs import MAX_INT32
 from cthulhu.cluster import crush_steps
 from cthulhu.cluster.crush import Crush
-from cthulhu.cluster.crush_steps import BadSteps, parse, shown, stored
+from cthulhu.cluster.crush_steps import shown, stored
+from cthulhu.errors import Invalid
+from cthulhu.requests.factory import input_of
 
 from .crush_world import TYPES, crush
 
@@ -19,7 +22,7 @@ CRUSH = msgspec.convert(crush(), Crush)
 PRINTED_BY_NAME = {0, 1, 2, 3, 4, 6, 7, 8, 9, 16}
 """Operations that Ceph prints by name; of the others it prints the numbers."""
 
-numbers = st.integers(-crush_steps.MAX_INT, crush_steps.MAX_INT)
+numbers = st.integers(-MAX_INT32, MAX_INT32)
 chooses = st.builds(
     lambda op, num, kind: {"op": op, "num": num, "type": kind},
     st.sampled_from(sorted(crush_steps.CHOOSES)),
@@ -29,7 +32,7 @@ chooses = st.builds(
 settings = st.builds(
     lambda op, num: {"op": op, "num": num},
     st.sampled_from(sorted(crush_steps.SETS)),
-    st.integers(0, crush_steps.MAX_INT),
+    st.integers(0, MAX_INT32),
 )
 takes = st.sampled_from(
     [{"op": "take", "item": b.id, "item_name": b.name} for b in CRUSH.buckets]
@@ -52,6 +55,10 @@ rules = st.builds(
     st.lists(settings, max_size=3),
     st.lists(rounds, min_size=1, max_size=3),
 )
+
+
+def parse(steps: list[dict[str, Any]], crush: Crush) -> list[list[int]]:
+    return crush_steps.parse(input_of("crush_rule", "PATCH", "", {"steps": steps}).steps, crush)
 
 
 def printed(step: list[int]) -> dict[str, Any]:
@@ -85,8 +92,8 @@ def test_an_operation_that_is_not_known_is_shown_by_its_number() -> None:
 def test_what_an_operation_does_not_have_may_be_empty() -> None:
     steps = [
         {"op": "take", "item": -1, "item_name": "", "num": 0, "type": ""},
-        {"op": "chooseleaf_firstn", "num": 0, "type": "host", "item": None},
-        {"op": "emit", "num": 0, "type": None},
+        {"op": "chooseleaf_firstn", "num": 0, "type": "host", "item": 0},
+        {"op": "emit", "num": 0, "type": ""},
     ]
     assert parse(steps, CRUSH) == [[1, -1, 0], [6, 0, 1], [4, 0, 0]]
 
@@ -104,7 +111,7 @@ EMIT = {"op": "emit"}
 @pytest.mark.parametrize(
     ("steps", "path"),
     [
-        ([], "0.op"),
+        ([], ""),
         ([TAKE], "0.op"),
         ([EMIT], "0.op"),
         ([{"op": "choose_firstn", "num": 0, "type": "host"}, TAKE, EMIT], "0.op"),
@@ -128,6 +135,6 @@ EMIT = {"op": "emit"}
     ],
 )
 def test_what_is_wrong_is_named(steps: list[dict[str, Any]], path: str) -> None:
-    with pytest.raises(BadSteps) as caught:
+    with pytest.raises(Invalid) as caught:
         parse(steps, CRUSH)
-    assert list(caught.value.errors) == [path]
+    assert list(caught.value.errors) == [f"steps.{path}".rstrip(".")]

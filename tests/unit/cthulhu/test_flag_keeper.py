@@ -17,6 +17,7 @@ from cthulhu.rados.flags import keeper as module
 from cthulhu.rados.flags.keeper import FlagKeeper
 from cthulhu.rados.flags.scopes import ScopedFlag, flags_in, validated_flag
 from cthulhu.requests.collection import RequestCollection
+from cthulhu.requests.factory import input_of
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Caller
 
@@ -279,8 +280,12 @@ def test_every_flag_of_the_map_is_found() -> None:
 def test_a_place_that_does_not_exist_names_its_field(
     flag: str, scope: str, target: str, field: str
 ) -> None:
+    def request() -> None:
+        body = input_of("flag", "POST", "", {"flag": flag, "scope": scope, "target": target})
+        validated_flag(body.flag, body.scope, body.target, as_osd_map(parts()), "host")
+
     with pytest.raises(Invalid) as caught:
-        validated_flag(flag, scope, target, as_osd_map(parts()), "host")
+        request()
     assert caught.value.field == field
 
 

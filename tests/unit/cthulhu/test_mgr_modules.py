@@ -11,6 +11,8 @@ from cthulhu.errors import Conflict
 from cthulhu.requests.query_expectations import ModuleIs
 from cthulhu.resources.mgr_module import MgrModuleRequestFactory, rows_of
 
+from .checked_factory import Checked
+
 
 def option(name: str, **more: Any) -> dict[str, Any]:
     return {"name": name, "type": "str", "level": "advanced", "default_value": "", **more}
@@ -90,7 +92,7 @@ class Answering(ClusterView):
 
 
 def test_a_module_is_disabled_once_and_confirmed_by_the_map() -> None:
-    factory = MgrModuleRequestFactory(Answering())
+    factory = Checked("mgr_module", MgrModuleRequestFactory(Answering()))
     plan = factory.update("zabbix", {"enabled": False})
     assert plan is not None
     assert plan.commands == [("mgr module disable", {"module": "zabbix"})]
@@ -108,4 +110,6 @@ def test_what_ceph_would_refuse_is_refused_with_the_reason(
     name: str, enabled: bool, words: str
 ) -> None:
     with pytest.raises(Conflict, match=words):
-        MgrModuleRequestFactory(Answering()).update(name, {"enabled": enabled})
+        Checked("mgr_module", MgrModuleRequestFactory(Answering())).update(
+            name, {"enabled": enabled}
+        )

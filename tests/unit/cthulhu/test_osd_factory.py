@@ -12,6 +12,7 @@ from cthulhu.requests.expectations import all_hold
 from cthulhu.requests.plan import Plan
 from cthulhu.resources.osd import RESOURCE, OsdRequestFactory
 
+from .checked_factory import Checked
 from .crush_world import HOST, ONE, a_map, bucket, crush
 from .maps_only import Maps
 from .world import as_osd_map, osd_map
@@ -25,11 +26,11 @@ def cluster() -> Maps:
 
 
 @pytest.fixture
-def factory(cluster: Maps) -> OsdRequestFactory:
+def factory(cluster: Maps) -> Checked:
     """OSDs 0 (up, in), 1 (down, in) and 2 (up, out)."""
     raw = osd_map({"a": [0, 1, 2]}, epoch=EPOCH, down=(1,), out=(2,))
     cluster.receive(SyncType.OSD_MAP, raw)
-    return OsdRequestFactory(cluster.view)
+    return Checked("osd", OsdRequestFactory(cluster.view))
 
 
 def changed(**values: Any) -> Any:
@@ -59,7 +60,7 @@ CHANGES = [
 
 @pytest.mark.parametrize(("attributes", "commands", "headline", "effect"), CHANGES)
 def test_a_change_becomes_the_commands_for_what_differs(
-    factory: OsdRequestFactory,
+    factory: Checked,
     attributes: dict[str, Any],
     commands: list[Any],
     headline: str,
@@ -72,7 +73,7 @@ def test_a_change_becomes_the_commands_for_what_differs(
     assert not all_hold(plan.expect, factory.view.osd_map)
 
 
-def test_an_osd_that_is_out_is_marked_in(factory: OsdRequestFactory) -> None:
+def test_an_osd_that_is_out_is_marked_in(factory: Checked) -> None:
     plan = factory.update(2, {"in": True})
     assert plan is not None
     assert plan.commands == [("osd in", {"ids": ["2"]})]
@@ -92,7 +93,7 @@ def test_an_osd_that_is_out_is_marked_in(factory: OsdRequestFactory) -> None:
     ],
 )
 def test_what_is_so_already_needs_no_request(
-    factory: OsdRequestFactory, osd_id: int, attributes: dict[str, Any]
+    factory: Checked, osd_id: int, attributes: dict[str, Any]
 ) -> None:
     assert factory.update(osd_id, attributes) is None
 
@@ -101,10 +102,10 @@ def test_a_reweight_is_compared_as_the_mons_round_it(cluster: Maps) -> None:
     raw = osd_map({"a": [0]})
     raw["osds"][0]["weight"] = 0.300003
     cluster.receive(SyncType.OSD_MAP, raw)
-    assert OsdRequestFactory(cluster.view).update(0, {"reweight": 0.3}) is None
+    assert Checked("osd", OsdRequestFactory(cluster.view)).update(0, {"reweight": 0.3}) is None
 
 
-def test_an_osd_cannot_be_marked_up(factory: OsdRequestFactory) -> None:
+def test_an_osd_cannot_be_marked_up(factory: Checked) -> None:
     with pytest.raises(Invalid) as caught:
         factory.update(1, {"up": True})
     assert (caught.value.status, caught.value.field) == (400, "up")
@@ -114,10 +115,10 @@ def test_an_osd_cannot_be_marked_up(factory: OsdRequestFactory) -> None:
     ("attributes", "field"),
     [
         ({"uuid": "x"}, "uuid"),
-        ({"in": 1}, "in"),
-        ({"in": "yes"}, "in"),
+        ({"in": 2}, "in"),
+        ({"in": "maybe"}, "in"),
         ({"up": None}, "up"),
-        ({"reweight": "0.5"}, "reweight"),
+        ({"reweight": "half"}, "reweight"),
         ({"reweight": True}, "reweight"),
         ({"reweight": 1.01}, "reweight"),
         ({"reweight": -0.01}, "reweight"),
@@ -126,7 +127,7 @@ def test_an_osd_cannot_be_marked_up(factory: OsdRequestFactory) -> None:
     ],
 )
 def test_what_makes_no_sense_names_its_field(
-    factory: OsdRequestFactory, attributes: dict[str, Any], field: str
+    factory: Checked, attributes: dict[str, Any], field: str
 ) -> None:
     with pytest.raises(Invalid) as caught:
         factory.update(0, attributes)
@@ -135,7 +136,7 @@ def test_what_makes_no_sense_names_its_field(
 
 
 def test_a_client_may_send_back_the_fields_that_it_does_not_change(
-    factory: OsdRequestFactory,
+    factory: Checked,
 ) -> None:
     plan = factory.update(0, {"in": False, "up": True, "reweight": 1.0})
     assert plan is not None
@@ -143,7 +144,7 @@ def test_a_client_may_send_back_the_fields_that_it_does_not_change(
 
 
 def test_an_osd_that_was_down_and_came_back_has_been_marked_down(
-    factory: OsdRequestFactory,
+    factory: Checked,
 ) -> None:
     plan = factory.update(0, {"up": False})
     assert plan is not None
@@ -159,9 +160,7 @@ def test_an_osd_that_was_down_and_came_back_has_been_marked_down(
         ("repair", "osd repair", "repair"),
     ],
 )
-def test_a_command_goes_to_the_osd(
-    factory: OsdRequestFactory, command: str, prefix: str, words: str
-) -> None:
+def test_a_command_goes_to_the_osd(factory: Checked, command: str, prefix: str, words: str) -> None:
     plan = factory.apply(0, command, {})
     assert plan == Plan(
         kind="rados",
@@ -171,7 +170,7 @@ def test_a_command_goes_to_the_osd(
 
 
 def test_which_commands_are_valid_depends_on_whether_the_osd_is_up(
-    factory: OsdRequestFactory,
+    factory: Checked,
 ) -> None:
     assert factory.valid_commands([0, 1]) == {
         0: ["scrub", "deep_scrub", "repair", "move"],
@@ -183,12 +182,12 @@ def test_a_destroyed_osd_is_purged_or_keeps_its_id_for_another_place(cluster: Ma
     raw = osd_map({"a": [0]}, down=(0,))
     raw["osds"][0]["state"] = ["destroyed", "exists"]
     cluster.receive(SyncType.OSD_MAP, raw)
-    factory = OsdRequestFactory(cluster.view)
+    factory = Checked("osd", OsdRequestFactory(cluster.view))
     assert factory.valid_commands([0]) == {0: ["purge", "move"]}
 
 
-def test_declaring_an_osd_lost_needs_confirmation(factory: OsdRequestFactory) -> None:
-    for arguments in ({}, {"confirm": False}, {"confirm": "yes"}):
+def test_declaring_an_osd_lost_needs_confirmation(factory: Checked) -> None:
+    for arguments in ({}, {"confirm": False}, {"confirm": "maybe"}):
         with pytest.raises(Invalid) as caught:
             factory.apply(1, "lost", arguments)
         assert caught.value.field == "confirm"
@@ -198,7 +197,7 @@ def test_declaring_an_osd_lost_needs_confirmation(factory: OsdRequestFactory) ->
 
 
 def test_what_is_forced_goes_to_the_mgr_and_is_never_done_twice(
-    factory: OsdRequestFactory,
+    factory: Checked,
 ) -> None:
     plan = factory.apply(1, "purge", {"force": True})
     assert plan is not None
@@ -227,7 +226,7 @@ def test_a_device_class_is_taken_away_before_another_is_given(
         {"id": 0, "name": "osd.0", "type": "osd", "device_class": held, "crush_weight": 1.0}
     )
     cluster.receive(SyncType.OSD_MAP, raw)
-    factory = OsdRequestFactory(cluster.view)
+    factory = Checked("osd", OsdRequestFactory(cluster.view))
     assert factory.update(0, {"device_class": held or None, "crush_weight": 1.00001}) is None
     plan = factory.update(0, {"device_class": wanted})
     assert plan is not None
@@ -236,7 +235,7 @@ def test_a_device_class_is_taken_away_before_another_is_given(
 
 def test_one_osd_is_moved_to_a_bucket_and_whatever_else_is_there_stays(cluster: Maps) -> None:
     cluster.receive(SyncType.OSD_MAP, a_map())
-    factory = OsdRequestFactory(cluster.view)
+    factory = Checked("osd", OsdRequestFactory(cluster.view))
     plan = factory.apply(0, "move", {"to": {"type": "host", "name": "b"}})
     assert plan is not None
     place = "root=default rack=rack2 host=b"
@@ -261,7 +260,9 @@ def test_an_osd_that_the_crush_map_lacks_is_put_there_without_a_share(cluster: M
     raw = crush()
     raw["buckets"] = [one for one in raw["buckets"] if one["name"] != "lonely"]
     cluster.receive(SyncType.OSD_MAP, a_map(crush=raw))
-    plan = OsdRequestFactory(cluster.view).apply(3, "move", {"to": {"type": "host", "name": "b"}})
+    plan = Checked("osd", OsdRequestFactory(cluster.view)).apply(
+        3, "move", {"to": {"type": "host", "name": "b"}}
+    )
     assert plan is not None
     assert plan.commands[0] == ("osd crush add", {"id": 3, "weight": 0.0, "args": ["host=b"]})
 
@@ -272,7 +273,9 @@ def test_an_osd_is_only_moved_to_a_bucket_that_is_there(
 ) -> None:
     cluster.receive(SyncType.OSD_MAP, a_map())
     with pytest.raises(Invalid) as caught:
-        OsdRequestFactory(cluster.view).apply(0, "move", {"to": {"type": kind, "name": name}})
+        Checked("osd", OsdRequestFactory(cluster.view)).apply(
+            0, "move", {"to": {"type": kind, "name": name}}
+        )
     assert caught.value.field == "to.name"
 
 
@@ -283,11 +286,11 @@ def test_an_osd_outside_the_crush_map_has_no_weight_there(cluster: Maps) -> None
     (row,) = RESOURCE.rows(cluster.view)
     assert (row.crush_weight, row.crush_node_ancestry) == (None, [])
     with pytest.raises(Invalid) as caught:
-        OsdRequestFactory(cluster.view).update(0, {"crush_weight": 2.0})
+        Checked("osd", OsdRequestFactory(cluster.view)).update(0, {"crush_weight": 2.0})
     assert caught.value.field == "crush_weight"
 
 
-def test_osds_are_neither_created_nor_deleted(factory: OsdRequestFactory) -> None:
+def test_osds_are_neither_created_nor_deleted(factory: Checked) -> None:
     with pytest.raises(MethodNotAllowed):
         factory.create({})
     with pytest.raises(MethodNotAllowed):

@@ -10,10 +10,12 @@ from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import Conflict, Invalid
 from cthulhu.rados.pools.changes import PoolRequestFactory
-from cthulhu.rados.pools.erasure import check_parameters
+from cthulhu.rados.pools.erasure import errors_of
 from cthulhu.requests.expectations import all_hold
+from cthulhu.requests.factory import input_of
 from cthulhu.resources.erasure_profile import RESOURCE, ErasureProfileRequestFactory
 
+from .checked_factory import Checked
 from .maps_only import Maps
 from .test_pool_factory import POOL, a_map
 from .world import as_osd_map
@@ -30,17 +32,25 @@ def the_map(*pools: dict[str, Any]) -> dict[str, Any]:
     return a_map(*pools) | {"crush": CRUSH}
 
 
+def check_parameters(osd_map: OsdMap, parameters: dict[str, Any]) -> dict[str, list[str]]:
+    try:
+        profile = input_of("erasure_profile", "POST", "", {"name": "new", **parameters})
+    except Invalid as refused:
+        return refused.errors
+    return errors_of(osd_map, profile, profile.plugin or "jerasure")
+
+
 @pytest.fixture
 def osd_map() -> OsdMap:
     return as_osd_map(the_map())
 
 
 @pytest.fixture
-def factory() -> ErasureProfileRequestFactory:
+def factory() -> Checked:
     """The profile `k2m1`, and the pool `data` made from it."""
     cluster = Maps()
     cluster.receive(SyncType.OSD_MAP, the_map(POOL | {"erasure_code_profile": "k2m1"}))
-    return ErasureProfileRequestFactory(cluster.view)
+    return Checked("erasure_profile", ErasureProfileRequestFactory(cluster.view))
 
 
 @pytest.mark.parametrize(
@@ -57,7 +67,7 @@ def factory() -> ErasureProfileRequestFactory:
         {"plugin": "shec", "k": 4, "m": 3, "c": 2},
         {"plugin": "clay", "k": 4, "m": 2, "d": 5},
         {"k": 2, "m": 1, "crush_root": "default", "crush_device_class": "ssd"},
-        {"k": 2, "m": 1, "crush_failure_domain": "osd", "stripe_unit": 4096, "d": None},
+        {"k": 2, "m": 1, "crush_failure_domain": "osd", "stripe_unit": 4096},
     ],
 )
 def test_a_good_profile_passes(osd_map: OsdMap, parameters: dict[str, Any]) -> None:
@@ -71,7 +81,7 @@ def test_a_good_profile_passes(osd_map: OsdMap, parameters: dict[str, Any]) -> N
         ({"m": 1}, "k"),
         ({"k": 1, "m": 1}, "k"),
         ({"k": 0, "m": 1}, "k"),
-        ({"k": "2", "m": 1}, "k"),
+        ({"k": "two", "m": 1}, "k"),
         ({"k": True, "m": 1}, "k"),
         ({"k": 250, "m": 5}, "m"),
         ({"plugin": "raid", "k": 2, "m": 1}, "plugin"),
@@ -108,7 +118,7 @@ def test_a_bad_parameter_is_named(osd_map: OsdMap, parameters: dict[str, Any], f
     assert field in check_parameters(osd_map, parameters)
 
 
-def test_a_profile_is_set_by_ceph_s_own_names(factory: ErasureProfileRequestFactory) -> None:
+def test_a_profile_is_set_by_ceph_s_own_names(factory: Checked) -> None:
     plan = factory.create({"name": "new", "k": 4, "m": 2, "crush_failure_domain": "osd"})
     assert plan is not None
     ((prefix, arguments),) = plan.commands
@@ -124,7 +134,7 @@ def test_a_profile_is_set_by_ceph_s_own_names(factory: ErasureProfileRequestFact
 
 
 def test_a_profile_is_replaced_only_when_asked_and_when_no_pool_uses_it(
-    factory: ErasureProfileRequestFactory,
+    factory: Checked,
 ) -> None:
     wanted = {"name": "k2m1", "k": 3, "m": 2}
     for attributes in (wanted, wanted | {"force": True}):
@@ -133,7 +143,7 @@ def test_a_profile_is_replaced_only_when_asked_and_when_no_pool_uses_it(
         assert "pool data" in caught.value.detail
     cluster = Maps()
     cluster.receive(SyncType.OSD_MAP, the_map())
-    free = ErasureProfileRequestFactory(cluster.view)
+    free = Checked("erasure_profile", ErasureProfileRequestFactory(cluster.view))
     with pytest.raises(Conflict) as caught:
         free.create(wanted)
     assert caught.value.detail == "Erasure-code profile with name k2m1 already exists"
@@ -142,20 +152,20 @@ def test_a_profile_is_replaced_only_when_asked_and_when_no_pool_uses_it(
     assert plan.commands[0][1]["force"] is True
 
 
-def test_a_profile_that_a_pool_uses_is_not_deleted(factory: ErasureProfileRequestFactory) -> None:
+def test_a_profile_that_a_pool_uses_is_not_deleted(factory: Checked) -> None:
     with pytest.raises(Conflict) as caught:
         factory.delete("k2m1")
     assert caught.value.detail == "Erasure-code profile k2m1 is used by pool data"
 
 
-@pytest.mark.parametrize("name", [None, "", "a\nb", 5, "x" * 256])
-def test_a_profile_needs_a_name(factory: ErasureProfileRequestFactory, name: Any) -> None:
+@pytest.mark.parametrize("name", [None, "", "a\nb", [], "x" * 256])
+def test_a_profile_needs_a_name(factory: Checked, name: Any) -> None:
     with pytest.raises(Invalid) as caught:
         factory.create({"name": name, "k": 2, "m": 1})
     assert caught.value.field == "name"
 
 
-def test_a_profile_shows_its_numbers_and_its_pools(factory: ErasureProfileRequestFactory) -> None:
+def test_a_profile_shows_its_numbers_and_its_pools(factory: Checked) -> None:
     (row,) = RESOURCE.rows(factory.view)
     assert (row.id, row.k, row.m, row.l, row.pools) == ("k2m1", 2, 1, None, ["data"])
 
@@ -167,7 +177,7 @@ def test_ceph_20_requires_clay_to_have_d_above_k(given, field, factory) -> None:
     cluster = Maps()
     cluster.receive(SyncType.OSD_MAP, the_map() | {"require_osd_release": "tentacle"})
     with pytest.raises(Invalid) as refused:
-        ErasureProfileRequestFactory(cluster.view).create(profile)
+        Checked("erasure_profile", ErasureProfileRequestFactory(cluster.view)).create(profile)
     assert refused.value.field == field
 
 
@@ -193,7 +203,7 @@ def tentacle(*pools, profile=None, **config) -> Maps:
     ],
 )
 def test_a_profile_gets_the_default_plugin_unless_only_jerasure_takes_it(given, plugin) -> None:
-    factory = ErasureProfileRequestFactory(tentacle().view)
+    factory = Checked("erasure_profile", ErasureProfileRequestFactory(tentacle().view))
     plan = factory.create({"name": "new", "k": 4, "m": 2, **given})
     assert f"plugin={plugin}" in plan.commands[0][1]["profile"]
     assert [each.field for each in plan.warnings] == (["plugin"] if plugin == "jerasure" else [])
@@ -205,7 +215,9 @@ def test_a_profile_gets_the_default_plugin_unless_only_jerasure_takes_it(given, 
 )
 def test_without_a_plugin_the_error_is_that_of_the_technique_s_plugin(given, field) -> None:
     with pytest.raises(Invalid) as refused:
-        ErasureProfileRequestFactory(tentacle().view).create({"name": "n", "k": 4, "m": 2} | given)
+        Checked("erasure_profile", ErasureProfileRequestFactory(tentacle().view)).create(
+            {"name": "n", "k": 4, "m": 2} | given
+        )
     assert refused.value.field == field
 
 
@@ -223,7 +235,7 @@ NEW = {"name": "new", "pg_num": 8, "type": "erasure"}
     ],
 )
 def test_optimizations_need_a_profile_that_supports_them(profile, words) -> None:
-    pools = PoolRequestFactory(tentacle(CODED, profile=profile).view)
+    pools = Checked("pool", PoolRequestFactory(tentacle(CODED, profile=profile).view))
     with pytest.raises(Invalid, match=words):
         pools.update(1, OPTIMIZE)
     with pytest.raises(Invalid, match=words):
@@ -231,13 +243,13 @@ def test_optimizations_need_a_profile_that_supports_them(profile, words) -> None
 
 
 def test_a_replicated_pool_has_no_optimizations() -> None:
-    with pytest.raises(Invalid, match="Only for an erasure-coded pool"):
-        PoolRequestFactory(tentacle(POOL).view).update(1, OPTIMIZE)
+    with pytest.raises(Invalid, match="Only an erasure-coded pool"):
+        Checked("pool", PoolRequestFactory(tentacle(POOL).view)).update(1, OPTIMIZE)
 
 
 def test_a_new_pool_cannot_decline_optimizations_that_are_the_default() -> None:
     declined = NEW | {"allow_ec_optimizations": False}
-    assert len(PoolRequestFactory(tentacle().view).create(declined).commands) == 1
+    assert len(Checked("pool", PoolRequestFactory(tentacle().view)).create(declined).commands) == 1
     cluster = tentacle(osd_pool_default_flag_ec_optimizations="true")
     with pytest.raises(Invalid, match="for every new pool"):
-        PoolRequestFactory(cluster.view).create(declined)
+        Checked("pool", PoolRequestFactory(cluster.view)).create(declined)

@@ -11,6 +11,7 @@ from cthulhu.errors import Conflict, Invalid, NotReady
 from cthulhu.requests.expectations import all_hold
 from cthulhu.resources.pool import RESOURCE, PoolRequestFactory
 
+from .checked_factory import Checked
 from .maps_only import Maps
 from .world import as_osd_map, osd_map
 
@@ -53,19 +54,19 @@ def cluster() -> Maps:
 
 
 @pytest.fixture
-def factory(cluster: Maps) -> PoolRequestFactory:
+def factory(cluster: Maps) -> Checked:
     """The pools `data` (1) and `other` (2), and a mon's configuration."""
     other = POOL | {"pool": 2, "pool_name": "other"}
     cluster.receive(SyncType.OSD_MAP, a_map(POOL, other))
     cluster.receive(SyncType.CONFIG, {"mon_max_pool_pg_num": "65536", "osd_pool_default_size": "3"})
-    return PoolRequestFactory(cluster.view)
+    return Checked("pool", PoolRequestFactory(cluster.view))
 
 
 def pool_set(name: str, **values: str) -> list[Any]:
     return [("osd pool set", {"pool": name, "var": k, "val": v}) for k, v in values.items()]
 
 
-def create(factory: PoolRequestFactory, **attributes: Any) -> Any:
+def create(factory: Checked, **attributes: Any) -> Any:
     plan = factory.create({"name": "new", "pg_num": 8} | attributes)
     assert plan is not None
     return plan
@@ -74,7 +75,7 @@ def create(factory: PoolRequestFactory, **attributes: Any) -> Any:
 # Creating
 
 
-def test_a_pool_is_created(factory: PoolRequestFactory) -> None:
+def test_a_pool_is_created(factory: Checked) -> None:
     plan = create(factory)
     assert plan.commands == [("osd pool create", NEW)]
     assert (plan.kind, plan.headline) == ("pool_create", "Creating pool 'new'")
@@ -82,7 +83,7 @@ def test_a_pool_is_created(factory: PoolRequestFactory) -> None:
     assert all_hold(plan.expect, as_osd_map(a_map(POOL | {"pool": 3, "pool_name": "new"})))
 
 
-def test_a_pool_is_created_with_everything(factory: PoolRequestFactory) -> None:
+def test_a_pool_is_created_with_everything(factory: Checked) -> None:
     plan = create(
         factory,
         pgp_num=8,
@@ -117,7 +118,7 @@ def test_a_pool_is_created_with_everything(factory: PoolRequestFactory) -> None:
     assert not all_hold(plan.expect, as_osd_map(a_map(made | {"quota_max_objects": 0})))
 
 
-def test_an_erasure_coded_pool_is_created_from_its_profile(factory: PoolRequestFactory) -> None:
+def test_an_erasure_coded_pool_is_created_from_its_profile(factory: Checked) -> None:
     plan = create(factory, type="erasure", erasure_code_profile="k2m1")
     assert plan.commands == [
         (
@@ -144,7 +145,7 @@ def test_an_erasure_coded_pool_is_created_from_its_profile(factory: PoolRequestF
     ],
 )
 def test_min_size_follows_size_unless_it_is_given(
-    factory: PoolRequestFactory, attributes: dict[str, Any], min_size: str
+    factory: Checked, attributes: dict[str, Any], min_size: str
 ) -> None:
     plan = create(factory, **attributes)
     assert pool_set("new", min_size=min_size)[0] in plan.commands
@@ -159,7 +160,7 @@ def test_the_mons_default_min_size_counts(cluster: Maps, factory: Any) -> None:
 # Changing
 
 
-def test_settings_come_first_and_the_new_name_last(factory: PoolRequestFactory) -> None:
+def test_settings_come_first_and_the_new_name_last(factory: Checked) -> None:
     plan = factory.update(1, {"name": "renamed", "quota_max_objects": 5, "crush_ruleset": 4})
     assert plan is not None
     assert plan.commands == [
@@ -177,7 +178,7 @@ def test_settings_come_first_and_the_new_name_last(factory: PoolRequestFactory) 
 
 
 @pytest.mark.parametrize("goal", [17, 32])
-def test_a_pool_grows(factory: PoolRequestFactory, goal: int) -> None:
+def test_a_pool_grows(factory: Checked, goal: int) -> None:
     plan = factory.update(1, {"pg_num": goal})
     assert plan is not None
     assert (plan.kind, plan.headline) == ("pg_create", f"Growing pool 'data' to {goal} PGs")
@@ -195,7 +196,7 @@ def test_pgp_num_alone_is_expected_to_show(cluster: Maps, factory: Any) -> None:
     assert all_hold(plan.expect, as_osd_map(a_map(POOL)))
 
 
-def test_a_new_size_keeps_min_size_which_ceph_would_reset(factory: PoolRequestFactory) -> None:
+def test_a_new_size_keeps_min_size_which_ceph_would_reset(factory: Checked) -> None:
     plan = factory.update(1, {"size": 2, "min_size": 2})
     assert plan is not None
     assert plan.commands == pool_set("data", size="2", min_size="2")
@@ -205,7 +206,7 @@ def test_a_new_size_keeps_min_size_which_ceph_would_reset(factory: PoolRequestFa
 
 
 def test_a_pool_has_its_size_before_it_gets_a_rule_that_takes_no_other(
-    cluster: Maps, factory: PoolRequestFactory
+    cluster: Maps, factory: Checked
 ) -> None:
     small = RULES[1] | {"min_size": 1, "max_size": 2}
     crush = {"crush": {"rules": [RULES[0], small]}}
@@ -226,7 +227,7 @@ def test_a_pool_has_its_size_before_it_gets_a_rule_that_takes_no_other(
 
 
 def test_what_ceph_refuses_of_sizes_is_refused_before_anything_is_made(
-    cluster: Maps, factory: PoolRequestFactory
+    cluster: Maps, factory: Checked
 ) -> None:
     cluster.receive(SyncType.CONFIG, {"mon_allow_pool_size_one": "false"})
     for size, why in ((99, "between 1 and 10"), (1, "mon_allow_pool_size_one true")):
@@ -246,7 +247,7 @@ def test_size_one_is_accepted_where_it_is_the_default(cluster, factory) -> None:
     assert "size" not in create(factory).commands[0][1]
 
 
-def test_size_one_is_confirmed_to_the_mons(factory: PoolRequestFactory) -> None:
+def test_size_one_is_confirmed_to_the_mons(factory: Checked) -> None:
     plan = factory.update(1, {"size": 1})
     assert plan is not None
     assert plan.commands[0][1] == {
@@ -267,17 +268,14 @@ def test_size_one_is_confirmed_to_the_mons(factory: PoolRequestFactory) -> None:
         {"pg_num": 16, "pgp_num": 16, "size": 3, "min_size": 2, "crush_ruleset": 0},
         {"hashpspool": True, "quota_max_bytes": 0},
         {"crash_replay_interval": 45},
-        {"size": None},
     ],
 )
-def test_what_is_so_already_needs_no_request(
-    factory: PoolRequestFactory, attributes: dict[str, Any]
-) -> None:
+def test_what_is_so_already_needs_no_request(factory: Checked, attributes: dict[str, Any]) -> None:
     assert factory.update(1, attributes) is None
 
 
 def test_a_pool_that_is_still_growing_to_that_goal_needs_no_request(
-    cluster: Maps, factory: PoolRequestFactory
+    cluster: Maps, factory: Checked
 ) -> None:
     cluster.receive(SyncType.OSD_MAP, a_map(POOL | {"pg_num_target": 32}))
     assert factory.update(1, {"pg_num": 32}) is None
@@ -285,7 +283,7 @@ def test_a_pool_that_is_still_growing_to_that_goal_needs_no_request(
         factory.update(1, {"pg_num": 24})
 
 
-def test_a_pool_is_deleted_by_its_name_and_gone_by_its_id(factory: PoolRequestFactory) -> None:
+def test_a_pool_is_deleted_by_its_name_and_gone_by_its_id(factory: Checked) -> None:
     plan = factory.delete(1)
     assert plan is not None
     ((prefix, arguments),) = plan.commands
@@ -299,7 +297,7 @@ def test_a_pool_is_deleted_by_its_name_and_gone_by_its_id(factory: PoolRequestFa
 
 
 @pytest.mark.parametrize("verb", ["create", "update"])
-def test_a_pool_name_that_exists_is_a_conflict(factory: PoolRequestFactory, verb: str) -> None:
+def test_a_pool_name_that_exists_is_a_conflict(factory: Checked, verb: str) -> None:
     arguments = [{"name": "other", "pg_num": 16, "crush_ruleset": 77}]
     with pytest.raises(Conflict) as caught:
         getattr(factory, verb)(*([] if verb == "create" else [1]), *arguments)
@@ -312,27 +310,27 @@ def test_a_pool_name_that_exists_is_a_conflict(factory: PoolRequestFactory, verb
     [
         ({"name": None}, "name"),
         ({"name": ""}, "name"),
-        ({"name": 5}, "name"),
+        ({"name": []}, "name"),
         ({"name": "a\nb"}, "name"),
         ({"name": "x" * 256}, "name"),
         ({"pg_num": None}, "pg_num"),
         ({"pg_num": 0}, "pg_num"),
         ({"pg_num": -8}, "pg_num"),
-        ({"pg_num": "8"}, "pg_num"),
+        ({"pg_num": "eight"}, "pg_num"),
         ({"pg_num": True}, "pg_num"),
         ({"pg_num": 65537}, "pg_num"),
         ({"pgp_num": 9}, "pgp_num"),
         ({"size": 0}, "size"),
         ({"crush_ruleset": 1}, "crush_ruleset"),
         ({"quota_max_bytes": 2**63}, "quota_max_bytes"),
-        ({"hashpspool": 1}, "hashpspool"),
+        ({"hashpspool": 2}, "hashpspool"),
         ({"type": "striped"}, "type"),
         ({"full": True}, "full"),
         ({"id": 3}, "id"),
     ],
 )
 def test_a_pool_that_cannot_be_created_names_the_field(
-    factory: PoolRequestFactory, attributes: dict[str, Any], field: str
+    factory: Checked, attributes: dict[str, Any], field: str
 ) -> None:
     with pytest.raises(Invalid) as caught:
         create(factory, **attributes)
@@ -351,22 +349,23 @@ def test_a_pool_that_cannot_be_created_names_the_field(
     ],
 )
 def test_a_change_that_cannot_be_names_the_field(
-    factory: PoolRequestFactory, attributes: dict[str, Any], field: str, message: str
+    factory: Checked, attributes: dict[str, Any], field: str, message: str
 ) -> None:
     with pytest.raises(Invalid) as caught:
         factory.update(1, attributes)
     assert caught.value.errors == {field: [message]}
 
 
-def test_every_wrong_field_is_named_at_once(factory: PoolRequestFactory) -> None:
-    with pytest.raises(Invalid) as caught:
-        create(factory, size="x", crush_ruleset=9, colour="red")
-    assert set(caught.value.errors or {}) == {"size", "crush_ruleset", "colour"}
+def test_every_wrong_field_is_named_at_once(factory: Checked) -> None:
+    for wrong in ({"size": "x", "colour": "red"}, {"crush_ruleset": 9, "fast_read": True}):
+        with pytest.raises(Invalid) as caught:
+            create(factory, **wrong)
+        assert set(caught.value.errors or {}) == set(wrong)
 
 
 def test_without_the_mons_configuration_pg_num_cannot_be_validated(cluster: Maps) -> None:
     cluster.receive(SyncType.OSD_MAP, a_map(POOL))
-    factory = PoolRequestFactory(cluster.view)
+    factory = Checked("pool", PoolRequestFactory(cluster.view))
     with pytest.raises(NotReady) as caught:
         factory.create({"name": "new", "pg_num": 8})
     assert caught.value.status == 503

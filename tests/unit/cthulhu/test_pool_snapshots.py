@@ -11,6 +11,7 @@ from cthulhu.errors import Conflict, Invalid, NotFound
 from cthulhu.requests.expectations import all_hold
 from cthulhu.resources.snapshot import RESOURCE, SnapshotRequestFactory
 
+from .checked_factory import Checked
 from .maps_only import Maps
 from .test_pool_factory import POOL, a_map
 from .world import as_osd_map
@@ -19,10 +20,10 @@ SNAP = {"snapid": 3, "name": "monday", "stamp": "2026-11-21T17:20:28.512070+0000
 KEPT = POOL | {"pool_snaps": [SNAP]}
 
 
-def factory_for(*pools: dict[str, Any]) -> SnapshotRequestFactory:
+def factory_for(*pools: dict[str, Any]) -> Checked:
     cluster = Maps()
     cluster.receive(SyncType.OSD_MAP, a_map(*pools))
-    return SnapshotRequestFactory(cluster.view)
+    return Checked("snapshot", SnapshotRequestFactory(cluster.view))
 
 
 def test_a_snapshot_is_created() -> None:
@@ -65,8 +66,8 @@ def test_pool_and_name_must_be_there() -> None:
     for attributes in ({"name": "x"}, {"pool": 1}, {"pool": 1, "name": "a\x00"}):
         with pytest.raises(Invalid):
             factory.create(attributes)
-    for pool in (9, "x", "1.5", -1):
-        with pytest.raises(NotFound):
+    for pool, error in ((9, NotFound), ("x", Invalid), ("1.5", Invalid), (-1, Invalid)):
+        with pytest.raises(error):
             factory.create({"pool": pool, "name": "monday"})
 
 

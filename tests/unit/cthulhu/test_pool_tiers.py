@@ -11,6 +11,7 @@ from cthulhu.errors import Conflict, Invalid
 from cthulhu.requests.expectations import all_hold
 from cthulhu.resources.cache_tier import RESOURCE, CacheTierRequestFactory
 
+from .checked_factory import Checked
 from .maps_only import Maps
 from .test_pool_factory import POOL, a_map
 from .world import as_osd_map
@@ -26,10 +27,10 @@ REMOVE_OVERLAY = ("osd tier remove-overlay", {"pool": "base"})
 REMOVE = ("osd tier remove", {"pool": "base", "tierpool": "cache"})
 
 
-def factory_for(*pools: dict[str, Any]) -> CacheTierRequestFactory:
+def factory_for(*pools: dict[str, Any]) -> Checked:
     cluster = Maps()
     cluster.receive(SyncType.OSD_MAP, a_map(*pools))
-    return CacheTierRequestFactory(cluster.view)
+    return Checked("cache_tier", CacheTierRequestFactory(cluster.view))
 
 
 def mode(name: str) -> Any:
@@ -125,7 +126,7 @@ def test_a_readonly_cache_is_not_flushed() -> None:
     "attributes",
     [
         {"mode": "fast"},
-        {"overlay": 1},
+        {"overlay": 2},
         {"hit_set_count": -1},
         {"hit_set_type": "exact"},
         {"pool": "base"},

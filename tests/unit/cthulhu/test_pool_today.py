@@ -11,6 +11,7 @@ from cthulhu.errors import Conflict, Invalid
 from cthulhu.requests.expectations import all_hold
 from cthulhu.resources.pool import RESOURCE, PoolRequestFactory
 
+from .checked_factory import Checked
 from .maps_only import Maps
 from .test_pool_factory import NEW, POOL, a_map, create, pool_set
 from .world import as_osd_map
@@ -18,15 +19,15 @@ from .world import as_osd_map
 PACIFIC = {"require_osd_release": "pacific"}
 
 
-def factory_for(pool: dict[str, Any], *others: dict[str, Any], **config: str) -> PoolRequestFactory:
+def factory_for(pool: dict[str, Any], *others: dict[str, Any], **config: str) -> Checked:
     """On a Pacific cluster of three OSDs that holds these pools."""
     cluster = Maps()
     cluster.receive(SyncType.OSD_MAP, a_map(pool, *others) | PACIFIC)
     cluster.receive(SyncType.CONFIG, config)
-    return PoolRequestFactory(cluster.view)
+    return Checked("pool", PoolRequestFactory(cluster.view))
 
 
-def commands(factory: PoolRequestFactory, **attributes: Any) -> list[Any]:
+def commands(factory: Checked, **attributes: Any) -> list[Any]:
     plan = factory.update(1, attributes)
     assert plan is not None
     return plan.commands
@@ -153,10 +154,11 @@ def test_too_many_placement_groups_per_osd_are_refused_in_the_monitors_words() -
         ({"target_size_ratio": float("nan")}, "target_size_ratio"),
         ({"target_size_ratio": -0.1}, "target_size_ratio"),
         ({"applications": "rbd"}, "applications"),
-        ({"applications": [""]}, "applications"),
+        ({"applications": [""]}, "applications.0"),
         ({"pg_num_min": 17}, "pg_num_min"),
         ({"pg_num_max": 15}, "pg_num_max"),
-        ({"nodelete": "yes"}, "nodelete"),
+        ({"applications": ["a\nb"]}, "applications"),
+        ({"nodelete": "maybe"}, "nodelete"),
         ({"allow_ec_overwrites": True}, "allow_ec_overwrites"),
         ({"fast_read": True}, "fast_read"),
         ({"crush_rule": "nowhere"}, "crush_rule"),

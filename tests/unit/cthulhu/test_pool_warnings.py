@@ -9,6 +9,7 @@ import pytest
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.resources.pool import PoolRequestFactory
 
+from .checked_factory import Checked
 from .maps_only import Maps
 from .test_pool_factory import POOL, a_map
 
@@ -50,7 +51,7 @@ def warned(
         a_map(POOL | (pool or {})) | {"crush": crush, "osds": osds, "require_osd_release": release},
     )
     cluster.receive(SyncType.CONFIG, {"mon_allow_pool_size_one": "true"})
-    factory = PoolRequestFactory(cluster.view)
+    factory = Checked("pool", PoolRequestFactory(cluster.view))
     new = {"name": "new", "pg_num": 8} | given
     plan = factory.create(new) if pool is None else factory.update(1, given)
     assert plan is not None

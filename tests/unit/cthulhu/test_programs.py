@@ -9,9 +9,15 @@ import pytest
 
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import CommandNotValid, Invalid
-from cthulhu.rados.command_lines import checked, parse
+from cthulhu.rados import command_lines
+from cthulhu.rados.command_lines import Program, checked
+from cthulhu.requests.factory import input_of
 
 from .maps_only import Maps
+
+
+def parse(command: Any) -> Program:
+    return command_lines.parse(input_of("cli", "POST", "", {"command": command}))
 
 
 @pytest.mark.parametrize(

@@ -14,6 +14,8 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from calamari_api.resources.crush_rule import StepInput
+
 from ...cluster.crush import Crush, CrushRule
 from ...cluster.crush_steps import parse
 from ...requests.crush_expectations import CrushRuleIs
@@ -130,7 +132,7 @@ def _hosts_with_osds(snapshot: ClusterSnapshot) -> set[str]:
 def _edit(snapshot: ClusterSnapshot, crush: Crush, rule: CrushRule, domain: str) -> Step:
     take, _, emit = rule.steps
     op = "choose_firstn" if domain == OSD else "chooseleaf_firstn"
-    edited = parse([take, {"op": op, "num": 0, "type": domain}, emit], crush)
+    edited = parse([StepInput(**take), StepInput(op, num=0, type=domain), StepInput(**emit)], crush)
     plan = Plan(
         kind="osd_map",
         headline=f"Placing {describe(domain)} in {snapshot.name}",

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from calamari_api.resources.crush_rule import StepInput
+
 from ...cluster.crush_steps import parse
 from ...cluster.osd_map import OsdMap
 from ...requests.plan import Command, Plan
@@ -69,11 +71,11 @@ def _why_no_sites(snapshot: ClusterSnapshot, osd_map: OsdMap, kind: str) -> str:
 
 def _rule(osd_map: OsdMap, kind: str) -> Command:
     """Two replicas on different hosts in each site."""
-    steps: list[dict[str, object]] = [
-        {"op": "take", "item_name": "default"},
-        {"op": "choose_firstn", "num": 0, "type": kind},
-        {"op": "chooseleaf_firstn", "num": 2, "type": "host"},
-        {"op": "emit"},
+    steps = [
+        StepInput("take", item_name="default"),
+        StepInput("choose_firstn", num=0, type=kind),
+        StepInput("chooseleaf_firstn", num=2, type="host"),
+        StepInput("emit"),
     ]
     return "calamari crush edit", {
         "rule": {"id": None, "name": RULE, "type": 1, "steps": parse(steps, osd_map.crush)}

@@ -6,6 +6,8 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from calamari_api.resources.flag import RESOURCE
+
 from ...cluster.osd_map import PART_FLAGS, OsdMap
 from ...errors import Invalid, NotFound
 from ...requests.expectations import Expectation, FlagIs
@@ -27,8 +29,6 @@ CLUSTER_FLAGS = (
     "nosnaptrim",
 )
 """Cluster-wide flags; `pause` stands for Ceph's pauserd and pausewr."""
-SCOPES = ("cluster", "host", "bucket", "class", "osd")
-_ID = re.compile(r"([a-z-]{1,32})(?:\.(host|bucket|class|osd)\.([A-Za-z0-9_.-]{1,255}))?")
 
 
 class ScopedFlag(NamedTuple):
@@ -54,10 +54,10 @@ class ScopedFlag(NamedTuple):
     @classmethod
     def of_id(cls, identifier: str) -> ScopedFlag:
         """Raises NotFound."""
-        match = _ID.fullmatch(identifier)
-        if match is None:
+        if not re.fullmatch(RESOURCE.id_pattern, identifier):
             raise NotFound.of("flag", identifier)
-        return cls(match[1], match[2] or "cluster", match[3] or "")
+        flag, *part = identifier.split(".", 2)
+        return cls(flag, *(part or ("cluster", "")))
 
     def is_set(self, osd_map: OsdMap) -> bool:
         return self._expectation(True).holds(osd_map)
@@ -107,8 +107,6 @@ def validated_flag(
 ) -> ScopedFlag:
     """Validate a flag and its target against the map. Raises Invalid."""
     known = CLUSTER_FLAGS if scope == "cluster" else sorted(PART_FLAGS)
-    if scope not in SCOPES:
-        raise Invalid(f"Must be one of {', '.join(SCOPES)}", field="scope")
     if flag not in known:
         of_what = "a cluster" if scope == "cluster" else "a part of a cluster"
         raise Invalid(f"Must be one of {', '.join(known)} for {of_what}", field="flag")

@@ -1,10 +1,10 @@
-"""A PATCH of an OSD: validation and commands."""
+"""Plans for changing an OSD's state, weights and device class."""
 
 from __future__ import annotations
 
-import re
-from dataclasses import dataclass
 from typing import Any
+
+from calamari_api.resources.osd import OsdUpdate
 
 from ...cluster.osd_map import Osd
 from ...cluster.view import ClusterView
@@ -18,68 +18,18 @@ from ...requests.expectations import (
 )
 from ...requests.plan import Command, Plan
 
-MAX_CRUSH_WEIGHT = 10_000.0
-"""In TiB, usually; the CRUSH map's fixed point ends at 65535 for a whole bucket."""
-_CLASS_NAME = re.compile(r"[A-Za-z0-9_.-]{1,64}")
-
-
-@dataclass(frozen=True)
-class _Number:
-    """A non-negative number; the monitors ignore differences below `step`."""
-
-    maximum: float
-    step: float
-
-    def problem(self, value: Any) -> str | None:
-        if isinstance(value, bool) or not isinstance(value, int | float):
-            return self._message
-        return None if 0 <= value <= self.maximum else self._message
-
-    @property
-    def _message(self) -> str:
-        return f"Must be a number from 0 to {self.maximum:g}"
-
-    def differs(self, value: Any, current: Any) -> bool:
-        return current is None or abs(value - current) > self.step
-
-
-class _Flag:
-    def problem(self, value: Any) -> str | None:
-        return None if isinstance(value, bool) else "Must be true or false"
-
-    def differs(self, value: Any, current: Any) -> bool:
-        return bool(value != current)
-
-
-class _ClassName:
-    def problem(self, value: Any) -> str | None:
-        if value is None or (isinstance(value, str) and _CLASS_NAME.fullmatch(value)):
-            return None
-        return "Must be a name of letters, digits, '_', '.' and '-', or null for none"
-
-    def differs(self, value: Any, current: Any) -> bool:
-        return bool(value != current)
-
-
-_FIELDS: dict[str, _Number | _Flag | _ClassName] = {
-    "in": _Flag(),
-    "up": _Flag(),
-    "reweight": _Number(1.0, REWEIGHT_STEP),
-    "crush_weight": _Number(MAX_CRUSH_WEIGHT, CRUSH_WEIGHT_STEP),
-    "device_class": _ClassName(),
-    "primary_affinity": _Number(1.0, REWEIGHT_STEP),
+STEPS = {
+    "reweight": REWEIGHT_STEP,
+    "crush_weight": CRUSH_WEIGHT_STEP,
+    "primary_affinity": REWEIGHT_STEP,
 }
+"""The monitors ignore smaller differences in these weights."""
 
 
-def plan_change(view: ClusterView, osd: Osd, attributes: dict[str, Any]) -> Plan | None:
-    """None when nothing differs. Raises Invalid with every field that is wrong."""
-    _check(attributes)
+def plan_change(view: ClusterView, osd: Osd, body: OsdUpdate) -> Plan | None:
+    """None when nothing differs. Raises Invalid."""
     current = _current(view, osd)
-    changes = {
-        name: value
-        for name, value in attributes.items()
-        if _FIELDS[name].differs(value, current[name])
-    }
+    changes = {key: it for key, it in body.given().items() if _differs(key, it, current[key])}
     if not changes:
         return None
     _check_changes(changes, current)
@@ -121,22 +71,16 @@ def _current(view: ClusterView, osd: Osd) -> dict[str, Any]:
     }
 
 
-def _check(attributes: dict[str, Any]) -> None:
-    errors: dict[str, list[str]] = {}
-    for name, value in attributes.items():
-        field = _FIELDS.get(name)
-        problem = "Not allowed during PATCH" if field is None else field.problem(value)
-        if problem:
-            errors[name] = [problem]
-    if errors:
-        raise Invalid.fields(errors)
+def _differs(key: str, value: Any, held: Any) -> bool:
+    is_weight = key in STEPS and held is not None
+    return bool(abs(value - held) > STEPS[key] if is_weight else value != held)
 
 
 def _check_changes(changes: dict[str, Any], current: dict[str, Any]) -> None:
     if changes.get("up") is True:
         raise Invalid("An OSD cannot be marked up: start its daemon on its host", field="up")
     if "in" in changes and changes["in"] != (changes.get("reweight", changes["in"]) > 0):
-        # To Ceph an OSD is out when its override weight is 0.
+        # In Ceph, an OSD is out when its override weight is 0.
         raise Invalid(
             "Must be above 0 for an OSD that is in, and 0 for one that is out", field="reweight"
         )
@@ -147,7 +91,7 @@ def _check_changes(changes: dict[str, Any], current: dict[str, Any]) -> None:
 def _steps(
     osd_id: int, name: str, key: str, value: Any, current: dict[str, Any]
 ) -> list[tuple[str, Command]]:
-    """Headline and command of each step of one change. Ceph requires weights as JSON floats."""
+    """Headline and command of each step of one change."""
     ids: dict[str, Any] = {"ids": [str(osd_id)]}
     arguments: dict[str, Any]
     match key:
@@ -157,14 +101,14 @@ def _steps(
         case "up":
             return [(f"Marking {name} down", ("osd down", ids))]
         case "reweight":
-            arguments = {"id": osd_id, "weight": float(value)}
+            arguments = {"id": osd_id, "weight": value}
             return [(f"Re-weighting {name} to {value:.1%}", ("osd reweight", arguments))]
         case "crush_weight":
-            arguments = {"name": f"osd.{osd_id}", "weight": float(value)}
+            arguments = {"name": f"osd.{osd_id}", "weight": value}
             headline = f"Setting the CRUSH weight of {name} to {value:g}"
             return [(headline, ("osd crush reweight", arguments))]
         case "primary_affinity":
-            arguments = {"id": osd_id, "weight": float(value)}
+            arguments = {"id": osd_id, "weight": value}
             headline = f"Setting the primary affinity of {name} to {value:.1%}"
             return [(headline, ("osd primary-affinity", arguments))]
     return _class_steps(osd_id, name, value, current["device_class"])

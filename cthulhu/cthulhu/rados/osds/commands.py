@@ -1,23 +1,25 @@
-"""OSD commands: scrubs while it is up; lost, destroy and purge while it is down; move always."""
+"""Plans for an OSD's commands. Scrubs need it to be up; lost, destroy and purge need it down."""
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any
+
+from calamari_api.resources import osd as api
 
 from ...cluster.crush_moves import bucket_named, placing, staying
 from ...cluster.osd_map import Osd
-from ...cluster.view import ClusterView
-from ...errors import Conflict, Invalid
+from ...errors import Conflict
 from ...requests.crush_expectations import OsdInBucket
+from ...requests.factory import RequestFactory
 from ...requests.osd_expectations import OsdDestroyed, OsdGone, OsdLost
 from ...requests.plan import Command, Plan
 from ...requests.query_expectations import OptionIs
+from .changes import plan_change
 from .safety import reason_not_to_destroy
 
 SCRUBS = ("scrub", "deep_scrub", "repair")
-REMOVALS = ("lost", "destroy", "purge")
-MOVE = "move"
-MORE = (*REMOVALS, MOVE)
+MORE = tuple(name for name in api.RESOURCE.commands if name not in SCRUBS)
 """The commands that the original did not have."""
 
 
@@ -27,75 +29,77 @@ def valid_scrubs(osd: Osd) -> tuple[str, ...]:
 
 def valid_more(osd: Osd) -> tuple[str, ...]:
     if osd.up:
-        return (MOVE,)
-    return ("purge", MOVE) if osd.destroyed else MORE
+        return ("move",)
+    return ("purge", "move") if osd.destroyed else MORE
 
 
-def plan_command(
-    view: ClusterView, osd: Osd, command: str, arguments: dict[str, Any]
-) -> Plan | None:
-    """None when nothing would change. Raises Invalid, Conflict, and what `view.ask` raises."""
-    name = f"{view.name}-osd.{osd.id}"
-    if command in SCRUBS:
+class OsdRequestFactory(RequestFactory):
+    commands = api.RESOURCE.commands
+
+    def update(self, osd_id: int, body: api.OsdUpdate) -> Plan | None:
+        return plan_change(self.view, self._osd(osd_id), body)
+
+    def valid_commands(self, osd_ids: Iterable[int]) -> dict[int, list[str]]:
+        return {osd.id: [*valid_scrubs(osd), *valid_more(osd)] for osd in map(self._osd, osd_ids)}
+
+    def scrub(self, osd_id: int) -> Plan:
+        return self._initiate(osd_id, "scrub")
+
+    def deep_scrub(self, osd_id: int) -> Plan:
+        return self._initiate(osd_id, "deep-scrub")
+
+    def repair(self, osd_id: int) -> Plan:
+        return self._initiate(osd_id, "repair")
+
+    def lost(self, osd_id: int, body: api.OsdLost) -> Plan:
         return Plan(
-            kind="rados",
-            headline=f"Initiating {command.replace('_', ' ')} on {name}",
-            commands=[(f"osd {command.replace('_', '-')}", {"who": str(osd.id)})],
+            kind="osd_map",
+            headline=f"Declaring {self._name(osd_id)} lost",
+            commands=[("osd lost", {"id": osd_id, "yes_i_really_mean_it": True})],
+            expect=[OsdLost(id=osd_id, after=self._osd(osd_id).lost_at)],
         )
-    if command == "lost":
-        return _lost(view, osd, name, arguments)
-    if command == MOVE:
-        return _move(view, osd, name, arguments["to"])
-    return _checked_removal(view, osd, name, command, arguments)
 
+    def destroy(self, osd_id: int, body: api.OsdEnd) -> Plan:
+        return self._remove(self._osd(osd_id), "destroy", body.force)
 
-def _move(view: ClusterView, osd: Osd, name: str, to: dict[str, str]) -> Plan | None:
-    """Move the OSD into a bucket, leaving the bucket's other items alone."""
-    crush = view.osd_map.crush
-    bucket = bucket_named(crush, to)
-    place = f"{bucket.type_name}={bucket.name}"
-    command = placing(crush, osd.id, None, place, bucket)
-    if command is None:
-        return None
-    [(prefix, where)] = staying(view.osd_map, [osd.id], crush.location(bucket.id))
-    return Plan(
-        kind="osd_map",
-        headline=f"Moving {name} to {bucket.type_name} {bucket.name}",
-        commands=[command, (prefix, where)],
-        expect=[OsdInBucket(osd=osd.id, bucket=bucket.id)],
-        asks=[OptionIs(where["who"], where["name"], where.get("value"))],
-    )
+    def purge(self, osd_id: int, body: api.OsdEnd) -> Plan:
+        return self._remove(self._osd(osd_id), "purge", body.force)
 
-
-def _lost(view: ClusterView, osd: Osd, name: str, arguments: dict[str, Any]) -> Plan:
-    if arguments.get("confirm") is not True:
-        raise Invalid(
-            "Must be true: to declare an OSD lost can mean real, permanent loss of data",
-            field="confirm",
+    def move(self, osd_id: int, body: api.OsdMove) -> Plan | None:
+        """Leaves the bucket's other items alone."""
+        crush = self.view.osd_map.crush
+        bucket = bucket_named(crush, body.to)
+        command = placing(crush, osd_id, None, f"{bucket.type_name}={bucket.name}", bucket)
+        if command is None:
+            return None
+        [(prefix, where)] = staying(self.view.osd_map, [osd_id], crush.location(bucket.id))
+        return Plan(
+            kind="osd_map",
+            headline=f"Moving {self._name(osd_id)} to {bucket.type_name} {bucket.name}",
+            commands=[command, (prefix, where)],
+            expect=[OsdInBucket(osd=osd_id, bucket=bucket.id)],
+            asks=[OptionIs(where["who"], where["name"], where.get("value"))],
         )
-    return Plan(
-        kind="osd_map",
-        headline=f"Declaring {name} lost",
-        commands=[("osd lost", {"id": osd.id, "yes_i_really_mean_it": True})],
-        expect=[OsdLost(id=osd.id, after=osd.lost_at)],
-    )
 
+    def _initiate(self, osd_id: int, verb: str) -> Plan:
+        headline = f"Initiating {verb.replace('-', ' ')} on {self._name(osd_id)}"
+        command: Command = (f"osd {verb}", {"who": str(osd_id)})
+        return Plan(kind="rados", headline=headline, commands=[command])
 
-def _checked_removal(
-    view: ClusterView, osd: Osd, name: str, command: str, arguments: dict[str, Any]
-) -> Plan:
-    """The mgr runs destroy and purge, and checks again that they are safe.
+    def _remove(self, osd: Osd, command: str, force: bool) -> Plan:
+        """The mgr runs destroy and purge, and checks again that they are safe.
 
-    It treats `yes_i_really_mean_it` as `force`, so it is never sent.
-    """
-    force = arguments.get("force", False)
-    if not isinstance(force, bool):
-        raise Invalid("Must be true or false", field="force")
-    if not force:
-        why = reason_not_to_destroy(view, osd.id)
-        if why is not None:
+        It treats `yes_i_really_mean_it` as `force`, so that is never sent.
+        """
+        if not force and (why := reason_not_to_destroy(self.view, osd.id)) is not None:
             raise Conflict(f"{why} (force: true overrides this)", field="force")
-    return plan_removal(osd, name, command, force)
+        return plan_removal(osd, self._name(osd.id), command, force)
+
+    def _osd(self, osd_id: int) -> Osd:
+        return self.view.osd_map.osd_by_id[osd_id]
+
+    def _name(self, osd_id: int) -> str:
+        return f"{self.view.name}-osd.{osd_id}"
 
 
 def plan_removal(osd: Osd, name: str, command: str, force: bool) -> Plan:

@@ -56,7 +56,11 @@ class CacheRunner(CancellableRunner):
 
     def _interrupted_status(self) -> str:
         left = self._objects_left()
-        objects = "what it had not written back is" if left is None else f"{left} objects are"
+        objects = (
+            "the objects that it had not written back are"
+            if left is None
+            else f"{left} objects are"
+        )
         return f"the flush was ended, and {objects} still in the cache, which takes no new ones"
 
     @property

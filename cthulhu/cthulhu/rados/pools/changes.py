@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from typing import Any
+
+import msgspec
+
+from calamari_api.resources import pool as api
 
 from ...cluster.pool_attributes import current
 from ...requests.expectations import Expectation
@@ -12,34 +15,29 @@ from ...requests.plan import Command, Plan
 from ...requests.pool_expectations import PoolExists, PoolGone, PoolIs
 from .commands import changes_for_new, changes_of, commands_for
 from .deletion import check_deletion, check_dependents, deletion_of
+from .sizes import rule_of
 from .validation import check_change, check_new
 from .warnings import pool_warnings
 
-COMMANDS = ("remove",)
-
 
 class PoolRequestFactory(RequestFactory):
-    def create(self, attributes: dict[str, Any]) -> Plan | None:
-        check_new(self.view, attributes)
-        name = attributes["name"]
-        kind = attributes.get("type") or "replicated"
-        arguments: dict[str, Any] = {
-            "pool": name,
-            "pg_num": attributes["pg_num"],
-            "pool_type": kind,
-        }
-        if attributes.get("size") is not None:
-            # Set at creation: its rule may not allow the default size.
-            arguments["size"] = attributes["size"]
-        if attributes.get("size") == 1:
+    commands = api.RESOURCE.commands
+
+    def create(self, body: api.PoolCreate) -> Plan | None:
+        check_new(self.view, body)
+        name = body.name
+        arguments: dict[str, Any] = {"pool": name, "pg_num": body.pg_num, "pool_type": body.type}
+        if body.size:
+            # The size is set at creation, because the rule may not allow the default size.
+            arguments["size"] = body.size
+        if body.size == 1:
             arguments["yes_i_really_mean_it"] = True
-        if kind == "erasure" and attributes.get("erasure_code_profile"):
-            arguments["erasure_code_profile"] = attributes["erasure_code_profile"]
-        rule = self._rule_name(attributes)
-        if rule is not None:
-            arguments["rule"] = rule
+        if body.erasure_code_profile:
+            arguments["erasure_code_profile"] = body.erasure_code_profile
+        if rule := rule_of(self.view.osd_map, body, None):
+            arguments["rule"] = rule.rule_name
         commands: list[Command] = [("osd pool create", arguments)]
-        changes = changes_for_new(self.view, attributes)
+        changes = changes_for_new(self.view, body)
         commands += commands_for(self.view, name, changes, {})
         expect: list[Expectation] = [PoolExists(name)]
         if changes:
@@ -49,14 +47,14 @@ class PoolRequestFactory(RequestFactory):
             headline=f"Creating pool '{name}'",
             commands=commands,
             expect=expect,
-            note={"pg_num": attributes["pg_num"]},
-            warnings=pool_warnings(self.view, attributes, None),
+            note={"pg_num": body.pg_num},
+            warnings=pool_warnings(self.view, body, None),
         )
 
-    def update(self, pool_id: int, attributes: dict[str, Any]) -> Plan | None:
+    def update(self, pool_id: int, body: api.PoolUpdate) -> Plan | None:
         pool = self.view.osd_map.pool_by_id[pool_id]
-        check_change(self.view, attributes, pool)
-        changes = changes_of(self.view, attributes, pool)
+        check_change(self.view, body, pool)
+        changes = changes_of(self.view, body, pool)
         if not changes:
             return None
         commands = commands_for(self.view, pool.name, changes, current(pool))
@@ -64,7 +62,7 @@ class PoolRequestFactory(RequestFactory):
         follows = {"pgp_num"} if "pg_num" in changes else set()
         values = {name: value for name, value in changes.items() if name not in follows}
         expect: list[Expectation] = [PoolIs(values=values, id=pool_id)]
-        warnings = pool_warnings(self.view, changes, pool)
+        warnings = pool_warnings(self.view, msgspec.convert(changes, api.PoolUpdate), pool)
         if "pg_num" in changes:
             grows = changes["pg_num"] > pool.pg_num_goal
             verb, kind = ("Growing", "pg_create") if grows else ("Shrinking", "pg_merge")
@@ -79,27 +77,18 @@ class PoolRequestFactory(RequestFactory):
         )
 
     def delete(self, pool_id: int) -> Plan | None:
-        return self.apply(pool_id, "remove", {})
+        return self.remove(pool_id, api.PoolRemove())
 
-    def valid_commands(self, pool_ids: Iterable[int]) -> dict[int, list[str]]:
-        return {pool_id: list(COMMANDS) for pool_id in pool_ids}
-
-    def apply(self, pool_id: int, command: str, arguments: dict[str, Any]) -> Plan | None:
+    def remove(self, pool_id: int, body: api.PoolRemove) -> Plan | None:
         pool = self.view.osd_map.pool_by_id[pool_id]
         check_deletion(self.view, pool)
-        check_dependents(self.view, pool, arguments.get("force") is True)
+        check_dependents(self.view, pool, body.force)
         return Plan(
             kind="osd_map",
             headline=f"Deleting pool '{pool.name}'",
             commands=[deletion_of(pool)],
             expect=[PoolGone(pool_id)],
         )
-
-    def _rule_name(self, attributes: dict[str, Any]) -> str | None:
-        name = attributes.get("crush_rule")
-        if name is None and attributes.get("crush_ruleset") is not None:
-            name = self.view.osd_map.rule_by_id[attributes["crush_ruleset"]].rule_name
-        return name
 
 
 def _listed(value: Any) -> str:

@@ -1,12 +1,14 @@
-"""From a pool's requested attributes to the changes, and to mon commands in a safe order."""
+"""Finds which settings of a pool change, and puts their commands in a safe order."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from typing import Any
 
+from calamari_api.resources.pool import PoolCreate, PoolUpdate
+
 from ...cluster.osd_map import Pool
-from ...cluster.pool_attributes import FLAGS, OPTIONS, PERMANENT, QUOTAS, RATIOS, current
+from ...cluster.pool_attributes import FLAGS, OPTIONS, PERMANENT, QUOTAS, current
 from ...cluster.view import ClusterView
 from ...requests.plan import Command
 from .sizes import min_size
@@ -25,25 +27,22 @@ NEW_POOL_DEFAULTS: dict[str, Any] = {
 they are always set when requested."""
 
 
-def changes_for_new(view: ClusterView, attributes: dict[str, Any]) -> dict[str, Any]:
+def changes_for_new(view: ClusterView, body: PoolCreate) -> dict[str, Any]:
     """What to set after `osd pool create`."""
-    requested = _normalized(view, attributes)
+    requested = _normalized(view, body)
     for name in ("name", "pg_num", "pgp_num", "type", "erasure_code_profile", "crush_ruleset"):
         requested.pop(name, None)
-    requested.pop("crash_replay_interval", None)
-    if attributes.get("type") != "erasure" and ("size" in requested or "min_size" in requested):
+    if body.type != "erasure" and ("size" in requested or "min_size" in requested):
         requested["min_size"] = min_size(view, requested.get("min_size"), requested.get("size"))
     return {
         name: value for name, value in requested.items() if NEW_POOL_DEFAULTS.get(name) != value
     }
 
 
-def changes_of(view: ClusterView, attributes: dict[str, Any], pool: Pool) -> dict[str, Any]:
+def changes_of(view: ClusterView, body: PoolUpdate, pool: Pool) -> dict[str, Any]:
     """The attributes that differ from the pool's."""
     held = current(pool)
-    requested = _normalized(view, attributes)
-    # Ceph no longer has the interval: there is nothing to change.
-    requested.pop("crash_replay_interval", None)
+    requested = _normalized(view, body)
     if "min_size" in requested:
         requested["min_size"] = min_size(
             view, requested["min_size"], requested.get("size", pool.size)
@@ -53,23 +52,21 @@ def changes_of(view: ClusterView, attributes: dict[str, Any], pool: Pool) -> dic
         # Since Octopus, setting size resets min_size to its default.
         kept = requested.get("min_size", pool.min_size)
         changes["min_size"] = min_size(view, kept, changes["size"])
-    autoscaled = pool.pg_autoscale_mode == "on" and "pg_autoscale_mode" not in requested
+    autoscaled = pool.pg_autoscale_mode == "on" and not body.pg_autoscale_mode
     if "pg_num" in changes and autoscaled:
         # The autoscaler would undo the new pg_num; in `warn` mode it only advises.
         changes["pg_autoscale_mode"] = "warn"
     return changes
 
 
-def _normalized(view: ClusterView, attributes: dict[str, Any]) -> dict[str, Any]:
-    """Without nulls; the CRUSH rule by its id, numbers and lists as the map has them."""
-    requested = {name: value for name, value in attributes.items() if value is not None}
-    rule = requested.pop("crush_rule", None)
-    if rule is not None:
+def _normalized(view: ClusterView, body: PoolUpdate) -> dict[str, Any]:
+    """The settings in the form of `pool_attributes.current`, which has the rule's id."""
+    requested = body.given()
+    requested.pop("crash_replay_interval", None)  # Ceph no longer has it
+    if rule := requested.pop("crush_rule", None):
         requested["crush_ruleset"] = view.osd_map.rule_by_name[rule].rule_id
-    if "applications" in requested:
-        requested["applications"] = sorted(set(requested["applications"]))
-    for name in RATIOS.keys() & requested.keys():
-        requested[name] = float(requested[name])
+    if body.applications:
+        requested["applications"] = sorted(set(body.applications))
     return requested
 
 

@@ -31,9 +31,7 @@ def deletion_of(pool: Pool) -> Command:
 def check_deletion(view: ClusterView, pool: Pool) -> None:
     """Raises Conflict for `nodelete`, a cache tier, or a cluster that forbids pool deletion."""
     if "nodelete" in pool.flags:
-        raise Conflict(
-            f"The flag nodelete of pool {pool.name} forbids it: set nodelete to false first"
-        )
+        raise Conflict(f"Pool {pool.name} has the flag nodelete: set nodelete to false first")
     names = {other.id: other.name for other in view.osd_map.pools}
     if pool.tier_of >= 0:
         base = names.get(pool.tier_of, str(pool.tier_of))
@@ -49,7 +47,7 @@ def check_dependents(view: ClusterView, pool: Pool, force: bool) -> None:
     """Raises InUse. Ceph deletes no pool of a file system, so `force` does not help there."""
     identifier, what = str(pool.id), f"Pool {pool.name}"
     for system in dependents.damaged(view, "pool", identifier, ["filesystem"]).dependents:
-        other_way = ", or take the pool from it (ceph fs rm_data_pool)" * (
+        other_way = ", or remove the pool from it (ceph fs rm_data_pool)" * (
             system.relation == "data"
         )
         raise InUse(f"{what} is in use by {system.label}: delete that first{other_way}")

@@ -5,25 +5,19 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import Any
+
+from calamari_api.inputs import UNSET
+from calamari_api.resources.erasure_profile import MAX_CHUNKS, ErasureProfileCreate
 
 from ...cluster.osd_map import OsdMap
 from ...cluster.view import ClusterView
 from ...errors import NotReady
-
-Errors = dict[str, list[str]]
-Parameters = dict[str, Any]
+from .sizes import Errors
 
 CRUSH = ("crush_root", "crush_failure_domain", "crush_device_class")
-NUMBERS = ("k", "m", "l", "c", "d", "w", "packetsize", "stripe_unit")
-TEXTS = ("plugin", "technique", "mapping", "layers", "scalar_mds", "crush_locality", "crush_steps")
-FIELDS = (*NUMBERS, *TEXTS, *CRUSH)
-
-MAX_CHUNKS = 254
 WORD_SIZES = (8, 16, 32)
-SCALAR_PLUGINS = ("jerasure", "isa", "shec")
-"""The plugins that clay can use as `scalar_mds`."""
 RAID6 = ("reed_sol_r6_op", "liberation", "blaum_roth", "liber8tion")
 """Techniques of jerasure that compute exactly two coding chunks."""
 OPTIMIZED_STRIPE_UNIT = 4096
@@ -34,10 +28,11 @@ JERASURE = ("reed_sol_van", "cauchy_orig", "cauchy_good", *RAID6)
 class Plugin:
     """A plugin's techniques, additional parameters and checks."""
 
+    check: Callable[[ErasureProfileCreate, int, int, Errors], None]
+    """Gets the profile, k and m (0 if omitted), and adds to the errors."""
     techniques: tuple[str, ...] = ()
     parameters: tuple[str, ...] = ()
     required: tuple[str, ...] = ("k", "m")
-    check: Callable[[Parameters, Errors], None] = field(default=lambda parameters, errors: None)
 
     @property
     def known(self) -> set[str]:
@@ -51,8 +46,8 @@ def ceph_name(name: str) -> str:
 
 
 def default_plugin(view: ClusterView) -> str:
-    """What `ceph osd erasure-code-profile set` takes. The profile `default` only tells what that
-    was when the cluster was created."""
+    """The plugin that `ceph osd erasure-code-profile set` uses by default. The profile `default`
+    only shows which one that was when the cluster was created."""
     try:
         option = str(view.config.get("osd_pool_default_erasure_code_profile", ""))
     except NotReady:
@@ -62,14 +57,17 @@ def default_plugin(view: ClusterView) -> str:
     return str(view.osd_map.erasure_code_profiles.get("default", {}).get("plugin", "jerasure"))
 
 
-def plugin_for(osd_map: OsdMap, parameters: Parameters, default: str) -> str:
-    """For parameters that name none: the default, unless they were written for jerasure and the
-    default cannot take them."""
-    fits_jerasure = parameters.keys() <= PLUGINS["jerasure"].known and (
-        parameters.get("technique") in (None, *JERASURE)
+def parameters_of(profile: ErasureProfileCreate) -> dict[str, Any]:
+    return {key: value for key, value in profile.given().items() if key not in ("name", "force")}
+
+
+def plugin_for(osd_map: OsdMap, profile: ErasureProfileCreate, default: str) -> str:
+    """For a profile that names no plugin: the default, unless the parameters were written for
+    jerasure and the default cannot take them."""
+    fits_jerasure = parameters_of(profile).keys() <= RULES["jerasure"].known and (
+        profile.technique in (UNSET, *JERASURE)
     )
-    refused = check_parameters(osd_map, parameters | {"plugin": default})
-    return "jerasure" if refused and fits_jerasure else default
+    return "jerasure" if fits_jerasure and errors_of(osd_map, profile, default) else default
 
 
 def why_not_optimized(osd_map: OsdMap, profile_name: str) -> str | None:
@@ -92,69 +90,53 @@ def why_not_optimized(osd_map: OsdMap, profile_name: str) -> str | None:
     return None
 
 
-def check_parameters(osd_map: OsdMap, parameters: Parameters) -> Errors:
-    """What is wrong with a profile's parameters, by field; nulls count as not given."""
-    given = {name: value for name, value in parameters.items() if value is not None}
-    errors: Errors = {}
-    _check_types(given, errors)
-    name = given.get("plugin", "jerasure")
-    plugin = PLUGINS.get(name) if "plugin" not in errors else None
+def errors_of(osd_map: OsdMap, profile: ErasureProfileCreate, name: str) -> Errors:
+    """What is wrong with the profile's parameters for the plugin of that name, by field."""
+    plugin, given = RULES.get(name), parameters_of(profile)
     if plugin is None:
-        errors.setdefault("plugin", [f"Must be one of {', '.join(PLUGINS)}"])
-        return errors
-    for wrong in sorted(given.keys() - plugin.known):
-        errors.setdefault(wrong, [f"The plugin {name} has no such parameter"])
-    technique = given.get("technique")
-    if plugin.techniques and technique is not None and technique not in plugin.techniques:
-        errors.setdefault("technique", [f"Must be one of {', '.join(plugin.techniques)}"])
+        return {"plugin": [f"Required, because the cluster's default, {name}, is not supported"]}
+    errors = {
+        wrong: [f"The plugin {name} has no such parameter"]
+        for wrong in sorted(given.keys() - plugin.known)
+    }
+    if plugin.techniques and profile.technique not in (UNSET, *plugin.techniques):
+        errors["technique"] = [f"Must be one of {', '.join(plugin.techniques)}"]
     for needed in plugin.required:
         if needed not in given:
-            errors.setdefault(needed, [f"Required for the plugin {name}"])
+            errors[needed] = [f"Required for the plugin {name}"]
     if not errors:
-        if "k" in given and given["k"] < 2:
+        k, m = profile.k or 0, profile.m or 0
+        if k == 1:
             errors["k"] = ["Must be at least 2"]
-        elif given.get("k", 0) + given.get("m", 0) > MAX_CHUNKS:
+        elif k + m > MAX_CHUNKS:
             errors["m"] = [f"k + m must be at most {MAX_CHUNKS}"]
         else:
-            plugin.check(given, errors)
+            plugin.check(profile, k, m, errors)
             if name == "clay" and osd_map.is_at_least("tentacle"):
-                _clay_of_tentacle(given, errors)
-    _check_crush(osd_map, given, errors)
+                _clay_of_tentacle(profile, k, m, errors)
+    _check_crush(osd_map, profile, errors)
     return errors
 
 
-def _check_types(given: Parameters, errors: Errors) -> None:
-    for name, value in given.items():
-        if name in NUMBERS:
-            if isinstance(value, bool) or not isinstance(value, int) or not 0 < value < 2**31:
-                errors[name] = ["Must be a whole number, at least 1"]
-        elif name in FIELDS and not (
-            isinstance(value, str) and 0 < len(value) <= 4096 and value.isprintable()
-        ):
-            errors[name] = ["Must be a non-empty string without control characters"]
-
-
-def _check_crush(osd_map: OsdMap, given: Parameters, errors: Errors) -> None:
-    types = {kind.name for kind in osd_map.crush.types}
+def _check_crush(osd_map: OsdMap, profile: ErasureProfileCreate, errors: Errors) -> None:
     for name in ("crush_failure_domain", "crush_locality"):
-        if name not in errors and name in given and given[name] not in types:
-            errors[name] = [f"The CRUSH map has no type {given[name]}"]
+        if (kind := getattr(profile, name)) and kind not in osd_map.crush.type_by_name:
+            errors.setdefault(name, [f"The CRUSH map has no type {kind}"])
     buckets = {bucket.name for bucket in osd_map.crush.buckets}
     # A class has a shadow tree, whose buckets are called `default~ssd`.
     classes = {name.partition("~")[2] for name in buckets}
-    root, device_class = given.get("crush_root"), given.get("crush_device_class")
+    root, device_class = profile.crush_root, profile.crush_device_class
     if root and root not in buckets:
-        errors.setdefault("crush_root", [f"The CRUSH map has no bucket {root}"])
+        errors["crush_root"] = [f"The CRUSH map has no bucket {root}"]
     if device_class and device_class not in classes:
-        errors.setdefault("crush_device_class", [f"No OSD has the device class {device_class}"])
+        errors["crush_device_class"] = [f"No OSD has the device class {device_class}"]
 
 
-def _jerasure(given: Parameters, errors: Errors) -> None:
-    technique = given.get("technique", "reed_sol_van")
-    k, m, w = given["k"], given["m"], given.get("w")
+def _jerasure(profile: ErasureProfileCreate, k: int, m: int, errors: Errors) -> None:
+    technique, w = profile.technique or "reed_sol_van", profile.w
     if technique in RAID6 and m != 2:
         errors["m"] = [f"Must be 2 for the technique {technique}"]
-    if technique in ("reed_sol_van", "reed_sol_r6_op") and w not in (None, *WORD_SIZES):
+    if technique in ("reed_sol_van", "reed_sol_r6_op") and w not in (UNSET, *WORD_SIZES):
         errors["w"] = ["Must be 8, 16 or 32"]
     if technique in ("liberation", "blaum_roth"):
         width = w or 7
@@ -165,26 +147,18 @@ def _jerasure(given: Parameters, errors: Errors) -> None:
         elif k > width:
             errors["k"] = [f"Must be at most w, {width}"]
     if technique == "liber8tion":
-        if w not in (None, 8):
+        if w not in (UNSET, 8):
             errors["w"] = ["Must be 8 for the technique liber8tion"]
         if k > 8:
             errors["k"] = ["Must be at most 8 for the technique liber8tion"]
-    _check_packets(given, technique, errors)
-
-
-def _check_packets(given: Parameters, technique: str, errors: Errors) -> None:
-    size = given.get("packetsize")
-    if size is None:
-        return
-    if technique.startswith("reed_sol"):
+    if profile.packetsize and technique.startswith("reed_sol"):
         errors["packetsize"] = [f"The technique {technique} has no packets"]
-    elif size % 4:
+    elif profile.packetsize and profile.packetsize % 4:
         errors["packetsize"] = ["Must be a multiple of 4"]
 
 
-def _isa(given: Parameters, errors: Errors) -> None:
-    k, m = given["k"], given["m"]
-    if given.get("technique", "reed_sol_van") != "reed_sol_van":
+def _isa(profile: ErasureProfileCreate, k: int, m: int, errors: Errors) -> None:
+    if profile.technique not in (UNSET, "reed_sol_van"):
         return
     if k > 32:
         errors["k"] = ["Must be at most 32 for reed_sol_van"]
@@ -194,21 +168,20 @@ def _isa(given: Parameters, errors: Errors) -> None:
         errors["k"] = ["Must be at most 21 for reed_sol_van with m=4"]
 
 
-def _lrc(given: Parameters, errors: Errors) -> None:
-    short = [name for name in ("k", "m", "l") if name in given]
-    long = [name for name in ("mapping", "layers", "crush_steps") if name in given]
-    if short and long:
-        errors[long[0]] = ["Give either k, m and l, or mapping and layers"]
-    elif short:
-        for name in ("k", "m", "l"):
-            if name not in given:
-                errors[name] = ["k, m and l must be given together"]
-        if not errors:
-            _lrc_groups(given["k"], given["m"], given["l"], errors)
-    else:
+def _lrc(profile: ErasureProfileCreate, k: int, m: int, errors: Errors) -> None:
+    long = [name for name in ("mapping", "layers", "crush_steps") if getattr(profile, name)]
+    if not (k or m or profile.l):
         for name in ("mapping", "layers"):
-            if name not in given:
-                errors[name] = ["Required where k, m and l are not given"]
+            if name not in long:
+                errors[name] = ["Required unless k, m and l are given"]
+    elif long:
+        errors[long[0]] = ["Give either k, m and l, or mapping and layers"]
+    elif k and m and profile.l:
+        _lrc_groups(k, m, profile.l, errors)
+    else:
+        for name in ("k", "m", "l"):
+            if not getattr(profile, name):
+                errors[name] = ["k, m and l must be given together"]
 
 
 def _lrc_groups(k: int, m: int, locality: int, errors: Errors) -> None:
@@ -221,9 +194,8 @@ def _lrc_groups(k: int, m: int, locality: int, errors: Errors) -> None:
             errors[name] = [f"Must be a multiple of (k + m) / l, {groups}"]
 
 
-def _shec(given: Parameters, errors: Errors) -> None:
-    k, m, c = given["k"], given["m"], given["c"]
-    if c > m:
+def _shec(profile: ErasureProfileCreate, k: int, m: int, errors: Errors) -> None:
+    if profile.c and profile.c > m:
         errors["c"] = ["Must be less than or equal to m"]
     if m > k:
         errors["m"] = ["Must be less than or equal to k"]
@@ -231,23 +203,19 @@ def _shec(given: Parameters, errors: Errors) -> None:
         errors["k"] = ["Must be at most 12"]
     elif k + m > 20:
         errors["m"] = ["k + m must be at most 20"]
-    if given.get("w") not in (None, *WORD_SIZES):
+    if profile.w not in (UNSET, *WORD_SIZES):
         errors["w"] = ["Must be 8, 16 or 32"]
 
 
-def _clay(given: Parameters, errors: Errors) -> None:
-    k, m, d = given["k"], given["m"], given.get("d")
-    if d is not None and not k <= d <= k + m - 1:
+def _clay(profile: ErasureProfileCreate, k: int, m: int, errors: Errors) -> None:
+    if profile.d and not k <= profile.d <= k + m - 1:
         errors["d"] = [f"Must be between {k} and {k + m - 1}"]
-    if given.get("scalar_mds", "jerasure") not in SCALAR_PLUGINS:
-        errors["scalar_mds"] = [f"Must be one of {', '.join(SCALAR_PLUGINS)}"]
 
 
-def _clay_of_tentacle(given: Parameters, errors: Errors) -> None:
-    k, m = given["k"], given["m"]
+def _clay_of_tentacle(profile: ErasureProfileCreate, k: int, m: int, errors: Errors) -> None:
     if m < 2:
         errors["m"] = ["Must be at least 2 for the plugin clay in this release of Ceph"]
-    elif not k < given.get("d", k + 1) < k + m:
+    elif not k < (profile.d or k + 1) < k + m:
         errors["d"] = [f"Must be between {k + 1} and {k + m - 1}"]
 
 
@@ -255,18 +223,10 @@ def _is_prime(number: int) -> bool:
     return number > 1 and all(number % factor for factor in range(2, int(number**0.5) + 1))
 
 
-PLUGINS = {
-    "jerasure": Plugin(JERASURE, ("w", "packetsize"), check=_jerasure),
-    "isa": Plugin(("reed_sol_van", "cauchy"), check=_isa),
-    "lrc": Plugin(
-        parameters=("l", "mapping", "layers", "crush_steps", "crush_locality"),
-        required=(),
-        check=_lrc,
-    ),
-    "shec": Plugin(("single", "multiple"), ("c", "w"), ("k", "m", "c"), _shec),
-    "clay": Plugin(
-        (*JERASURE, "cauchy", "single", "multiple"),
-        ("d", "scalar_mds"),
-        check=_clay,
-    ),
+RULES = {
+    "jerasure": Plugin(_jerasure, JERASURE, ("w", "packetsize")),
+    "isa": Plugin(_isa, ("reed_sol_van", "cauchy")),
+    "lrc": Plugin(_lrc, (), ("l", "mapping", "layers", "crush_steps", "crush_locality"), ()),
+    "shec": Plugin(_shec, ("single", "multiple"), ("c", "w"), ("k", "m", "c")),
+    "clay": Plugin(_clay, (*JERASURE, "cauchy", "single", "multiple"), ("d", "scalar_mds")),
 }

@@ -76,7 +76,7 @@ class PgCreating(OsdMapModifying):
 
 class PgMerging(PgCreating):
     """Complete when pg_num has come down to its goal: the mgr merges one placement group after
-    another, each when it is clean, so a big step takes its time."""
+    another, each when it is clean, so a large decrease takes long."""
 
     name = "pg_merge"
     interrupted = "PG merging interrupted"

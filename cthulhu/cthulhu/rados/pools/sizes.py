@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from typing import Any
+from calamari_api.inputs import UNSET
+from calamari_api.resources.pool import PoolCreate, PoolUpdate
 
 from ...cluster.crush import CrushRule
 from ...cluster.osd_map import OsdMap, Pool
-from ...cluster.pool_attributes import current
 from ...cluster.view import ClusterView
 from .settings import allows, number
 
@@ -21,22 +21,20 @@ Errors = dict[str, list[str]]
 
 
 def can_merge(view: ClusterView, pool: Pool) -> bool:
-    """Whether pg_num may go down: since Nautilus placement groups can be merged."""
+    """Whether pg_num can be decreased: since Nautilus, placement groups can be merged."""
     return pool.pg_num_target is not None and view.osd_map.is_at_least("nautilus")
 
 
-def check_size(
-    view: ClusterView, attributes: dict[str, Any], pool: Pool | None, errors: Errors
-) -> None:
+def check_size(view: ClusterView, body: PoolUpdate, pool: Pool | None, errors: Errors) -> None:
     """Adds why the monitors would refuse a replicated pool's `size`, or its rule for that size."""
-    if errors.keys() & {"size", "crush_rule", "crush_ruleset"}:
+    if errors.keys() & {"crush_rule", "crush_ruleset"}:
         return
-    size, rule = size_of(view, attributes, pool), rule_of(view.osd_map, attributes, pool)
+    size, rule = size_of(view, body, pool), rule_of(view.osd_map, body, pool)
     if pool is not None and size == pool.size and (rule is None or rule.rule_id == pool.rule_id):
         return
     if size > MAX_SIZE:
         errors["size"] = [f"Must be between 1 and {MAX_SIZE}"]
-    elif attributes.get("size") == 1 and not allows(view, SIZE_ONE):  # allowed as the default
+    elif body.size == 1 and not allows(view, SIZE_ONE):  # allowed as the default
         errors["size"] = [
             f"Pools with one replica are disabled on this cluster ({SIZE_ONE} is false): one lost"
             f" OSD loses data. To allow them: `ceph config set mon {SIZE_ONE} true`"
@@ -48,14 +46,13 @@ def check_size(
         ]
 
 
-def rule_of(osd_map: OsdMap, attributes: dict[str, Any], pool: Pool | None) -> CrushRule | None:
+def rule_of(osd_map: OsdMap, body: PoolUpdate, pool: Pool | None) -> CrushRule | None:
     """The rule that the pool will have; None for a new one that takes the cluster's default."""
-    if attributes.get("crush_rule") is not None:
-        return osd_map.rule_by_name.get(attributes["crush_rule"])
-    number = attributes.get("crush_ruleset")
-    if number is None and pool is not None:
-        number = pool.rule_id
-    return None if number is None else osd_map.rule_by_id.get(number)
+    if body.crush_rule:
+        return osd_map.rule_by_name.get(body.crush_rule)
+    if body.crush_ruleset is not UNSET:
+        return osd_map.rule_by_id.get(body.crush_ruleset)
+    return osd_map.rule_by_id.get(pool.rule_id) if pool else None
 
 
 def default_rule(view: ClusterView) -> CrushRule | None:
@@ -66,54 +63,41 @@ def default_rule(view: ClusterView) -> CrushRule | None:
     return rules.get(next((one for one in chosen if one in rules), min(rules, default=-1)))
 
 
-def check_pg_num(
-    view: ClusterView, attributes: dict[str, Any], pool: Pool | None, errors: Errors
-) -> None:
+def check_pg_num(view: ClusterView, body: PoolUpdate, pool: Pool | None, errors: Errors) -> None:
     """Adds what is wrong with `pg_num`, `pgp_num` and the autoscaler's bounds to `errors`."""
-    fields = ("pg_num", "pgp_num", "pg_num_min", "pg_num_max")
-    if any(name in errors for name in fields):
-        return
-    pg_num, pgp_num = attributes.get("pg_num"), attributes.get("pgp_num")
-    if pg_num is not None and pg_num > (limit := number(view, "mon_max_pool_pg_num", MAX_PG_NUM)):
+    if body.pg_num and body.pg_num > (limit := number(view, "mon_max_pool_pg_num", MAX_PG_NUM)):
         errors["pg_num"] = [f"Must be less than or equal to {limit}"]
-    held = current(pool) if pool is not None else {"pg_num": 1, "pgp_num": 1}
     if pool is not None and not can_merge(view, pool):
-        for name, value in (("pg_num", pg_num), ("pgp_num", pgp_num)):
-            if value is not None and value < held[name]:
-                errors[name] = [f"Must be greater than or equal to {held[name]}"]
-    highest = pg_num if pg_num is not None else (held["pg_num"] if pool is not None else None)
-    if pgp_num is not None and highest is not None and pgp_num > highest:
+        for name, value, held in (
+            ("pg_num", body.pg_num, pool.pg_num_goal),
+            ("pgp_num", body.pgp_num, pool.pgp_num_goal),
+        ):
+            if value and value < held:
+                errors[name] = [f"Must be greater than or equal to {held}"]
+    before = pool.pg_num_goal if pool else 1
+    pg_num = body.pg_num or before
+    if body.pgp_num and body.pgp_num > pg_num:
         errors.setdefault("pgp_num", ["Must be less than or equal to pg_num"])
-    _check_bounds(attributes, highest, errors)
-    if pg_num is not None and pg_num != held["pg_num"] and "pg_num" not in errors:
-        refusal = _too_many_per_osd(view, pg_num, attributes, pool)
-        if refusal is not None:
-            errors["pg_num"] = [refusal]
-
-
-def _check_bounds(attributes: dict[str, Any], pg_num: int | None, errors: Errors) -> None:
-    minimum, maximum = attributes.get("pg_num_min") or 0, attributes.get("pg_num_max") or 0
-    if pg_num is None:
-        return
-    if minimum > pg_num:
-        errors.setdefault("pg_num_min", [f"Must be less than or equal to pg_num, {pg_num}"])
-    if maximum and maximum < pg_num:
-        errors.setdefault("pg_num_max", [f"Must be greater than or equal to pg_num, {pg_num}"])
+    if body.pg_num_min and body.pg_num_min > pg_num:
+        errors["pg_num_min"] = [f"Must be less than or equal to pg_num, {pg_num}"]
+    if body.pg_num_max and body.pg_num_max < pg_num:
+        errors["pg_num_max"] = [f"Must be greater than or equal to pg_num, {pg_num}"]
+    if pg_num > before and (refusal := _too_many_per_osd(view, pg_num, body, pool)):
+        errors.setdefault("pg_num", [refusal])
 
 
 def _too_many_per_osd(
-    view: ClusterView, pg_num: int, attributes: dict[str, Any], pool: Pool | None
+    view: ClusterView, pg_num: int, body: PoolUpdate, pool: Pool | None
 ) -> str | None:
     """The monitors' refusal of too many placement groups per OSD, in their words.
 
-    The rule of Nautilus to Pacific; later releases count by CRUSH rule, which only they can.
+    This is the check of Nautilus to Pacific. Later releases count by CRUSH rule, so their check is
+    left to the monitors.
     """
     osd_map = view.osd_map
     if osd_map.is_at_least("quincy") or not osd_map.is_at_least("nautilus"):
         return None
-    if pool is not None and pg_num <= pool.pg_num_goal:
-        return None
-    size = size_of(view, attributes, pool)
+    size = size_of(view, body, pool)
     others = sum(
         other.pg_num_goal * other.size
         for other in osd_map.pools
@@ -130,17 +114,15 @@ def _too_many_per_osd(
     )
 
 
-def size_of(view: ClusterView, attributes: dict[str, Any], pool: Pool | None) -> int:
+def size_of(view: ClusterView, body: PoolUpdate, pool: Pool | None) -> int:
     """Replicas or chunks; the lowest possible number if unknown."""
-    size = attributes.get("size")
-    if isinstance(size, int) and not isinstance(size, bool) and size > 0:
-        return size
+    if body.size:
+        return body.size
     if pool is not None:
         return pool.size
-    if attributes.get("type") != "erasure":
+    if not isinstance(body, PoolCreate) or body.type != "erasure":
         return number(view, "osd_pool_default_size", 3)
-    name = attributes.get("erasure_code_profile") or "default"
-    profile = view.osd_map.erasure_code_profiles.get(str(name), {})
+    profile = view.osd_map.erasure_code_profiles.get(body.erasure_code_profile or "default", {})
     try:
         return max(1, int(profile.get("k", 1)) + int(profile.get("m", 0)))
     except (TypeError, ValueError):

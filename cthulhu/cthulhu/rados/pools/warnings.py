@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
+from calamari_api.inputs import UNSET
+from calamari_api.resources.pool import PoolCreate, PoolUpdate
 from calamari_api.resources.preview import Warned
 
 from ...cluster.osd_map import ERASURE, Pool
@@ -12,21 +12,22 @@ from .failure_domains import failure_domains
 from .sizes import default_rule, min_size, rule_of, size_of
 
 
-def pool_warnings(view: ClusterView, changes: dict[str, Any], pool: Pool | None) -> list[Warned]:
+def pool_warnings(view: ClusterView, changes: PoolUpdate, pool: Pool | None) -> list[Warned]:
     """For the attributes of a new pool, or the changes to `pool`."""
     found = []
-    erasure = changes.get("type") == "erasure" or (pool is not None and pool.type == ERASURE)
-    if not erasure and (pool is None or changes.keys() & {"size", "min_size"}):
+    is_new_erasure = isinstance(changes, PoolCreate) and changes.type == "erasure"
+    erasure = is_new_erasure or (pool is not None and pool.type == ERASURE)
+    if not erasure and (pool is None or changes.size or changes.min_size):
         found += _replica_warnings(view, changes, pool)
-    if pool is None or changes.keys() & {"size", "crush_rule", "crush_ruleset"}:
-        found += _placement_warnings(view, changes, pool)
-    if pool is None and not changes.get("applications") and view.osd_map.is_at_least("reef"):
+    if pool is None or changes.size or changes.crush_ruleset is not UNSET:
+        found += _placement_warnings(view, changes, pool, erasure)
+    if pool is None and not changes.applications and view.osd_map.is_at_least("reef"):
         message = (
             "Ceph raises a health warning until the pool has an application: rbd, cephfs, rgw or"
             " your own"
         )
         found.append(Warned("applications", message))
-    pg_num = changes.get("pg_num") or 1
+    pg_num = changes.pg_num or 1
     if pg_num & (pg_num - 1):
         lower = 1 << (pg_num.bit_length() - 1)
         message = (
@@ -37,14 +38,12 @@ def pool_warnings(view: ClusterView, changes: dict[str, Any], pool: Pool | None)
     return found
 
 
-def _replica_warnings(
-    view: ClusterView, changes: dict[str, Any], pool: Pool | None
-) -> list[Warned]:
+def _replica_warnings(view: ClusterView, changes: PoolUpdate, pool: Pool | None) -> list[Warned]:
     size = size_of(view, changes, pool)
     if size == 1:
-        return [Warned("size", "One replica: a single disk failure loses data")]
+        return [Warned("size", "With one replica, a single disk failure loses data")]
     held = pool.min_size if pool is not None else None
-    if min_size(view, changes.get("min_size", held), size) > 1:
+    if min_size(view, held if changes.min_size is UNSET else changes.min_size, size) > 1:
         return []
     message = (
         "With min_size 1 clients keep writing when a single replica is left: if its disk then"
@@ -54,10 +53,10 @@ def _replica_warnings(
 
 
 def _placement_warnings(
-    view: ClusterView, changes: dict[str, Any], pool: Pool | None
+    view: ClusterView, changes: PoolUpdate, pool: Pool | None, erasure: bool
 ) -> list[Warned]:
     rule = rule_of(view.osd_map, changes, pool)
-    if rule is None and changes.get("type") != "erasure":
+    if rule is None and not erasure:
         rule = default_rule(view)
     size, domains = size_of(view, changes, pool), failure_domains(view.osd_map, rule)
     if domains is None or domains.count >= size:

@@ -9,6 +9,7 @@ from typing import Any
 from ...errors import ClusterLimited, Conflict, Invalid, NotFound
 from ...monitoring.alerts.mutes import key_of
 from ...rados.command_lines import parse
+from ...requests.factory import input_of
 from ...resource import ONLY_CLUSTERS, Query
 from .base import Change, Everything, Limit
 
@@ -111,7 +112,7 @@ class Programs(Everything):
     """The commands of Calamari's mgr module come back here with no limit."""
 
     def check_change(self, change: Change) -> None:
-        program = parse(change.attributes.get("command"))
+        program = parse(input_of("cli", "POST", "", {"command": change.attributes.get("command")}))
         words = program.arguments if program.tool == "ceph" else ()
         if "orch" in words or ("calamari", "login") in pairwise(words):
             raise ClusterLimited.of("Running `ceph orch` or `ceph calamari login`")
