@@ -14,7 +14,12 @@ from calamari_rest.problems import _CODES
 
 from . import ROOT, explanations, require_same, table
 
-SOURCES = ("api", "cthulhu/cthulhu", "rest-api/calamari_rest", "webapp/calamari_web")
+SOURCES = (
+    "cthulhu/cthulhu",
+    "rest-api/calamari_api",
+    "rest-api/calamari_rest",
+    "webapp/calamari_web",
+)
 MAY_DECLARE = re.compile(r"\bcode\b|\b[45]\d\d,|Refused\(|^class \w+\(", re.MULTILINE)
 """Parsing only the files that match saves a part of the time."""
 
