@@ -11,7 +11,8 @@ import msgspec
 
 from calamari_api.common import ConfirmedRemoval, Deletion
 from calamari_api.inputs import UNSET
-from calamari_api.resources.bucket import RESOURCE, BucketCreate, BucketRow, BucketUpdate
+from calamari_api.resources import bucket as api
+from calamari_api.resources.bucket import BucketRow, BucketUpdate
 from calamari_api.resources.preview import Warned
 from calamari_api.resources.s3_user import S3Restriction, S3UserRow
 
@@ -47,7 +48,7 @@ class _Contents(msgspec.Struct):
 
 
 class BucketRequestFactory(RequestFactory):
-    commands = RESOURCE.commands
+    commands = api.RESOURCE.commands
 
     @staticmethod
     def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
@@ -56,7 +57,7 @@ class BucketRequestFactory(RequestFactory):
             found.append(Opening("owner", str(owner), f"{owner} gets the bucket and its objects"))
         return found
 
-    def create(self, new: BucketCreate) -> Plan:
+    def create(self, new: api.BucketCreate) -> Plan:
         identifier, owner, lock = id_of_new(new.name, new.owner), new.owner, new.object_lock
         tenant, name = buckets.names_of(identifier)
         row = BucketRow(identifier, name, tenant, owner, versioning=lock, object_lock=lock)

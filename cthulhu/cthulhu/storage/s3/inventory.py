@@ -35,7 +35,7 @@ log = logging.getLogger(__name__)
 MAX_AGE = 5.0
 REFRESH_EVERY = 10.0
 NAMES_PER_SECOND = 80
-"""A list of names is kept for one second for each so many names."""
+"""A long list of names is read less often: at most this many names a second."""
 MAX_SAVED = 600.0
 """Seconds of unused budget that are kept."""
 AT_ONCE = 100

@@ -11,18 +11,9 @@ from typing import Any
 import msgspec
 
 from calamari_agent.protocol.s3_protection import AGENT, refusal_of
+from calamari_api.resources import s3_user as api
 from calamari_api.resources.preview import Warned
-from calamari_api.resources.s3_user import (
-    RESOURCE,
-    S3AddKey,
-    S3AddSubuser,
-    S3RateLimit,
-    S3RemoveKey,
-    S3RemoveSubuser,
-    S3UserCreate,
-    S3UserRow,
-    S3UserUpdate,
-)
+from calamari_api.resources.s3_user import S3RateLimit, S3UserRow, S3UserUpdate
 
 from ...cluster import dependents
 from ...errors import CalamariError, Conflict, InUse, Invalid, NotFound
@@ -47,7 +38,7 @@ class NotSupported(Conflict):
 
 
 class S3UserRequestFactory(RequestFactory):
-    commands = RESOURCE.commands
+    commands = api.RESOURCE.commands
 
     @staticmethod
     def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
@@ -56,7 +47,7 @@ class S3UserRequestFactory(RequestFactory):
             return [Opening("suspended", held["id"], message)]
         return []
 
-    def create(self, new: S3UserCreate) -> Plan:
+    def create(self, new: api.S3UserCreate) -> Plan:
         uid = checked_uid(new.name)
         settings = {"display_name": users.names_of(uid)[1]} | _settings_of(new)
         require_gateway(self.view)
@@ -103,14 +94,14 @@ class S3UserRequestFactory(RequestFactory):
         removal = command("user rm", _line("user rm", uid), uid=uid)
         return _plan_for(user, f"Deleting the S3 user {uid}", removal)
 
-    def add_key(self, uid: str, arguments: S3AddKey) -> Plan:
+    def add_key(self, uid: str, arguments: api.S3AddKey) -> Plan:
         user, name, key = self._changeable(uid), arguments.subuser or None, _new_access_key()
         if name:
             _require_subuser(user, name)
         addition = _key_command("key create", uid, subuser=name, access_key=key)
         return _plan_for(user, f"Adding the key {key} to the S3 user {uid}", addition)
 
-    def remove_key(self, uid: str, arguments: S3RemoveKey) -> Plan:
+    def remove_key(self, uid: str, arguments: api.S3RemoveKey) -> Plan:
         user, key = self._changeable(uid), arguments.access_key
         if not any(each.access_key == key for each in user.keys):
             raise NotFound(f"{uid} has no key {key}", field="access_key")
@@ -119,7 +110,7 @@ class S3UserRequestFactory(RequestFactory):
         removal = command("key rm", line, uid=uid, access_key=key)
         return _plan_for(user, f"Deleting the key {key} of the S3 user {uid}", removal)
 
-    def add_subuser(self, uid: str, arguments: S3AddSubuser) -> Plan:
+    def add_subuser(self, uid: str, arguments: api.S3AddSubuser) -> Plan:
         user, name, access = self._changeable(uid), arguments.subuser, arguments.access
         if any(each.name == name for each in user.subusers):
             raise Conflict(f"{uid} has the subuser {name} already", field="subuser")
@@ -130,7 +121,7 @@ class S3UserRequestFactory(RequestFactory):
         made.opens = [Opening("access", f"{uid}:{name}", message)]
         return made
 
-    def remove_subuser(self, uid: str, arguments: S3RemoveSubuser) -> Plan:
+    def remove_subuser(self, uid: str, arguments: api.S3RemoveSubuser) -> Plan:
         user, name = self._changeable(uid), arguments.subuser
         _require_subuser(user, name)
         for key in user.keys:

@@ -7,15 +7,10 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from calamari_agent.protocol.subvolumes import PREFIX
+from calamari_api.resources import subvolume as api
 from calamari_api.resources.fs_client import FsClientRow
 from calamari_api.resources.preview import Warned
-from calamari_api.resources.subvolume import (
-    SubvolumeAuthorize,
-    SubvolumeDeauthorize,
-    SubvolumeMount,
-    SubvolumeRow,
-    SubvolumeUser,
-)
+from calamari_api.resources.subvolume import SubvolumeMount, SubvolumeRow, SubvolumeUser
 
 from ...cluster.command_output import typed
 from ...cluster.view import ClusterView
@@ -73,7 +68,9 @@ def _mount(row: SubvolumeRow, user: str, access: str) -> SubvolumeMount:
     return SubvolumeMount(user, access, point, shlex.join([*fuse, point]), shlex.join(kernel))
 
 
-def plan_authorize(view: ClusterView, row: SubvolumeRow, given: SubvolumeAuthorize) -> Plan | None:
+def plan_authorize(
+    view: ClusterView, row: SubvolumeRow, given: api.SubvolumeAuthorize
+) -> Plan | None:
     place, user, access = parse_subvolume(row.id), _checked(given.user), given.access
     if (held := _authorized(view, row).get(user)) == access:
         return None
@@ -100,7 +97,7 @@ def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]
 
 
 def plan_deauthorize(
-    view: ClusterView, row: SubvolumeRow, given: SubvolumeDeauthorize
+    view: ClusterView, row: SubvolumeRow, given: api.SubvolumeDeauthorize
 ) -> Plan | None:
     place, user = parse_subvolume(row.id), _checked(given.user)
     if user not in _authorized(view, row):

@@ -5,14 +5,8 @@ from __future__ import annotations
 from calamari_agent.protocol.subvolumes import CLONING
 from calamari_api.common import ConfirmedRemoval
 from calamari_api.inputs import UNSET
-from calamari_api.resources.subvolume import (
-    RESOURCE,
-    SubvolumeAuthorize,
-    SubvolumeCreate,
-    SubvolumeDeauthorize,
-    SubvolumeRow,
-    SubvolumeUpdate,
-)
+from calamari_api.resources import subvolume as api
+from calamari_api.resources.subvolume import SubvolumeRow, SubvolumeUpdate
 
 from ...errors import Conflict
 from ...requests.factory import RequestFactory
@@ -31,10 +25,10 @@ class QuotaBelowUsed(Conflict):
 
 
 class SubvolumeRequestFactory(RequestFactory):
-    commands = RESOURCE.commands
+    commands = api.RESOURCE.commands
     openings = staticmethod(access.openings)
 
-    def create(self, new: SubvolumeCreate) -> Plan:
+    def create(self, new: api.SubvolumeCreate) -> Plan:
         return plan_creation(self.view, new)
 
     def update(self, identifier: str, change: SubvolumeUpdate) -> Plan | None:
@@ -68,10 +62,10 @@ class SubvolumeRequestFactory(RequestFactory):
     def remove(self, identifier: str, arguments: ConfirmedRemoval) -> Plan:
         return plan_removal(self.view, parse_subvolume(identifier), arguments)
 
-    def authorize(self, identifier: str, arguments: SubvolumeAuthorize) -> Plan | None:
+    def authorize(self, identifier: str, arguments: api.SubvolumeAuthorize) -> Plan | None:
         return access.plan_authorize(self.view, self._complete(identifier), arguments)
 
-    def deauthorize(self, identifier: str, arguments: SubvolumeDeauthorize) -> Plan | None:
+    def deauthorize(self, identifier: str, arguments: api.SubvolumeDeauthorize) -> Plan | None:
         return access.plan_deauthorize(self.view, self._complete(identifier), arguments)
 
     def cancel_clone(self, identifier: str) -> Plan | None:

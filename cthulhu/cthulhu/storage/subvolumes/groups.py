@@ -5,12 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from calamari_agent.protocol.subvolumes import PREFIX, not_serving
-from calamari_api.resources.subvolume_group import (
-    RESOURCE,
-    SubvolumeGroupCreate,
-    SubvolumeGroupRemove,
-    SubvolumeGroupRow,
-)
+from calamari_api.resources import subvolume_group as api
+from calamari_api.resources.subvolume_group import SubvolumeGroupRow
 
 from ...cluster import dependents
 from ...cluster.command_output import typed
@@ -51,18 +47,18 @@ def of_filesystem(view: ClusterView, filesystem: str) -> Mapping[str, list[str]]
 
 
 class SubvolumeGroupRequestFactory(RequestFactory):
-    commands = RESOURCE.commands
+    commands = api.RESOURCE.commands
 
-    def create(self, new: SubvolumeGroupCreate) -> Plan:
+    def create(self, new: api.SubvolumeGroupCreate) -> Plan:
         place = SubvolumeId(new.filesystem, new.name)
         if place.group in of_filesystem(self.view, place.filesystem):
             raise Conflict(f"{place} exists already", field="name")
         return _plan("Creating", "create_group", "create", place)
 
     def delete(self, identifier: str) -> Plan:
-        return self.remove(identifier, SubvolumeGroupRemove())
+        return self.remove(identifier, api.SubvolumeGroupRemove())
 
-    def remove(self, identifier: str, arguments: SubvolumeGroupRemove) -> Plan:
+    def remove(self, identifier: str, arguments: api.SubvolumeGroupRemove) -> Plan:
         place = SubvolumeId(*parts_of("subvolume_group", identifier))
         try:
             members = of_filesystem(self.view, place.filesystem).get(place.group)

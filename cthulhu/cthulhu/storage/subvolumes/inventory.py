@@ -56,7 +56,7 @@ JOBS_AT_ONCE = 2
 MAX_SAVED, MAX_DEBT = 30.0, 300.0
 """Seconds of `RATE`."""
 MIN_PAUSE, MAX_PAUSE = 30.0, 120.0
-"""Seconds between two batches. Listing very many groups must not use up the budget for ever."""
+"""Seconds between two batches. A batch follows `MAX_PAUSE` even if the names used the budget."""
 NAMES_AGE = 60.0
 CURRENT_AGE = 5.0
 DETAILS_AGE = 60.0

@@ -10,12 +10,6 @@ from xml.sax.saxutils import escape
 
 from ..protocol.problems import CommandError
 
-_LISTS = {
-    "Rules": "Rule",
-    "Transitions": "Transition",
-    "NoncurrentVersionTransitions": "NoncurrentVersionTransition",
-    "Tags": "Tag",
-}
 _LIST_OF = {
     ("LifecycleConfiguration", "Rule"): "Rules",
     ("Rule", "Transition"): "Transitions",
@@ -24,6 +18,7 @@ _LIST_OF = {
     ("AccessControlList", "Grant"): "Grants",
     ("Grant", "Permission"): "Permissions",
 }
+_LISTS = {plural: name for (_, name), plural in _LIST_OF.items()}
 _NUMBERS = (
     "Days",
     "Years",

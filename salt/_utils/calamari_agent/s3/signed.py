@@ -79,7 +79,7 @@ def call(
 def _connection(endpoint: Endpoint, limit: float) -> http.client.HTTPConnection:
     if not endpoint.tls:
         return http.client.HTTPConnection(endpoint.host, endpoint.port, timeout=limit)
-    # The certificate is for a public name; Ceph tells only the address
+    # The certificate is for a public name; Ceph reports only the address
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     return http.client.HTTPSConnection(endpoint.host, endpoint.port, timeout=limit, context=context)

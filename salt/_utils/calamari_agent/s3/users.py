@@ -109,11 +109,9 @@ def remove(admin: Admin, arguments: Arguments) -> None:
         return
     # A user has no id but its name: one that was created again has other keys
     if not _secrets(_changeable(admin, uid, "delete")).keys() <= set(arguments["access_keys"]):
-        raise CommandError(errno.EBUSY, f"{uid} has gained a new key since this request was made")
+        raise CommandError(errno.EBUSY, f"{uid} got a new key after this request was made")
     if admin.call("GET", "bucket", {"uid": uid}):
-        raise CommandError(
-            errno.ENOTEMPTY, f"{uid} has gained a bucket since this request was made"
-        )
+        raise CommandError(errno.ENOTEMPTY, f"{uid} got a bucket after this request was made")
     admin.call("DELETE", "user", {"uid": uid})
 
 
