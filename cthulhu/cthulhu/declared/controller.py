@@ -58,7 +58,7 @@ class SpecController:
                 and self._engine.hosts.is_in_contact(minion_id)
             ):
                 with suppress(CalamariError):  # reported as drift
-                    candidates[report.hostname] = self._engine.host_state(
+                    candidates[report.hostname] = self._engine.hosts.state_of(
                         hosts.candidate(self._engine, minion_id, self._caller)
                     )
         return desired_state.desired_snapshot(
@@ -93,7 +93,7 @@ class SpecController:
                 cluster.annotate(name, value)
         if is_new or cluster.policy != target.cluster.policy:
             cluster.policy = target.cluster.policy
-            self._engine.save_cluster(cluster)
+            self._engine.desired.save_cluster(cluster)
         if not cluster.paused and not without_maps.is_due(snapshot):
             self._remove_dropped_hosts(cluster)
         if snapshot.current:
@@ -111,7 +111,7 @@ class SpecController:
     def _write_rows(self, snapshot: ClusterSnapshot, target: ClusterSnapshot) -> None:
         for row in list(desired_state.differing(snapshot, target)):
             if not isinstance(row, DesiredHost):
-                self._engine.save_service(row)
+                self._engine.desired.save_service(row)
                 continue
             # Update the current row: another cluster may have changed it meanwhile
             host = self._engine.hosts.peek(row.name) or row
@@ -119,7 +119,7 @@ class SpecController:
                 hosts.stop_draining(self._engine, host, self._caller, wait=False)
             host.labels, host.location, host.addr = row.labels, row.location, row.addr
             host.clusters = list(dict.fromkeys([*host.clusters, snapshot.fsid]))
-            self._engine.save_host(host)
+            self._engine.desired.save_host(host)
 
     def _remove_dropped_hosts(self, cluster: DesiredCluster) -> None:
         """Drain, then remove, the hosts that the spec no longer lists."""
@@ -130,7 +130,9 @@ class SpecController:
             if host is not None and not host.deleting and NO_SCHEDULE in host.labels:
                 hosts.drain_osds(self._engine, host, self._caller)
                 with suppress(Conflict):  # it still has daemons
-                    if all(each.host != name for each in self._engine.removals(cluster.fsid)):
+                    if all(
+                        each.host != name for each in self._engine.desired.removals(cluster.fsid)
+                    ):
                         hosts.remove(self._engine, host, force=False)
 
     def _repairable(self, snapshot: ClusterSnapshot, target: ClusterSnapshot) -> list[str]:

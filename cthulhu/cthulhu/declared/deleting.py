@@ -40,7 +40,7 @@ def delete(registry: Registry, name: str, confirmation: str | None, user: str) -
     if must_be_empty and (why := _data(engine, snapshot.fsid)):
         raise HoldsData(f"{why}. To destroy it anyway, confirm with the cluster's name")
     snapshot.cluster.annotate(deletion.DELETING, user)
-    engine.save_cluster(snapshot.cluster)
+    engine.desired.save_cluster(snapshot.cluster)
 
 
 def _data(engine: Engine, fsid: str) -> str:

@@ -264,7 +264,7 @@ class Registry:
             former = self._controllers.get(row.name)
             if former and json.loads(former.row.document) == json.loads(row.document):
                 return former.reapply() | former.storage.apply(plan.steps)
-            self.engine.save_cluster(self.engine.cluster(row.fsid))
+            self.engine.desired.save_cluster(self.engine.cluster(row.fsid))
             store.run(table.save, row)
             versions = self._versions.setdefault(row.name, [])
             versions.append(row)
@@ -294,7 +294,7 @@ class Registry:
                 cluster.annotate(APPLIED, None)
                 cluster.annotate(storage.ANNOTATION, None)
                 cluster.policy = Policy()
-                self.engine.save_cluster(cluster)
+                self.engine.desired.save_cluster(cluster)
                 self.engine.notify(fsid)
             self.name_clusters()
 

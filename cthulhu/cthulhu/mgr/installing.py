@@ -92,7 +92,7 @@ def remove(modules: Modules, fsid: str) -> None:
         cluster.mgr_module = None
     else:
         cluster.mgr_module["state"] = "leaving"
-    modules.orchestrator.save_cluster(cluster)
+    modules.orchestrator.desired.save_cluster(cluster)
 
 
 def _set_state(modules: Modules, fsid: str, state: str, backend: str) -> None:
@@ -104,5 +104,5 @@ def _set_state(modules: Modules, fsid: str, state: str, backend: str) -> None:
     )
     cluster.annotate(mgr_module.ABOUT, None)
     modules.last_seen.pop(fsid, None)
-    modules.orchestrator.save_cluster(cluster)
+    modules.orchestrator.desired.save_cluster(cluster)
     modules.tick()

@@ -66,7 +66,7 @@ class Modules:
         # It listens beside salt-master, whose address only salt-gateway knows
         for hook in (hooks.on_tick, hooks.on_reconnect):
             hook.append(lambda: gevent.spawn(self.tick))
-        self.orchestrator.contributed["module"] = self._now
+        self.orchestrator.snapshots.contributed["module"] = self._now
         self.orchestrator.hosts.argument_sources.update(
             code=lambda *_: self._code, link=self._sealed_link
         )
@@ -77,7 +77,7 @@ class Modules:
 
     def tick(self) -> None:
         """Start or stop listening, as the desired state requires."""
-        fsids = [each.fsid for each in self.orchestrator.clusters() if _has_module(each)]
+        fsids = [each.fsid for each in self.orchestrator.desired.clusters() if _has_module(each)]
         if self._listener is None and fsids and self.listen():
             self.orchestrator.wake(fsids)
         elif self._listener is not None and not fsids:

@@ -20,6 +20,7 @@ from ..persistence.store import Store
 from ..remote.gateway import Gateway
 from ..remote.jobs import JobFailed, Jobs, NoAnswer
 from .reports import HostReport, parse
+from .snapshot import HostState
 
 log = logging.getLogger(__name__)
 
@@ -95,8 +96,9 @@ class HostInventory:
         """Minion id to the last report of each host that may be managed."""
         return self._reports
 
-    def is_current(self, minion_id: str) -> bool:
-        return minion_id in self._current
+    def state_of(self, host: DesiredHost) -> HostState:
+        online = self.is_in_contact(host.minion_id) and host.minion_id in self._current
+        return HostState(host, self.report(host.minion_id), online)
 
     def on_server(self, minion_id: str, payload: dict[str, Any]) -> None:
         """A `ceph/server` event: whether the host is managed, and the digest of its report."""

@@ -10,10 +10,9 @@ from __future__ import annotations
 
 import logging
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from functools import cache
-from typing import TYPE_CHECKING
 
 import gevent
 from gevent.event import Event
@@ -28,6 +27,7 @@ from .disruptions import interrupted_by, is_rolling
 from .host_runner import KIND
 from .safety_checks import SafetyChecks
 from .snapshot import ClusterSnapshot
+from .snapshot_builder import SnapshotBuilder
 from .steps import (
     access,
     bootstrap,
@@ -53,9 +53,6 @@ from .steps import (
 from .steps.step import Finding, Finished, Step, Wait
 from .waits import ANNOTATION, Waits
 
-if TYPE_CHECKING:
-    from .engine import Engine
-
 log = logging.getLogger(__name__)
 
 CONCERNS = (
@@ -77,7 +74,7 @@ CONCERNS = (
     stretch,
     mirroring,
 )
-"""In the order in which they get hold of a host."""
+"""Of two steps for one host, that of the earlier module runs first."""
 TIMER = 30.0
 SETTLE = 0.05
 """Seconds to wait, so that one pass handles a burst of changes."""
@@ -100,17 +97,28 @@ class StepFailure:
 class Reconciler:
     """One greenlet per cluster, so that a broken cluster delays no other."""
 
-    def __init__(self, fsid: str, engine: Engine) -> None:
+    def __init__(
+        self,
+        fsid: str,
+        snapshots: SnapshotBuilder,
+        started: float,
+        before_pass: Callable[[str], None],
+        after_pass: Callable[[str], None],
+        notify: Callable[[str], None],
+    ) -> None:
+        """`started` is the start of cthulhu, in monotonic seconds."""
         self.fsid = fsid
-        self.waiting = Waits(engine.cluster(fsid).annotations.get(ANNOTATION))
+        self.waiting = Waits(snapshots.desired.cluster(fsid).annotations.get(ANNOTATION))
         self.failures: dict[str, StepFailure] = {}
-        self.out_since: dict[str, float] = {}
-        """Monitors outside of the quorum, in monotonic seconds."""
         self.done: set[str] = set()
-        self.safety_checks = SafetyChecks(lambda: engine.cluster_of(fsid).view, self.wake)
+        self.safety_checks = SafetyChecks(lambda: snapshots.monitors.get(fsid).view, self.wake)
         self.passing = RLock()
         """Held during a pass. Holding it elsewhere keeps steps from starting."""
-        self._engine = engine
+        self._snapshots = snapshots
+        self._desired, self._requests = snapshots.desired, snapshots.requests
+        self._before_pass, self._after_pass, self._notify = before_pass, after_pass, notify
+        self._started = started
+        self._out_since: dict[str, float] = {}
         self._woken = Event()
         self._greenlet = gevent.spawn(self._run)
 
@@ -118,6 +126,13 @@ class Reconciler:
     def waits(self) -> list[Wait]:
         """What the last pass was waiting for, apart from its turn on a host."""
         return [wait for wait in self.waiting.current if not wait.queued]
+
+    def snapshot(self) -> ClusterSnapshot:
+        now, safe = time.monotonic(), self.safety_checks.safe
+        failures = {key: it.why for key, it in self.failures.items() if it.until > now}
+        return self._snapshots.build(
+            self.fsid, self._out_since, safe=safe, failures=failures, done=frozenset(self.done)
+        )
 
     def wake(self) -> None:
         self._woken.set()
@@ -155,10 +170,10 @@ class Reconciler:
             gevent.sleep(SETTLE)
             self._woken.clear()
             try:
-                self._engine.before_pass(self.fsid)
+                self._before_pass(self.fsid)
                 with self.passing:
                     self._pass()
-                self._engine.after_pass(self.fsid)
+                self._after_pass(self.fsid)
             except Exception as error:  # the next pass starts from scratch
                 log.exception("A pass of %s failed", self.fsid)
                 why = f"The orchestrator has failed with {type(error).__name__}: see cthulhu's log"
@@ -168,26 +183,25 @@ class Reconciler:
     def _record(self, waits: list[Wait]) -> None:
         running = {
             subject: f"{request.plan.headline}: {request.record.status}"
-            for request in self._engine.requests.under_way(self.fsid)
+            for request in self._requests.under_way(self.fsid)
             if (subject := _subject(request))
         }
         if self.waiting.update(waits, running):
-            self._engine.notify(self.fsid)
+            self._notify(self.fsid)
         stored = self.waiting.stored()
-        is_new = stored != self._engine.cluster(self.fsid).annotations.get(ANNOTATION)
-        if is_new and self._engine.hosts.all(self.fsid):
-            self._engine.annotate(self.fsid, ANNOTATION, stored)
+        is_new = stored != self._desired.cluster(self.fsid).annotations.get(ANNOTATION)
+        if is_new and self._desired.hosts.all(self.fsid):
+            self._desired.annotate(self.fsid, ANNOTATION, stored)
 
     def _pass(self) -> None:
-        snapshot = self.safety_checks.reading.into(self._engine.snapshot(self.fsid))
+        snapshot = self.safety_checks.reading.into(self.snapshot())
         if snapshot.cluster.paused:
             self._record([Wait("", "The orchestrator is paused", intended=True)])
             return
-        unreachable = self._engine.started + STARTUP_GRACE - time.monotonic()
-        if unreachable > 0 and not all(host.online for host in snapshot.hosts.values()):
-            gevent.spawn_later(
-                unreachable, self.wake
-            )  # or the first host to report gets all daemons
+        grace_left = self._started + STARTUP_GRACE - time.monotonic()
+        if grace_left > 0 and not all(host.online for host in snapshot.hosts.values()):
+            # Otherwise the first host that reports would get all daemons
+            gevent.spawn_later(grace_left, self.wake)
             return
         steps, waits, finished = decide(snapshot, Yielder())
         if snapshot.current:
@@ -197,18 +211,18 @@ class Reconciler:
             )
         self._record(waits)
         for done in finished:
-            self._engine.finish(self.fsid, done.item)
+            self._desired.finish(self.fsid, done.item)
         for step in steps:
             if step.mon_number is not None:
-                self._engine.keep_mon_number(self.fsid, step.mon_number)
+                self._desired.keep_mon_number(self.fsid, step.mon_number)
             if step.annotate_first is not None:
-                self._engine.annotate(self.fsid, *step.annotate_first)
+                self._desired.annotate(self.fsid, *step.annotate_first)
             log.info("%s: %s", snapshot.name, step.plan.headline)
             if step.flag is not None:
-                self._engine.set_flag(self.fsid, *step.flag, CALAMARI)
+                self._desired.set_flag(self.fsid, *step.flag, CALAMARI)
             else:
                 step.plan.note = {**step.plan.note, SUBJECT: step.about}
-                self._engine.requests.submit(self.fsid, step.plan, CALAMARI)
+                self._requests.submit(self.fsid, step.plan, CALAMARI)
 
 
 def _subject(request: UserRequest) -> str:

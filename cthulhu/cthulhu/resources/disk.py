@@ -59,7 +59,7 @@ class DiskResource(CtlResource):
             others = {each for each in host.desired.kept_empty if not is_among(disk, [each])}
             own = [identity_of(disk)] if attributes.kept_empty else []
             host.desired.kept_empty = sorted({*others, *own})
-            manager.orchestrator.save_host(host.desired)
+            manager.orchestrator.desired.save_host(host.desired)
         return Result(200, self.get(manager, fsid, identifier))
 
     def apply(

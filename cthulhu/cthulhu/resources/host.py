@@ -95,7 +95,7 @@ def _waiting(manager: Manager, host: DesiredHost) -> Waiting:
 
 
 def _row(manager: Manager, host: DesiredHost) -> HostRow:
-    there = manager.orchestrator.host_state(host)
+    there = manager.orchestrator.hosts.state_of(host)
     report = there.report
     waiting = _waiting(manager, host)
     why = why_unavailable(there) or next(iter(waiting.reasons), "")

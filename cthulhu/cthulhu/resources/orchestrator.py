@@ -29,7 +29,7 @@ class OrchestratorResource(CtlResource):
     name = "orchestrator"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[OrchestratorRow]:
-        known = manager.orchestrator.clusters()
+        known = manager.orchestrator.desired.clusters()
         return [_row(manager, each) for each in known if manager.hosts.all(each.fsid)]
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> OrchestratorRow:
@@ -95,7 +95,7 @@ class OrchestratorResource(CtlResource):
 
 
 def _find(manager: Manager, fsid: str) -> DesiredCluster:
-    if fsid not in {each.fsid for each in manager.orchestrator.clusters()}:
+    if fsid not in {each.fsid for each in manager.orchestrator.desired.clusters()}:
         manager.cluster(fsid)
     return manager.orchestrator.cluster(fsid)
 

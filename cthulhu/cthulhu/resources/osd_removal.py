@@ -60,7 +60,7 @@ class OsdRemovalResource(CtlResource):
         if attributes.force is not UNSET or attributes.zap is not UNSET:
             removal.force = removal.force if attributes.force is UNSET else attributes.force
             removal.zap = removal.zap and attributes.zap is not False
-            manager.orchestrator.save_removal(removal)
+            manager.orchestrator.desired.save_removal(removal)
         return Result(200, _row(manager, manager.orchestrator.snapshot(removal.fsid), removal))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
@@ -72,7 +72,7 @@ class OsdRemovalResource(CtlResource):
 def _find(manager: Manager, fsid: str | None, identifier: str) -> OsdRemoval:
     if not identifier.isdigit():
         raise NotFound.of("osd_removal", identifier)
-    return manager.orchestrator.removal(fsid or "", int(identifier))
+    return manager.orchestrator.desired.removal(fsid or "", int(identifier))
 
 
 def _row(manager: Manager, snapshot: ClusterSnapshot, removal: OsdRemoval) -> OsdRemovalRow:

@@ -86,7 +86,7 @@ def test_a_restart_of_cthulhu_does_not_forget_a_monitor_that_is_not_back(three):
     engine, epoch = three.manager.orchestrator, three.model.epoch
     ended(three, act(three, "restart", "mon.b"))
     three.model.epoch = epoch  # no election has followed yet
-    engine._disruptions = Disruptions()
+    engine.snapshots.disruptions = Disruptions()
     engine.restore()
     with pytest.raises(Conflict, match=r"Waiting for mon\.b \(being stopped or restarted"):
         act(three, "stop", "mon.c")

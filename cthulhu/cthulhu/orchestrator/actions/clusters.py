@@ -36,7 +36,7 @@ def bootstrap(engine: Engine, new: ClusterCreate, caller: Caller) -> str:
     names = dict.fromkeys([new.host, *new.join])
     members = [_member(engine, name, caller) for name in names]
     host = members[0]
-    there = engine.host_state(host)
+    there = engine.hosts.state_of(host)
     if (why := why_unavailable(there)) or there.report is None:
         raise Conflict(why, field="host")
     address = new.address or ""
@@ -59,10 +59,10 @@ def bootstrap(engine: Engine, new: ClusterCreate, caller: Caller) -> str:
         about=["cluster", fsid],
     )
     recorded = {failure_domain.KEY: failure_domain.initial_state(new.settings)}
-    engine.save_cluster(DesiredCluster(fsid, mons_made=1, annotations=recorded))
+    engine.desired.save_cluster(DesiredCluster(fsid, mons_made=1, annotations=recorded))
     for member in members:
         member.clusters = [*member.clusters, fsid]
-        engine.save_host(member)
+        engine.desired.save_host(member)
     given = {spec.service_name() for spec in specs}
     for kind, count in DEFAULT_COUNTS.items():
         if kind not in given:
@@ -83,7 +83,7 @@ def _member(engine: Engine, name: str, caller: Caller) -> DesiredHost:
 def forget(engine: Engine, fsid: str) -> None:
     """Discard what was observed, until it reports again; its desired state stays. Raises
     NotFound."""
-    is_orchestrated = any(cluster.fsid == fsid for cluster in engine.clusters())
+    is_orchestrated = any(cluster.fsid == fsid for cluster in engine.desired.clusters())
     # A pass that has seen the maps must not submit its steps afterwards
     with engine.reconciler(fsid).passing if is_orchestrated else nullcontext():
         engine.monitors.forget(fsid)
@@ -116,14 +116,14 @@ def drop(engine: Engine, fsid: str) -> None:
 def set_paused(engine: Engine, fsid: str, paused: bool) -> None:
     cluster = engine.cluster(fsid)
     cluster.paused = paused
-    engine.save_cluster(cluster)
+    engine.desired.save_cluster(cluster)
 
 
 def cancel_all(engine: Engine, fsid: str) -> None:
     """Drop queued daemon actions and cancel the orchestrator's requests. Nothing is undone."""
     cluster = engine.cluster(fsid)
     cluster.daemon_actions = []
-    engine.save_cluster(cluster)
+    engine.desired.save_cluster(cluster)
     for request in engine.requests.under_way(fsid):
         if request.plan.kind == KIND or request.plan.note.get("step"):
             engine.requests.cancel(request.id, fsid)

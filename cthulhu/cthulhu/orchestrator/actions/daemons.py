@@ -139,7 +139,7 @@ def _enqueue(engine: Engine, fsid: str, actions: list[DaemonAction]) -> list[Dae
     """Store the actions, so that they run in order even after a restart."""
     cluster = engine.cluster(fsid)
     cluster.daemon_actions = [*cluster.daemon_actions, *not_queued(engine, fsid, actions)]
-    engine.save_cluster(cluster)
+    engine.desired.save_cluster(cluster)
     return actions
 
 
@@ -153,7 +153,7 @@ def not_queued(engine: Engine, fsid: str, actions: list[DaemonAction]) -> list[D
 def set_max_parallel_osds(engine: Engine, fsid: str, limit: int) -> None:
     cluster = engine.cluster(fsid)
     cluster.annotate(LIMIT, str(limit))
-    engine.save_cluster(cluster)
+    engine.desired.save_cluster(cluster)
 
 
 def commands_for(host: HostState, daemon: DaemonReport) -> Sequence[str]:

@@ -93,11 +93,11 @@ def update(engine: Engine, host: DesiredHost, change: HostUpdate) -> DesiredHost
     check(host, change)
     former = host.location
     take(host, change)
-    engine.save_host(host)
+    engine.desired.save_host(host)
     for fsid in host.clusters if host.location != former else ():
         cluster = engine.cluster(fsid)
         cluster.annotate(locations.KEY + host.name, locations.ASKED)
-        engine.save_cluster(cluster)
+        engine.desired.save_cluster(cluster)
     return host
 
 
@@ -167,7 +167,7 @@ def _cluster(engine: Engine, new: HostCreate) -> str | None:
     """The cluster to add the host to; by default the only one. None: no cluster yet."""
     if new.cluster:
         return engine.cluster_of(new.cluster).fsid
-    clusters = [cluster.fsid for cluster in engine.clusters()]
+    clusters = [cluster.fsid for cluster in engine.desired.clusters()]
     known = clusters or [cluster.fsid for cluster in engine.monitors.all()]
     return known[0] if len(known) == 1 else None
 
@@ -175,7 +175,7 @@ def _cluster(engine: Engine, new: HostCreate) -> str | None:
 def drain(engine: Engine, host: DesiredHost, caller: Caller) -> None:
     """Schedule nothing here, move daemons elsewhere, and drain and remove the OSDs."""
     host.labels = sorted({*host.labels, NO_SCHEDULE})
-    engine.save_host(host)
+    engine.desired.save_host(host)
     drain_osds(engine, host, caller)
 
 
@@ -192,12 +192,16 @@ def stop_draining(engine: Engine, host: DesiredHost, caller: Caller, wait: bool 
     removals = []
     with ExitStack() as halts:
         for fsid in sorted(host.clusters):
-            own = [it for it in engine.removals(fsid) if it.host == host.name and not it.replace]
+            own = [
+                it
+                for it in engine.desired.removals(fsid)
+                if it.host == host.name and not it.replace
+            ]
             halts.enter_context(osds.halted(engine, fsid, own, wait))
             snapshot = engine.snapshot(fsid)
             removals += [removal for removal in own if not osds.is_gone(snapshot, removal)]
         host.labels = [label for label in host.labels if label != NO_SCHEDULE]
-        engine.save_host(host)
+        engine.desired.save_host(host)
         for removal in removals:
             osds.stop_removal(engine, removal, caller)
 
@@ -223,7 +227,7 @@ def enter_maintenance(engine: Engine, host: DesiredHost, force: bool, caller: Ca
         names = [[daemon.fsid, daemon.name] for daemon in daemons]
         host.stopped = [*host.stopped, *(name for name in names if name not in host.stopped)]
         host.maintenance = True
-        engine.save_host(host)
+        engine.desired.save_host(host)
 
 
 def _daemons_to_stop(engine: Engine, host: DesiredHost, force: bool) -> list[DaemonReport]:
@@ -265,7 +269,7 @@ def ok_to_stop(engine: Engine, host: DesiredHost) -> AdmissionRow:
 @contextmanager
 def _admitted(engine: Engine, host: DesiredHost, force: bool) -> Iterator[None]:
     def names(fsid: str) -> list[str]:
-        return [daemon.name for daemon in engine.host_state(host).daemons(fsid)]
+        return [daemon.name for daemon in engine.hosts.state_of(host).daemons(fsid)]
 
     with engine.admission({fsid: names(fsid) for fsid in host.clusters}, force) as checks:
         for fsid, check in () if force else checks.items():
@@ -278,7 +282,7 @@ def exit_maintenance(engine: Engine, host: DesiredHost) -> None:
     for fsid in host.clusters:
         engine.annotate(fsid, force_key(host.name), None)
     host.maintenance = False
-    engine.save_host(host)
+    engine.desired.save_host(host)
 
 
 def remove(engine: Engine, host: DesiredHost, force: bool) -> None:
@@ -296,4 +300,4 @@ def remove(engine: Engine, host: DesiredHost, force: bool) -> None:
         engine.hosts.drop(host)
         return
     host.deleting = True
-    engine.save_host(host)
+    engine.desired.save_host(host)

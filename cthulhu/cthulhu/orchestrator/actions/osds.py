@@ -55,7 +55,7 @@ def remove(
             host = snapshot.hosts[removal.host].desired
             host.kept_empty = sorted({*host.kept_empty, identity_of(disk)})
             engine.hosts.save(host)
-        engine.save_removal(removal)
+        engine.desired.save_removal(removal)
     return [removal for removal, _ in planned]
 
 
@@ -131,7 +131,7 @@ def stop_removal(engine: Engine, removal: OsdRemoval, caller: Caller) -> str | N
             raise Conflict(
                 f"osd.{removal.osd_id} is already removed: its removal cannot be stopped"
             )
-        engine.drop_removal(removal)
+        engine.desired.drop_removal(removal)
     host = snapshot.hosts.get(removal.host)
     if removal.zap and not gone and host and host.report:
         own = {identity_of(disk) for disk in host.report.devices() if disk.roles_of(removal.uuid)}
@@ -154,7 +154,7 @@ def choose_disk(engine: Engine, removal: OsdRemoval, path: str) -> OsdRemoval:
     if not has_room(snapshot, removal, disk):
         raise _cannot_be_used(disk)
     removal.new_disk, removal.new_identity = disk.path, disk.identity
-    engine.save_removal(removal)
+    engine.desired.save_removal(removal)
     return removal
 
 

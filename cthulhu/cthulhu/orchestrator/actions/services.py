@@ -153,7 +153,7 @@ def store(engine: Engine, fsid: str, spec: ServiceSpec, caller: Caller) -> bool:
     """Make a validated spec the desired state; returns whether that changed anything."""
     service = changed(engine, fsid, spec, caller)
     if service is not None:
-        engine.save_service(service)
+        engine.desired.save_service(service)
     return service is not None
 
 
@@ -185,12 +185,12 @@ def with_secrets(given: Any, known: Any) -> Any:
 
 def remove(engine: Engine, fsid: str, name: str, caller: Caller) -> AppliedSpec:
     """Remove its daemons, then the spec. OSDs stay. Raises NotFound, Conflict."""
-    applied = engine.service(fsid, name)
+    applied = engine.desired.service(fsid, name)
     if name in ALWAYS:
         raise Conflict(f"A cluster cannot be without {name}: change its placement instead")
     service = applied.service
     service.deleting, service.changed_at, service.changed_by = True, now(), caller.user
-    return engine.save_service(service)
+    return engine.desired.save_service(service)
 
 
 def set_unmanaged(

@@ -74,7 +74,7 @@ def _validated(
         member.change = hosts.with_spec(member.change, spec, explicit.get(spec.hostname, ()))
         member.maintenance |= spec.status == "maintenance"
         hosts.check(host, member.change)
-    after = {name: engine.host_state(member.after(fsid)) for name, member in members.items()}
+    after = {name: engine.hosts.state_of(member.after(fsid)) for name, member in members.items()}
     target = replace(snapshot, hosts=dict(sorted({**snapshot.hosts, **after}.items())))
     for name, service in checked.items():
         old = snapshot.service(name)
@@ -144,13 +144,13 @@ def apply(
         with ExitStack() as undo:
             for member in (each for each in changed if each.maintenance):
                 _enter_maintenance(engine, fsid, member.host, caller, undo)
-            engine.save_together([*(member.after(fsid) for member in changed), *rows])
+            engine.desired.save_together([*(member.after(fsid) for member in changed), *rows])
             undo.pop_all()
         for member in changed:
             _join(member.host, fsid)
             hosts.update(engine, member.host, member.change)
         for row in rows:
-            engine.save_service(row)
+            engine.desired.save_service(row)
     return done
 
 
@@ -161,7 +161,7 @@ def _enter_maintenance(
     former = deepcopy(host)
     undo.callback(engine.hosts.save if engine.hosts.peek(host.name) else engine.hosts.drop, former)
     _join(host, fsid)
-    engine.save_host(host)
+    engine.desired.save_host(host)
     hosts.enter_maintenance(engine, host, force=False, caller=caller)
 
 

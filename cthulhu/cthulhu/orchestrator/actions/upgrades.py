@@ -93,7 +93,7 @@ def start(engine: Engine, fsid: str, given: StartUpgrade) -> None:
         for key, value in cluster.annotations.items()
         if not key.startswith(steps.RESTARTED)
     }
-    engine.save_cluster(cluster)
+    engine.desired.save_cluster(cluster)
 
 
 def control(engine: Engine, fsid: str, verb: str, user: str) -> None:
@@ -103,4 +103,4 @@ def control(engine: Engine, fsid: str, verb: str, user: str) -> None:
         raise Conflict("No upgrade is in progress")
     paused = user + steps.BY_USER if verb == "pause" else ""
     cluster.upgrade = None if verb == "stop" else {**cluster.upgrade, "paused": paused}
-    engine.save_cluster(cluster)
+    engine.desired.save_cluster(cluster)

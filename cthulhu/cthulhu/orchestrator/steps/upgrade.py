@@ -1,7 +1,7 @@
 """Upgrades Ceph: type by type, and failure domain by failure domain (`interruptions`).
 
 A host gets the packages just before the first of its daemons is restarted. A step that fails pauses
-the upgrade, with its reason (`Engine`). Before each step the release's prerequisites are checked
+the upgrade, with its reason (`DesiredState.on_end`). Before each step the release's prerequisites are checked
 again, and every daemon that the upgrade has restarted has to be back.
 """
 

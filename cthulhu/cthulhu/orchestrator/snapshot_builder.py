@@ -1,0 +1,106 @@
+"""Builds the snapshot of a cluster from its desired state, hosts, maps and requests."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from typing import Any
+
+from ..cluster.clusters import Clusters
+from ..cluster.monitor import ClusterMonitor
+from ..cluster.quorum import quorum_of
+from ..cluster.sync_objects import SyncType
+from ..errors import NotFound
+from ..persistence.orchestrator import DesiredCluster
+from ..requests.collection import RequestCollection
+from .desired import DesiredState
+from .disruptions import Disruptions
+from .snapshot import ClusterSnapshot, MonState
+from .versions import numbers
+
+
+class SnapshotBuilder:
+    def __init__(
+        self, desired: DesiredState, requests: RequestCollection, monitors: Clusters
+    ) -> None:
+        self.desired = desired
+        self.requests = requests
+        self.monitors = monitors
+        self.disruptions = Disruptions()
+        self.contributed: dict[str, Callable[[DesiredCluster], Any]] = {}
+        """Fields of ClusterSnapshot that other features supply."""
+
+    def build(self, fsid: str, out_since: dict[str, float], **facts: Any) -> ClusterSnapshot:
+        """`facts` are the fields that only the cluster's reconciler knows. `out_since` is updated
+        to the monitors that are outside of the quorum, in monotonic seconds."""
+        desired, inventory = self.desired, self.desired.hosts
+        hosts = {host.name: inventory.state_of(host) for host in inventory.all(fsid)}
+        mons = [(h.name, d) for h in hosts.values() for d in h.daemons(fsid) if d.type == "mon"]
+        under_way = self.requests.under_way(fsid)
+        facts["name"] = "ceph"
+        try:
+            cluster = self.monitors.get(fsid)
+        except NotFound:
+            pass  # it is being bootstrapped
+        else:
+            facts |= {
+                "name": cluster.name,
+                "current": not cluster.stale,
+                "mons": _mons(cluster, {d.id: host for host, d in mons}, out_since),
+            }
+            for kind in (SyncType.OSD_MAP, SyncType.MDS_MAP, SyncType.HEALTH, SyncType.PG_SUMMARY):
+                if held := cluster.view.sync_objects.peek(kind):
+                    facts[kind.value] = held.data
+        facts |= {name: source(desired.cluster(fsid)) for name, source in self.contributed.items()}
+        policy = desired.cluster(fsid).policy
+        facts["name"] = policy.get("name", facts["name"])
+        facts["peers"] = {
+            peer: host.desired.minion_id
+            for peer in {each["fsid"] for each in policy.get("mirroring", ())}
+            for host in map(inventory.state_of, inventory.all(peer))
+            if host.online and host.has_access(peer)
+        }
+        return ClusterSnapshot(
+            fsid=fsid,
+            cluster=desired.cluster(fsid),
+            hosts=hosts,
+            services=desired.services(fsid),
+            removals=desired.removals(fsid),
+            version=min((d.version for _, d in mons if d.version), key=numbers, default=None),
+            disrupted=self.disruptions.of(fsid, under_way),
+            in_progress={
+                str(request.plan.note.get("step") or " ".join(request.plan.about)): str(
+                    request.plan.note.get("host") or ""
+                )
+                for request in under_way
+            },
+            **facts,
+        )
+
+
+def _mons(
+    cluster: ClusterMonitor, placed_on: dict[str, str], out_since: dict[str, float]
+) -> list[MonState]:
+    view = cluster.view
+    held = view.sync_objects.peek(SyncType.MON_MAP)
+    if held is None:
+        return []
+    status = view.sync_objects.peek(SyncType.MON_STATUS)
+    own = view.servers.mon_statuses(view.fsid)
+    quorum = quorum_of(held.data, status.data if status else None, own)
+    time_now = time.monotonic()
+    for mon in held.data.mons:
+        if mon.name in quorum.members or not quorum.members or cluster.stale:
+            out_since.pop(mon.name, None)
+        else:
+            out_since.setdefault(mon.name, time_now)
+    return [
+        MonState(
+            mon.name,
+            mon.name in quorum.members,
+            mon.addresses,
+            placed_on.get(mon.name),
+            time_now - out_since.get(mon.name, time_now),
+        )
+        for mon in sorted(held.data.mons, key=lambda mon: mon.rank)
+    ]
