@@ -83,7 +83,7 @@ def test_an_empty_file_system_is_created_and_deleted_with_its_pools(
     assert refusal(create(calamari, "new.1")) == (409, "conflict", "name")
 
     request = carried_out(calamari, create(calamari, "unserved", standby_count_wanted=0))
-    assert "no MDS is there" in request["status"]
+    assert "no MDS is available" in request["status"]
     assert get(calamari, "filesystem/unserved")["state"] == "no_mds"
     carried_out(calamari, calamari.admin.delete(calamari.cluster_path("filesystem/unserved")))
 
@@ -243,7 +243,7 @@ def test_a_second_rank_and_standby_replay_use_the_standby(calamari: Calamari, sh
         calamari.wait_for(lambda: ranks() == wanted, 120, 1)
 
     request = carried_out(calamari, calamari.admin.patch(path, {"max_mds": 3}))
-    assert "of 3 MDS daemons are there" in request["status"]
+    assert "of 3 MDS daemons exist" in request["status"]
     becomes(("active", False), ("active", False))
     carried_out(calamari, calamari.admin.patch(path, {"max_mds": 1, "standby_replay": True}))
     becomes(("active", True))

@@ -112,8 +112,8 @@ def require_unused(
     if found.dependents:
         why = f"{what} is in use by {listed([each.label for each in found.dependents], 8)}"
     elif found.unknown:
-        why = f"{what} may be in use; that is not known: {found.unknown[0].message}"
+        why = f"{what} may be in use, but that is not known: {found.unknown[0].message}"
     else:
         return
-    way = "; force does it anyway" if field == "force" else ""
+    way = ". Set force to proceed anyway" if field == "force" else ""
     raise InUse(f"{why}. Whatever uses it would lose access{way}", field=field)

@@ -15,7 +15,7 @@ class AlertMuteResource(ListedResource):
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[AlertMuteRow]:
         """The newest first."""
-        # A rule that is being deleted goes before its mutes.
+        # While a rule is being deleted, its mutes outlast it for a moment.
         rules = {rule.id for rule in manager.alerts.rules()}
         mutes = manager.alerts.mutes.listed()
         return [_row(manager, mute) for mute in mutes if mute.rule in rules]

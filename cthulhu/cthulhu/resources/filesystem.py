@@ -45,7 +45,7 @@ class FilesystemResource(FetchedResource):
         return Fetched(rows, lambda: age)
 
     def current(self, view: ClusterView, identifier: str) -> FilesystemRow:
-        """From the maps alone: a change must not depend on a manager or an MDS that is down."""
+        """It uses only the maps: a change must not depend on a manager or MDS that is down."""
         for row in filesystems.current(view):
             if row.id == identifier:
                 return row

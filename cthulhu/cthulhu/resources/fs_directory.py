@@ -34,7 +34,7 @@ class FsDirectoryResource(FetchedResource):
         return Fetched(cached.value.directory, cached.age)
 
     def check(self, view: ClusterView, identifier: str) -> None:
-        """The factory looks at the cluster itself."""
+        """The factory reads the directory itself."""
 
 
 RESOURCE = FsDirectoryResource()

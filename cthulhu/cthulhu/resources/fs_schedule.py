@@ -46,7 +46,7 @@ class FsScheduleResource(FetchedResource):
         return Fetched(cached.value.row(name, path, room), cached.age)
 
     def check(self, view: ClusterView, identifier: str) -> None:
-        """The factory looks at the cluster itself."""
+        """The factory reads the schedule itself."""
 
 
 RESOURCE = FsScheduleResource()

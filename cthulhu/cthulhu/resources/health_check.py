@@ -67,7 +67,7 @@ class HealthCheckRequestFactory(RequestFactory):
 
     def mute(self, code: str, arguments: MuteInput) -> Plan:
         if self._is_nautilus():
-            raise Conflict("Checks can be muted from Ceph 15 on", field="id")
+            raise Conflict("Muting a health check needs Ceph 15 or later", field="id")
         given: dict[str, Any] = {"code": code, "sticky": arguments.sticky}
         duration = ""
         if ttl := arguments.ttl:

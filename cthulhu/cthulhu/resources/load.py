@@ -1,4 +1,4 @@
-"""Who causes the load."""
+"""The images, clients and users that cause the load."""
 
 from __future__ import annotations
 

@@ -25,8 +25,8 @@ class AlertRow(msgspec.Struct):
     fsid: str
     scope: Annotated[str, one_of(*SCOPES)]
     object: str
-    """Id of the OSD, pool, image, subvolume, bucket or S3 user, FQDN of the host, fsid; of a
-    `wait`, what it is about"""
+    """Id of the OSD, pool, image, subvolume, bucket or S3 user; the FQDN of a host; the fsid of a
+    cluster; or the subject of a `wait`"""
     object_name: str
     """Display name of the object"""
     unit: str
@@ -40,7 +40,7 @@ class AlertRow(msgspec.Struct):
     muted: bool
     """It causes no events or notifications"""
     mute: AlertMuteRow | None
-    """The alert's own mute, else its rule's"""
+    """The alert's own mute, or else that of its rule"""
 
 
 RESOURCE = Resource(

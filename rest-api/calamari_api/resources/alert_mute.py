@@ -26,7 +26,7 @@ class AlertMuteRow(msgspec.Struct):
     fsid: str | None
     """null: all alerts of the rule"""
     object: str | None
-    """Id of the OSD, pool, subvolume, bucket or S3 user, FQDN of the host, fsid"""
+    """Id of the OSD, pool, subvolume, bucket or S3 user; the FQDN of a host; or an fsid"""
     object_name: str | None
     """Display name of the object"""
     until: Time | None
@@ -34,6 +34,7 @@ class AlertMuteRow(msgspec.Struct):
     user: str
     """Who muted it"""
     reason: str
+    """The reason for the mute"""
     since: Time
 
 

@@ -25,8 +25,11 @@ class AlertRuleRow(msgspec.Struct):
 
     id: int
     name: str
+    """A unique name for the rule, which its events begin with"""
     enabled: bool
+    """Whether the rule is evaluated"""
     scope: Annotated[str, one_of(*SCOPES)]
+    """The kind of object that the rule watches"""
     measure: str
     """A measure of the scope as listed by `metrics`, such as `fill` or `latency` for `osd`. For
     `subvolume`, `bucket` and `s3_user`: `quota_fill` or `days_until_full`; for `bucket` also
@@ -35,13 +38,13 @@ class AlertRuleRow(msgspec.Struct):
     condition: Condition
     """Whether the alert fires above or below the threshold"""
     threshold: float
-    """In the measure's unit: 0.8 for 80 % of a `ratio`, seconds, bytes"""
+    """The threshold in the measure's unit, such as seconds, bytes, or 0.8 for a `ratio` of 80 %"""
     lasting: int
-    """Seconds that the threshold must be passed before the alert fires"""
+    """The number of seconds for which the condition must hold before the alert fires"""
     severity: AlertSeverity
     """The severity of the event that an alert causes"""
     fsid: str | None
-    """The cluster that it applies to; null: all"""
+    """The fsid of the only cluster that the rule applies to; null: it applies to all"""
     muted: bool
     """Its alerts cause no events or notifications"""
     mute: AlertMuteRow | None

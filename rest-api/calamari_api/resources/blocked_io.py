@@ -17,9 +17,9 @@ class BlockedPool(msgspec.Struct):
     id: int
     name: str
     pgs: int
-    """Placement groups that are affected"""
+    """The number of affected placement groups"""
     pg_num: int
-    """All its placement groups"""
+    """The number of all its placement groups"""
 
 
 class BlockedIoRow(msgspec.Struct):
@@ -37,8 +37,8 @@ class BlockedIoRow(msgspec.Struct):
 RESOURCE = Resource(
     name="blocked_io",
     scope=Scope.HEALTH,
-    help="The causes of blocked client I/O, each with the pools that it affects. Empty if none is "
-    "known: `client_io` of the cluster tells `ok` from `unknown`.",
+    help="The causes of blocked client I/O, each with the pools that it affects. An empty list "
+    "means that none is known: see `client_io` of the cluster for `ok` or `unknown`.",
     row=BlockedIoRow,
     in_cluster=True,
     id_pattern=WORD,

@@ -15,20 +15,20 @@ class CephxKey(msgspec.Struct):
     """What a client needs to connect as a cephx user."""
 
     user: str
-    """Its name"""
+    """The name of the user"""
     key: str
     """The secret"""
     pending: bool
-    """It is the pending key: its first use ends the old one"""
+    """Whether this is the pending key, whose first use invalidates the old key"""
     keyring: str
-    """For /etc/ceph/ceph.<user>.keyring"""
+    """The content of /etc/ceph/ceph.<user>.keyring"""
     conf: str
-    """For /etc/ceph/ceph.conf"""
+    """The content of /etc/ceph/ceph.conf"""
 
 
 class CephxKeyInput(Input):
     user: Id
-    """Such as client.backup"""
+    """The name of the cephx user, such as client.backup"""
     public_key: Annotated[str, INTERNAL] = ""
     """The secret is sealed for this key"""
 

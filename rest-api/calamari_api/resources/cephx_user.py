@@ -35,7 +35,7 @@ class CephxSession(msgspec.Struct):
     """A client's session with a monitor."""
 
     address: str
-    """With its nonce, such as 10.0.0.5:0/3141592653"""
+    """The client's address with its nonce, such as 10.0.0.5:0/3141592653"""
     host: str
     """The name that the client reports; may be empty"""
 
@@ -46,9 +46,10 @@ class CephxUserRow(msgspec.Struct):
     id: str
     """Its name, such as client.backup"""
     caps: dict[str, str]
-    """By service: mon, mgr, osd, mds"""
+    """Its cap for each of the services mon, mgr, osd and mds"""
     protected: str | None
-    """admin, bootstrap, calamari or daemon: neither changed nor its key shown; null: not"""
+    """admin, bootstrap, calamari or daemon. Calamari does not change a protected user or show its
+    key; null: the user is not protected"""
     key_created: Time | None
     """When its key was created"""
     pending_key_created: Time | None
@@ -56,9 +57,9 @@ class CephxUserRow(msgspec.Struct):
     supports_pending_key: bool
     """The cluster can keep the old key valid until the new one is first used"""
     in_use: bool | None
-    """Somebody is connected as this user; null: not known, because a monitor did not answer"""
+    """Whether a client is connected as this user; null: a monitor did not answer"""
     sessions: list[CephxSession]
-    """Those that are known"""
+    """Its sessions with the monitors that have answered"""
 
 
 class CephxUserCreate(Input):
@@ -127,13 +128,15 @@ RESOURCE = Resource(
     written="pending_key_created",
     create=Operation("Create a cephx user", CREATE, WITH_KEY, CephxUserCreate),
     update=Operation("Change the user's caps", UPDATE, WITH_KEY, CephxUserUpdate),
-    delete=Operation("Delete the user if nobody is connected as it", DELETE, WITH_KEY),
+    delete=Operation("Delete the user unless it is in use", DELETE, WITH_KEY),
     commands={
         "rotate": Operation("Give the user a new key", UPDATE, WITH_KEY, CephxRotate),
         "commit_key": Operation(
             "Replace the old key with the pending key", UPDATE, WITH_KEY, CephxForce
         ),
         "discard_key": Operation("Discard the pending key", UPDATE, WITH_KEY),
-        "remove": Operation("Delete the user", DELETE, WITH_KEY, CephxForce),
+        "remove": Operation(
+            "Delete the user, with `force` even if it is in use", DELETE, WITH_KEY, CephxForce
+        ),
     },
 )

@@ -21,9 +21,9 @@ class FsRank(msgspec.Struct):
 
     rank: int
     state: str
-    """active; laggy; failed or damaged, without a daemon; or a step such as replay or stopping"""
+    """active; laggy; a step such as replay or stopping; or failed or damaged if it has no daemon"""
     daemon: str | None
-    """The MDS that holds it"""
+    """The MDS that holds the rank"""
     standby_replay: str | None
     """The MDS that follows its journal"""
 
@@ -32,41 +32,41 @@ class FilesystemRow(msgspec.Struct):
     """A CephFS file system."""
 
     id: str
-    """Its name"""
+    """The name of the file system"""
     name: str
     fscid: int
-    """Ceph's number; a file system that is created again under this name gets another"""
+    """Ceph's id. A later file system with the same name has another one"""
     state: Annotated[str, one_of("active", "degraded", "starting", "no_mds", "down", "damaged")]
-    """degraded: a rank above 0 does not serve; no_mds: none is there to serve it; down: an
-    operator has stopped it"""
+    """degraded: a rank above 0 is not active; no_mds: no MDS is available; down: an operator has
+    stopped the file system"""
     max_mds: int
-    """How many MDS daemons are to be active"""
+    """The number of MDS daemons that should be active"""
     standby_replay: bool
-    """A standby follows the journal of each rank, and so takes over sooner"""
+    """Whether a standby follows the journal of each rank, so that it can take over sooner"""
     standby_count_wanted: int
-    """With fewer standbys, the cluster's health warns"""
+    """The number of standby MDS daemons below which Ceph raises a health warning"""
     ranks: list[FsRank]
-    """Those that have started"""
+    """The ranks that have started"""
     standbys: list[str]
     """The daemons that can take over a rank; file systems share them"""
     metadata_pool: str
     data_pools: list[str]
-    """The first is the default"""
+    """The first is the default data pool"""
     used_bytes: int | None = None
-    """Stored in its data pools, with snapshots, without replicas; null: not known"""
+    """Bytes in its data pools, including snapshots but not replicas; null: not known"""
     available_bytes: int | None = None
-    """What its default data pool can still take; null: not known"""
+    """Free bytes in its default data pool; null: not known"""
     clients: int | None = None
-    """How many have it mounted; null: an MDS does not answer"""
+    """The number of clients that have it mounted; null: an MDS does not answer"""
 
 
 class FilesystemDeletion(Deletion):
     """What deleting a file system would destroy, read from the cluster for this call."""
 
     deleted_pools: list[str]
-    """Those named `cephfs.<name>.meta` and `.data`, unless something else uses them"""
+    """The pools `cephfs.<name>.meta` and `.data`, unless something else uses them"""
     kept_pools: list[str]
-    """Its other pools. Their objects stay, but are no longer files"""
+    """Its other pools. Their objects are kept, but can no longer be read as files"""
     pools_refused: str | None
     """Why `deleted_pools` cannot be deleted, so that only `keep_pools` works; null: they can"""
 

@@ -16,33 +16,33 @@ class FsClientRow(msgspec.Struct):
     """`<file system>/<client id>`"""
     filesystem: str
     client_id: int
-    """Ceph's number of this instance; a new mount gets a new one"""
+    """Ceph's id of this client instance. Each new mount gets a new one"""
     user: str | None
     """The cephx user, such as client.backup"""
     hostname: str | None
-    """As the client reports it"""
+    """The host name that the client reports"""
     address: str
-    """With its nonce, such as 10.0.0.5:0/3141592653"""
+    """The client's address with its nonce, such as 10.0.0.5:0/3141592653"""
     root: str | None
     """The directory that it has mounted"""
     subvolume: str | None
     """Id of the subvolume that `root` is in"""
     mount_point: str | None
-    """Only ceph-fuse reports it"""
+    """Where the client has mounted it. Only ceph-fuse reports this"""
     type: str
     """kernel, fuse or library"""
     version: str | None
-    """Of the kernel, or of Ceph"""
+    """The version of the client's kernel, or of its Ceph library"""
     state: str
     """open; stale if it has not renewed its caps in time"""
     caps: int
-    """Inodes that it holds capabilities for, over all ranks"""
+    """The number of inodes for which it holds capabilities, summed over all ranks"""
     request_load: float
-    """The MDS's decaying count of its recent requests, over all ranks"""
+    """The MDS's decaying count of its recent requests, summed over all ranks"""
 
     @property
     def label(self) -> str:
-        """For messages."""
+        """Its name in messages."""
         place = f" at {self.mount_point}" if self.mount_point else ""
         return f"client.{self.client_id} on {self.hostname or self.address}{place}"
 
@@ -50,7 +50,7 @@ class FsClientRow(msgspec.Struct):
 RESOURCE = Resource(
     name="fs_client",
     scope=Scope.CEPHFS,
-    help="Who has a file system mounted. If an MDS does not answer, the list lacks its clients "
+    help="The clients of the file systems. If an MDS does not answer, the list lacks its clients "
     "and is marked as stale. `evict` blocklists a client, which loses what it has not "
     "written yet.",
     row=FsClientRow,

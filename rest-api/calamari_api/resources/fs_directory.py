@@ -16,32 +16,32 @@ class FsDirectoryRow(msgspec.Struct):
     """A directory. The MDS updates its recursive numbers some seconds after a change."""
 
     id: str
-    """`<file system>/<path>`; the root's is the name of the file system"""
+    """`<file system>/<path>`, or only the name of the file system for its root"""
     filesystem: str
     path: str
     subvolume: str | None
-    """Id of the subvolume that it is, or is in"""
+    """Id of the subvolume that contains this directory, or that it is the top of"""
     used_bytes: int
-    """The sizes of all files below it, without snapshots"""
+    """The total size of all files below it, without snapshots"""
     files: int
-    """All files below it"""
+    """The number of files below it, at any depth"""
     subdirectories: int
-    """Directly in it. If the list of those that have it as `parent` is shorter, it was cut off"""
+    """The number of its direct subdirectories. A shorter list for this `parent` was cut off"""
     quota_bytes: int
-    """0: none of its own"""
+    """Its own quota of bytes; 0: it has none"""
     quota_files: int
-    """Files and directories; 0: none of its own"""
+    """Its own quota of files and directories; 0: it has none"""
     changed_at: Time
     """The last change of anything below it"""
     inode: int | None = None
-    """Tells it from a later directory with its path"""
+    """Distinguishes it from a later directory with the same path"""
 
 
 class FsDirectoryUpdate(Input):
     quota_bytes: Bytes | Unset | None = UNSET
-    """A multiple of 4096; 0 or null removes it"""
+    """The quota of bytes, which must be a multiple of 4096. 0 or null removes the quota"""
     quota_files: int | Unset | None = UNSET
-    """0 or null removes it"""
+    """The quota of files and directories. 0 or null removes the quota"""
 
 
 RESOURCE = Resource(

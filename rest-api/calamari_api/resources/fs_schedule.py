@@ -46,9 +46,9 @@ class FsInterval(msgspec.Struct):
     unit: Annotated[str, one_of(*UNIT_SECONDS)]
     """A month is 30 days, a year 365"""
     start: Time | None
-    """It runs then plus any number of intervals; null: not read"""
+    """Snapshots are due at this time plus any number of intervals; null: not read"""
     active: bool | None = None
-    """`ceph` can pause one interval alone; null: not read"""
+    """false if this interval is paused, which `ceph` can do for a single one; null: not read"""
 
 
 class FsScheduleProblem(msgspec.Struct, frozen=True):
@@ -65,42 +65,45 @@ class FsScheduleRow(msgspec.Struct):
     """
 
     id: str
-    """`<file system>/<path>`; for the root the name of the file system"""
+    """`<file system>/<path>`, or only the name of the file system for its root"""
     filesystem: str
+    """The name of the file system"""
     path: str
+    """The path of the directory in the file system"""
     subvolume: str | None
     """Id of the subvolume that it makes snapshots of"""
     intervals: list[FsInterval]
-    """One, unless more were added with `ceph`"""
+    """A schedule has one interval, unless more were added with `ceph`"""
     active: bool | None
-    """It is not paused; `state` says whether it works. Ceph also pauses it when the directory is
-    gone. null: the list was too long to read this, `last_run` and the counts"""
+    """false if it is paused, which Ceph also does when the directory is gone; see also `state`.
+    null: the list was too long to read this, `last_run` and the counts"""
     last_run: Time | None
     """When the last snapshot was made"""
     created: int | None
     """How many snapshots it has made"""
     deleted: int | None
-    """How many it has deleted"""
+    """How many snapshots it has deleted"""
     keep_last: int
-    """The most recent snapshots"""
+    """The number of most recent snapshots to keep"""
     keep_minutely: int
-    """Only set with `ceph`"""
+    """The number of minutes whose last snapshot is kept. Only `ceph` can set this"""
     keep_hourly: int
-    """The last snapshot of so many hours"""
+    """The number of hours whose last snapshot is kept"""
     keep_daily: int
-    """The last snapshot of so many days"""
+    """The number of days whose last snapshot is kept"""
     keep_weekly: int
-    """The last snapshot of so many weeks"""
+    """The number of weeks whose last snapshot is kept"""
     keep_monthly: int
-    """The last snapshot of so many calendar months"""
+    """The number of calendar months whose last snapshot is kept"""
     keep_yearly: int
-    """The last snapshot of so many years"""
+    """The number of years whose last snapshot is kept"""
     state: Annotated[str, one_of("active", "paused", "stopped", "unknown")] = "unknown"
     """stopped: it is not paused, but makes no snapshots"""
     problem: FsScheduleProblem | None = None
-    """null: none is known, or it is paused"""
+    """null: no problem is known, or the schedule is paused"""
     snapshots: int | None = None
-    """All that count against the directory's limit; null: not counted, which needs an MDS cap"""
+    """The snapshots that count against the directory's limit; null: not counted, because counting
+    needs an MDS cap"""
 
 
 class FsScheduleSettings(Input):

@@ -1,4 +1,4 @@
-"""Who causes the load."""
+"""The images, clients and users that cause the load."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ STATES = (
 
 
 class LoadFix(msgspec.Struct):
-    """What to enable so that a source reports. Calamari does not do it unasked."""
+    """What to enable so that a source reports. Calamari never enables it by itself."""
 
     resource: Annotated[str, one_of("mgr_module", "config_option")]
     """The resource that changes it"""
@@ -33,8 +33,9 @@ class LoadSource(msgspec.Struct):
 
     id: Annotated[str, one_of(*SOURCES)]
     state: Annotated[str, one_of(*STATES)]
-    """incomplete: a part did not answer; measuring: ask again; not_used: the cluster has no such
-    storage; needs_setting: see `fix`; not_available: not in this release or installation"""
+    """incomplete: some daemons did not answer; measuring: ask again; not_used: the cluster has no
+    such storage; needs_setting: see `fix`; not_available: this Ceph release or installation lacks
+    it"""
     message: str
     """The state as a sentence"""
     fix: LoadFix | None
@@ -59,7 +60,7 @@ class LoadConsumer(msgspec.Struct, kw_only=True):
     ops: float
     """Reads, writes and metadata requests, as far as known"""
     bytes: float | None
-    """Read and written; null, here and below: not known"""
+    """Bytes read and written. Here and below, null means not known"""
     read_ops: float | None
     write_ops: float | None
     metadata_ops: float | None
@@ -72,10 +73,10 @@ class LoadRow(msgspec.Struct):
     """Who causes the load now."""
 
     sources: list[LoadSource]
-    """Those that the caller may read"""
+    """The sources that the caller may read"""
     consumers: list[LoadConsumer]
-    """At most 100 of each source by operations and 100 by bytes; most operations first. RADOS
-    clients include those that do the I/O of the other sources"""
+    """The top 100 of each source by operations and the top 100 by bytes, sorted by operations.
+    RADOS clients include those that do the I/O of the other sources"""
 
 
 RESOURCE = Resource(
@@ -87,5 +88,5 @@ RESOURCE = Resource(
     row=LoadRow,
     in_cluster=True,
     singleton=True,
-    query=(Parameter("source", Annotated[str, one_of(*SOURCES)], "Only this source"),),
+    query=(Parameter("source", Annotated[str, one_of(*SOURCES)], "Measure only this source"),),
 )

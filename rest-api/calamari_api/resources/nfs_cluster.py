@@ -17,9 +17,9 @@ class NfsGateway(msgspec.Struct):
     address: str
     """Where clients reach it"""
     port: int
-    """TCP"""
+    """Its TCP port"""
     state: str
-    """As that of a daemon: running, starting, stopped, error or unknown"""
+    """running, starting, stopped, error or unknown"""
     checked: Time | None = None
     """When cephadm or Rook last checked the state; null for Calamari's own gateways"""
 
@@ -28,13 +28,13 @@ class NfsClusterRow(msgspec.Struct):
     """Gateways that serve the same exports."""
 
     id: str
-    """Its name; that of the service without `nfs.`"""
+    """Its name, which is the name of the service without `nfs.`"""
     gateways: list[NfsGateway]
-    """Running ones first. Empty if no orchestrator reports them"""
+    """Running gateways come first. The list is empty if no orchestrator reports them"""
     exports: int
-    """How many it has"""
+    """The number of its exports"""
     virtual_ip: str | None = None
-    """That of cephadm's ingress service in front of the gateways"""
+    """The address of cephadm's ingress service in front of the gateways"""
 
 
 RESOURCE = Resource(

@@ -32,7 +32,7 @@ class NfsExportRow(msgspec.Struct):
     id: str
     """NFS cluster and export id, such as share/1. Ceph reuses the ids of deleted exports"""
     nfs_cluster: str
-    """The gateways that serve it"""
+    """The NFS cluster that serves it"""
     pseudo_path: str
     """The path that clients mount, such as /projects"""
     filesystem: str | None
@@ -40,24 +40,25 @@ class NfsExportRow(msgspec.Struct):
     path: str | None
     """The directory in the file system"""
     subvolume: str | None
-    """The id of the subvolume whose path that is"""
+    """Id of the subvolume that has this path"""
     bucket: str | None
-    """null with an `s3_user`: all buckets of that user"""
+    """If this is null and `s3_user` is set, all buckets of that user are exported"""
     s3_user: str | None
     """The user with whose key the gateways access buckets"""
     read_only: bool
-    """Clients cannot write"""
+    """Whether clients can only read"""
     squash: Annotated[str, one_of(*SQUASH)]
-    """Who is mapped to the anonymous user: none, root, root_id (root's uid and gid alone), all"""
+    """The users that are mapped to the anonymous user: none, root, root_id (only root's uid and
+    gid) or all"""
     clients: list[str]
-    """Addresses and networks that may mount it; everybody else is refused. Empty: everybody"""
+    """The addresses and networks that may mount the export. An empty list allows all clients"""
     custom_rules: bool
     """It has rules that differ between clients, or admits nobody. `read_only`, `squash` and
     `clients` then describe the widest access, and `rules` has the details"""
     mount: str
-    """The command for a client; it has GATEWAY in place of an address that is not known"""
+    """The mount command for a client. It says GATEWAY if no gateway's address is known"""
     rules: list[NfsRule]
-    """As Ceph has them. The first rule that names a client applies to it"""
+    """The rules as Ceph stores them. The first rule that names a client applies to it"""
     security: list[str]
     """How clients must authenticate: sys, none, or with Kerberos krb5, krb5i, krb5p. Empty: the
     gateway's default, which needs no Kerberos"""

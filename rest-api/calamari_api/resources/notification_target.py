@@ -35,6 +35,7 @@ class NotificationTargetRow(msgspec.Struct):
 
     id: int
     name: str
+    """A unique name for the target"""
     kind: TargetKind
     """Whether notifications are sent by email or to a webhook"""
     enabled: bool
@@ -118,7 +119,7 @@ RESOURCE = Resource(
     bulk=False,
     written="address has_secret",
     create=Operation(
-        "Add a recipient of notifications",
+        "Create a notification target",
         CREATE,
         NEVER,
         NotificationTargetCreate,

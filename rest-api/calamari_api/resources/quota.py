@@ -33,14 +33,14 @@ class QuotaRow(msgspec.Struct, gc=False):
     fill: float | None
     """The used share of the fuller quota; it can exceed 1. null: usage is not known"""
     forecast: Annotated[str, one_of(*FORECASTS)]
-    """not_growing: not full within ten years; not_enough_history: it takes six hours of samples;
-    unknown: usage is not known"""
+    """not_growing: it will not be full within ten years; not_enough_history: a forecast needs six
+    hours of samples; unknown: usage is not known"""
     days_until_full: float | None
-    """From `measured_at`, until the first of its quotas is reached. null unless growing or full"""
+    """Days from `measured_at` until it reaches one of its quotas. null unless growing or full"""
     bytes_per_day: float | None
     """Growth over up to seven days; null without enough history"""
     objects_per_day: float | None
-    """Likewise"""
+    """The same growth, in objects"""
     measured_at: Time
     stale: bool
     """The sample is overdue, and neither raises nor clears an alert"""

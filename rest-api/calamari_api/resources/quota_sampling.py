@@ -22,9 +22,9 @@ class QuotaSamplingRow(msgspec.Struct):
     message: str
     """The state as a sentence"""
     objects: int | None
-    """With or without a quota; null: not known"""
+    """The number of objects of this kind, with or without a quota; null: not known"""
     unmeasured: int | None
-    """Of these, how many have not been read yet"""
+    """How many of them have not been read yet"""
     measured_at: Time | None
     """When they were last listed; null: not yet"""
 
@@ -33,7 +33,7 @@ RESOURCE = Resource(
     name="quota_sampling",
     scope=Scope.CLUSTER,
     combines=(Scope.CEPHFS, Scope.S3),
-    help="For subvolumes, buckets and S3 users: whether `quota` lists all of them, or why not.",
+    help="Whether `quota` lists all subvolumes, buckets and S3 users, and if not, why.",
     row=QuotaSamplingRow,
     in_cluster=True,
     list_only=True,

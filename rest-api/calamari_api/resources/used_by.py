@@ -46,13 +46,13 @@ class Dependent(msgspec.Struct, frozen=True):
 
     kind: Annotated[str, one_of(*NOUNS)]
     name: str
-    """For people"""
+    """Its display name"""
     relation: Annotated[str, one_of(*RELATIONS)]
     """How it depends on the object"""
     resource: str | None = None
-    """Where the API has it, or the image that a client has open: `cluster/<fsid>/<resource>`"""
+    """Its resource below `cluster/<fsid>`. For an RBD client, this and `id` name the open image"""
     id: str | None = None
-    """Its id there"""
+    """Its id in that resource"""
     damaged: bool = True
     """It is outside the object, and deleting the object would damage it"""
 
@@ -62,12 +62,12 @@ class Dependent(msgspec.Struct, frozen=True):
 
 
 class UnknownDependents(msgspec.Struct, frozen=True):
-    """There may be more of this kind."""
+    """A kind of dependents whose list may be incomplete."""
 
     kind: str
-    """As that of a dependent"""
+    """The same as the `kind` of a dependent"""
     message: str
-    """Why that is not known"""
+    """Why the list may be incomplete"""
     damaged: bool = True
     """Deleting the object could damage them"""
 
@@ -76,22 +76,22 @@ class UsedBy(msgspec.Struct):
     """What is in an object, and what uses it. Programs that use librados are not recognised."""
 
     dependents: list[Dependent]
-    """At most 100 of each kind; first those that a deletion would damage"""
+    """At most 100 of each kind. Those that a deletion would damage come first"""
     counts: dict[str, int]
     """How many there are of each kind"""
     unknown: list[UnknownDependents]
     hidden: list[str]
     """The kinds that were left out because the caller may not read them"""
     in_use: bool
-    """Deleting it would damage something outside of it, or that is not known. Hidden kinds count"""
+    """Deleting it would or might damage something outside of it. Hidden kinds count too"""
 
 
 RESOURCE = Resource(
     name="used_by",
     scope=Scope.CLUSTER,
     combines=(Scope.POOL, Scope.RBD, Scope.CEPHFS, Scope.NFS, Scope.S3, Scope.CEPHX),
-    help="What is in an object, what uses it, and what deleting it would damage. It also needs "
-    "the permission to read the object. The id of an S3 key is `<user>/<access key>`.",
+    help="What is in an object, what uses it, and what deleting it would damage. The caller "
+    "also needs the permission to read the object. The id of an S3 key is `<user>/<access key>`.",
     row=UsedBy,
     in_cluster=True,
     id_pattern=PATH,

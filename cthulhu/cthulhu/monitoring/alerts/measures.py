@@ -10,7 +10,7 @@ from typing import Final, NamedTuple
 from ...metrics.measures import MEASURES, Measure
 
 NEVER: Final = 3650.0
-"""Days until a quota is full that does not grow."""
+"""The days until a quota is full if the usage does not grow."""
 
 
 @dataclass(frozen=True)

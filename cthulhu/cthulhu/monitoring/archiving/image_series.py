@@ -10,7 +10,7 @@ from calamari_agent.protocol.rbd_load import SERIES
 from .archiver import newest_point
 
 MAX_IMAGES = 300
-"""Of each cluster. A day of that many is within what the web process draws by itself."""
+"""The limit for each cluster. The web process can still draw a day of that many by itself."""
 
 
 def prune(whisper: Path) -> None:

@@ -28,7 +28,7 @@ SETTINGS: Final[dict[str, dict[str, Any]]] = {
 """By kind: its settings and their defaults."""
 SECRETS: Final = {"email": ("password",), "webhook": ("webhook_url", "webhook_secret")}
 SECRET_CHANGES: Final = "secret_changes"
-"""Counted among the settings, for the ETag: a digest of a password could be guessed."""
+"""A counter among the settings for the ETag, because a password's digest could be guessed."""
 
 
 @dataclass(frozen=True)
@@ -81,7 +81,7 @@ def _check_mail(new: Settings, known: Settings, given: NotificationTargetUpdate)
     )
     if server_changed and "password" in new.secrets and given.password is UNSET:
         # Otherwise anyone who may edit a target could send the password to their own server.
-        raise Invalid("Give the password again for another server", field="password")
+        raise Invalid("Give the password again when you change the server", field="password")
 
 
 def _origin(url: str, field: str) -> str:
@@ -101,7 +101,7 @@ def _origin(url: str, field: str) -> str:
         or " " in url
     ):
         raise Invalid(
-            "Must be a URL such as https://chat.example.com/hooks/1, without a user",
+            "Must be a URL without a user name, such as https://chat.example.com/hooks/1",
             field=field,
         )
     return f"{parts.scheme}://{parts.netloc}"

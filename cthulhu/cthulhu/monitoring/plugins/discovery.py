@@ -14,8 +14,8 @@ _NAME = re.compile(r"[a-z][a-z0-9_]{0,63}")
 def find(plugin_path: Iterable[Path]) -> dict[str, Path]:
     """Plugin name to its directory: each subdirectory with a `status_processor.py`.
 
-    Its name is that of the Salt module that has its `status_check`. Of two plugins of one name the
-    first counts.
+    Its name is that of the Salt module that has its `status_check`. If two plugins have the same
+    name, the first is used.
     """
     found: dict[str, Path] = {}
     for directory in plugin_path:

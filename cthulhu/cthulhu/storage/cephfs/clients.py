@@ -56,7 +56,7 @@ def listed(view: ClusterView) -> Clients:
 
 
 def fetch(view: ClusterView) -> Clients:
-    """Read now, for guards. Raises what `view.ask` raises."""
+    """Reads the clients now, for guards. Raises what `view.ask` raises."""
     return of_map(view, ranks.live(view))
 
 

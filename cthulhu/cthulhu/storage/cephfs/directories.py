@@ -87,7 +87,7 @@ class FsDirectoryRequestFactory(RequestFactory):
             headline=f"Changing the quotas of {path} in the file system {name}",
             commands=[_setting(row, *each) for each in changes.items()],
             warnings=[
-                Warned(field, "It holds more already, so clients cannot write")
+                Warned(field, "The directory already exceeds this quota, so clients cannot write")
                 for field, value in changes.items()
                 if 0 < value < used[field]
             ],

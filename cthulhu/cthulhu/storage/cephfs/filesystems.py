@@ -31,7 +31,7 @@ _SETTINGS = {
 
 
 def current(view: ClusterView) -> list[FilesystemRow]:
-    """From the maps alone, so without usage and clients. Raises NotReady."""
+    """The rows from the maps alone, without usage and clients. Raises NotReady."""
     mds_map = ranks.mirrored(view)
     return [_row(view, mds_map, system) for system in ranks.by_name(mds_map).values()]
 
@@ -60,7 +60,7 @@ class FilesystemRequestFactory(RequestFactory):
         """This avoids `fs volume create`, which deploys daemons if there is an orchestrator."""
         name, mds_map = new.name, ranks.live(self.view)
         if name in ranks.by_name(mds_map):
-            raise Conflict(f"The file system {name} exists already", field="name")
+            raise Conflict(f"The file system {name} already exists", field="name")
         if mds_map.filesystems and not mds_map.feature_flags.get("enable_multiple", True):
             raise Conflict(
                 "This cluster allows only one file system. To allow more: "

@@ -12,8 +12,8 @@ from . import ranks
 from .eviction import Evicting
 
 NO_MDS = (
-    "no MDS is there to serve it: it cannot be mounted, and the cluster reports MDS_ALL_DOWN, until"
-    " one is added (with an orchestrator: `ceph orch apply mds {name}`)"
+    "no MDS is available to serve it: it cannot be mounted, and the cluster reports MDS_ALL_DOWN,"
+    " until one is added (with an orchestrator: `ceph orch apply mds {name}`)"
 )
 ACTIVE_TIMEOUT = 120.0
 
@@ -38,7 +38,7 @@ class MapChange(OsdMapModifying):
         wanted = system.mdsmap.max_mds
         holders = sum(rank.daemon is not None for rank in ranks.ranks_of(system.mdsmap))
         there = holders + len(mds_map.standbys)
-        return Done(f"only {there} of {wanted} MDS daemons are there" if there < wanted else "")
+        return Done(f"only {there} of {wanted} MDS daemons exist" if there < wanted else "")
 
 
 class Creating(MapChange):

@@ -14,10 +14,10 @@ _SUBVOLUME = re.compile(
 
 
 def checked(path: str, field: str) -> str:
-    """Without doubled and final slashes. Raises Invalid."""
+    """The path without repeated and trailing slashes. Raises Invalid."""
     if not path.startswith("/") or ".." in path.split("/") or not path.isprintable():
         raise Invalid(
-            "Must begin with /, and have neither .. nor control characters, such as /home/ann",
+            "Must be an absolute path such as /home/ann, without .. or control characters",
             field=field,
         )
     return normalized(path)
@@ -31,7 +31,7 @@ def split(identifier: str) -> tuple[str, str]:
     """File system and path. Raises NotFound."""
     filesystem, _, path = identifier.partition("/")
     if ".." in path.split("/"):
-        raise NotFound(f"{identifier} is no id: it has ..")
+        raise NotFound(f"{identifier} is not a valid id, because it contains ..")
     return filesystem, normalized(path)
 
 

@@ -1,4 +1,4 @@
-"""The pools of file systems: which a new one may take, and which go with a deleted one."""
+"""The pools of file systems: which a new one may use, and which are deleted with one."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ class _Df(msgspec.Struct):
 
 
 def space(view: ClusterView, timeout: float = QUERY_TIMEOUT) -> dict[int, Space]:
-    """By pool id. A new pool is missing for some seconds."""
+    """The usage by pool id. A new pool is missing for some seconds."""
     return {pool.id: pool.stats for pool in typed(view.ask([("df", {})], timeout)[0], _Df).pools}
 
 
@@ -42,7 +42,7 @@ def stored(system: FileSystem, by_pool: Mapping[int, Space]) -> int:
 
 
 def name_of(view: ClusterView, pool_id: int) -> str:
-    """The number, while the OSD map is behind the MDS map."""
+    """Returns the id while the OSD map is behind the MDS map."""
     pool = view.osd_map.pool_by_id.get(pool_id)
     return pool.name if pool else str(pool_id)
 
@@ -71,7 +71,7 @@ def for_new(
 ) -> tuple[list[str], list[Command]]:
     """The names of its metadata and data pool, and the commands that create them.
 
-    Empty pools with the default names are taken: an interrupted creation leaves them.
+    Empty pools with the default names are reused: an interrupted creation leaves them.
     """
     names: list[str] = []
     creations: list[Command] = []
@@ -81,7 +81,7 @@ def for_new(
     ):
         wanted = given or f"cephfs.{new.name}.{suffix}"
         if wanted in names:
-            raise Invalid("Data and metadata need a pool each", field=field)
+            raise Invalid("The data pool and the metadata pool must differ", field=field)
         names.append(wanted)
         if pool := view.osd_map.pool_by_name.get(wanted):
             _require_free(view, mds_map, pool, field if given else "name")

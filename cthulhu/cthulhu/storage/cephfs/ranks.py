@@ -56,7 +56,7 @@ def ranks_of(ranks: RankMap) -> list[FsRank]:
 
 
 def standbys_of(mds_map: MdsMap, system: FileSystem) -> list[str]:
-    """One that prefers another file system still takes over if no other is there."""
+    """A standby that prefers another file system still takes over if it is the only one."""
     return sorted(mds.name for mds in mds_map.standbys) if system.mdsmap.joinable else []
 
 

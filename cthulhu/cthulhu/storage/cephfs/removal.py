@@ -55,7 +55,7 @@ def examine(view: ClusterView, name: str) -> Examined:
 
 
 def _content(view: ClusterView, system: FileSystem) -> tuple[int | None, int | None]:
-    """Bytes and entries. The MDS does not count snapshots' bytes, and the pools' are late."""
+    """Bytes and entries. The MDS does not count snapshots, and the pools' statistics lag."""
     try:
         by_pool = pools.space(view)
     except CalamariError as error:
@@ -95,7 +95,7 @@ def plan_of(found: Examined, keep_pools: bool) -> Plan:
     name, deletion = found.system.mdsmap.fs_name, found.deletion
     if deletion.pools_refused and not keep_pools:
         raise Conflict(
-            f"{deletion.pools_refused}. Or delete only the file system, with keep_pools",
+            f"{deletion.pools_refused}. To delete only the file system, set keep_pools",
             field="keep_pools",
         )
     which = {"filesystem": name, "fscid": found.system.id}

@@ -27,7 +27,7 @@ from .kinds import FilesystemChange
 from .schedule_units import KEEP_FIELDS, Letters, spec_of
 
 Interval = tuple[str, str]
-"""Ceph's text of it, and its start."""
+"""An interval in Ceph's notation, and its start."""
 
 
 class FsScheduleRequestFactory(RequestFactory):
@@ -38,7 +38,7 @@ class FsScheduleRequestFactory(RequestFactory):
         system, path, snapshots = self._target(new, field)
         held = schedules.fetch(self.view, system, path)
         if held.schedules:
-            raise Conflict(f"{path} has a schedule already: change that one", field=field)
+            raise Conflict(f"{path} already has a schedule: change that one", field=field)
         if not held.can_run:
             raise Conflict(
                 f"No manager has the module {agent.SCHEDULE_MODULE}, or it cannot run there"
@@ -90,7 +90,7 @@ class FsScheduleRequestFactory(RequestFactory):
     def _warn_of_limit(
         self, plan: Plan, system: FileSystem, path: str, retention: dict[str, int]
     ) -> None:
-        """Also in the headline, for callers that make no dry run."""
+        """The warning goes into the headline too, for callers that make no dry run."""
         room = schedule_room.fetch(self.view, system, path)
         if problems := room.problems_with({path: agent.spec_of(retention)}):
             plan.warnings += [Warned("keep_last", each.message) for each in problems[:5]]
@@ -110,9 +110,11 @@ class FsScheduleRequestFactory(RequestFactory):
         else:
             name, where = new.filesystem, {"path": paths.checked(new.path, field)}
             if inside := paths.subvolume_at(name, where["path"]):
-                raise Invalid(f"This belongs to a subvolume: give {inside} as that", field=field)
+                raise Invalid(
+                    f"This path is in a subvolume: give {inside} as `subvolume`", field=field
+                )
             if ".snap" in where["path"].split("/"):
-                raise Invalid("This is in a snapshot", field=field)
+                raise Invalid("This path is in a snapshot", field=field)
         mds_map = ranks.mirrored(self.view)
         system = ranks.named(mds_map, name, field if new.subvolume else "filesystem")
         ranks.require_serving(system)
@@ -161,7 +163,7 @@ def _moment(text: str) -> datetime:
             return moment.astimezone(UTC)
     except ValueError:
         pass
-    raise Invalid("Must be a time with a zone, such as 2030-01-31T02:00Z", field="start")
+    raise Invalid("Must be a time with a time zone, such as 2030-01-31T02:00Z", field="start")
 
 
 def _new_intervals(
@@ -199,11 +201,11 @@ def _require_no_loss(
     kept = letters.kept(retention)
     shortest = min(each.every * UNIT_SECONDS[each.unit] for each in row.intervals)
     if any(count < getattr(row, field) for field, count in kept.items()):
-        why = "It would keep fewer snapshots"
+        why = "The schedule would keep fewer snapshots"
     elif retention and not any(getattr(row, field) for field in kept):
-        why = "It has no retention so far, and so keeps as many snapshots as Ceph allows"
+        why = "Without a retention, the schedule has kept as many snapshots as Ceph allows"
     elif intervals and letters.seconds(intervals[0][0]) < shortest:
-        why = "It would make snapshots more often"
+        why = "The schedule would make snapshots more often"
     else:
         return
     raise Conflict(f"{why}: older ones may be deleted at its next runs", field="allow_deletion")
@@ -217,7 +219,7 @@ def _setting(
     retention: dict[str, int],
     active: bool,
 ) -> list[Command]:
-    """Not one command for each step: the agent must continue from wherever it was interrupted."""
+    """All steps are one command, so that the agent can continue wherever it was interrupted."""
     before, old = held[0].retention if held else {}, [(it.schedule, it.start or "") for it in held]
     new = intervals or old
     lines = [_words(system, path, "add", *each) for each in new if each not in old]

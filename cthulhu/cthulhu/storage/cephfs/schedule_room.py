@@ -27,11 +27,11 @@ log = logging.getLogger(__name__)
 
 COMMAND = "calamari cephfs schedule room"
 MAX_AGE = 30.0
-_FIX = "Keep fewer, delete other snapshots, or raise mds_max_snaps_per_dir"
+_FIX = "Keep fewer snapshots, delete other ones, or raise mds_max_snaps_per_dir"
 
 
 class Snapshots(msgspec.Struct):
-    """How many a directory has."""
+    """The numbers of a directory's snapshots."""
 
     own: int = 0
     above: int = 0
@@ -43,7 +43,7 @@ class Room(msgspec.Struct):
     limit: int = 0
     """0: not known."""
     retentions: dict[str, str] = {}
-    """Of all schedules of the file system by path, in Ceph's letters."""
+    """The retention of each schedule of the file system by path, in Ceph's letters."""
     snapshots: dict[str, Snapshots] = {}
     """Empty if the agent cannot mount."""
 
@@ -57,13 +57,13 @@ class Room(msgspec.Struct):
         has, kept = self.snapshots.get(path, Snapshots()), self._kept(path)
         # The manager deletes what exceeds the retention even after a run that has failed
         if min(has.own, kept) + has.above + has.other >= self.limit:
-            why = f"{path} has {self.count(path)} snapshots, with those of the directories above"
+            why = f"{path} has {self.count(path)} snapshots, counting those of its parents"
             return FsScheduleProblem(AT_LIMIT, f"{why}, and Ceph makes no more. {_FIX}")
         above = [str(it) for it in PurePosixPath(path).parents if str(it) in self.retentions]
         others = has.other + max(has.above, sum(map(self._kept, above)))
         if kept + others < self.limit:
             return None
-        whose = f", with those of the schedule of {listed(above, 3)}" if above else ""
+        whose = f", including the schedule of {listed(above, 3)}" if above else ""
         return FsScheduleProblem(
             LIMIT_AHEAD,
             f"The schedule of {path} will stop at Ceph's limit of {self.limit} snapshots: it keeps "
@@ -71,7 +71,7 @@ class Room(msgspec.Struct):
         )
 
     def problems_with(self, retentions: Mapping[str, str]) -> list[FsScheduleProblem]:
-        """Of these schedules, and what they would cause for those below them."""
+        """The problems that these schedules would have, or would cause for those below them."""
         then = msgspec.structs.replace(self, retentions={**self.retentions, **retentions})
         paths = [it for it in sorted(then.retentions) if it in retentions or not self.problem(it)]
         return [found for path in paths if self.limit and (found := then.problem(path))]
@@ -90,7 +90,7 @@ def fetch(view: ClusterView, system: FileSystem, path: str | None = None) -> Roo
 
 
 def recent(view: ClusterView, system: FileSystem, timeout: float = 5.0) -> Room:
-    """The last known, if mounting takes longer than `timeout` seconds."""
+    """Returns the last known result if mounting takes longer than `timeout` seconds."""
     cache = view.cache(f"room for the schedules of {system.id}")
     gevent.spawn(cache.get, None, lambda: fetch(view, system), MAX_AGE).join(timeout)
     return cache.peek(None) or Room()

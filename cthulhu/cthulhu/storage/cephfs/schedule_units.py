@@ -22,7 +22,7 @@ KEEP_FIELDS = (*_KEPT, "keep_monthly")
 
 
 def spec_of(every: int, unit: str) -> str:
-    """With a letter that all releases have, and that means the same in all."""
+    """Ceph's notation, with a letter that means the same in all releases."""
     if unit in ("months", "years"):
         return f"{every * UNIT_SECONDS[unit] // DAY}d"
     return f"{every}{unit[0]}"
@@ -64,7 +64,7 @@ class Letters:
         }
 
     def changed(self, retention: Mapping[str, int], kept: Mapping[str, int]) -> dict[str, int]:
-        """Before the swap, months get both letters. That keeps as many recent snapshots more, but
+        """Before the swap, months get both letters. That keeps some extra recent snapshots, but
         an upgrade of Ceph then does not delete the monthly ones."""
         found = {**retention, **{_KEPT[field]: kept[field] for field in kept if field in _KEPT}}
         before = self.kept(retention)

@@ -1,4 +1,4 @@
-"""ScheduleWatch: an event when snapshot schedules stop, or are going to, while nobody looks."""
+"""ScheduleWatch: emits an event when snapshot schedules have stopped, or will stop."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ class _Watched:
 
 
 class ScheduleWatch:
-    """One event for a file system: a snapshot of `/` can stop all of its schedules at once."""
+    """One event per file system, because a snapshot of `/` can stop all its schedules at once."""
 
     def __init__(self, eventer: Eventer, clusters: Callable[[], list[ClusterMonitor]]) -> None:
         self._eventer, self._clusters = eventer, clusters
@@ -79,7 +79,7 @@ class ScheduleWatch:
             what, why = "have stopped" if stopped else "will stop", (stopped or new)[0][1].message
             severity, message = Severity.WARNING, f"of {paths} in {name} {what}. {why}"
         elif told and not watched.told:
-            severity, message = Severity.RECOVERY, f"in {name} have no problem any more"
+            severity, message = Severity.RECOVERY, f"in {name} no longer have a problem"
         else:
             return
         message, matter = f"Scheduled snapshots {message}", f"fs schedules {system.id}"

@@ -30,7 +30,7 @@ from .schedule_units import Letters, retention_in
 LIST = "calamari cephfs schedule ls"
 MAX_AGE = 10.0
 GRACE = timedelta(minutes=15)
-"""After which a run that has made no snapshot counts as missed."""
+"""A run that has made no snapshot after this time counts as missed."""
 
 
 class _PausedAt(dict[tuple[int, str, str], str]):
@@ -124,7 +124,7 @@ def _row(filesystem: str, entries: list[Entry], letters: Letters, room: Room) ->
 
 
 def _problem(entries: list[Entry], letters: Letters, room: Room) -> FsScheduleProblem | None:
-    """A missed run shows any cause, also where the snapshots cannot be counted."""
+    """A missed run reveals a problem of any cause, even if the snapshots cannot be counted."""
     found, last = room.problem(entries[0].path), max(entry.last or "" for entry in entries)
     runs = [_next_run(it, last, letters) for it in entries if it.active and it.start]
     if (found and found.code == AT_LIMIT) or not runs or now() < min(runs) + GRACE:

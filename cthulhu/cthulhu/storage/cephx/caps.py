@@ -1,4 +1,4 @@
-"""Caps that somebody has written: checked as far as all releases of Ceph agree."""
+"""Checks the caps that a caller gives, as far as all releases of Ceph agree on their syntax."""
 
 from __future__ import annotations
 

@@ -36,7 +36,7 @@ class CephxUserRequestFactory(RequestFactory):
     def create(self, new: CephxUserCreate) -> Plan:
         if not users.NEW_NAME.fullmatch(name := new.name):
             raise Invalid(
-                "Must be client. and up to 128 letters, digits or _ . @ + -, such as client.backup",
+                "Must be `client.` followed by up to 128 letters, digits or _ . @ + -",
                 field="name",
             )
         if protection_of(name):
@@ -44,7 +44,7 @@ class CephxUserRequestFactory(RequestFactory):
         given = templates.plain_caps(new, self.view) if new.caps is UNSET else new.caps
         wanted = caps.merged({}, given)
         if users.current(self.view).find(name):
-            raise Conflict(f"{name} exists already", field="name")
+            raise Conflict(f"{name} already exists", field="name")
         plan = _plan(
             f"Creating the cephx user {name}",
             ("add", name, {"caps": wanted}),

@@ -74,7 +74,7 @@ def _problem_of(field: str, value: str) -> str | None:
     if field == "fs" and (value == "all" or not re.fullmatch(r"[A-Za-z0-9_.-]+", value)):
         return f"Caps cannot be limited to a file system named {value}"
     if field == "path" and (value[0] != "/" or {".", ".."} & set(value.split("/"))):
-        return "Must begin with /, and have neither . nor .. as a component"
+        return "Must begin with /, and no component may be . or .."
     if field == "subvolume_group" and ("/" in value or value in (".", "..")):
         return "Must be the name of one directory"
     return None

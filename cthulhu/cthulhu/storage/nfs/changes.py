@@ -74,7 +74,9 @@ class NfsExportRequestFactory(RequestFactory):
         known = inventory.current(self.view)
         export = known.get(identifier)
         if given.custom_rules and not export.access.custom:
-            raise Invalid("Only `ceph nfs export apply` makes custom rules", field="custom_rules")
+            raise Invalid(
+                "Only `ceph nfs export apply` can create custom rules", field="custom_rules"
+            )
         access = values.access(export.access, given, given.custom_rules is not False)
         if access == export.access:
             return None
@@ -147,23 +149,25 @@ def _cluster(known: NfsInventory, given: str) -> str:
 def _require_free(known: NfsInventory, cluster: str, wanted: str) -> None:
     """Ganesha cannot put an export into another one, unless that has a directory for it."""
     if wanted == "/":
-        raise Invalid("Must not be / alone", field="pseudo_path")
+        raise Invalid("The pseudo path cannot be /", field="pseudo_path")
     for taken in (each.pseudo_path for each in known.exports if each.nfs_cluster == cluster):
         if taken == wanted:
-            raise Conflict(f"{cluster} exports {wanted} already", field="pseudo_path")
+            raise Conflict(f"{cluster} already exports {wanted}", field="pseudo_path")
         if overlap(taken, wanted):
-            raise Conflict(f"It would be above or below the export {taken}", field="pseudo_path")
+            raise Conflict(
+                f"The path is above or below that of the export {taken}", field="pseudo_path"
+            )
 
 
 def access_in(held: Mapping[str, Any]) -> Access:
-    """Of a row's fields; without any, that of a new export."""
+    """The access in a row's fields, or that of a new export if `held` is empty."""
     return Access(*(held[it] for it in (*values.ACCESS_FIELDS, "custom_rules") if held))
 
 
 def rules_around(
     held: Mapping[str, Any], given: Mapping[str, Any]
 ) -> tuple[list[NfsRule], list[NfsRule]]:
-    """Before and after a change; the arguments are those of `openings`."""
+    """The rules before and after a change; the arguments are those of `openings`."""
     before, rules = access_in(held), held.get("rules", [])
     after = values.merged(before, msgspec.convert(given, NfsAccess))
     return rules, exposure.rules_after(rules, before, after)

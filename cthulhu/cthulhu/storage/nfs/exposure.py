@@ -33,7 +33,7 @@ def is_public(rules: Rules, security: Sequence[str]) -> bool:
 
 
 def openings(before: Rules, after: Rules, security: Sequence[str] = ()) -> list[Opening]:
-    """With the two exchanged, these are the losses."""
+    """The access that clients gain. Swap `before` and `after` for the access that they lose."""
     groups: dict[tuple[str, str], list[str]] = {}
     for client, field, rule in _gains(before, after):
         may = "read" if rule.access == "ro" else "read, change and delete"

@@ -55,7 +55,7 @@ class Export(msgspec.Struct):
 
     @property
     def identity(self) -> dict[str, Any]:
-        """What tells it from a later export that gets its id."""
+        """The fields that distinguish it from a later export with the same id."""
         names = "nfs_cluster", "export_id", "pseudo_path", "filesystem", "s3_user", "path"
         return {name: getattr(self, name) for name in names}
 
@@ -82,7 +82,7 @@ class NfsInventory(msgspec.Struct):
     clusters: list[str] = []
     exports: list[Export] = []
     cephx_users: list[str] = []
-    """Those with which the gateways mount the exported file systems."""
+    """The users with which the gateways mount the exported file systems."""
     credentials: dict[str, str] = {}
     """By export: its cephx user, or the id of its S3 access key."""
     services: dict[str, Service] = {}

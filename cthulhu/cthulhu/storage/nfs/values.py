@@ -32,11 +32,11 @@ def plain(given: str, field: str, what: str = "The value") -> str:
 
 
 def path(given: str, field: str) -> str:
-    """Without repeated and trailing slashes."""
+    """The path without repeated and trailing slashes."""
     parts = [part for part in plain(given, field).split("/") if part]
     if given[0] != "/" or {".", ".."} & set(parts) or any(len(part) > 255 for part in parts):
         raise Invalid(
-            "Must begin with /, and have no component that is . or .. or over 255 characters",
+            "Must begin with /, and no component may be . or .. or longer than 255 characters",
             field=field,
         )
     return "/" + "/".join(parts)
@@ -70,7 +70,7 @@ def _canonical(client: str) -> str:
 
 
 def clients(given: list[str], held: list[str]) -> list[str]:
-    """What the export has already stays valid, such as a host name from Ceph's own tools."""
+    """The export's present clients stay valid, such as a host name set with Ceph's tools."""
     if given == held:
         return held
     if len(given) > MAX_CLIENTS:

@@ -12,7 +12,7 @@ Point = tuple[int, int, int]
 
 DAY = 86400
 STEP = 3600
-"""Least seconds between two stored points."""
+"""The minimum number of seconds between two stored points."""
 KEPT = 7 * DAY
 MOST_POINTS = 24
 LEAST_SPAN = 6 * 3600

@@ -1,4 +1,4 @@
-"""What lives in a pool."""
+"""The images, file systems, buckets and exports that a pool holds."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from .scopes import visible
 TIMEOUT = 12.0
 SPACE_MAX_AGE = 5.0
 ZONE_MAX_AGE = 60.0
-NO_ZONE = "It has the application rgw, but no running gateway's zone names it"
+NO_ZONE = "The pool has the application rgw, but is not in the zone of any running gateway"
 STALE = "The cluster does not answer; these are the last known figures"
 
 
@@ -60,11 +60,11 @@ def _unknown(kind: str, message: str) -> list[PoolPart]:
 def _part(
     kind: str, name: str, role: str, sizes: Sequence[int | None], link: str, problem: str | None
 ) -> PoolPart:
-    """`sizes` has one for each object; only its data counts."""
+    """`sizes` has the size of each object, which counts only for a role that holds data."""
     known = [size for size in sizes if size is not None]
     has_data = role in ("data", "trash")
     if has_data and len(known) < len(sizes):
-        problem = problem or f"The usage of {len(sizes) - len(known)} is not known"
+        problem = problem or f"The usage of {len(sizes) - len(known)} of them is not known"
     used = sum(known) if has_data and (known or not sizes) else None
     state = "incomplete" if problem else "known"
     return PoolPart(kind, name, role, len(sizes), used, link, state, problem)
@@ -126,7 +126,9 @@ def _subvolumes(view: ClusterView, pool: Pool) -> list[PoolPart]:
         only = pool.name if len(system.data_pools) == 1 else None
         sizes = [row.used_bytes for row in rows if (row.data_pool or only) == pool.name]
         unplaced = sum(not (row.data_pool or only) for row in rows)
-        problem = found.problem or (f"The pool of {unplaced} is not known" if unplaced else None)
+        problem = found.problem or (
+            f"The pool of {unplaced} of them is unknown" if unplaced else None
+        )
         link = f"subvolume?{urlencode({'filesystem': system.name})}"
         if sizes:
             parts.append(_part("subvolume", system.name, "data", sizes, link, problem))
@@ -165,7 +167,7 @@ def _buckets(view: ClusterView, pool: Pool) -> list[PoolPart]:
         return _unknown("bucket", S3_NOT_IN_USE)
     rows, parts = buckets.current(view), []
     unplaced = sum(row.placement is None for row in rows)
-    problem = f"The placement of {unplaced} is not known yet" if unplaced else None
+    problem = f"The placement of {unplaced} buckets is not known yet" if unplaced else None
     for role, target in roles:
         if "/" in target:
             parts += _unknown("bucket", f"Ceph does not count by storage class ({target})")

@@ -1,4 +1,4 @@
-"""Quotas: samples the usage of subvolumes, buckets and S3 users, also while nobody looks."""
+"""Quotas: samples the usage of subvolumes, buckets and S3 users, even if nobody reads it."""
 
 from __future__ import annotations
 
@@ -30,9 +30,9 @@ log = logging.getLogger(__name__)
 EVERY = 300.0
 """Seconds between two rounds."""
 SOON = 60.0
-"""The same after our start, and while some objects have not been read yet."""
+"""Seconds between two rounds after our start, and while some objects have not been read."""
 WHILE_READ = 10.0
-"""The same while somebody reads the quotas."""
+"""Seconds between two rounds while somebody reads the quotas."""
 WAIT = 2.0
 """Seconds that a reader waits for the first round, and for the first after a change."""
 SAVE_EVERY = 240.0
@@ -47,7 +47,7 @@ class _Sampler:
         self.round: gevent.Greenlet[..., None] | None = None
         self.began = time.monotonic()
         self.changes: int | None = None
-        """Of the view, at the start of the last round."""
+        """`view.changes` at the start of the last round."""
         self.saved: object = tracker.samples
         self.saved_at = -SAVE_EVERY
 

@@ -35,7 +35,7 @@ class Sample(msgspec.Struct, array_like=True, frozen=True, gc=False):
         return int(self.at), self.used_bytes or 0, self.objects or 0
 
     def after(self, old: Sample | None) -> Sample:
-        """With the history of the one before. Objects without a quota have none."""
+        """This sample with the history of the previous one. Objects without a quota have none."""
         if not self.has_quota:
             return self
         history = old.history if old and old.instance == self.instance else []

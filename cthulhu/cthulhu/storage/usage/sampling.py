@@ -26,7 +26,7 @@ from .samples import Sample
 @dataclass(frozen=True)
 class Listing:
     samples: Mapping[str, Sample | None]
-    """Of all objects by id; None: not read yet."""
+    """The sample of each object by id; None: not read yet."""
     unused: str | None = None
     """Why there is nothing to sample."""
     problem: str | None = None
@@ -93,7 +93,7 @@ def _without_s3(view: ClusterView) -> Listing | None:
 
 
 def is_absent(kind: str, view: ClusterView) -> bool:
-    """By the maps alone."""
+    """Whether the cluster has no such storage, judged by the maps alone."""
     try:
         return not (has_filesystem if kind == "subvolume" else has_gateway)(view)
     except NotReady:

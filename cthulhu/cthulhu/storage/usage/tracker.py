@@ -20,7 +20,7 @@ from .sampling import Listing
 FRESH = 1800.0
 """Seconds for which a sample counts, in a short list."""
 FRESH_EACH = 6.0
-"""In a long one, seconds for each object: twice what the slowest list needs to read them all."""
+"""Seconds per object for which a sample counts in a long list: twice what reading one takes."""
 
 
 class Tracker:
@@ -28,7 +28,7 @@ class Tracker:
         self.kind = kind
         self.samples = dict(stored)
         self.rows: dict[str, QuotaRow] = {}
-        """Of those with a quota, in the order of their ids. Replaced, never changed."""
+        """The rows of objects with a quota, sorted by id. It is replaced, never changed."""
         self.status = QuotaSamplingRow(kind, "measuring", "Not listed yet", None, None, None)
         self._names: list[str] | None = None
         """None while it is not known which objects exist."""

@@ -11,7 +11,7 @@ from .subjects import pool_of
 
 
 def users_of_pool(subject: Subject) -> Findings:
-    """Those whose caps name it. A cap for a pool that is gone does no harm."""
+    """The users whose caps name the pool. A cap for a pool that is gone does no harm."""
     try:
         pool, found = pool_of(subject), users.recent(subject.view)
     except MissingCap:  # The cap is optional, so do not show its fix on the page of every pool.

@@ -35,7 +35,7 @@ def of_directory(subject: Subject) -> Findings:
 
 
 def of_bucket(subject: Subject) -> Findings:
-    """With the exports of all buckets of its owner."""
+    """This includes the exports of all buckets of its owner."""
     rows = _rows(subject)
     yield from _dependents((row for row in rows if row.bucket == subject.id), "export")
     if of_users := [row for row in rows if row.s3_user and not row.bucket]:

@@ -27,7 +27,7 @@ def register() -> None:
         subvolume=of_directory,
         bucket=[Finder(_EXPORTS, exports.of_bucket)],
         s3_user=[
-            # The gateway's own count of them guards the deletion
+            # The gateway's own count of the buckets guards the deletion.
             Finder(("bucket",), objects.buckets_of_user, guards=False),
             Finder(_EXPORTS, exports.of_s3_user),
         ],

@@ -24,7 +24,7 @@ from .subjects import pool_of
 
 WATCHERS_PER_JOB = 20
 WATCHERS_TIME = 20.0
-"""Ceph tells the clients of one image at a time."""
+"""Seconds for all images, because Ceph lists the clients of only one at a time."""
 
 
 def of_pool(subject: Subject) -> Findings:
@@ -68,7 +68,7 @@ def _listed(subject: Subject) -> cache.Listed:
 
 
 def _read_all(view: ClusterView) -> cache.Listed:
-    """Every header, and unlike the list of images also in pools without the application rbd."""
+    """Reads every header, even in pools without the application rbd, which the list skips."""
     pools = [
         [pool.id, pool.name]
         for pool in view.osd_map.pools
@@ -99,12 +99,12 @@ def _gaps(listed: cache.Listed) -> Findings:
 
 
 def _has_header(image: Image) -> bool:
-    """Of format 2. An interrupted deletion leaves a name without one."""
+    """An image of format 2 has one, unless an interrupted deletion has left only its name."""
     return bool(image.id) and "(ENOENT)" not in (image.error or "")
 
 
 def _clones(inventory: RbdInventory, parents: Iterable[Image]) -> Findings:
-    """Of all generations, except those among the parents."""
+    """The clones of all generations, except those that are among `parents`."""
     waiting = list(parents)
     seen = {image.key for image in waiting}
     while waiting:
@@ -125,7 +125,7 @@ def _dependent(inventory: RbdInventory, image: Image, relation: str) -> Dependen
 def _clients(
     subject: Subject, inventory: RbdInventory, images: Sequence[Image], exactly: bool
 ) -> Findings:
-    """Unless `exactly`, those that hold a lock, which the list of images has already."""
+    """Without `exactly`, only the clients that hold a lock, which the list of images has."""
 
     def client(image: Image, instance: str, address: str) -> Dependent:
         opened = _dependent(inventory, image, "open")

@@ -22,7 +22,7 @@ from ..usage.scopes import SCOPE_OF, visible
 from .subjects import pool_of
 
 MOST = 100
-"""Of each kind."""
+"""The most dependents of each kind in a reply."""
 
 
 class Forbidden(CalamariError):

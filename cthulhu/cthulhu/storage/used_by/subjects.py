@@ -15,7 +15,7 @@ def pool_of(subject: Subject) -> Pool:
 
 
 def filesystem_of(subject: Subject) -> str:
-    """Of a file system, a subvolume group or a subvolume."""
+    """The subject is a file system, a subvolume group or a subvolume."""
     return subject.id.partition("/")[0]
 
 
@@ -25,7 +25,8 @@ def contains(subject: Subject, path: str) -> bool:
 
 
 def is_reached_from(subject: Subject, path: str) -> bool:
-    """Whoever has a directory above a subvolume may use it, too. A group has no data of its own."""
+    """Whether a mount or export of `path` reaches the subject. One above a subvolume does, but one
+    above a group does not count, because a group has no data of its own."""
     is_above = _directory(subject).startswith(path.rstrip("/") + "/")
     return contains(subject, path) or (is_above and subject.id.count("/") == 2)
 

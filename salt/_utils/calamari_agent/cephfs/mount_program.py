@@ -120,7 +120,7 @@ def browse(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
 
 
 def content(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
-    """The recursive numbers are some seconds late, so only reading it shows that it is empty."""
+    """The recursive statistics lag, so only reading the directory shows that it is empty."""
     facts, snapshots = mount.facts(path), len(list(mount.snapshots(path)))
     if not any(mount.entries(path)):
         return {"used_bytes": 0, "entries": snapshots}
@@ -134,14 +134,14 @@ def snapshots(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
 
 
 def count_snapshots(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
-    """For those of `paths` that exist, and are reached within `seconds`."""
+    """Counts the snapshots of those `paths` that exist and are reached within `seconds`."""
     found, end = {}, time.monotonic() + task["seconds"]
     for each in task["paths"]:
         try:
             names = list(mount.snapshots(each.encode()))
         except (FileNotFoundError, NotADirectoryError):
             continue
-        # One of a directory above is listed as `_<name>_<inode>`
+        # A snapshot of a parent directory is listed as `_<name>_<inode>`
         own = sum(name.startswith(task["prefix"]) for name in names)
         above = sum(name.startswith("_" + task["prefix"]) for name in names)
         found[each] = {"own": own, "above": above, "other": len(names) - own - above}
@@ -152,7 +152,7 @@ def count_snapshots(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
 
 def set_quotas(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
     if task["inode"] not in (None, mount.facts(path)["inode"]):
-        raise OSError(errno.EBUSY, "It was replaced after this request was made")
+        raise OSError(errno.EBUSY, "The directory was replaced after this request was made")
     for key, value in task["quotas"].items():
         mount.set_attribute(path, _NUMBERS[key], str(value).encode())
 

@@ -49,13 +49,15 @@ def _ranks(client: MonClient, arguments: Arguments) -> dict[str, Any] | None:
         if system["id"] == arguments["fscid"]:
             ranks: dict[str, Any] = system["mdsmap"]
             if ranks["fs_name"] != arguments["filesystem"]:
-                raise CommandError(errno.EBUSY, f"It has been renamed to {ranks['fs_name']}")
+                raise CommandError(
+                    errno.EBUSY, f"The file system was renamed to {ranks['fs_name']}"
+                )
             return ranks
     return None
 
 
 def _is_empty(client: MonClient, ranks: dict[str, Any]) -> bool:
-    """One that never ran, or that an earlier attempt has stopped, has no MDS to ask."""
+    """A file system that never ran, or that an earlier attempt has stopped, has no MDS to ask."""
     pools = [pool for pool in client.json("df")["pools"] if pool["id"] in ranks["data_pools"]]
     if any(pool["stats"]["stored"] for pool in pools):
         return False

@@ -22,12 +22,12 @@ from . import mount
 PREFIX = "scheduled-"
 """The module deletes only snapshots whose names begin with it."""
 DETAILS_TIME = 5.0
-"""Seconds for the commands of one list that tell the state of one path each."""
+"""Seconds that a list may spend on reading the state of its paths, one command each."""
 START_TIME = 120.0
 
 
 def listed(client: MonClient, arguments: Arguments) -> dict[str, Any]:
-    """Of one `filesystem`, or of its one `path`. Units are Ceph's letters."""
+    """The schedules of a `filesystem`, or only that of its `path`. Units are Ceph's letters."""
     manager = client.json("mgr dump")
     known = {each["name"]: each for each in manager["available_modules"]}.get(SCHEDULE_MODULE, {})
     running = (
@@ -70,7 +70,7 @@ def target(client: MonClient, arguments: Arguments) -> dict[str, Any]:
             which["group_name"] = arguments["group"]
         info = client.json("fs subvolume info", **which)
         if "path" not in info:
-            raise CommandError(errno.ENOENT, "Only snapshots are left of this subvolume")
+            raise CommandError(errno.ENOENT, "The subvolume was deleted; only its snapshots remain")
         # Version 2 has its snapshots above the directory that clients mount.
         above = "/.." if "snapshot-retention" in info["features"] else ""
         path = normalized(info["path"] + above)
@@ -87,7 +87,7 @@ def room(client: MonClient, arguments: Arguments) -> dict[str, Any]:
     name, top = arguments["filesystem"], arguments["path"]
     held = _paths(client, name) if SCHEDULE_MODULE in client.json("mgr dump")["modules"] else {}
     paths = [it for it in held if not top or it.startswith(top.rstrip("/") + "/")]
-    random.shuffle(paths)  # if there is no time for all, it is not always the same that are left
+    random.shuffle(paths)  # If time runs out, other paths are skipped next time.
     task = {"paths": [top, *paths] if top else paths, "prefix": PREFIX, "seconds": DETAILS_TIME}
     snapshots = {}
     with contextlib.suppress(CommandError):  # schedules of subvolumes need no MDS cap
@@ -109,7 +109,9 @@ def apply(client: MonClient, arguments: Arguments) -> None:
     if not spellings and arguments["intervals"] is None:
         raise CommandError(errno.ENOENT, f"The schedule of {path} was deleted meanwhile")
     if len(spellings) > 1:
-        raise CommandError(errno.EBUSY, f"{' and '.join(spellings)} are one directory: delete it")
+        raise CommandError(
+            errno.EBUSY, f"{' and '.join(spellings)} are the same directory: delete its schedule"
+        )
     path = spellings[0] if spellings else path
 
     def command(verb: str, **more: Any) -> None:
@@ -169,7 +171,7 @@ def _require_same(client: MonClient, arguments: Arguments) -> None:
 def _require_expected(retention: Mapping[str, int], arguments: Arguments) -> None:
     if retention not in ({}, arguments["before"], arguments["retention"]):
         raise CommandError(
-            errno.EBUSY, f"Its retention has been set to {spec_of(retention)} meanwhile"
+            errno.EBUSY, f"The retention was changed to {spec_of(retention)} meanwhile"
         )
 
 

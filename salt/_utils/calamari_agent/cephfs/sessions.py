@@ -19,7 +19,7 @@ TIMEOUT = 4.0
 
 
 def listed(settings: Settings, arguments: Arguments) -> dict[str, list[dict[str, Any]]]:
-    """For `daemons`, each with its file system. One that does not answer is left out."""
+    """`daemons` has the file system of each MDS. An MDS that does not answer is left out."""
 
     def of(name: str) -> list[dict[str, Any]] | None:
         with contextlib.suppress(admin_socket.AdminSocketError):
@@ -39,7 +39,7 @@ def listed(settings: Settings, arguments: Arguments) -> dict[str, list[dict[str,
 
 
 def _is_foreign(session: Mapping[str, Any]) -> bool:
-    """Open, and not that of our own directory browser."""
+    """Whether the session is open, and not that of our own directory browser."""
     return session.get("state") != "closed" and MARK not in (session.get("client_metadata") or {})
 
 

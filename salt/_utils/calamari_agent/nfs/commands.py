@@ -42,7 +42,7 @@ def _credential(export: module.Export) -> str:
 
 
 def _clusters(client: MonClient) -> dict[str, bool]:
-    """The name of each, and whether it may have exports."""
+    """The name of each NFS cluster, and whether it may have exports."""
     if not pool.exists(client):
         return {}
     try:
@@ -145,7 +145,7 @@ def _remove(client: MonClient, arguments: Arguments) -> None:
             it["pseudo"] for it in module.exports(client, cluster) if module.lacks_mount_path(it)
         ]
         message = (
-            f"Ceph deletes no export of a directory while {cluster} has exports from before Ceph 19:"
+            f"Ceph cannot delete a CephFS export while {cluster} has exports from before Ceph 19:"
             f" {', '.join(old)} (fix: change the access of each, or give it to `ceph nfs export"
             " apply` with a cmount_path and no user_id; both restart the gateways)"
         )

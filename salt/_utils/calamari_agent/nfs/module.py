@@ -46,12 +46,12 @@ def enable(client: MonClient, cluster: str) -> None:
 
 
 def exports(client: MonClient, cluster: str) -> list[Export]:
-    """With their secrets."""
+    """The result includes their secrets."""
     return ask(client, "export ls", cluster_id=cluster, detailed=True) or []
 
 
 def apply(client: MonClient, cluster: str, export: Export) -> None:
-    """As the command's input, which Ceph does not log."""
+    """The export is sent as the command's input, which Ceph does not log."""
     given = {**export, "sectype": security_of(export) or None}
     if lacks_mount_path(export):
         # Earlier releases ignore it. With `/`, the cephx user would get the whole file system.
@@ -60,7 +60,7 @@ def apply(client: MonClient, cluster: str, export: Export) -> None:
 
 
 def lacks_mount_path(export: Export) -> bool:
-    """As all exports of directories that were made before Ceph 19."""
+    """True for all exports of directories that were made before Ceph 19."""
     return export["fsal"]["name"] == "CEPH" and not export["fsal"].get("cmount_path")
 
 

@@ -13,7 +13,7 @@ Totals = Mapping[str, Sequence[float]]
 
 
 class LoadMeter(ABC):
-    """Lives for as long as somebody reads it."""
+    """It exists for as long as somebody reads its source."""
 
     pause = 5.0
     """Seconds between two rounds."""

@@ -34,7 +34,7 @@ _WITHOUT_FIGURES = {
     ),
     "disabled": Reading(
         "needs_setting",
-        f"Needs the manager module {PERF_QUERY_MODULE}",
+        f"This needs the manager module {PERF_QUERY_MODULE}",
         fix=LoadFix("mgr_module", PERF_QUERY_MODULE),
     ),
 }
@@ -64,7 +64,7 @@ class RadosClients(LoadMeter):
         try:
             found = typed(self._run(self.view.asker.minion(), "rados_clients"), _Measured)
         except CommandRefused as error:
-            if error.errno == errno.EBUSY:  # one from before our restart
+            if error.errno == errno.EBUSY:  # A measurement from before our restart still runs.
                 return MEASURING
             raise
         self.pause = _PAUSES.get(found.module, LoadMeter.pause)

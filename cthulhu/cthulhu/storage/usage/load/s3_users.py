@@ -65,7 +65,9 @@ class S3Users(LoadMeter):
         used, option = (logging, USAGE_LOG) if by_log else (set(counting), COUNTERS)
         missing += [f"{name}: {option} is off" for name in found if name not in used]
         if missing and reading is not MEASURING:
-            return Reading("incomplete", f"Without {listed(missing, 2)}", reading.consumers)
+            return Reading(
+                "incomplete", f"The figures leave out {listed(missing, 2)}", reading.consumers
+            )
         return reading
 
     def _ask_gateways(self) -> dict[str, _Gateway | str]:
@@ -110,8 +112,8 @@ def _consumers(rates: dict[str, list[float]]) -> list[LoadConsumer]:
 
 def _needs_setting(has_counters: bool) -> Reading:
     if has_counters:
-        option, message = COUNTERS, f"Needs {COUNTERS}, and then a restart of the gateways"
+        option, message = COUNTERS, f"Enable {COUNTERS}, then restart the gateways"
     else:
         option = USAGE_LOG
-        message = f"Needs {USAGE_LOG}: this release of Ceph has no counters for each user"
+        message = f"Enable {USAGE_LOG}: this release of Ceph has no counters for each user"
     return Reading("needs_setting", message, fix=LoadFix("config_option", option, WHO))
