@@ -9,8 +9,9 @@ from collections.abc import Callable, Iterable
 from typing import Any, TypeVar
 
 import gevent
+import msgspec
 
-from ..errors import CalamariError, CommandRefused, MissingCap
+from ..errors import AgentFailed, CalamariError, CommandRefused, MissingCap
 from .command_output import typed
 from .queries import QUERY_TIMEOUT
 from .view import ClusterView
@@ -20,6 +21,13 @@ log = logging.getLogger(__name__)
 T = TypeVar("T")
 GUARD_TIMEOUT = 15.0
 """A guard waits longer for sessions than a list does, because without them it refuses the change."""
+
+
+class _Reply(msgspec.Struct):
+    error: bool = False
+    error_code: int = 0
+    error_status: str = ""
+    results: list[Any] = []
 
 
 def ask(
@@ -43,6 +51,20 @@ def ask(
         raise MissingCap(error.detail, errors=errors or None) from error
 
 
+def ask_host(
+    view: ClusterView, minion: str, command: str, timeout: float, resume: bool, **arguments: Any
+) -> Any:
+    """As `ask`, on this host instead of any monitor's. Raises what `view.ask` raises."""
+    commands = [[command, {"fsid": view.fsid, **arguments}]]
+    call = "ceph.rados_commands", view.fsid, view.conf_name, commands
+    reply = typed(view.call(*call, minion_id=minion, timeout=timeout, resume=resume), _Reply)
+    if reply.error:
+        raise CommandRefused(reply.error_code, reply.error_status)
+    if not reply.results:
+        raise AgentFailed(f"{minion} returned no result")
+    return reply.results[0]
+
+
 def sessions_of(
     view: ClusterView,
     command: str,
@@ -58,19 +80,14 @@ def sessions_of(
     """
 
     def of_host(minion: str, names: list[str]) -> dict[str, list[T]]:
-        commands = [[command, {"fsid": view.fsid, **arguments(names)}]]
-        call = "ceph.rados_commands", view.fsid, view.conf_name, commands
+        resume = timeout < GUARD_TIMEOUT
         try:
-            # A guard must not get the reply to an earlier call.
-            resume = timeout < GUARD_TIMEOUT
-            reply = view.call(*call, minion_id=minion, timeout=timeout, resume=resume)
-            if isinstance(reply, dict) and reply.get("results"):
-                found = typed(reply["results"][0], dict[str, list[dict[str, Any]]])
-                return {name: [parse(name, it) for it in found[name]] for name in found}
-            log.info("%s on %s: %.300r", command, minion, reply)
+            reply = ask_host(view, minion, command, timeout, resume, **arguments(names))
+            found = typed(reply, dict[str, list[dict[str, Any]]])
+            return {name: [parse(name, it) for it in found[name]] for name in found}
         except CalamariError as error:
             log.info("%s on %s: %s", command, minion, error)
-        return {}
+            return {}
 
     by_minion = defaultdict[str, list[str]](list)
     for name in daemons:

@@ -30,9 +30,7 @@ class FilesystemResource(FetchedResource):
             return Fetched(rows, lambda: (time.time(), False))
         asking = gevent.spawn(clients.listed, view)
         try:
-            cached = view.cache("cephfs space").get(
-                None, lambda: pools.space(view, clients.TIMEOUT), clients.MAX_AGE
-            )
+            cached = pools.recent_space(view)
             space, age = cached.value, cached.age()
         except CalamariError:
             space, age = None, (view.object(SyncType.MDS_MAP).when, True)

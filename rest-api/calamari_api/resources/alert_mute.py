@@ -38,12 +38,16 @@ class AlertMuteRow(msgspec.Struct):
     since: Time
 
 
-class AlertMuteCreate(Input):
-    id: Annotated[str, at_most(1100), matching(ID), EXACT]
-    """The id of the alert, or of the alert_rule to mute all its alerts"""
+class MuteSettings(Input):
     ttl: Annotated[Seconds, between(1, TEN_YEARS)] | None = None
     """The number of seconds until the mute expires. By default it never does"""
     reason: Annotated[str, at_most(1000), BLANK] = ""
+    """The reason for the mute"""
+
+
+class AlertMuteCreate(MuteSettings, kw_only=True):
+    id: Annotated[str, at_most(1100), matching(ID), EXACT]
+    """The id of the alert, or of the alert_rule to mute all its alerts"""
 
 
 RESOURCE = Resource(

@@ -8,18 +8,8 @@ import msgspec
 
 from calamari_api.declaration import CREATE, UPDATE, WITH_KEY, Detail, Operation, Resource
 from calamari_api.formats import Time, one_of
-from calamari_api.inputs import (
-    BLANK,
-    TEN_YEARS,
-    UNSET,
-    Input,
-    InvalidInput,
-    Seconds,
-    Unset,
-    at_most,
-    between,
-    matching,
-)
+from calamari_api.inputs import UNSET, Input, InvalidInput, Unset, matching
+from calamari_api.resources.alert_mute import MuteSettings
 from calamari_api.scopes import Scope
 
 CODE = r"[A-Z][A-Z0-9_]{0,63}"
@@ -85,13 +75,9 @@ class ExplanationRow(msgspec.Struct):
     """URL in Ceph's documentation"""
 
 
-class MuteInput(Input):
-    ttl: Annotated[Seconds, between(1, TEN_YEARS)] | None = None
-    """The number of seconds until the mute expires. By default it never does"""
+class MuteInput(MuteSettings):
     sticky: bool = False
     """Keep the mute when the check clears or gets worse"""
-    reason: Annotated[str, at_most(1000), BLANK] = ""
-    """The reason for the mute, which is shown with the check"""
 
 
 class HealthCheckCreate(MuteInput, kw_only=True):

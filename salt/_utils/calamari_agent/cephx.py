@@ -21,6 +21,7 @@ from typing import Any
 from . import cap_fixes
 from .managing.host import deploy_user_of
 from .mon_client import MonClient, Reply, connect
+from .own_commands import Arguments
 from .protocol import sealing
 from .protocol.cephx import SERVICES, protection_of, words_of
 from .protocol.maps import compact
@@ -28,7 +29,6 @@ from .protocol.problems import AgentError, CommandError
 
 CAP = "allow service auth rwx"
 PENDING_KEYS_SINCE = 18
-Arguments = Mapping[str, Any]
 User = dict[str, Any]
 
 

@@ -5,8 +5,7 @@ from __future__ import annotations
 import hashlib
 import hmac
 import urllib.request
-from http.client import HTTPMessage
-from typing import IO, Any
+from typing import Any
 
 import msgspec
 
@@ -36,15 +35,7 @@ class WebhookBody(msgspec.Struct):
 class _NoRedirect(urllib.request.HTTPRedirectHandler):
     """A redirect would turn the POST into an empty GET, which would look like a delivery."""
 
-    def redirect_request(
-        self,
-        req: urllib.request.Request,
-        fp: IO[bytes],
-        code: int,
-        msg: str,
-        headers: HTTPMessage,
-        newurl: str,
-    ) -> None:
+    def redirect_request(self, *arguments: Any, **keywords: Any) -> None:
         return None
 
 

@@ -34,10 +34,6 @@ class Clients:
     """The file systems with a rank that did not answer."""
     when: float
 
-    @property
-    def complete(self) -> bool:
-        return not self.silent
-
     def of(self, filesystem: str) -> list[FsClientRow] | None:
         """None: not known."""
         if filesystem in self.silent:

@@ -13,6 +13,7 @@ from ...cluster.command_output import typed
 from ...cluster.maps import FileSystem, MdsMap
 from ...cluster.osd_map import ERASURE, Pool
 from ...cluster.queries import QUERY_TIMEOUT, Command
+from ...cluster.query_cache import Cached
 from ...cluster.view import ClusterView
 from ...errors import Conflict, Invalid, NotReady
 
@@ -35,6 +36,11 @@ class _Df(msgspec.Struct):
 def space(view: ClusterView, timeout: float = QUERY_TIMEOUT) -> dict[int, Space]:
     """The usage by pool id. A new pool is missing for some seconds."""
     return {pool.id: pool.stats for pool in typed(view.ask([("df", {})], timeout)[0], _Df).pools}
+
+
+def recent_space(view: ClusterView) -> Cached[dict[int, Space]]:
+    """For lists, which must not wait long for a manager that is down."""
+    return view.cache("pool space").get(None, lambda: space(view, timeout=6.0), max_age=5.0)
 
 
 def stored(system: FileSystem, by_pool: Mapping[int, Space]) -> int:

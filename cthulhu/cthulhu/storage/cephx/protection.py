@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Container
 
-from calamari_agent.protocol.cephx import Protection as Protection
+from calamari_agent.protocol.cephx import Protection
 from calamari_agent.protocol.cephx import protection_of as protection_of
 
 from ...errors import CalamariError

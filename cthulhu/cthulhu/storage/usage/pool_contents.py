@@ -16,7 +16,7 @@ from ...cluster.osd_map import Pool
 from ...cluster.view import ClusterView
 from ...errors import CalamariError
 from ..cephfs import filesystems
-from ..cephfs.pools import space
+from ..cephfs.pools import recent_space
 from ..nfs import inventory as nfs
 from ..rbd import cache as images
 from ..rbd.specs import Spec
@@ -27,7 +27,6 @@ from .presence import S3_NOT_IN_USE
 from .scopes import visible
 
 TIMEOUT = 12.0
-SPACE_MAX_AGE = 5.0
 ZONE_MAX_AGE = 60.0
 NO_ZONE = "The pool has the application rgw, but is not in the zone of any running gateway"
 STALE = "The cluster does not answer; these are the last known figures"
@@ -99,7 +98,7 @@ def _images(view: ClusterView, pool: Pool) -> list[PoolPart]:
 
 def _stored(view: ClusterView, pool: Pool) -> int | None:
     try:
-        cached = view.cache("pool space").get(None, lambda: space(view, TIMEOUT / 2), SPACE_MAX_AGE)
+        cached = recent_space(view)
     except CalamariError:
         return None
     return None if cached.stale or pool.id not in cached.value else cached.value[pool.id].stored

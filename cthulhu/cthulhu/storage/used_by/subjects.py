@@ -19,18 +19,10 @@ def filesystem_of(subject: Subject) -> str:
     return subject.id.partition("/")[0]
 
 
-def contains(subject: Subject, path: str) -> bool:
-    """Whether the path is in the directory of that file system, group or subvolume."""
-    return f"{path}/".startswith(_directory(subject))
-
-
 def is_reached_from(subject: Subject, path: str) -> bool:
     """Whether a mount or export of `path` reaches the subject. One above a subvolume does, but one
     above a group does not count, because a group has no data of its own."""
-    is_above = _directory(subject).startswith(path.rstrip("/") + "/")
-    return contains(subject, path) or (is_above and subject.id.count("/") == 2)
-
-
-def _directory(subject: Subject) -> str:
     below = subject.id.partition("/")[2]
-    return f"/volumes/{below}/" if below else "/"
+    directory = f"/volumes/{below}/" if below else "/"
+    is_above = directory.startswith(path.rstrip("/") + "/")
+    return f"{path}/".startswith(directory) or (is_above and subject.id.count("/") == 2)

@@ -45,7 +45,7 @@ class FsClients(LoadMeter):
             return Reading("not_used", NO_FILESYSTEM)
         sessions = clients.listed(self.view)
         reading, rates = self._data()
-        if not sessions.complete:
+        if sessions.silent:
             reading = Reading("incomplete", "Not every MDS has answered", fix=reading.fix)
         consumers = [
             consumer(

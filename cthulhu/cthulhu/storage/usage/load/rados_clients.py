@@ -12,9 +12,10 @@ import msgspec
 from calamari_agent.protocol.usage import PERF_QUERY_MODULE
 from calamari_api.resources.load import LoadFix
 
+from ....cluster.agent_commands import ask_host
 from ....cluster.command_output import typed
 from ....cluster.view import ClusterView
-from ....errors import AgentFailed, CalamariError, CommandRefused
+from ....errors import CalamariError, CommandRefused
 from ...cephx import sessions
 from .meter import LoadMeter
 from .rows import MEASURING, Reading, consumer
@@ -43,13 +44,6 @@ _WITHOUT_FIGURES = {
 class _Measured(msgspec.Struct):
     module: str
     clients: dict[str, tuple[float, float, float, float]]
-
-
-class _Result(msgspec.Struct):
-    error: bool
-    error_code: int = 0
-    error_status: str = ""
-    results: list[Any] = []
 
 
 class RadosClients(LoadMeter):
@@ -95,16 +89,12 @@ class RadosClients(LoadMeter):
             gevent.sleep(CLEAN_UP_EVERY)
 
     def _run(self, minion: str, word: str) -> Any:
-        view = self.view
-        commands = [[f"calamari usage {word}", {"fsid": view.fsid}]]
-        call = "ceph.rados_commands", view.fsid, view.conf_name, commands
         self._unfinished.add(minion)
-        result = typed(view.call(*call, minion_id=minion, timeout=TIMEOUT, resume=False), _Result)
-        if result.error_code in _FINAL:
-            self._unfinished.discard(minion)
-        if result.error:
-            raise CommandRefused(result.error_code, result.error_status)
-        if not result.results:
-            raise AgentFailed(f"{minion} returned no result")
+        try:
+            result = ask_host(self.view, minion, f"calamari usage {word}", TIMEOUT, resume=False)
+        except CommandRefused as error:
+            if error.errno in _FINAL:
+                self._unfinished.discard(minion)
+            raise
         self._unfinished.discard(minion)
-        return result.results[0]
+        return result
