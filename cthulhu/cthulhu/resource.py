@@ -15,7 +15,6 @@ from typing import Any, ClassVar
 import msgspec
 
 from calamari_api.catalogue import declarations
-from calamari_api.declaration import VERBS
 from calamari_api.formats import NUMBER
 
 from .cluster.sync_objects import SyncType
@@ -23,7 +22,7 @@ from .cluster.view import ClusterView
 from .errors import CommandNotValid, Invalid, MethodNotAllowed, NotFound, StateUnknown
 from .manager import Manager
 from .requests.caller import Caller as Caller
-from .requests.factory import _TEMPORARY, RequestFactory, input_of
+from .requests.factory import RequestFactory, input_of
 from .requests.plan import Plan
 from .rpc import discovery
 
@@ -294,16 +293,6 @@ def plan_call(
     is_command = method == "POST" and len(rest) == 3 and rest[1] == "command"
     command = rest[2] if is_command else ""
     given = input_of(resource.name, method, command, attributes)
-    given = _TEMPORARY(
-        getattr(factory, command, factory.apply)
-        if command
-        else getattr(factory, VERBS.get(method, "delete")),
-        given,
-        resource.name,
-        method,
-        command,
-        attributes,
-    )
     if method == "POST" and not rest:
         return factory.create(given)
     if method == "PATCH" and not rest and resource.singleton:

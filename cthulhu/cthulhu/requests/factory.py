@@ -80,13 +80,3 @@ def input_of(
         errors = {".".join(path): [message] for path, message, _ in error.problems}
         field = next(iter(errors))
         raise Invalid(f"{field}: {errors[field][0]}", field=field, errors=errors) from None
-
-
-def _TEMPORARY(handler: Any, given: Any, name: str, method: str, command: str, body: Any) -> Any:
-    """Until all backends are converted, those that are annotated with a dictionary get one."""
-    if not any("[str, Any]" in str(it) for it in handler.__annotations__.values()):
-        return given
-    from calamari_api.validation import validated
-
-    operation = declarations()[name].operation(method, command) if name in declarations() else None
-    return validated(operation.input, body, method, True) if operation and operation.input else body

@@ -6,15 +6,13 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any
 
-from calamari_api.declaration import VERBS
-
 from ..errors import MethodNotAllowed, StateUnknown
 from ..listing.parameters import parse
 from ..listing.rows import query_rows
 from ..listing.tags import Tag
 from ..manager import Manager
 from ..requests.caller import call_of
-from ..requests.factory import _TEMPORARY, input_of
+from ..requests.factory import input_of
 from ..resource import Caller, LastKnown, Query, Result, ServiceResource
 from ..wire import STALE, BulkCall, DryRun
 from .cluster_calls import Answer, freshness
@@ -112,12 +110,6 @@ class ServiceCalls:
         if limit := limit_of(manager, resource, fsid, caller.clusters):
             limit.check_change(Change(method, rest[0] if rest else None, command, attributes))
         given = input_of(resource.name, method, command, attributes)
-        handler = (
-            resource.commands_for
-            if caller.dry_run
-            else getattr(resource, "apply" if command else VERBS.get(method, "delete"))
-        )
-        given = _TEMPORARY(handler, given, resource.name, method, command, attributes)
         check()
         if caller.dry_run:
             commands = resource.commands_for(manager, fsid, method, rest, given)

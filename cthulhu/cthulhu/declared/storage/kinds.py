@@ -9,13 +9,12 @@ from typing import Any, ClassVar
 import msgspec
 
 from calamari_api.catalogue import declarations
-from calamari_api.declaration import VERBS
 from calamari_api.resources.cluster_spec import DELETES, INTERRUPTS, REDUCES
 
 from ...cluster import pool_attributes
 from ...cluster.view import ClusterView
 from ...rados.pools.changes import PoolRequestFactory
-from ...requests.factory import _TEMPORARY, RequestFactory, input_of
+from ...requests.factory import RequestFactory, input_of
 from ...requests.plan import Plan
 from ...storage.cephfs import filesystems
 from ...storage.cephx import caps
@@ -79,13 +78,7 @@ class Kind:
 
     def checked(self, method: str, body: dict[str, Any], command: str = "") -> Any:
         """The factory's argument, checked as that of an API call. Raises Invalid."""
-        given = input_of(self.resource, method, command, body, exact=True)
-        handler = (
-            getattr(self.factory, command, self.factory.apply)
-            if command
-            else getattr(self.factory, VERBS[method])
-        )
-        return _TEMPORARY(handler, given, self.resource, method, command, body)
+        return input_of(self.resource, method, command, body, exact=True)
 
     def check_input(self, entry: Entry, changed: dict[str, Any] | None) -> None:
         """Of the call that creates it, or else of the one that sets `changed`. Raises Invalid."""
