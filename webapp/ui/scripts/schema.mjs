@@ -30,7 +30,8 @@ if (existsSync(python)) {
 }
 
 if (existsSync(schema)) {
-  const ast = await openapiTS(JSON.parse(readFileSync(schema, "utf8")));
+  // A field with a default may be left out of a body.
+  const ast = await openapiTS(JSON.parse(readFileSync(schema, "utf8")), { defaultNonNullable: false });
   writeFileSync(types, astToString(ast));
 } else {
   process.stderr.write(`schema: no ${python}, so the types of the API are not checked\n`);

@@ -5,7 +5,7 @@ import { keys } from "@/api/keys";
 import type { ClusterRow, EventRow, OsdRow, Page, RequestRow, ServerRow } from "@/api/types";
 import { patchOsds, StreamApplier, upsertRow } from "@/stream/apply";
 import { Coalescer } from "@/stream/coalesce";
-import { LiveStore } from "@/stream/live";
+import { LiveStore } from "@/api/live";
 import type { LogLine } from "@/stream/logLines";
 import type { StreamMessage } from "@/stream/messages";
 

@@ -3,10 +3,11 @@ import type { Action } from "@/api/action";
 import { together } from "@/api/actions";
 import type { PoolRow } from "@/api/types";
 import { formerly } from "@/components/forms";
+import { poolLevel, quotaShare } from "@/health/pools";
 import { type CrushBucket, crushTree } from "@/maps/crushTree";
 import { commonWeight } from "@/pages/crush/data";
-import type { CheckRow } from "@/pages/health/data";
-import { checksOfPools, poolLevel, quotaShare } from "@/pages/pools/data";
+import type { CheckRow } from "@/health/data";
+import { checksOfPools } from "@/pages/pools/data";
 
 const pool = (more: Partial<PoolRow>) => ({ quota_max_bytes: 0, quota_max_objects: 0, full: false, ...more }) as PoolRow;
 const stats = (stored: number, objects: number) => ({ stored, objects }) as Parameters<typeof poolLevel>[1];

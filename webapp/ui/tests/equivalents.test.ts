@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Action } from "@/api/action";
 import { changesOf } from "@/api/commands";
 import { osdAction } from "@/api/actions";
-import { acceptKeys } from "@/pages/hosts/actions";
+import { acceptKeys } from "@/hosts/actions";
 
 const run = async () => ({ requestId: null, unchanged: false, data: undefined });
 

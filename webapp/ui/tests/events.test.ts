@@ -4,7 +4,7 @@ import type { Reply } from "@/api/client";
 import { keys } from "@/api/keys";
 import { found, type LogRow } from "@/pages/events/log";
 import { bar, boundsOf, slotsOf, together, widthOf } from "@/pages/events/slots";
-import { historyWords, incidents, sorted, type CheckRow } from "@/pages/health/data";
+import { historyWords, incidents, sorted, type CheckRow } from "@/health/data";
 import { addLogLines, appendLines, KEEP_LINES, type LogLine } from "@/stream/logLines";
 
 const HOUR = 3600;

@@ -12,8 +12,8 @@ import { formatBytes, parseBytes, writeBytes } from "@/format/bytes";
 import { formatDuration, formatMoment, secondsSince } from "@/format/age";
 import { formatNumber, formatPercent } from "@/format/numbers";
 import { nextPage } from "@/login/session";
-import { createPool } from "@/pages/pools/actions";
-import { LiveStore } from "@/stream/live";
+import { create } from "@/api/resources";
+import { LiveStore } from "@/api/live";
 
 describe("an age", () => {
   it.each([
@@ -48,7 +48,7 @@ describe("the equivalents of an action", () => {
   });
 
   it("cannot be broken by a name", () => {
-    const created = createPool("f", { name: "it's", pg_num: 8 });
+    const created = create("f", "pool", { name: "it's", pg_num: 8 });
     expect(asCurl(created, "http://h")).toContain(`it'\\''s`);
   });
 });
@@ -126,7 +126,8 @@ describe("a table", () => {
 describe("sizes", () => {
   it.each([
     [0, "0 B"],
-    [1023, "1 KiB"],
+    [1000, "1,000 B"],
+    [1023.6, "1 KiB"],
     [1536, "1.5 KiB"],
     [5 * 1024 ** 4, "5 TiB"],
   ])("of %d bytes read %s", (bytes, text) => {

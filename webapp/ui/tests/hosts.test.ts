@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { OsdRow, ServerRow } from "@/api/types";
-import { drainOf, type OsdDfRow, osdsById } from "@/pages/hosts/data";
+import { drainOf, type OsdDfRow, osdsById } from "@/hosts/data";
 
 const FSID = "f0f0";
 const services = [0, 1].map((id) => ({ type: "osd", fsid: FSID, id: String(id) }));

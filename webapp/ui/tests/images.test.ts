@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { covers, graphObject, inUnits, namespaceOf, ownerText, readStart, writeStart } from "@/pages/images/words";
+import { readStart, writeStart } from "@/format/startTime";
+import { covers, graphObject, inUnits, namespaceOf, ownerText } from "@/pages/images/words";
 
 describe("an image", () => {
   it("names its owner with its platform", () => {

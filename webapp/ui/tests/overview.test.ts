@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { bundles, untilNextPoll } from "@/api/metrics";
 import type { EventRow } from "@/api/types";
-import type { CheckRow } from "@/pages/health/data";
-import { countOsds, flapping, fullOsds } from "@/pages/overview/data";
+import type { CheckRow } from "@/health/data";
+import { countOsds, flapping, fullOsds, tightQuotas, withoutStarts } from "@/pages/overview/data";
 import { pgCounts, pgStates } from "@/pages/overview/pgs";
-import { recoveryOf } from "@/pages/overview/recovery";
+import { recoveryOf } from "@/requests/recovery";
 
 const check = (id: string, severity: string, more: Partial<CheckRow> = {}) =>
   ({ id, severity, active: true, muted: false, count: 1, ...more }) as CheckRow;
@@ -75,5 +75,22 @@ describe("parts of the metrics", () => {
     expect(beat(90_000)).toBe(beat(50_000));
     // A timer that is a moment early does not ask twice.
     expect(untilNextPoll(60_000, 44_990, 0.25)).toBe(60_010);
+  });
+});
+
+describe("the overview", () => {
+  it("shows one event for a request that has ended", () => {
+    const messages = ["Started: Resizing a", "Failed: Deleting b (busy)", "Succeeded: Resizing a", "Started: Deleting b", "Started: Resizing a"];
+    expect(withoutStarts(messages.map((message) => ({ message }))).map(({ message }) => message)).toEqual(messages.slice(0, 3));
+  });
+
+  it("names quotas that are nearly full or will be within a week, the fullest first", () => {
+    const rows = [
+      { fill: 0.5, days_until_full: 3 },
+      { fill: 0.5, days_until_full: 30 },
+      { fill: null, days_until_full: null },
+      { fill: 2, days_until_full: 0 },
+    ];
+    expect(tightQuotas(rows)).toEqual([rows[3], rows[0]]);
   });
 });

@@ -1,6 +1,6 @@
 import { expect, test, vi } from "vitest";
 import { api } from "@/api/client";
-import { createPool } from "@/pages/pools/actions";
+import { create } from "@/api/resources";
 import { withWarnings } from "@/pages/pools/warnings";
 
 const done = { requestId: "r", unchanged: false, data: null };
@@ -9,7 +9,7 @@ function change(warnings: object[] | Error) {
   const run = vi.fn<() => Promise<typeof done>>(() => Promise.resolve(done));
   const asked = vi.spyOn(api, "POST").mockImplementation((() => (warnings instanceof Error ? Promise.reject(warnings) : Promise.resolve({ data: { warnings } }))) as never);
   const told = new Set<string>();
-  const pool = { ...createPool("f", { name: "new", pg_num: 33 }), run };
+  const pool = { ...create("f", "pool", { name: "new", pg_num: 33 }), run };
   return { run, asked, once: () => withWarnings("f", pool, told, "Again?").run() };
 }
 

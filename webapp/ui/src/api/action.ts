@@ -35,7 +35,7 @@ type PathsWith<M extends Method> = {
   [P in keyof paths]: paths[P][M] extends object ? P : never;
 }[keyof paths];
 
-type BodyOf<P extends keyof paths, M extends Method> = paths[P][M] extends {
+export type BodyOf<P extends keyof paths, M extends Method> = paths[P][M] extends {
   requestBody?: { content: { "application/json": infer B } };
 }
   ? B
@@ -54,8 +54,13 @@ interface Options<B> {
 export function action<M extends Method, P extends PathsWith<M>>(
   method: M,
   path: P,
-  { params = {}, body, about, refresh }: Options<BodyOf<P, M>> = {},
+  options: Options<BodyOf<P, M>> = {},
 ): Action {
+  return actionAt(method, path, options);
+}
+
+/** The same for a path that is put together; the caller's signature checks the body. */
+export function actionAt(method: Method, path: string, { params = {}, body, about, refresh }: Options<unknown>): Action {
   const fill = (template: string) => template.replaceAll(/\{(\w+)\}/g, (_, name: string) => encodeURIComponent(String(params[name])));
   return {
     method: method.toUpperCase() as Action["method"],

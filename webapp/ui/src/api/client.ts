@@ -1,6 +1,6 @@
 import createClient, { type Middleware } from "openapi-fetch";
 import { PREFIX } from "@/base";
-import { live } from "@/stream/live";
+import { live } from "./live";
 import { prefetchedAt, takePrefetched } from "./ahead";
 import { XSRF_HEADER, xsrfToken } from "./cookies";
 import { ApiProblem } from "./problem";

@@ -1,16 +1,12 @@
 import { useDebouncedValue } from "@mantine/hooks";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
-import type { Action } from "./action";
+import type { Action, BodyOf } from "./action";
 import { api } from "./client";
 
 /** Calls to these resources map to Ceph, Salt or calamari-ctl commands; the others are internal to Calamari. */
 const RUNS = /^\/api\/v2\/(cluster(?:\/[^/]+\/(?!rbd_schedule).|$)|cluster_spec\b|key\b|host\b|orchestrator\b)/;
 
-interface Change {
-  method: Action["method"];
-  path: string;
-  body?: unknown;
-}
+type Change = BodyOf<"/api/v2/preview/commands", "post">["changes"][number];
 
 /** In the form that the server expects: relative to `/api/v2/`, one call each. */
 export function changesOf(actions: readonly Action[]): Change[] {
@@ -35,7 +31,7 @@ export function usePlanOf(actions: readonly Action[]) {
   const [settled] = useDebouncedValue(now, TYPING);
   const { data, error, isFetching } = useQuery({
     queryKey: ["commands", settled],
-    queryFn: async ({ signal }) => (await api.POST("/api/v2/preview/commands", { body: { changes: JSON.parse(settled) as never }, signal })).data!,
+    queryFn: async ({ signal }) => (await api.POST("/api/v2/preview/commands", { body: { changes: JSON.parse(settled) }, signal })).data!,
     enabled: settled !== "[]",
     placeholderData: keepPreviousData,
     // The plan depends on the cluster's current state.
@@ -44,4 +40,12 @@ export function usePlanOf(actions: readonly Action[]) {
     refetchInterval: false,
   });
   return now === "[]" ? null : { data, error, pending: settled !== now || isFetching };
+}
+
+/** In the form that a cluster's `preview` expects. It simulates only creations and changes, so any other call is an error. */
+export function previewOf(fsid: string, actions: readonly Action[]) {
+  return actions.map(({ method, path, body }) => {
+    if (method !== "POST" && method !== "PATCH") throw new Error(`${method} has no preview`);
+    return { method, path: path.replace(`/api/v2/cluster/${fsid}/`, ""), body };
+  });
 }

@@ -5,6 +5,7 @@ import { formatBytes, formatRate } from "@/format/bytes";
 import { formatPercent } from "@/format/numbers";
 import type { Action } from "./action";
 import { api } from "./client";
+import { previewOf } from "./commands";
 import type { components } from "./schema";
 
 export type Preview = components["schemas"]["Preview"];
@@ -13,10 +14,9 @@ const NAMED = 8;
 
 /** Simulates the actions' effect on the cluster's data, on a copy of its map. */
 export async function impactOf(fsid: string, actions: readonly Action[], signal: AbortSignal): Promise<Check[]> {
-  const below = `/api/v2/cluster/${fsid}/`;
-  const changes = actions.map(({ method, path, body }) => ({ method, path: path.replace(below, ""), body }));
+  const changes = previewOf(fsid, actions);
   const [{ data }] = await Promise.all([
-    api.POST("/api/v2/cluster/{fsid}/preview", { params: { path: { fsid } }, body: { changes } as never, signal }),
+    api.POST("/api/v2/cluster/{fsid}/preview", { params: { path: { fsid } }, body: { changes }, signal }),
     i18next.loadNamespaces("impact"),
   ]);
   return impactChecks(data!);

@@ -44,3 +44,7 @@ function fieldErrors(errors: unknown): Record<string, string[]> {
     ]),
   );
 }
+
+export function isNotFound(error: unknown): boolean {
+  return error instanceof ApiProblem && error.status === 404;
+}

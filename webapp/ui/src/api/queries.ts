@@ -3,6 +3,7 @@
 import { queryOptions, type QueryFunctionContext } from "@tanstack/react-query";
 import { api, type Reply, reply, wholeList } from "./client";
 import { keys } from "./keys";
+import { read } from "./read";
 import type {
   ClusterRow,
   EventRow,
@@ -25,6 +26,8 @@ export const queries = {
       queryFn: ({ signal }: Signal) =>
         reply(api.GET("/api/v2/user/{id}", { params: { path: { id: "me" } }, signal })),
     }),
+
+  info: () => read("/api/v2/info", { key: ["info"] }),
 
   clusters: () =>
     queryOptions<Reply<ClusterRow[]>>({

@@ -27,3 +27,4 @@ export type KeyRow = Row<Json<"/api/v2/key", "get", 200>>;
 export type EventRow = Json<"/api/v2/event", "get", 200>["results"][number];
 export type RequestRow = Json<"/api/v2/cluster/{fsid}/request", "get", 200>["results"][number];
 export type UserRow = Json<"/api/v2/user/{id}", "get", 200>;
+export type FlagRow = Row<Json<"/api/v2/cluster/{fsid}/flag", "get", 200>>;

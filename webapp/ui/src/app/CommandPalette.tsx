@@ -11,7 +11,8 @@ import classes from "./CommandPalette.module.css";
 import { type Scope, useCan } from "@/components/useCan";
 import { runWhenOffered, useRegisteredCommands } from "./commands";
 import type { PageDefinition, PageName, PageObject } from "./page";
-import { pageHref, pageNamed, PAGES } from "./pages";
+import { pageHref } from "./pages";
+import { useReadablePages } from "./useReadablePages";
 
 type Kind = "page" | "action" | "object" | "cluster";
 
@@ -170,11 +171,12 @@ function bodies(results: { data?: Reply<never> }[]): (Reply<never> | undefined)[
 /** Objects of the pages that search on the server. A search that fails finds nothing. */
 function useSearched(fsid: string | undefined, typed: string): [PageDefinition, PageObject[]][] | undefined {
   const [text] = useDebouncedValue(typed, TYPING);
+  const pages = useReadablePages();
   return useQuery({
     queryKey: ["palette", fsid, text],
     queryFn: ({ client, signal }) =>
       Promise.all(
-        PAGES.map(async (page): Promise<[PageDefinition, PageObject[]]> => {
+        pages.map(async (page): Promise<[PageDefinition, PageObject[]]> => {
           const found = page.search?.().then(({ findObjects }) => findObjects(client, fsid!, text, signal));
           return [page, (await found?.catch(() => undefined)) ?? []];
         }),
@@ -190,10 +192,11 @@ function useItems(fsid: string | undefined, text: string): Item[] {
   const navigate = useNavigate();
   const commands = useRegisteredCommands();
   const can = useCan();
+  const pages = useReadablePages();
   const clusters = useQuery(queries.clusters()).data?.data;
   const sources = useMemo(
-    () => (fsid ? PAGES.flatMap((page) => (page.objects ? [{ page, ...page.objects(fsid) }] : [])) : []),
-    [fsid],
+    () => (fsid ? pages.flatMap((page) => (page.objects ? [{ page, ...page.objects(fsid) }] : [])) : []),
+    [fsid, pages],
   );
   const objects = useQueries({ queries: sources.map(({ query }) => query), combine: bodies });
   const searched = useSearched(fsid, text);
@@ -209,16 +212,16 @@ function useItems(fsid: string | undefined, text: string): Item[] {
     }));
     const offered = new Set(commands.flat().map(({ id }) => id));
     for (const { id, page, tab, scope } of ANYWHERE) {
-      const definition = pageNamed(page);
+      const definition = pages.find(({ name }) => name === page);
       const to = definition && pageHref(definition, fsid);
       if (!to || offered.has(id) || !can(scope, "create", "update")) continue;
       const run = () => {
         if (id !== "host.add") runWhenOffered(id);
-        void navigate({ to, search: { tab } as never });
+        void navigate({ to, search: () => ({ tab }) });
       };
       items.push({ key: `action ${id}`, kind: "action", label: t(`palette.do.${id.replace(".", "_") as "pool_create"}`), icon: "plus", run });
     }
-    for (const page of PAGES) {
+    for (const page of pages) {
       const to = pageHref(page, fsid);
       if (to) {
         items.push({ key: `page ${page.name}`, kind: "page", label: t(`nav.page.${page.name}`), icon: page.icon, run: go(to) });
@@ -244,5 +247,5 @@ function useItems(fsid: string | undefined, text: string): Item[] {
       }
     }
     return items;
-  }, [commands, clusters, sources, fsid, t, navigate, objects, searched, can]);
+  }, [commands, clusters, sources, fsid, t, navigate, objects, searched, can, pages]);
 }

@@ -2,7 +2,7 @@ import { Popover, Text, UnstyledButton } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import { formatDuration, secondsSince } from "@/format/age";
 import { useNow } from "@/format/useNow";
-import { type LiveState, useLive } from "@/stream/live";
+import { type LiveState, useLive } from "@/api/live";
 import classes from "./Shell.module.css";
 
 export type ChipState = "connecting" | "live" | "stale" | "disconnected" | "polling";

@@ -1,5 +1,5 @@
 import { ActionIcon } from "@mantine/core";
-import { Link, Outlet, useLocation, useNavigate, useParams } from "@tanstack/react-router";
+import { Link, Outlet, useLocation, useMatches, useNavigate, useParams } from "@tanstack/react-router";
 import { lazy, Suspense, useCallback, useEffect, useMemo, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { SheetHost } from "@/components/SheetHost";
@@ -11,10 +11,13 @@ import { RequestTray } from "@/tray/RequestTray";
 import { ClusterSwitch } from "./ClusterSwitch";
 import { LiveChip } from "./LiveChip";
 import { Nav } from "./Nav";
-import { pageHref, PAGES } from "./pages";
+import { NotFound } from "./NotFound";
+import type { PageDefinition } from "./page";
+import { pageHref } from "./pages";
 import { SettingsMenu } from "./SettingsMenu";
 import classes from "./Shell.module.css";
 import { leaveField, onKey, type Shortcut, useShortcuts } from "./shortcuts";
+import { ReadablePages, usePagesOfRole } from "./useReadablePages";
 import { useShownCluster } from "./useShownCluster";
 import { UserMenu } from "./UserMenu";
 
@@ -46,7 +49,9 @@ export function Shell() {
     },
     [],
   );
-  useShellKeys(fsid, show);
+  const readable = usePagesOfRole();
+  const page = useMatches({ select: (matches) => matches.at(-1)?.staticData.page });
+  useShellKeys(fsid, readable, show);
 
   useEffect(() => {
     function key(event: KeyboardEvent) {
@@ -71,8 +76,8 @@ export function Shell() {
   }, [pathname]);
 
   return (
-    <>
-      <a className={classes.skip} href="#content">
+    <ReadablePages value={readable}>
+<a className={classes.skip} href="#content">
         {t("skip")}
       </a>
       <header className={classes.header}>
@@ -114,8 +119,10 @@ export function Shell() {
             <Suspense fallback={null}>
               <UnknownCluster />
             </Suspense>
-          ) : (
-            <Outlet />
+          ) : page && !readable.some(({ name }) => name === page) ? (
+<NotFound forbidden />
+) : (
+<Outlet />
           )}
         </main>
       </div>
@@ -127,11 +134,11 @@ export function Shell() {
         )}
         {seen.has("keys") && <KeysHelp opened={overlay === "keys"} onClose={() => setOverlay(null)} />}
       </Suspense>
-    </>
-  );
+</ReadablePages>
+);
 }
 
-function useShellKeys(fsid: string | undefined, show: (which: Overlay) => void): void {
+function useShellKeys(fsid: string | undefined, pages: readonly PageDefinition[], show: (which: Overlay) => void): void {
   const { t } = useTranslation();
   const navigate = useNavigate();
   const shortcuts = useCallback(() => {
@@ -141,7 +148,7 @@ function useShellKeys(fsid: string | undefined, show: (which: Overlay) => void):
       { keys: "/", label: t("keys.filter"), group: "everywhere", run: focusFilter },
       { keys: "Escape", label: t("keys.escape"), group: "everywhere", run: leaveField },
     ];
-    for (const page of PAGES) {
+    for (const page of pages) {
       const to = pageHref(page, fsid);
       if (!page.goKey || !to) continue;
       list.push({
@@ -152,7 +159,7 @@ function useShellKeys(fsid: string | undefined, show: (which: Overlay) => void):
       });
     }
     return list;
-  }, [t, fsid, navigate, show]);
+  }, [t, fsid, pages, navigate, show]);
   useShortcuts(shortcuts);
 }
 

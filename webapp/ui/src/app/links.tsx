@@ -1,7 +1,8 @@
 import { Link, useParams } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import type { PageName } from "./page";
-import { pageHref, pageNamed } from "./pages";
+import { pageHref } from "./pages";
+import { useReadablePages } from "./useReadablePages";
 
 /** The cluster that the address names; on pages below `/cluster/` there always is one. */
 export function useFsid(): string {
@@ -15,7 +16,7 @@ export function useObjectId(): string {
   return rest ? `${id}/${rest}` : (id ?? "");
 }
 
-interface Props {
+export interface Place {
   page: PageName;
   /** Which object of the page: the end of its address. */
   id?: string | number;
@@ -23,6 +24,9 @@ interface Props {
   fsid?: string;
   /** Search parameters: filters, tab and the like. */
   search?: Record<string, string>;
+}
+
+interface Props extends Place {
   className?: string;
   /** Besides going there. */
   onClick?: () => void;
@@ -30,18 +34,18 @@ interface Props {
 }
 
 /**
- * A link to a page or an object. Where that page is not part of this build, the text alone: there
- * are no dead links.
+ * A link to a page or an object. If the page does not exist, or the user's role may not read it, only the
+ * text is shown.
  */
 export function PageLink({ page, id, fsid, search, className, onClick, children }: Props) {
   const current = useFsid();
-  const definition = pageNamed(page);
+  const definition = useReadablePages().find(({ name }) => name === page);
   const below = id === undefined ? undefined : String(id);
   const to = definition && pageHref(definition, fsid ?? current, below);
   const known = definition && (below === undefined || definition.below?.$id || definition.below?.["$id/$"]);
   if (!to || !known) return <span className={className}>{children}</span>;
   return (
-    <Link to={to} search={search as never} className={className ?? "calamari-link"} onClick={onClick}>
+    <Link to={to} search={() => search ?? {}} className={className ?? "calamari-link"} onClick={onClick}>
       {children}
     </Link>
   );

@@ -5,7 +5,7 @@ import { toasts } from "@/components/toasts";
 import { StreamApplier } from "@/stream/apply";
 import { Coalescer } from "@/stream/coalesce";
 import { connectStream } from "@/stream/connect";
-import { live } from "@/stream/live";
+import { live } from "@/api/live";
 import { POLL } from "./client";
 import { goToLogin } from "./session";
 

@@ -1,6 +1,7 @@
 import type { QueryClient, UseQueryOptions } from "@tanstack/react-query";
 import type { ComponentType } from "react";
 import type { Reply } from "@/api/client";
+import type { Scope } from "@/components/useCan";
 import type { IconName } from "@/icons";
 import type common from "@/i18n/en/common.json";
 
@@ -9,7 +10,7 @@ export type PageName = keyof typeof common.nav.page;
 export type GroupName = keyof typeof common.nav.group;
 
 /** In the order of the navigation. */
-export const GROUPS: readonly GroupName[] = ["storage", "watch", "hardware", "data", "operate", "server"];
+export const GROUPS: readonly GroupName[] = ["watch", "storage", "hardware", "operate", "server"];
 
 type Load = () => Promise<{ default: ComponentType }>;
 
@@ -34,6 +35,8 @@ export interface PageDefinition {
   icon: IconName;
   /** `cluster`: below `/cluster/<fsid>/`; `server`: of the whole Calamari server. */
   scope: "cluster" | "server";
+  /** The page is hidden from a role that may read none of these scopes. Without them, every role sees it. */
+  reads?: Scope[];
   /** URL segment; defaults to the name. `""` is the cluster itself. */
   path?: string;
   /** `g`, then this key, goes there. */
@@ -65,5 +68,5 @@ export function objectsOf<T>(
   query: (fsid: string) => unknown,
   list: (data: T) => PageObject[],
 ): NonNullable<PageDefinition["objects"]> {
-  return (fsid) => ({ query: query(fsid) as UseQueryOptions<Reply<never>>, list: list as never });
+  return (fsid) => ({ query: query(fsid) as UseQueryOptions<Reply<never>>, list: list });
 }

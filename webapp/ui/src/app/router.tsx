@@ -13,10 +13,16 @@ import { loadCatalogues } from "@/i18n";
 import { loadInitialData } from "./first";
 import { HomePage } from "./HomePage";
 import { NotFound } from "./NotFound";
-import type { PageDefinition } from "./page";
+import type { PageDefinition, PageName } from "./page";
 import { pagePath, PAGES } from "./pages";
 import { PageSkeleton } from "./PageSkeleton";
 import { Shell } from "./Shell";
+
+declare module "@tanstack/react-router" {
+  interface StaticDataRouteOption {
+    page?: PageName;
+  }
+}
 
 interface Context {
   queryClient: QueryClient;
@@ -24,7 +30,7 @@ interface Context {
 
 const root = createRootRouteWithContext<Context>()({
   component: Shell,
-  notFoundComponent: NotFound,
+  notFoundComponent: () => <NotFound />,
   loader: ({ context }) => loadInitialData(context.queryClient, [queries.me(), queries.clusters()]),
 });
 

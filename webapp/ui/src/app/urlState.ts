@@ -47,13 +47,13 @@ function hold(value: string[]): string {
 }
 
 /**
- * A comma-separated list. Lists too long for a URL are kept only in memory: they do not survive a reload or a
+ * A comma-separated list; commas in a value are escaped. Lists too long for a URL are kept only in memory: they do not survive a reload or a
  * shared link.
  */
 export function list(): Codec<string[]> {
   return {
-    read: (value) => (value?.startsWith("~") ? (held.get(value) ?? []) : value ? value.split(",") : []),
-    write: (value) => (value.length > MOST ? hold(value) : value.length ? value.join(",") : undefined),
+    read: (value) => (value?.startsWith("~") ? (held.get(value) ?? []) : value ? value.split(",").map((one) => one.replaceAll("%2C", ",").replaceAll("%25", "%")) : []),
+    write: (value) => (value.length > MOST ? hold(value) : value.length ? value.map((one) => one.replaceAll("%", "%25").replaceAll(",", "%2C")).join(",") : undefined),
   };
 }
 
@@ -93,7 +93,7 @@ export function useUrlState<S extends Schema>(
       );
       void navigate({
         to: ".",
-        search: ((known: Record<string, string>) => ({ ...known, ...written })) as never,
+        search: (known: Record<string, string>) => ({ ...known, ...written }),
         replace: !options?.push,
         resetScroll: false,
       });

@@ -4,7 +4,7 @@ import { useTranslation } from "react-i18next";
 import type { Reply } from "@/api/client";
 import { formatDuration, secondsSince } from "@/format/age";
 import { useNow } from "@/format/useNow";
-import { useLive } from "@/stream/live";
+import { useLive } from "@/api/live";
 
 /** Data younger than this (seconds) counts as current: agent heartbeats are slower than our clock. */
 const CURRENT = 30;

@@ -21,7 +21,7 @@ interface Frame {
   lines?: number;
 }
 
-type Query<T> = Pick<UseQueryResult<Reply<T>>, "data" | "error" | "isPending" | "refetch">;
+export type Query<T> = Pick<UseQueryResult<Reply<T>>, "data" | "error" | "isPending"> & { refetch: () => Promise<unknown> };
 
 interface Loaded<T> extends Frame {
   query: Query<T>;

@@ -249,6 +249,7 @@ export function DataTable<T>(props: TableProps<T>) {
                   key={key}
                   aria-rowindex={index + 2}
                   data-index={index}
+ref={virtual ? virtualizer.measureElement : undefined}
                   data-selected={selected.has(key) || undefined}
                   data-cursor={index === at || undefined}
                   aria-level={branch && branch.depth + 1}
@@ -362,4 +363,9 @@ function Spacer({ height, columns }: { height: number; columns: number }) {
       <td colSpan={columns} style={{ height, padding: 0, border: 0 }} />
     </tr>
   );
+}
+
+/** A column that the server sorts by `field`. Phones leave it out unless `more` says otherwise. */
+export function serverColumn<T>(field: string, title: string, cell: Column<T>["cell"], more?: Partial<Column<T>>): Column<T> {
+  return { key: field, field, title, cell, optional: true, ...more };
 }

@@ -139,6 +139,11 @@ function Field({ field, value, error, autofocus, onChange }: FieldProps) {
       return <MatrixField field={field} value={String(value)} error={error} onChange={onChange} />;
     case "area":
       return <Textarea {...text} className={classes.wide} autosize minRows={3} maxRows={16} />;
+    case "code": {
+      // Errors name lines, so lines are numbered and do not wrap.
+      const numbers = text.value.split("\n").map((_, at) => at + 1).join("\n");
+      return <Textarea {...text} className={classes.wide} classNames={{ input: classes.code, section: classes.numbers }} wrap="off" rows={Math.max(6, text.value.split("\n").length + 1)} leftSection={<span aria-hidden="true">{numbers}</span>} leftSectionWidth={44} />;
+    }
     case "password":
       return <TextInput {...text} type="password" autoComplete="new-password" />;
     case "bytes":

@@ -4,7 +4,7 @@ import { useLostManager } from "@/api/clusters";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import { Icon } from "@/icons";
-import { useLive } from "@/stream/live";
+import { useLive } from "@/api/live";
 import { StateMark } from "./StateMark";
 
 /** Undefined while a manager answers, and while the whole cluster is marked as stale. */

@@ -1,12 +1,11 @@
-import type { UseQueryResult } from "@tanstack/react-query";
-import type { Reply } from "@/api/client";
 import { Age } from "./Age";
+import type { Query } from "./Card";
 import { ProblemNote } from "./ProblemNote";
 
 export interface Part {
   /** What would be there. */
   what: string;
-  query: Pick<UseQueryResult<Reply<unknown>>, "data" | "error" | "refetch">;
+  query: Omit<Query<unknown>, "isPending">;
 }
 
 /** Parts of a card from calls of their own that failed, each with its reason: the rest is there without them. */

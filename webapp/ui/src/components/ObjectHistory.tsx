@@ -34,7 +34,7 @@ export function ObjectHistory({ title, caption, empty, path, words = NO_WORDS, q
     [t, format],
   );
   return (
-    <Card title={title} query={query as never} lines={6}>
+    <Card title={title} query={query} lines={6}>
       {() => (
         <DataTable
           caption={caption}

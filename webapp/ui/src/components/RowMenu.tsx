@@ -2,6 +2,8 @@ import { ActionIcon, Menu } from "@mantine/core";
 import { useRef } from "react";
 import { useTranslation } from "react-i18next";
 import { Icon, type IconName } from "@/icons";
+import type { Focus } from "./sheets";
+import type { Permission } from "./useCan";
 
 export interface RowAction {
   key: string;
@@ -9,7 +11,14 @@ export interface RowAction {
   icon?: IconName;
   danger?: boolean;
   /** Gets what had the focus, to which a dialog returns it (`openSheet` and `openForm` take it). */
-  run: (returnTo: HTMLElement | null) => void;
+  run: (returnTo: Focus) => void;
+}
+
+/** An action that is offered only `when` it applies, and only to a role with the permission that it `needs`. */
+export type Offer = RowAction & { needs?: Permission; when?: boolean };
+
+export function offered({ may }: { may: (permission: Permission) => boolean }, offers: Offer[]): RowAction[] {
+  return offers.filter(({ needs, when = true }) => when && (!needs || may(needs)));
 }
 
 /** The action menu of a row or object. */
@@ -38,4 +47,9 @@ export function RowMenu({ name, actions }: { name: string; actions: RowAction[] 
       </Menu.Dropdown>
     </Menu>
   );
+}
+
+/** For a table's `bulk`, where the offers depend only on the role: one that gets none needs no check boxes. */
+export function ifOffered<T>(bulk: (rows: T[]) => RowAction[]) {
+  return bulk([]).length > 0 ? bulk : undefined;
 }

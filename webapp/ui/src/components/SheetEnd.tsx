@@ -110,7 +110,7 @@ export function SheetEnd({ open, results, send, actions, sent = actions, ready, 
 }
 
 /** A check failed or is inconclusive. */
-function isRisky(list: readonly Check[]): boolean {
+export function isRisky(list: readonly Check[]): boolean {
   return list.some(({ tone }) => tone === "err" || tone === "unknown");
 }
 
@@ -161,7 +161,7 @@ function useImpact({ moves: fsid, dryRun }: Pick<Sheet, "moves" | "dryRun">, act
 }
 
 /** What the server's plan warns of: first who gains access. `refusal` may show some of it already. */
-function useWarnings(actions: readonly Action[], refusal: ApiProblem | null): Omit<CheckResults, "asked"> {
+export function useWarnings(actions: readonly Action[], refusal: ApiProblem | null): Omit<CheckResults, "asked"> {
   const { t } = useTranslation();
   const plan = usePlanOf(actions);
   const grants = actions.some(({ method, path }) => method !== "DELETE" && GRANTS.test(path));
@@ -177,7 +177,7 @@ function useWarnings(actions: readonly Action[], refusal: ApiProblem | null): Om
   return { pending: grants && plan?.pending === true, list: list.map((one, at) => ({ key: String(at), ...one })) };
 }
 
-function Checks({ title, testId = "checks", pending, list }: { title: string; testId?: string; pending: boolean; list: Check[] }) {
+export function Checks({ title, testId = "checks", pending, list }: { title: string; testId?: string; pending: boolean; list: Check[] }) {
   const { t } = useTranslation();
   const worst = list.some(({ tone }) => tone === "err")
     ? "err"
@@ -196,16 +196,18 @@ function Checks({ title, testId = "checks", pending, list }: { title: string; te
       <div role="status">
         <ul>
           {pending && <li className="calamari-quiet">{t("confirm.checking")}</li>}
-          {list.map((check) => (
-            <li key={check.key}>
-              <StateMark {...LOOK[check.tone]} wrap>
-                {check.text}
-              </StateMark>
-              {check.detail && <div className={classes.detail}>{check.detail}</div>}
-            </li>
-          ))}
+          {list.map((check) => <li key={check.key}><CheckLine check={check} /></li>)}
         </ul>
       </div>
     </section>
+  );
+}
+
+export function CheckLine({ check: { tone, text, detail } }: { check: Omit<Check, "key"> }) {
+  return (
+    <>
+      <StateMark {...LOOK[tone]} wrap>{text}</StateMark>
+      {detail && <div className={classes.detail}>{detail}</div>}
+    </>
   );
 }

@@ -3,7 +3,7 @@ import { useTranslation } from "react-i18next";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import { Icon } from "@/icons";
-import { useLive } from "@/stream/live";
+import { useLive } from "@/api/live";
 
 /** Shown on every page of a cluster that is out of contact. */
 export function StaleBanner({ fsid }: { fsid: string }) {

@@ -27,7 +27,7 @@ export function TabbedView({ label, tabs }: { label: string; tabs: Tab[] }) {
     if (key === null || key === shown.key) return;
     left.current.set(shown.key, search);
     const next = { ...left.current.get(key), tab: key === tabs[0]?.key ? undefined : key };
-    void navigate({ to: ".", search: next as never, resetScroll: false });
+    void navigate({ to: ".", search: () => next, resetScroll: false });
   };
   return (
     <Tabs
@@ -35,7 +35,7 @@ export function TabbedView({ label, tabs }: { label: string; tabs: Tab[] }) {
       onChange={open}
       keepMounted={false}
     >
-      <Tabs.List aria-label={label} mb="md">
+      <Tabs.List aria-label={label} mb="md" className="calamari-tabs">
         {tabs.map(({ key, label: name, hint }) => (
           <Tabs.Tab key={key} value={key} rightSection={hint}>
             {name}

@@ -1,8 +1,9 @@
-import { ActionIcon, Button, Menu } from "@mantine/core";
+import { ActionIcon, Menu } from "@mantine/core";
 import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
 import { prefer, usePreferences } from "@/app/preferences";
 import { Icon } from "@/icons";
+import { CardButton } from "./buttons";
 import classes from "./DataTable.module.css";
 import { FilterInput } from "./FilterInput";
 import type { RowAction } from "./RowMenu";
@@ -41,15 +42,7 @@ export function TableToolbar(props: Props) {
         <div className={classes.bulk} role="group" aria-label={t("table.selected", { count: selected })}>
           <span>{t("table.selected", { count: selected })}</span>
           {props.bulk.map(({ key, label, icon, run }) => (
-            <Button
-              key={key}
-              size="compact-sm"
-              variant="default"
-              leftSection={icon && <Icon name={icon} size={14} />}
-              onClick={(event) => run(event.currentTarget)}
-            >
-              {label}
-            </Button>
+            <CardButton key={key} icon={icon} run={run}>{label}</CardButton>
           ))}
           <ActionIcon variant="subtle" color="gray" size="sm" aria-label={t("table.clearSelection")} onClick={props.onClear}>
             <Icon name="cancel" size={14} />

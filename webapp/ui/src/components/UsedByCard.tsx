@@ -1,11 +1,11 @@
 import { useQuery } from "@tanstack/react-query";
-import { type ComponentProps, Suspense } from "react";
+import { Suspense } from "react";
 import { useTranslation } from "react-i18next";
 import { keys } from "@/api/keys";
 import { read } from "@/api/read";
-import { PageLink } from "@/app/links";
 import { Card } from "./Card";
 import { type Column, DataTable } from "./DataTable";
+import { ObjectLink } from "./ObjectLink";
 import { StateMark } from "./StateMark";
 import type { Dependent } from "./usedBy";
 
@@ -18,23 +18,10 @@ interface Props {
 /** Milliseconds. */
 const EVERY = 60_000;
 
-/** By resource: where the UI shows an object of it. */
-const PLACES: Record<string, (id: string, name: string) => Omit<ComponentProps<typeof PageLink>, "children">> = {
-  rbd_image: (id) => ({ page: "images", id }),
-  rbd_trash: () => ({ page: "images", search: { tab: "trash" } }),
-  filesystem: (id) => ({ page: "filesystems", id }),
-  fs_client: (id) => ({ page: "filesystems", id: id.split("/")[0], search: { tab: "clients" } }),
-  subvolume: (id) => ({ page: "subvolumes", id }),
-  bucket: (id) => ({ page: "buckets", id }),
-  nfs_cluster: () => ({ page: "nfs" }),
-  // Its name is `<pseudo path> of <NFS cluster>`
-  nfs_export: (_, name) => ({ page: "nfs", search: { find: name.slice(0, name.lastIndexOf(" of ")) } }),
-  cephx_user: (id) => ({ page: "cephx", search: { find: id } }),
-};
-
 function link({ resource, id, name }: Dependent) {
-  const place = PLACES[resource ?? ""]?.(id ?? "", name);
-  return <span className="calamari-break">{place ? <PageLink {...place}>{name}</PageLink> : name}</span>;
+  // The name of an export is `<pseudo path> of <NFS cluster>`, and its list is searched by the path.
+  const target = resource === "nfs_export" ? name.slice(0, name.lastIndexOf(" of ")) : id;
+  return <span className="calamari-break"><ObjectLink kind={resource} id={target}>{name}</ObjectLink></span>;
 }
 
 /** What is in an object and what uses it, as links. */

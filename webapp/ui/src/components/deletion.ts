@@ -1,6 +1,7 @@
-import type { TFunction } from "i18next";
+import i18next from "i18next";
 import type { Action } from "@/api/action";
-import { openSheet, type Sheet } from "./sheets";
+import { formatBytes } from "@/format/bytes";
+import { type BulkCheck, type BulkItem, openSheet, type Sheet } from "./sheets";
 import { toasts } from "./toasts";
 
 /** The reply to `GET …/<id>/deletion`. */
@@ -10,18 +11,39 @@ export interface Deletion {
   confirm: string | null;
 }
 
-interface Asking extends Pick<Sheet, "title" | "text" | "button" | "returnTo" | "onSent" | "alternatives"> {
+export interface Deletable {
   read: () => Promise<Deletion>;
   /** The command `remove`, with this body. */
   remove: (body: { confirm?: string }) => Action;
-  t: TFunction<"common">;
-  bytes: (size: number) => string;
 }
+
+type Asking = Deletable & Pick<Sheet, "title" | "text" | "button" | "returnTo" | "onSent" | "alternatives">;
 
 const CLIENTS_SHOWN = 10;
 
+function factsOf({ used_bytes: used, clients }: Deletion) {
+  const { t, language } = i18next;
+  const named = clients && clients.slice(0, CLIENTS_SHOWN).join(", ") + (clients.length > CLIENTS_SHOWN ? ", …" : "");
+  return [
+    { label: t("deletion.size"), value: used === null ? t("deletion.unknown") : formatBytes(used, language) },
+    { label: t("deletion.clients"), value: named === null ? t("deletion.unknown") : named || t("deletion.none") },
+  ];
+}
+
+/** An object of a bulk deletion. The API gets the sentence that the user has typed for it. */
+export function deletionItem(name: string, { read, remove }: Deletable): BulkItem {
+  const checks = async (): Promise<BulkCheck[]> => {
+    const found = await read();
+    if (found.confirm === null) return [{ key: "contents", tone: "ok", text: i18next.t("deletion.empty") }];
+    const text = factsOf(found).map(({ label, value }) => `${label}: ${value}`).join(" · ");
+    return [{ key: "contents", tone: "warn", text, confirm: found.confirm }];
+  };
+  return { name, checks, action: (confirm) => remove(confirm ? { confirm } : {}) };
+}
+
 /** Reads what would be destroyed, and asks for the sentence that states it. */
-export async function askToDelete({ read, remove, t, bytes, ...sheet }: Asking): Promise<void> {
+export async function askToDelete({ read, remove, ...sheet }: Asking): Promise<void> {
+  const { t } = i18next;
   let found: Deletion;
   try {
     found = await read();
@@ -29,15 +51,11 @@ export async function askToDelete({ read, remove, t, bytes, ...sheet }: Asking):
     toasts.show({ tone: "bad", text: t("deletion.failed"), detail: error instanceof Error ? error.message : String(error) });
     return;
   }
-  const { used_bytes: used, clients, confirm } = found;
-  const named = clients && clients.slice(0, CLIENTS_SHOWN).join(", ") + (clients.length > CLIENTS_SHOWN ? ", …" : "");
+  const { confirm } = found;
   openSheet({
     ...sheet,
     danger: true,
-    facts: [
-      { label: t("deletion.size"), value: used === null ? t("deletion.unknown") : bytes(used) },
-      { label: t("deletion.clients"), value: named === null ? t("deletion.unknown") : named || t("deletion.none") },
-    ],
+    facts: factsOf(found),
     actions: [remove(confirm === null ? {} : { confirm })],
     ...(confirm !== null && { typed: confirm, always: true }),
   });

@@ -18,7 +18,7 @@ export function readForm(
       parsed[field.name] = value;
       continue;
     }
-    const text = field.kind === "password" || field.kind === "area" ? value : value.trim();
+    const text = field.kind === "password" || field.kind === "area" || field.kind === "code" ? value : value.trim();
     if (field.kind === "words" || field.kind === "checks" || field.kind === "matrix") {
       parsed[field.name] = text.split(/[\s,]+/).filter(Boolean);
       continue;
@@ -53,6 +53,7 @@ function readField({ kind, min = 1 }: FormField, text: string): string | number 
 }
 
 /** Of an object's row: what the changed fields were, which takes the change back. */
+export function formerly<V extends object>(row: object, changed: V): V;
 export function formerly(row: object, changed: Parsed): Parsed {
   return Object.fromEntries(Object.keys(changed).map((name) => [name, (row as Parsed)[name] ?? ""]));
 }

@@ -3,6 +3,9 @@ import type { Action, Outcome } from "@/api/action";
 import type { Reply } from "@/api/client";
 import { Store, useStore } from "@/store";
 
+/** The element that gets the focus back when a dialog closes. */
+export type Focus = HTMLElement | null;
+
 export type CheckTone = "ok" | "warn" | "err" | "unknown";
 
 /** The result of a safety check before an action. */
@@ -47,7 +50,7 @@ interface Common {
   /** The call only stores desired state; the page shows the progress. */
   desiredState?: boolean;
   /** Where the focus goes afterwards, when what opened the sheet is gone by then (an item of a menu). */
-  returnTo?: HTMLElement | null;
+  returnTo?: Focus;
 }
 
 /** Confirms an action: its explanation, safety checks and command-line equivalents. */
@@ -65,17 +68,21 @@ export interface Sheet extends Common {
   undo?: { headline: string; action: Action };
 }
 
-export type FieldKind = "text" | "password" | "integer" | "number" | "bytes" | "select" | "switch" | "words" | "checks" | "matrix" | "area";
+export type FieldKind = "text" | "password" | "integer" | "number" | "bytes" | "select" | "switch" | "words" | "checks" | "matrix" | "area" | "code";
 export type FieldValue = string | boolean;
 export type FormValues = Record<string, FieldValue>;
 /** What the fields mean: numbers, words, bytes; what was left empty is not there. */
 export type Parsed = Record<string, string | number | boolean | string[]>;
 
-export interface FormField {
-  /** As the API names it: its errors are shown here. */
-  name: string;
+/** The kinds of field that yield a value of the type T. */
+type Yielding<T> = T extends boolean ? { kind: "switch" } : T extends number ? { kind: "integer" | "number" | "bytes" } : T extends readonly string[] ? { kind: "words" | "checks" | "matrix" } : T extends string ? { kind?: "text" | "password" | "select" | "area" | "code" } : never;
+
+/** A field of a form whose values are V, such as a body of the API. It must be named after a member, and yield its type. */
+export type FormField<V = Parsed> = FieldOptions & (string extends keyof V ? { name: string; kind?: FieldKind } : { [K in keyof V & string]: { name: K } & Yielding<V[K]> }[keyof V & string]);
+
+/** The server's errors are shown at the field that has their name. */
+interface FieldOptions {
   label: string;
-  kind?: FieldKind;
   help?: string;
   required?: boolean;
   /** What an empty field means, where that is something to send. */
@@ -94,25 +101,49 @@ export interface FormField {
 }
 
 /** A form with the same parts. Only fields that differ from `initial` are sent when `changesOnly`. */
-export interface Form extends Common {
+export interface Form<V = Parsed> extends Common {
   kind: "form";
-  fields: FormField[];
+  fields: FormField<V>[];
   initial: FormValues;
   changesOnly?: boolean;
   /** `initial` is the present state, so the button is off until a value differs. By default, a PATCH edits. */
   edits?: boolean;
   /** The action that the values mean, with its equivalents. */
-  action: (parsed: Parsed, values: FormValues) => Action;
+  action: (parsed: V, values: FormValues) => Action;
   /** As in a sheet. */
-  forced?: Form["action"];
+  forced?: Form<V>["action"];
   /** For values that destroy something: the sheet that opens in place of sending them. */
-  confirm?: (parsed: Parsed, values: FormValues) => Sheet | undefined;
-  headline: (parsed: Parsed, values: FormValues) => string;
+  confirm?: (parsed: V, values: FormValues) => Sheet | undefined;
+  headline: (parsed: V, values: FormValues) => string;
   /** What takes it back, where that is known. */
-  undo?: (parsed: Parsed, values: FormValues) => Sheet["undo"];
+  undo?: (parsed: V, values: FormValues) => Sheet["undo"];
 }
 
-type Open = Sheet | Form;
+/** One object of a bulk action. */
+export interface BulkItem {
+  name: string;
+  /** Why the action does not apply to it. */
+  refusal?: string | false | null;
+  /** The object is skipped if a check is red or not known: a bulk action never uses `force`. */
+  checks?: (signal: AbortSignal) => Promise<BulkCheck[]>;
+  /** `typed` is what the user entered for this object's `confirm`, or else into the dialog's `input`. */
+  action: (typed: string) => Action;
+}
+
+/** `confirm` is a sentence that the API demands for this object. */
+export type BulkCheck = Check & { confirm?: string };
+
+/** The same action on several objects. The dialog stays open, and shows the outcome for each. */
+export interface Bulk extends Pick<Common, "title" | "text" | "button" | "danger" | "returnTo"> {
+  kind: "bulk";
+  items: BulkItem[];
+  /** The label of a text that all objects get, such as the name of their snapshots. */
+  input?: string;
+  /** It cannot be undone and the API demands no sentence, so the number of objects has to be typed. */
+  final?: boolean;
+}
+
+type Open = Sheet | Form | Bulk;
 
 export interface Opened {
   id: number;
@@ -139,8 +170,14 @@ export function openSheet(sheet: Sheet): void {
   show(sheet);
 }
 
+/** With `changesOnly`, every member of V has to be optional. */
+export function openForm<V = Parsed>(form: Omit<Form<NoInfer<V>>, "kind">): void;
 export function openForm(form: Omit<Form, "kind">): void {
   show({ ...form, kind: "form" });
+}
+
+export function openBulk(bulk: Omit<Bulk, "kind">): void {
+  show({ ...bulk, kind: "bulk" });
 }
 
 export function closeSheet(): void {

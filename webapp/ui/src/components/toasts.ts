@@ -21,6 +21,8 @@ export interface RequestBatch {
   requestIds: readonly string[];
   /** Runs when all have succeeded, before the toast says so. */
   settle?: () => Promise<unknown>;
+  /** Runs for each request when it has ended. */
+  onEnded?: (row: RequestRow) => void;
 }
 
 interface Followed {
@@ -89,6 +91,7 @@ export class ToastStore extends Store<readonly Toast[]> {
     const one = this.followed.get(row.id);
     if (!one || !this.describe) return;
     this.followed.delete(row.id);
+    one.batch.onEnded?.(row);
     one.waiting -= 1;
     if (row.error) one.failed += 1;
     // A failure is shown immediately; success only when the whole batch has succeeded.

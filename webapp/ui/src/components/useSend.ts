@@ -114,7 +114,7 @@ function useOutdated(seen: Seen, planned: readonly Action[]) {
   return [outdated, setOutdated] as const;
 }
 
-function showAgain(client: QueryClient, objects: string[]): Promise<void> {
+export function showAgain(client: QueryClient, objects: string[]): Promise<void> {
   return client.invalidateQueries({ predicate: (query) => repliesOf(query).some((reply) => objects.some((object) => mayShow(reply, object))) });
 }
 
@@ -136,10 +136,12 @@ async function runUndo({ action, headline }: NonNullable<Sheet["undo"]>, seen: S
   try {
     follow([await seen.run(action)], { actions: [action], headline }, client, t);
   } catch (error) {
-    let detail = error instanceof Error ? error.message : String(error);
-    if (error instanceof Outdated) {
-      detail = error.present ? t("outdated.since", { fields: error.changes.map(({ field }) => field).join(", ") }) : t("outdated.gone", { name: idOf(error.object) });
-    }
-    toasts.show({ tone: "bad", text: t("toast.failed", { headline }), detail });
+    toasts.show({ tone: "bad", text: t("toast.failed", { headline }), detail: refusalText(error, t) });
   }
+}
+
+/** Why a call that was sent without a dialog of its own was refused. */
+export function refusalText(error: unknown, t: TFunction<"common">): string {
+  if (!(error instanceof Outdated)) return error instanceof Error ? error.message : String(error);
+  return error.present ? t("outdated.since", { fields: error.changes.map(({ field }) => field).join(", ") }) : t("outdated.gone", { name: idOf(error.object) });
 }

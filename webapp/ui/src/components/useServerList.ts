@@ -1,8 +1,9 @@
-import { type QueryKey, useInfiniteQuery, type UseQueryResult } from "@tanstack/react-query";
+import { type QueryKey, useInfiniteQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { api, type Reply, reply } from "@/api/client";
 import { catchUp } from "@/api/read";
 import type { Page } from "@/api/types";
+import type { Query } from "./Card";
 import type { Remote } from "./DataTable";
 
 /** So many rows at once; the API gives 1,000 at most. */
@@ -12,7 +13,7 @@ export interface ServerList<T> {
   rows: T[];
   remote: Remote;
   /** For a card: its first page, or why there is none. */
-  query: Pick<UseQueryResult<Reply<Page<T>>>, "data" | "error" | "isPending" | "refetch">;
+  query: Query<Page<T>>;
 }
 
 /**
@@ -48,7 +49,7 @@ export function useServerList<T>(
   const rows = useMemo(() => data?.pages.flatMap((page) => page.data.results) ?? [], [data]);
   return {
     rows,
-    query: { data: data?.pages[0], error, isPending, refetch: refetch as never },
+    query: { data: data?.pages[0], error, isPending, refetch },
     remote: {
       total: data?.pages[0]?.data.count,
       // A failed page is retried by the card's "Try again", not by the table.

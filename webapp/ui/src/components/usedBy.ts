@@ -1,4 +1,8 @@
 import i18next from "i18next";
+import type { Action } from "@/api/action";
+import { api } from "@/api/client";
+import { changesOf } from "@/api/commands";
+import { ApiProblem } from "@/api/problem";
 import type { Data } from "@/api/read";
 import type { Check } from "./sheets";
 
@@ -30,4 +34,15 @@ export async function usedByChecks({ dependents, counts, unknown, hidden, in_use
   if (inside.length) checks.push({ key: "inside", tone: "err", text: t("check.inside"), detail: inside.join("; ") });
   if (allowed.length) checks.push({ key: "caps", tone: "warn", text: t("check.caps"), detail: allowed.join("; ") });
   return checks;
+}
+
+/** Asks for the server's plan of an action, for objects that have no `used_by`. Other errors count as "not known". */
+export async function refusedAsInUse(action: Action, otherwise: string, signal: AbortSignal): Promise<Check[]> {
+  try {
+    await api.POST("/api/v2/preview/commands", { body: { changes: changesOf([action]) }, signal });
+    return [{ key: IN_USE, tone: "ok", text: otherwise }];
+  } catch (error) {
+    if (!(error instanceof ApiProblem) || error.code !== "in_use") throw error;
+    return [{ key: IN_USE, tone: "err", text: i18next.t("checks.forced"), detail: error.detail }];
+  }
 }

@@ -3,10 +3,10 @@ import { useQuery } from "@tanstack/react-query";
 import type { TFunction } from "i18next";
 import { useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { Meter } from "@/components/Meter";
+import { HostLink, Links } from "@/components/ObjectLink";
 import { openSheet } from "@/components/sheets";
 import { StateMark } from "@/components/StateMark";
 import { useCanWrite } from "@/components/useCan";
@@ -103,13 +103,13 @@ function deviceColumns(t: TFunction<"devices">, format: Format, choose: (id: str
     {
       key: "place",
       title: t("column.place"),
-      cell: ({ location }) => location.map(({ host, dev }) => `${host}: ${dev}`).join(", "),
+      cell: ({ location }) => location.map(({ host, dev }) => <div key={`${host} ${dev}`}><HostLink name={host} />: {dev}</div>),
       sort: ({ location }) => location[0]?.dev ?? "",
     },
     {
       key: "daemons",
       title: t("column.daemons"),
-      cell: ({ daemons }) => daemons.map((name) => <Daemon key={name} name={name} />),
+      cell: ({ daemons }) => <Links names={daemons} as={HostLink} />,
       sort: ({ daemons }) => daemons.join(" "),
       optional: true,
     },
@@ -127,15 +127,6 @@ function deviceColumns(t: TFunction<"devices">, format: Format, choose: (id: str
       sort: (row) => row.fails_after ?? "~",
     },
   ];
-}
-
-function Daemon({ name }: { name: string }) {
-  const [kind, id] = name.split(".");
-  return (
-    <span>
-      {kind === "osd" && id ? <PageLink page="osds" id={id}>{name}</PageLink> : name}{" "}
-    </span>
-  );
 }
 
 /** Predictions are only accurate to the day. */

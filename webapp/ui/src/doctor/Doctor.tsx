@@ -1,5 +1,6 @@
 import { Button, Skeleton } from "@mantine/core";
 import type { UseQueryResult } from "@tanstack/react-query";
+import i18next from "i18next";
 import { useId, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Reply } from "@/api/client";
@@ -87,7 +88,7 @@ export function Doctor({ query, host, brief = false }: Props) {
           {t(report ? "again" : "run")}
         </Button>
       </div>
-      {error && <p className={classes.failed}>{t("failed", { detail: problemText(error, t as never) })}</p>}
+      {error && <p className={classes.failed}>{t("failed", { detail: problemText(error, i18next.t) })}</p>}
       {isPending && isFetching && <Skeleton height={brief ? 20 : 160} />}
       {shown.length > 0 && (
         <ol className={classes.links} id={list} aria-label={t("links", { host })}>

@@ -2,11 +2,11 @@ import { formatNumber } from "./numbers";
 
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"] as const;
 
-/** Three digits and a binary unit, as Ceph prints sizes: `1.5 TiB`. */
+/** Three or four digits and a binary unit, as Ceph prints sizes: `1.5 TiB`. */
 export function formatBytes(bytes: number, locale: string): string {
   let value = Math.abs(bytes);
   let unit = 0;
-  while (value >= 1000 && unit < UNITS.length - 1) {
+  while (Math.round(value) >= 1024 && unit < UNITS.length - 1) {
     value /= 1024;
     unit += 1;
   }

@@ -12,13 +12,15 @@ interface ObjectGraphsProps {
   /** The catalogue's word for what it is, and which of these. */
   scope: CatalogueGraph["scope"];
   object: string | null;
+  /** Another object, whose graphs are shown too. */
+  more?: Pick<ObjectGraphsProps, "scope" | "object">;
   /** Ids of the graphs to show; by default all of the scope. */
   only?: readonly string[];
   title: string;
 }
 
 /** All graphs of the catalogue for one OSD, host, … */
-export function ObjectGraphs({ fsid, scope, object, only, title }: ObjectGraphsProps) {
+export function ObjectGraphs({ fsid, scope, object, more, only, title }: ObjectGraphsProps) {
   const theme = useMapTheme();
   const range = useGraphRange();
   const marks = useMarks(fsid, range.range, range.marks);
@@ -29,13 +31,13 @@ export function ObjectGraphs({ fsid, scope, object, only, title }: ObjectGraphsP
       {query.data ? (
         <div className={classes.wall}>
           {query.data.data.graphs
-            .filter(({ id, scope: of }) => of === scope && (only?.includes(id) ?? true))
+            .filter(({ id, scope: of }) => (of === scope || of === more?.scope) && (only?.includes(id) ?? true))
             .map((graph) => (
               <GraphPanel
                 key={graph.id}
                 fsid={fsid}
                 graph={graph}
-                object={object}
+                object={graph.scope === scope ? object : more!.object}
                 range={range}
                 marks={marks}
                 theme={theme}

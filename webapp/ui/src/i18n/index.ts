@@ -1,4 +1,4 @@
-import i18next, { type BackendModule, type i18n } from "i18next";
+import i18next, { type BackendModule, type i18n, type ResourceKey } from "i18next";
 import { initReactI18next } from "react-i18next";
 import { catalogue, type Language, preferredLanguage, PSEUDO, STORED } from "./catalogues";
 import { pseudo } from "./pseudo";
@@ -10,7 +10,7 @@ const backend: BackendModule = {
   init: () => undefined,
   read: (language, namespace, done) => {
     catalogue(language, namespace).then(
-      (found) => done(null, (language === PSEUDO ? pseudo(found) : found) as never),
+      (found) => done(null, (language === PSEUDO ? pseudo(found) : found) as ResourceKey),
       (error: Error) => done(error, false),
     );
   },

@@ -4,7 +4,7 @@ import { useTranslation } from "react-i18next";
 import { PageLink } from "@/app/links";
 import type { RowAction } from "@/components/RowMenu";
 import { Icon } from "@/icons";
-import classes from "@/pages/hosts/Hosts.module.css";
+import classes from "@/hosts/Hosts.module.css";
 import { type HostRow, orchestrator } from "./data";
 import { Waited } from "./Waited";
 

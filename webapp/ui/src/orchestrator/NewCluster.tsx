@@ -87,7 +87,7 @@ function ask(servers: readonly ServerRow[], rows: readonly DiskRow[], t: TFuncti
       { name: "replicas", label: t("bootstrap.replicas"), help: t("bootstrap.replicasHelp"), kind: "integer", advanced: true },
     ],
     initial: { hosts: names.join(" "), which: "all", disks: "", replicas: "" },
-    action: (parsed) => action("post", "/api/v2/cluster", { body: newCluster(parsed, free) as never, refresh: [NOW] }),
+    action: (parsed) => action("post", "/api/v2/cluster", { body: newCluster(parsed, free), refresh: [NOW] }),
     headline: () => t("bootstrap.headline"),
     dryRun: async (actions) => bootstrapPlan(actions[0]!.body as ReturnType<typeof newCluster>, free, t),
     returnTo,

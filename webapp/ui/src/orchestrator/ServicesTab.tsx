@@ -5,8 +5,10 @@ import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import type { Action } from "@/api/action";
 import { type Command, useCommands } from "@/app/commands";
+import { CardButton, NewButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
+import { HostLink, Links } from "@/components/ObjectLink";
 import { type RowAction, RowMenu } from "@/components/RowMenu";
 import { openSheet } from "@/components/sheets";
 import { useCan } from "@/components/useCan";
@@ -14,7 +16,7 @@ import { secondsSince } from "@/format/age";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import { Icon, type IconName } from "@/icons";
-import classes from "@/pages/hosts/Hosts.module.css";
+import classes from "@/hosts/Hosts.module.css";
 import { pause, tryAgain } from "./actions";
 import { type Orchestrator, orchestrator, type ServiceRow } from "./data";
 import { ServiceMark } from "./marks";
@@ -74,9 +76,9 @@ function Services({ fsid, rows, managed, paused }: { fsid: string; rows: Service
         <>
           {mayAdd && (
             <>
-              <Button size="xs" leftSection={<Icon name="plus" size={14} />} onClick={(event) => sheets.add(event.currentTarget)}>
+              <NewButton run={(from) => sheets.add(from)}>
                 {t("service.add.button")}
-              </Button>
+              </NewButton>
               <Button size="xs" variant="default" onClick={(event) => sheets.addText(event.currentTarget)}>
                 {t("service.addText")}
               </Button>
@@ -141,9 +143,9 @@ function Waiting({ fsid, state: { paused, waiting, working } }: { fsid: string; 
           </ul>
         )}
         {paused && can("orchestrator", "update") && (
-          <Button size="compact-sm" variant="default" onClick={(event) => resume!.run(event.currentTarget)}>
+          <CardButton run={(from) => resume!.run(from)}>
             {resume!.label}
-          </Button>
+          </CardButton>
         )}
       </div>
     </Alert>
@@ -175,7 +177,7 @@ function serviceColumns(t: TFunction<"orchestrator">, format: ReturnType<typeof 
       sort: ({ status, why }) => `${status} ${why}`,
     },
     { key: "placement", title: t("service.column.placement"), cell: ({ placement }) => <span className="calamari-code">{placement}</span>, sort: ({ placement }) => placement, optional: true },
-    { key: "daemons", title: t("service.column.daemons"), cell: ({ daemons }) => daemons.join(", "), sort: ({ daemons }) => daemons.join(" "), optional: true },
+    { key: "daemons", title: t("service.column.daemons"), cell: ({ daemons }) => <Links names={daemons} as={HostLink} />, sort: ({ daemons }) => daemons.join(" "), optional: true },
     { key: "changed", title: t("service.column.changed"), cell: ({ changed_at: at, changed_by: user }) => at && t("service.changed", { time: format.full(at), user }), sort: ({ changed_at: at }) => at ?? "", extra: true },
   ];
 }

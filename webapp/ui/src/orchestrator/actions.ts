@@ -1,4 +1,4 @@
-import { type Action, action } from "@/api/action";
+import { type Action, action, type BodyOf } from "@/api/action";
 import { keys } from "@/api/keys";
 import type { Parsed } from "@/components/sheets";
 import type { DaemonRow, DiskRow, HostRow } from "./data";
@@ -9,26 +9,33 @@ export type Spec = Record<string, unknown> | string;
 // Desired state is saved synchronously, without a request: refetch instead of waiting for the stream.
 const changed = (fsid: string, ...resources: string[]) => resources.map((name) => keys.resource(fsid, name));
 
-export function addHost(fsid: string, name: string, { labels, location, addr }: Parsed): Action {
-  const body = { name, cluster: fsid, ...(labels ? { labels: labels as string[] } : {}), location: placeOf(location), ...(addr ? { addr: String(addr) } : {}) };
+/** The values of the forms of a host. */
+export interface HostValues {
+  labels?: string[];
+  location?: string[];
+  addr?: string;
+}
+
+export function addHost(fsid: string, name: string, { labels, location, addr }: HostValues): Action {
+  const body = { name, cluster: fsid, labels, location: placeOf(location), addr };
   return action("post", "/api/v2/host", { body, refresh: [[...keys.clusters()], ...changed(fsid, "host")] });
 }
 
-export function editHost(fsid: string, { name }: HostRow, { location, ...rest }: Parsed): Action {
+export function editHost(fsid: string, { name }: HostRow, { location, ...rest }: HostValues): Action {
   const body = { ...rest, ...(location === undefined ? {} : { location: placeOf(location) }) };
   return action("patch", "/api/v2/host/{id}", { params: { id: name }, body, refresh: changed(fsid, "host") });
 }
 
 /** Of `["rack=r1", "row=a"]`. */
-function placeOf(words: Parsed[string] | undefined): Record<string, string> {
-  return Object.fromEntries(((words ?? []) as string[]).map((one) => [one.split("=", 1)[0]!, one.slice(one.indexOf("=") + 1)]));
+function placeOf(words: string[] = []): Record<string, string> {
+  return Object.fromEntries(words.map((one) => [one.split("=", 1)[0]!, one.slice(one.indexOf("=") + 1)]));
 }
 
 export type HostVerb = "drain" | "stop_draining" | "enter_maintenance" | "exit_maintenance" | "give_up";
 
-export function hostCommand(fsid: string, { name }: HostRow, verb: HostVerb, body = {}): Action {
+export function hostCommand(fsid: string, { name }: HostRow, verb: HostVerb, body: BodyOf<`/api/v2/host/{id}/${HostVerb}`, "post"> = {}): Action {
   const refresh = changed(fsid, "host", "osd_removal", "flag");
-  return action("post", `/api/v2/host/{id}/${verb}`, { params: { id: name }, body: body as never, refresh });
+  return action("post", `/api/v2/host/{id}/${verb}`, { params: { id: name }, body: body, refresh });
 }
 
 export function removeHost(fsid: string, { name }: HostRow): Action {
@@ -37,8 +44,8 @@ export function removeHost(fsid: string, { name }: HostRow): Action {
 
 export type DaemonVerb = "start" | "stop" | "restart" | "reconfigure" | "redeploy";
 
-export function daemonCommand(fsid: string, { id }: Pick<DaemonRow, "id">, verb: DaemonVerb, body = {}): Action {
-  return action("post", `/api/v2/cluster/{fsid}/daemon/{id}/${verb}`, { params: { fsid, id }, body: body as never });
+export function daemonCommand(fsid: string, { id }: Pick<DaemonRow, "id">, verb: DaemonVerb, body: BodyOf<`/api/v2/cluster/{fsid}/daemon/{id}/${DaemonVerb}`, "post"> = {}): Action {
+  return action("post", `/api/v2/cluster/{fsid}/daemon/{id}/${verb}`, { params: { fsid, id }, body: body });
 }
 
 export function keepEmpty(fsid: string, { id }: DiskRow, kept: boolean): Action {
@@ -64,7 +71,7 @@ export function switchLight(fsid: string, disk: string, on: boolean, light: "ide
 /** `id`: the service to update; without it, the spec names a new or existing service. */
 export function applyService(fsid: string, spec: Spec, id?: string): Action {
   const refresh = changed(fsid, "service");
-  const body = { spec } as never;
+  const body = { spec };
   return id === undefined
     ? action("post", "/api/v2/cluster/{fsid}/service", { params: { fsid }, body, refresh })
     : action("put", "/api/v2/cluster/{fsid}/service/{id}", { params: { fsid, id }, body, refresh });
@@ -91,5 +98,5 @@ export function pause(fsid: string, paused: boolean): Action {
 }
 
 export function tryAgain(fsid: string): Action {
-  return action("post", "/api/v2/orchestrator/{id}/retry", { params: { id: fsid }, body: {} as never, refresh: changed(fsid, "orchestrator", "service") });
+  return action("post", "/api/v2/orchestrator/{id}/retry", { params: { id: fsid }, body: {}, refresh: changed(fsid, "orchestrator", "service") });
 }

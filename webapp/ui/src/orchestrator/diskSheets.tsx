@@ -1,13 +1,11 @@
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import type { RowAction } from "@/components/RowMenu";
-import { openForm, openSheet } from "@/components/sheets";
+import { type Focus, openForm, openSheet } from "@/components/sheets";
 import { useCan } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { keepEmpty, createOsd, switchLight, zapDisk } from "./actions";
 import type { DiskRow } from "./data";
-
-type Focus = HTMLElement | null;
 
 /** An OSD can be created on it now. */
 export const isFree = ({ available, kept_empty: kept }: DiskRow) => available && !kept;

@@ -6,20 +6,19 @@ import { useTranslation } from "react-i18next";
 import { osdAction } from "@/api/actions";
 import { safeToDestroy } from "@/api/checks";
 import { impactOf } from "@/api/impact";
+import { queries } from "@/api/queries";
 import type { ServerRow } from "@/api/types";
 import { CodeBlock } from "@/components/Equivalent";
 import type { RowAction } from "@/components/RowMenu";
-import { type Check, type FormField, openForm, openSheet } from "@/components/sheets";
+import { type Check, type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
 import { useCan } from "@/components/useCan";
-import { adminQueries } from "@/pages/admin/data";
-import { osdsOf } from "@/pages/hosts/data";
+import { osdsOf } from "@/hosts/data";
 import { addHost, editHost, hostCommand, type HostVerb, removeHost } from "./actions";
 import { hostAdmission } from "./admission";
 import { type HostRow, labelsOf } from "./data";
 import { dryRun } from "./plans";
 
 type T = TFunction<"orchestrator">;
-type Focus = HTMLElement | null;
 
 /** Actions on hosts that Calamari manages or may manage. */
 export function useManagedHostSheets(fsid: string) {
@@ -188,7 +187,7 @@ function drainChecks(fsid: string, { name }: HostRow, osds: number[]) {
 /** Only the host's own configuration can allow management. */
 function UnmanagedNote({ host }: { host: string }) {
   const { t } = useTranslation("orchestrator");
-  const command = useQuery(adminQueries.info()).data?.data.bootstrap_rhel;
+  const command = useQuery(queries.info()).data?.data.bootstrap_rhel;
   return (
     <>
       <Text mb="xs">{t("host.add.reports", { host })}</Text>

@@ -10,7 +10,7 @@ export type Plan = components["schemas"]["ServicePlan"];
 const MOST_LISTED = 12;
 
 interface PlanQuery {
-  specs: readonly Spec[];
+  specs: Spec[];
   /** Hosts to treat as drained. */
   without?: string[];
 }
@@ -18,7 +18,7 @@ interface PlanQuery {
 /** A dry run of these service specs; without any, of the existing services. */
 export async function dryRun(fsid: string, query: PlanQuery, signal: AbortSignal): Promise<Check[]> {
   const [{ data }] = await Promise.all([
-    api.POST("/api/v2/cluster/{fsid}/service_plan", { params: { path: { fsid } }, body: query as never, signal }),
+    api.POST("/api/v2/cluster/{fsid}/service_plan", { params: { path: { fsid } }, body: query, signal }),
     i18next.loadNamespaces("orchestrator"),
   ]);
   return planChecks(data!);

@@ -1,15 +1,13 @@
 import type { TFunction } from "i18next";
 import type { Action } from "@/api/action";
 import type { RowAction } from "@/components/RowMenu";
-import { openForm, openSheet } from "@/components/sheets";
+import { type Focus, openForm, openSheet } from "@/components/sheets";
 import type { Can } from "@/components/useCan";
 import { removeService, type Spec, applyService } from "./actions";
 import type { ServiceRow } from "./data";
 import { dryRun } from "./plans";
 import { type Choices, serviceFields } from "./serviceFields";
 import { fitsForm, type Members, specOf, valuesOf } from "./specs";
-
-type Focus = HTMLElement | null;
 
 /** Without these there is no cluster. */
 const ALWAYS = ["mon", "mgr"];
@@ -43,7 +41,7 @@ export function serviceSheets(fsid: string, choices: Choices, t: TFunction<"orch
       title: service ? t("service.edit.title", { service: service.id }) : t("service.add.title"),
       text: t("service.asTextHelp"),
       button: t(service ? "service.edit.button" : "service.add.button"),
-      fields: [{ name: "spec", label: t("service.spec"), kind: "area", required: true, placeholder: EXAMPLE }],
+      fields: [{ name: "spec", label: t("service.spec"), kind: "code", required: true, placeholder: EXAMPLE }],
       initial: { spec: service?.text ?? "" },
       edits: service !== undefined,
       action: ({ spec }) => applyService(fsid, String(spec), service?.id),

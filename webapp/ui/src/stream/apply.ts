@@ -4,7 +4,7 @@ import type { Reply } from "@/api/client";
 import { keys } from "@/api/keys";
 import type { ClusterRow, EventRow, OsdRow, Page, RequestRow, ServerRow } from "@/api/types";
 import type { Coalescer } from "./coalesce";
-import type { LiveStore } from "./live";
+import type { LiveStore } from "@/api/live";
 import { addLogLines } from "./logLines";
 import { patch } from "./patch";
 import type { StatusUpdate, MapSummary, ProgramOutput, StreamMessage, StreamSignal } from "./messages";

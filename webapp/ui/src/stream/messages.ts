@@ -1,5 +1,6 @@
 /** Messages of `/api/v2/stream`; docs/stream.md is the contract. */
 
+import type { LinkStatus } from "@/api/live";
 import type { ClusterRow, EventRow, RequestRow, ServerRow } from "@/api/types";
 import type { LogLine } from "./logLines";
 
@@ -49,20 +50,6 @@ export type StreamMessage =
   | Base<"log", { lines: LogLine[]; dropped: number }>
   | Base<"key", { id: string; status: string }>
   | Base<"service", { up: boolean; error: string | null }>;
-
-/**
- * How the browser is joined to the server.
- * `polling`: the stream failed several times in a row, pages reload every few seconds instead.
- */
-export type LinkState = "connecting" | "live" | "down" | "polling" | "signed-out";
-
-export interface LinkStatus {
-  state: LinkState;
-  /** Epoch milliseconds at which this state began. */
-  since: number;
-  /** Why the link is not live, for the operator; null when it is. */
-  error: string | null;
-}
 
 /** What a stream source sends to its tabs. */
 export type StreamSignal =

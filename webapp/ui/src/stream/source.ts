@@ -1,4 +1,5 @@
-import type { LinkState, LinkStatus, StreamMessage, StreamSignal } from "./messages";
+import type { LinkState, LinkStatus } from "@/api/live";
+import type { StreamMessage, StreamSignal } from "./messages";
 import { SseParser } from "./sse";
 
 export interface SourceOptions {

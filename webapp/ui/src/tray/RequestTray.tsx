@@ -1,12 +1,9 @@
 import { ActionIcon, Popover } from "@mantine/core";
-import { useQuery } from "@tanstack/react-query";
 import { lazy, Suspense, useMemo, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { queries } from "@/api/queries";
 import { useShortcuts } from "@/app/shortcuts";
-import { useCustomGrants } from "@/components/useCan";
 import { Icon } from "@/icons";
-import { failuresSeen, openRequests, rememberSeen, sorted } from "./data";
+import { rememberSeen, useUnseenFailures } from "./data";
 import classes from "./RequestTray.module.css";
 
 const TrayPanel = lazy(() => import("./TrayPanel"));
@@ -16,12 +13,7 @@ export function RequestTray({ fsid }: { fsid: string }) {
   const { t } = useTranslation();
   const button = useRef<HTMLButtonElement>(null);
   const [opened, setOpened] = useState(false);
-  const [seen, setSeen] = useState(() => failuresSeen(fsid));
-  const rows = useQuery(openRequests(fsid)).data?.data.results;
-  const { running, failed: everyFailure } = sorted(rows ?? [], seen);
-  // A custom role has a narrower job, so it is alerted only to its own failures.
-  const name = useQuery(queries.me()).data?.data.username;
-  const failed = useCustomGrants() ? everyFailure.filter(({ user }) => user === name) : everyFailure;
+  const { rows, running, failed, everyFailure, seen } = useUnseenFailures(fsid);
 
   function turn(open: boolean) {
     setOpened(open);
@@ -29,7 +21,7 @@ export function RequestTray({ fsid }: { fsid: string }) {
     if (open || !last) return;
     // What was shown has been seen.
     rememberSeen(fsid, last);
-    setSeen(last);
+    
   }
 
   useShortcuts(

@@ -1,9 +1,14 @@
+import { useQuery } from "@tanstack/react-query";
 import { keys } from "@/api/keys";
+import { queries } from "@/api/queries";
 import { read } from "@/api/read";
 import type { RequestRow } from "@/api/types";
+import { useCustomGrants } from "@/components/useCan";
+import { Store, useStore } from "@/store";
 
 /** How far back failures count as unseen in a browser that has seen none; ms. */
 const UNSEEN_WINDOW = 24 * 3_600_000;
+const LOADED = Date.now();
 const STORED = "calamari-failures-seen";
 
 /**
@@ -25,13 +30,17 @@ function stored(): Record<string, string> {
   }
 }
 
+/** Lets the tray and the overview follow `rememberSeen`. */
+const lastSeen = new Store({});
+
 /** When the last failure ended that somebody looked at here. */
 export function failuresSeen(fsid: string): string {
-  return stored()[fsid] ?? new Date(Date.now() - UNSEEN_WINDOW).toISOString();
+  return stored()[fsid] ?? new Date(LOADED - UNSEEN_WINDOW).toISOString();
 }
 
 export function rememberSeen(fsid: string, time: string): void {
   localStorage.setItem(STORED, JSON.stringify({ ...stored(), [fsid]: time }));
+  lastSeen.set(stored());
 }
 
 /** Unfinished requests, and failures that ended after `seen`; each with the newest first. */
@@ -57,4 +66,16 @@ export function clusterProgress(events: Record<string, { message: string; progre
     text: message.split("\n", 1)[0]!.trim(),
     progress,
   }));
+}
+
+/** The running requests, and the failures that nobody has looked at in this browser. */
+export function useUnseenFailures(fsid: string) {
+  useStore(lastSeen);
+  const seen = failuresSeen(fsid);
+  const rows = useQuery(openRequests(fsid)).data?.data.results;
+  const { running, failed: everyFailure } = sorted(rows ?? [], seen);
+  // A custom role has a narrower job, so it is alerted only to its own failures.
+  const name = useQuery(queries.me()).data?.data.username;
+  const failed = useCustomGrants() ? everyFailure.filter(({ user }) => user === name) : everyFailure;
+  return { rows, running, failed, everyFailure, seen };
 }

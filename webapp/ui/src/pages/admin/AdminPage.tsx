@@ -9,7 +9,6 @@ import { Facts } from "@/components/Facts";
 import { Page } from "@/components/Page";
 import { type Tab, TabbedView } from "@/components/TabbedView";
 import { AuditCard } from "./AuditCard";
-import { adminQueries } from "./data";
 import { RolesCard } from "./RolesCard";
 import { ServersCard } from "./ServersCard";
 import { TargetsCard } from "./TargetsCard";
@@ -48,7 +47,7 @@ export default function AdminPage() {
 
 function AboutCard() {
   const { t } = useTranslation("admin");
-  const query = useQuery(adminQueries.info());
+  const query = useQuery(queries.info());
   return (
     <Card title={t("tab.about")} query={query}>
       {(info) => (

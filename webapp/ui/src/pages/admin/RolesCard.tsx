@@ -1,20 +1,19 @@
-import { Button, Text } from "@mantine/core";
+import { Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import type { TFunction } from "i18next";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { action } from "@/api/action";
+import { NewButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import type { RowAction } from "@/components/RowMenu";
-import { type FormField, openForm, openSheet, type Parsed } from "@/components/sheets";
+import { type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
 import type { Permission, Scope } from "@/components/useCan";
-import { Icon } from "@/icons";
-import { type Chooser, limitValues, useClusterChooser, withClusters } from "./clusterChooser";
+import { type Chooser, limitValues, type LimitValues, useClusterChooser, withClusters } from "./clusterChooser";
 import { adminKeys, adminQueries, isBuiltIn, type RoleRow } from "./data";
 
 type T = TFunction<"admin">;
-type Focus = HTMLElement | null;
 type Grants = RoleRow["grants"];
 
 /** In the order of the columns. */
@@ -49,9 +48,9 @@ export function RolesCard({ superuser }: { superuser: boolean }) {
       actions={
         superuser &&
         query.data && (
-          <Button size="xs" leftSection={<Icon name="plus" size={14} />} onClick={(event) => create(query.data.data, { grants: {}, clusters: null }, chooser, t, event.currentTarget)}>
+          <NewButton run={(from) => create(query.data.data, { grants: {}, clusters: null }, chooser, t, from)}>
             {t("roles.create")}
-          </Button>
+          </NewButton>
         )
       }
     >
@@ -76,7 +75,9 @@ export function roleName(name: string, t: T): string {
   return isBuiltIn(name) ? t(`role.${name}`) : name;
 }
 
-function fields(roles: RoleRow[], limit: FormField[], t: T): FormField[] {
+type RoleValues = LimitValues & { name: string; description?: string; grants: string[] };
+
+function fields(roles: RoleRow[], limit: FormField<LimitValues>[], t: T): FormField<RoleValues>[] {
   // A superuser has every permission: those are the cells of the matrix.
   const all = roles.find(({ name }) => name === "superuser")?.grants ?? {};
   return [
@@ -108,24 +109,21 @@ function written(grants: Grants): string {
 }
 
 /** The API expects permissions grouped by scope. */
-function body(form: Parsed): object {
-  const parsed = withClusters(form);
-  if (!Array.isArray(parsed.grants)) return parsed;
-  const grants: Record<string, string[]> = {};
-  for (const one of parsed.grants) {
-    const [scope = "", right = ""] = one.split(":");
-    (grants[scope] ??= []).push(right);
+function grantsOf(chosen: string[]) {
+  const grants: Record<string, Permission[]> = {};
+  for (const [scope = "", right] of chosen.map((one) => one.split(":"))) {
+    (grants[scope] ??= []).push(...PERMISSIONS.filter((known) => known === right));
   }
-  return { ...parsed, grants };
+  return grants;
 }
 
 function create(roles: RoleRow[], { grants, clusters }: Pick<RoleRow, "grants" | "clusters">, chooser: Chooser, t: T, returnTo: Focus): void {
-  openForm({
+  openForm<RoleValues>({
     title: t("roles.createTitle"),
     button: t("roles.createButton"),
     fields: fields(roles, chooser.fields(clusters), t),
     initial: { name: "", description: "", grants: written(grants), ...limitValues(clusters) },
-    action: (parsed) => action("post", "/api/v2/role", { body: body(parsed) as never, refresh }),
+    action: (parsed) => action("post", "/api/v2/role", { body: { ...withClusters(parsed), grants: grantsOf(parsed.grants) }, refresh }),
     headline: ({ name }) => t("roles.createHeadline", { name: String(name) }),
     returnTo,
   });
@@ -146,14 +144,14 @@ function roleActions(row: RoleRow, roles: RoleRow[], chooser: Chooser, t: T): Ro
       label: t("roles.edit"),
       icon: "edit",
       run: (returnTo) =>
-        openForm({
+        openForm<Partial<RoleValues>>({
           title: t("roles.editTitle", { name }),
           text: row.users > 0 ? t("roles.editText", { count: row.users }) : undefined,
           button: t("roles.save"),
           fields: fields(roles, chooser.fields(row.clusters), t),
           initial: { name, description: row.description, grants: written(row.grants), ...limitValues(row.clusters) },
           changesOnly: true,
-          action: (parsed) => action("patch", "/api/v2/role/{id}", { params: { id: name }, body: body(parsed) as never, refresh }),
+          action: (parsed) => action("patch", "/api/v2/role/{id}", { params: { id: name }, body: { ...withClusters(parsed), grants: parsed.grants && grantsOf(parsed.grants) }, refresh }),
           headline: () => t("roles.editHeadline", { name }),
           returnTo,
         }),

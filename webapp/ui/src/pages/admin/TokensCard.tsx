@@ -2,7 +2,7 @@ import { Button, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { action } from "@/api/action";
+import { action, type BodyOf } from "@/api/action";
 import { queries } from "@/api/queries";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
@@ -11,7 +11,7 @@ import { CodeBlock } from "@/components/Equivalent";
 import { openForm, openSheet } from "@/components/sheets";
 import { useFormat } from "@/format/useFormat";
 import { Icon } from "@/icons";
-import { limitValues, useClusterChooser, withClusters } from "./clusterChooser";
+import { limitValues, type LimitValues, useClusterChooser, withClusters } from "./clusterChooser";
 import { adminKeys, adminQueries, type TokenRow } from "./data";
 
 const refresh = [[...adminKeys.tokens]];
@@ -49,7 +49,7 @@ export function TokensCard({ superuser }: { superuser: boolean }) {
   }, [t, format, chooser]);
 
   function create(returnTo: HTMLElement) {
-    openForm({
+    openForm<LimitValues & Omit<BodyOf<"/api/v2/auth/token", "post">, "username" | "clusters">>({
       title: t("tokens.createTitle"),
       button: t("tokens.createButton"),
       fields: [
@@ -61,7 +61,7 @@ export function TokensCard({ superuser }: { superuser: boolean }) {
       ],
       initial: { name: "", expiry_hours: "720", password: "", read_only: true, ...limitValues(null) },
       action: (parsed) =>
-        action("post", "/api/v2/auth/token", { body: { username: me?.username ?? "", ...withClusters(parsed) } as never, refresh }),
+        action("post", "/api/v2/auth/token", { body: { username: me?.username ?? "", ...withClusters(parsed) }, refresh }),
       headline: () => t("tokens.createHeadline"),
       onSent: ([outcome]) => setFresh((outcome?.data as { token?: string } | undefined)?.token ?? null),
       returnTo,
@@ -98,7 +98,7 @@ export function TokensCard({ superuser }: { superuser: boolean }) {
                 danger: true,
                 run: (returnTo) =>
                   openSheet({
-                    actions: [action("delete", "/api/v2/auth/token/{token_key}" as never, { params: { token_key: row.id }, refresh })],
+                    actions: [action("delete", "/api/v2/auth/token/{id}", { params: { id: row.id }, refresh })],
                     title: t("tokens.revokeTitle", { name: row.name || row.id }),
                     text: t("tokens.revokeText"),
                     button: t("tokens.revokeButton"),

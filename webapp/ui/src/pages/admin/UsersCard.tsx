@@ -3,19 +3,18 @@ import { useQuery } from "@tanstack/react-query";
 import type { TFunction } from "i18next";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
-import { action } from "@/api/action";
+import { action, type BodyOf } from "@/api/action";
 import { queries } from "@/api/queries";
+import { NewButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
-import { openForm, openSheet } from "@/components/sheets";
+import { type Focus, openForm, openSheet } from "@/components/sheets";
 import type { RowAction } from "@/components/RowMenu";
 import { StateMark } from "@/components/StateMark";
-import { Icon } from "@/icons";
 import { adminKeys, adminQueries, isBuiltIn, type RoleRow, type UserRow } from "./data";
 import { roleName } from "./RolesCard";
 
 type T = TFunction<"admin">;
-type Focus = HTMLElement | null;
 
 const refresh = [[...adminKeys.users], [...adminKeys.me]];
 
@@ -56,9 +55,9 @@ export function UsersCard({ superuser }: { superuser: boolean }) {
             </Button>
           )}
           {superuser && roles && (
-            <Button size="xs" leftSection={<Icon name="plus" size={14} />} onClick={(event) => create(roles, t, event.currentTarget)}>
+            <NewButton run={(from) => create(roles, t, from)}>
               {t("users.create")}
-            </Button>
+            </NewButton>
           )}
         </>
       }
@@ -79,6 +78,8 @@ export function UsersCard({ superuser }: { superuser: boolean }) {
   );
 }
 
+type UserChange = BodyOf<"/api/v2/user/{id}", "patch">;
+
 function sourceName({ source }: UserRow, t: T): string {
   return source === "local" || source === "ldap" || source === "oidc" ? t(`users.from.${source}`) : source;
 }
@@ -91,7 +92,7 @@ function choices(roles: RoleRow[], t: T) {
 }
 
 function create(roles: RoleRow[], t: T, returnTo: Focus): void {
-  openForm({
+  openForm<BodyOf<"/api/v2/user", "post">>({
     title: t("users.createTitle"),
     button: t("users.createButton"),
     fields: [
@@ -101,14 +102,14 @@ function create(roles: RoleRow[], t: T, returnTo: Focus): void {
       { name: "email", label: t("users.email") },
     ],
     initial: { username: "", role: "readonly", password: "", email: "" },
-    action: (parsed) => action("post", "/api/v2/user", { body: parsed as never, refresh }),
+    action: (parsed) => action("post", "/api/v2/user", { body: parsed, refresh }),
     headline: ({ username }) => t("users.createHeadline", { name: String(username) }),
     returnTo,
   });
 }
 
 function ownPassword(t: T, returnTo: Focus): void {
-  openForm({
+  openForm<UserChange>({
     title: t("users.ownTitle"),
     button: t("users.save"),
     fields: [
@@ -116,7 +117,7 @@ function ownPassword(t: T, returnTo: Focus): void {
       { name: "password", label: t("users.newPassword"), kind: "password", required: true },
     ],
     initial: { current_password: "", password: "" },
-    action: (parsed) => action("patch", "/api/v2/user/{id}", { params: { id: "me" }, body: parsed as never, refresh }),
+    action: (parsed) => action("patch", "/api/v2/user/{id}", { params: { id: "me" }, body: parsed, refresh }),
     headline: () => t("users.ownHeadline"),
     returnTo,
   });
@@ -124,13 +125,13 @@ function ownPassword(t: T, returnTo: Focus): void {
 
 function userActions(row: UserRow, roles: RoleRow[], t: T, own: boolean): RowAction[] {
   const name = row.username;
-  const change = (body: object) => action("patch", "/api/v2/user/{id}", { params: { id: row.id }, body: body as never, refresh });
+  const change = (body: UserChange) => action("patch", "/api/v2/user/{id}", { params: { id: row.id }, body: body, refresh });
   const edit: RowAction = {
     key: "edit",
     label: t("users.edit"),
     icon: "edit",
     run: (returnTo) =>
-      openForm({
+      openForm<UserChange>({
         title: t("users.editTitle", { name }),
         button: t("users.save"),
         fields: [

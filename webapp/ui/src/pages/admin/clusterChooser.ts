@@ -3,15 +3,20 @@ import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { clusterLabel } from "@/api/clusters";
 import { queries } from "@/api/queries";
-import type { FormField, FormValues, Parsed } from "@/components/sheets";
+import type { FormField, FormValues } from "@/components/sheets";
 
 /** fsids; null is every cluster, and the empty list is none. */
 type Limit = readonly string[] | null | undefined;
 
+export interface LimitValues {
+  limited?: boolean;
+  clusters?: string[];
+}
+
 export interface Chooser {
   label: (limit: Limit) => string;
   /** They also offer those of `current` that Calamari does not know now, so that saving keeps them. */
-  fields: (current: Limit) => FormField[];
+  fields: (current: Limit) => FormField<LimitValues>[];
 }
 
 export function useClusterChooser(): Chooser {
@@ -43,7 +48,6 @@ export function limitValues(limit: Limit): FormValues {
 }
 
 /** The API has one field for the form's two. A form of changes has only those that changed. */
-export function withClusters({ limited, ...rest }: Parsed): Record<string, unknown> {
-  if (limited === undefined) return rest;
-  return { ...rest, clusters: limited ? (rest.clusters ?? []) : null };
+export function withClusters<V extends LimitValues>({ limited, clusters, ...rest }: V) {
+  return { ...rest, clusters: limited === undefined ? clusters : limited ? (clusters ?? []) : null };
 }

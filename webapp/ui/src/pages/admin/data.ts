@@ -26,7 +26,7 @@ export const adminQueries = {
     ...always,
   }),
   targets: () => ({ ...read("/api/v2/notification_target", { key: adminKeys.targets, every: EVERY }), ...always }),
-  info: () => read("/api/v2/info", { key: ["info"] }),
+  
 };
 
 const BUILT_IN = ["readonly", "read/write", "superuser", "none"] as const;

@@ -1,15 +1,17 @@
 import type { TFunction } from "i18next";
-import { action } from "@/api/action";
+import { action, type BodyOf } from "@/api/action";
 import { clusterLabel } from "@/api/clusters";
 import type { ClusterRow } from "@/api/types";
 import { serverUrl } from "@/base";
 import type { RowAction } from "@/components/RowMenu";
-import { type FormField, type FormValues, openForm, openSheet, type Parsed } from "@/components/sheets";
+import { type Focus, type FormField, type FormValues, openForm, openSheet } from "@/components/sheets";
 import { adminKeys, type TargetRow } from "./data";
 
 type T = TFunction<"admin">;
-type Focus = HTMLElement | null;
 type Kind = TargetRow["kind"];
+
+type Body = BodyOf<"/api/v2/notification_target", "post">;
+type Values = Omit<Body, "kind" | "format"> & { format?: Body["format"] | typeof BY_ADDRESS };
 
 const SEVERITIES = ["CRITICAL", "ERROR", "WARNING", "INFO"] as const;
 const SECURITIES = ["starttls", "tls", "none"] as const;
@@ -21,30 +23,27 @@ const USUAL_LASTING = "2";
 const refresh = [[...adminKeys.targets]];
 
 export function createTarget(kind: Kind, clusters: ClusterRow[], t: T, returnTo: Focus): void {
-  openForm({
+  openForm<Values>({
     title: t(kind === "email" ? "targets.createMailTitle" : "targets.createWebhookTitle"),
     button: t("targets.createButton"),
     fields: fields(kind, clusters, t, false),
     initial: initial(kind),
     action: (parsed) =>
-      action("post", "/api/v2/notification_target", { body: { ...bodyOf(parsed), kind } as never, refresh }),
+      action("post", "/api/v2/notification_target", { body: { ...bodyOf(parsed), kind }, refresh }),
     headline: ({ name }) => t("targets.createHeadline", { name: String(name) }),
     returnTo,
   });
 }
 
-function bodyOf({ lasting, format, ...others }: Parsed): object {
-  return {
-    ...others,
-    ...(lasting === undefined ? {} : { lasting: Number(lasting) * 60 }),
-    ...(format === undefined || format === BY_ADDRESS ? {} : { format }),
-  };
+function bodyOf<V extends Partial<Values>>({ lasting, format, ...others }: V) {
+  const chosen: Values["format"] = format;
+  return { ...others, lasting: lasting && lasting * 60, format: chosen === BY_ADDRESS ? undefined : chosen };
 }
 
 /** The API never returns secrets: their fields start empty, and an empty field keeps the value. */
-function fields(kind: Kind, clusters: ClusterRow[], t: T, known: boolean): FormField[] {
+function fields(kind: Kind, clusters: ClusterRow[], t: T, known: boolean): FormField<Values>[] {
   const keep = known ? t("targets.keep") : undefined;
-  const own: FormField[] =
+  const own: FormField<Values>[] =
     kind === "email"
       ? [
           { name: "recipients", label: t("targets.recipients"), help: t("targets.recipientsHelp"), kind: "words", required: true },
@@ -125,8 +124,8 @@ function initial(kind: Kind, row?: TargetRow): FormValues {
 
 export function targetActions(row: TargetRow, clusters: ClusterRow[], t: T): RowAction[] {
   const { id, name, kind } = row;
-  const change = (body: object) =>
-    action("patch", "/api/v2/notification_target/{id}", { params: { id }, body: body as never, refresh });
+  const change = (body: Partial<Body>) =>
+    action("patch", "/api/v2/notification_target/{id}", { params: { id }, body: body, refresh });
   const verb = row.enabled ? "disable" : "enable";
   return [
     {
@@ -134,7 +133,7 @@ export function targetActions(row: TargetRow, clusters: ClusterRow[], t: T): Row
       label: t("targets.edit"),
       icon: "edit",
       run: (returnTo) =>
-        openForm({
+        openForm<Partial<Values>>({
           title: t("targets.editTitle", { name }),
           button: t("targets.save"),
           fields: fields(kind, clusters, t, true),

@@ -1,16 +1,16 @@
 import { Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useObjectId } from "@/app/links";
+import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { CodeBlock } from "@/components/Equivalent";
 import { Facts } from "@/components/Facts";
 import { UsedByCard } from "@/components/UsedByCard";
-import { CardButton } from "@/pages/images/cells";
-import { bucketColumns } from "./BucketList";
-import { type Context, useS3Context } from "./context";
-import { type BucketRow, s3Queries } from "./data";
-import { factsOf, S3Object } from "./parts";
-import { bucketActions, type Document, documentText, editDocument } from "./sheets";
+import { bucketColumns } from "@/s3/BucketList";
+import { type BucketRow, type Context, s3Queries, useS3Context } from "@/s3/data";
+import { factsOf, S3Object } from "@/s3/parts";
+import { bucketActions, type Document, documentText, editDocument } from "@/s3/sheets";
+import { Rules } from "./Rules";
 
 export default function BucketPage() {
   const context = useS3Context();
@@ -20,7 +20,7 @@ export default function BucketPage() {
       {(bucket) => (
         <>
           <Card title={context.t("summary")}>
-            <Facts facts={[...factsOf(bucketColumns(context), bucket), ...accessFacts(context, bucket)]} />
+            <Facts facts={[...factsOf(bucketColumns(context).filter(({ key }) => key !== "rules"), bucket), ...accessFacts(context, bucket)]} />
           </Card>
           {bucket.measured_at && <DocumentCard context={context} bucket={bucket} kind="policy" />}
           {bucket.measured_at && <DocumentCard context={context} bucket={bucket} kind="lifecycle" />}
@@ -49,7 +49,15 @@ function DocumentCard({ context, bucket, kind }: { context: Context; bucket: Buc
   );
   return (
     <Card title={t(`${kind}.title`)} actions={button}>
-      {text ? <CodeBlock text={text} label={t(`${kind}.title`)} /> : <Text size="sm">{t(`${kind}.none`)}</Text>}
+      {text ? (
+        <>
+          <Rules context={context} kind={kind} text={text} />
+          <details>
+            <summary>{t("rules.json")}</summary>
+            <CodeBlock text={text} label={t(`${kind}.title`)} />
+          </details>
+        </>
+      ) : <Text size="sm">{t(`${kind}.none`)}</Text>}
     </Card>
   );
 }

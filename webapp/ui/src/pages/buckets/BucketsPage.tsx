@@ -1,9 +1,10 @@
 import { useCallback } from "react";
 import { Page } from "@/components/Page";
-import { BucketList } from "./BucketList";
-import { type Focus, useS3Context } from "./context";
-import { CreateButton } from "./parts";
-import { createBucket } from "./sheets";
+import type { Focus } from "@/components/sheets";
+import { BucketList } from "@/s3/BucketList";
+import { useS3Context } from "@/s3/data";
+import { CreateButton } from "@/s3/parts";
+import { createBucket } from "@/s3/sheets";
 
 export default function BucketsPage() {
   const context = useS3Context();

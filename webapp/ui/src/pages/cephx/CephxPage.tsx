@@ -5,18 +5,21 @@ import { useTranslation } from "react-i18next";
 import { ApiProblem } from "@/api/problem";
 import { useFsid } from "@/app/links";
 import { flag, useUrlState } from "@/app/urlState";
+import { Ago } from "@/components/Ago";
+import { NewButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
+import { Cut } from "@/components/Cut";
 import { type Column, DataTable } from "@/components/DataTable";
 import { Dialog } from "@/components/Dialog";
 import { CodeBlock } from "@/components/Equivalent";
+import { HostLink } from "@/components/ObjectLink";
 import { Page } from "@/components/Page";
-import type { RowAction } from "@/components/RowMenu";
+import { ifOffered, offered, type RowAction } from "@/components/RowMenu";
 import { StateMark } from "@/components/StateMark";
-import { useCan, useCanWrite } from "@/components/useCan";
-import { useFormat } from "@/format/useFormat";
-import { Icon } from "@/icons";
+import { useCanWrite } from "@/components/useCan";
+import { useStorageContext } from "@/storage/context";
 import { cephxQueries, type UserRow } from "./data";
-import { KeyDialog } from "./KeyDialog";
+import { KeyDialog } from "@/storage/KeyDialog";
 import { useCephxSheets } from "./sheets";
 
 const SEARCH = { daemons: flag() };
@@ -35,9 +38,9 @@ export default function CephxPage() {
       actions={
         canCreate &&
         !missing && (
-          <Button size="xs" leftSection={<Icon name="plus" size={14} />} onClick={(event) => void sheets.create(event.currentTarget)}>
+          <NewButton run={(from) => void sheets.create(from)}>
             {t("create.open")}
-          </Button>
+          </NewButton>
         )
       }
     >
@@ -70,29 +73,28 @@ interface Opened {
 }
 
 function Users({ fsid, rows }: { fsid: string; rows: UserRow[] }) {
-  const { t } = useTranslation("cephx");
-  const can = useCan();
+  const context = useStorageContext("cephx", "cephx");
+  const { t, can } = context;
   const sheets = useCephxSheets(fsid);
   const columns = useColumns();
   const [{ daemons }, set] = useUrlState(SEARCH);
   const [opened, setOpened] = useState<Opened | null>(null);
-  const shown = useMemo(() => rows.filter((user) => daemons || (user.protected !== "daemon" && user.protected !== "bootstrap")), [rows, daemons]);
+  const shown = useMemo(() => rows.filter((user) => daemons || (user.protected !== "daemon" && user.protected !== "bootstrap")).toSorted((a, b) => Number(!!a.protected) - Number(!!b.protected)), [rows, daemons]);
 
   function actions(user: UserRow): RowAction[] {
     const open = (kind: Opened["kind"]) => (returnTo: HTMLElement | null) => setOpened({ kind, user, returnTo });
     const may: typeof can = (...needed) => !user.protected && can(...needed);
     const [update, pending] = [may("cephx", "update"), user.pending_key_created !== null];
-    const offered: [boolean, RowAction][] = [
-      [true, { key: "sessions", label: t("sessions.menu"), icon: "user", run: open("sessions") }],
-      [may("cephx_key", "update"), { key: "key", label: t("key.menu"), icon: "download", run: open("key") }],
-      [update, { key: "edit", label: t("edit.menu"), icon: "edit", run: (from) => sheets.edit(user, from) }],
-      [update && user.supports_pending_key && !pending, { key: "rotate", label: t("rotate.button"), run: (from) => sheets.plain("rotate", "rotate", user, from) }],
-      [update && pending, { key: "discard", label: t("discard.button"), run: (from) => sheets.plain("discard", "discard_key", user, from) }],
-      [update && pending, { key: "commit", label: t("commit.button"), danger: true, run: (from) => sheets.guarded("commit", "commit_key", user, from) }],
-      [update, { key: "replace", label: t("replace.button"), danger: true, run: (from) => sheets.guarded("replace", "rotate", user, from) }],
-      [may("cephx", "delete"), { key: "remove", label: t("remove.button"), icon: "trash", danger: true, run: (from) => sheets.guarded("remove", "remove", user, from) }],
-    ];
-    return offered.filter(([allowed]) => allowed).map(([, action]) => action);
+    return offered(context, [
+      { key: "sessions", label: t("sessions.menu"), icon: "user", run: open("sessions") },
+      { key: "key", label: t("key.menu"), icon: "download", when: may("cephx_key", "update"), run: open("key") },
+      { key: "edit", label: t("edit.menu"), icon: "edit", when: update, run: (from) => sheets.edit(user, from) },
+      { key: "rotate", label: t("rotate.button"), when: update && user.supports_pending_key && !pending, run: (from) => sheets.plain("rotate", "rotate", user, from) },
+      { key: "discard", label: t("discard.button"), when: update && pending, run: (from) => sheets.plain("discard", "discard_key", user, from) },
+      { key: "commit", label: t("commit.button"), danger: true, when: update && pending, run: (from) => sheets.guarded("commit", "commit_key", user, from) },
+      { key: "replace", label: t("replace.button"), danger: true, when: update, run: (from) => sheets.guarded("replace", "rotate", user, from) },
+      { key: "remove", label: t("remove.button"), icon: "trash", danger: true, when: may("cephx", "delete"), run: (from) => sheets.guarded("remove", "remove", user, from) },
+    ]);
   }
 
   const close = () => setOpened(null);
@@ -107,6 +109,7 @@ function Users({ fsid, rows }: { fsid: string; rows: UserRow[] }) {
         rowName={(user) => user.id}
         onOpen={(user) => setOpened({ kind: "sessions", user, returnTo: null })}
         actions={actions}
+bulk={ifOffered((users: UserRow[]) => offered(context, [{ key: "remove", label: t("remove.button"), icon: "trash", needs: "delete", run: (from) => sheets.removeAll(users, from) }]))}
         toolbar={<Switch size="xs" label={t("showDaemons")} checked={daemons} onChange={(event) => set({ daemons: event.currentTarget.checked })} />}
         empty={t("empty")}
       />
@@ -117,7 +120,7 @@ function Users({ fsid, rows }: { fsid: string; rows: UserRow[] }) {
             caption={t("sessions.menu")}
             columns={[
               { key: "address", title: t("sessions.address"), cell: ({ address }) => <span className="calamari-code">{address}</span>, sort: ({ address }) => address },
-              { key: "host", title: t("sessions.host"), cell: ({ host }) => host, sort: ({ host }) => host },
+              { key: "host", title: t("sessions.host"), cell: ({ host }) => <HostLink name={host} />, sort: ({ host }) => host },
             ]}
             rows={opened.user.sessions}
             rowKey={({ address }) => address}
@@ -131,10 +134,10 @@ function Users({ fsid, rows }: { fsid: string; rows: UserRow[] }) {
 
 function useColumns(): Column<UserRow>[] {
   const { t } = useTranslation("cephx");
-  const format = useFormat();
+  
   return useMemo(
     () => [
-      { key: "name", title: t("column.name"), cell: ({ id }) => <span className="calamari-code">{id}</span>, sort: ({ id }) => id },
+      { key: "name", title: t("column.name"), cell: ({ id }) => <Cut title={id} />, sort: ({ id }) => id },
       {
         key: "caps",
         title: t("column.caps"),
@@ -158,7 +161,7 @@ function useColumns(): Column<UserRow>[] {
         key: "key",
         title: t("column.key"),
         cell: ({ key_created: created, pending_key_created: pending }) =>
-          pending ? <StateMark tone="warn" icon="clock">{t("pending")}</StateMark> : created && format.full(created),
+          pending ? <StateMark tone="warn" icon="clock">{t("pending")}</StateMark> : created && <Ago time={created} never="" />,
         sort: ({ key_created: created }) => created ?? "",
         optional: true,
       },
@@ -170,6 +173,6 @@ function useColumns(): Column<UserRow>[] {
         optional: true,
       },
     ],
-    [t, format],
+    [t],
   );
 }

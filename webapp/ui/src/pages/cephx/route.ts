@@ -6,6 +6,7 @@ export const page = definePage({
   position: 80,
   icon: "cephx",
   scope: "cluster",
+  reads: ["cephx"],
   goKey: "k",
   load: () => import("./CephxPage"),
 });

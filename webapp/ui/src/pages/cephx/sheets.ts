@@ -2,12 +2,10 @@ import { useQueryClient } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { queries } from "@/api/queries";
-import { type Check, type FormField, type FormValues, openForm, openSheet, type Parsed } from "@/components/sheets";
-import { changeCaps, type Command, createUser, userCommand } from "./actions";
+import { command, create, update } from "@/api/resources";
+import { type Check, type Focus, type FormField, type FormValues, openBulk, openForm, openSheet, type Parsed } from "@/components/sheets";
 import { type Caps, difference, SERVICES } from "./caps";
 import { cephxQueries, type UserRow } from "./data";
-
-type Focus = HTMLElement | null;
 
 const FIELDS = ["pool", "namespace", "data_pool", "vms_pool", "images_pool", "fs", "path", "subvolume_group"] as const;
 const IN_POOL = ["pool", "namespace", "data_pool"];
@@ -39,7 +37,7 @@ export function useCephxSheets(fsid: string) {
     const capFields = (when?: FormField["when"]): FormField[] =>
       SERVICES.map((service) => ({ name: `caps.${service}`, label: t("field.cap", { service }), kind: service === "osd" ? "area" : "text", when }));
 
-    const create = async (returnTo?: Focus) => {
+    const createUser = async (returnTo?: Focus) => {
       // Only suggestions: a role may lack the right to read pools.
       const pools = await client.ensureQueryData(queries.pools(fsid)).then(
         ({ data }) => data.map(({ name }) => name ?? ""),
@@ -66,7 +64,7 @@ export function useCephxSheets(fsid: string) {
           ...capFields(isCustom),
         ],
         initial: { name: "client.", template: "rbd" },
-        action: (parsed, values) => createUser(fsid, { ...(isCustom(values) ? { caps: capsOf(parsed) } : parsed), name: String(parsed["name"]) }),
+        action: (parsed, values) => create(fsid, "cephx_user", { ...(isCustom(values) ? { caps: capsOf(parsed) } : parsed), name: String(parsed["name"]) }),
         headline: ({ name }) => t("create.headline", { name }),
         returnTo,
       });
@@ -79,7 +77,7 @@ export function useCephxSheets(fsid: string) {
         button: t("edit.button"),
         fields: capFields(),
         initial: Object.fromEntries(SERVICES.map((service) => [`caps.${service}`, caps[service] ?? ""])),
-        action: (parsed) => changeCaps(fsid, name, capsOf(parsed), caps),
+        action: (parsed) => update(fsid, "cephx_user", name, { caps: capsOf(parsed), previous_caps: caps }),
         dryRun: async ([change]) => {
           const changes = difference(caps, (change!.body as { caps: Caps }).caps);
           if (changes.length === 0) return [{ key: "same", tone: "ok", text: t("edit.same") }];
@@ -103,11 +101,11 @@ export function useCephxSheets(fsid: string) {
     };
 
     /** A change after which clients with the present key cannot connect. */
-    const guarded = (kind: "replace" | "commit" | "remove", command: Command, { id: name, supports_pending_key: pending }: UserRow, returnTo: Focus) => {
-      const body = kind === "replace" ? { immediately: true } : {};
+    const guarded = (kind: "replace" | "commit" | "remove", verb: "rotate" | "commit_key" | "remove", { id: name, supports_pending_key: pending }: UserRow, returnTo: Focus) => {
+      const call = (more: { force?: true }) => (verb === "rotate" ? command(fsid, "cephx_user", name, verb, { immediately: true, ...more }) : command(fsid, "cephx_user", name, verb, more));
       openSheet({
-        actions: [userCommand(fsid, name, command, body)],
-        forced: [userCommand(fsid, name, command, { ...body, force: true })],
+        actions: [call({})],
+        forced: [call({ force: true })],
         title: t(`${kind}.title`, { name }),
         text: kind === "replace" && !pending ? t("replace.textWithoutPending") : t(`${kind}.text`),
         button: t(`${kind}.button`),
@@ -119,15 +117,26 @@ export function useCephxSheets(fsid: string) {
       });
     };
 
-    const plain = (kind: "rotate" | "discard", command: Command, { id: name }: UserRow, returnTo: Focus) =>
+    const plain = (kind: "rotate" | "discard", verb: "rotate" | "discard_key", { id: name }: UserRow, returnTo: Focus) =>
       openSheet({
-        actions: [userCommand(fsid, name, command)],
+        actions: [command(fsid, "cephx_user", name, verb)],
         title: t(`${kind}.title`, { name }),
         text: t(`${kind}.text`),
         button: t(`${kind}.button`),
         returnTo,
       });
 
-    return { create, edit, guarded, plain };
+    const removeAll = (users: UserRow[], returnTo: Focus) =>
+      openBulk({
+        title: t("remove.many", { count: users.length }),
+        text: t("remove.manyText"),
+        button: t("remove.button"),
+        danger: true,
+        final: true,
+        items: users.map(({ id, protected: reason }) => ({ name: id, refusal: reason && t("remove.protected"), checks: () => usage(id), action: () => command(fsid, "cephx_user", id, "remove") })),
+        returnTo,
+      });
+
+    return { create: createUser, edit, guarded, plain, removeAll };
   }, [fsid, t, client]);
 }

@@ -18,7 +18,7 @@ import { useCan } from "@/components/useCan";
 import { problemText } from "@/components/problemText";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
-import { useLive } from "@/stream/live";
+import { useLive } from "@/api/live";
 import { forget, giveName } from "./sheets";
 import { Activity, HealthMark, readStatus, type Status } from "./status";
 

@@ -23,7 +23,7 @@ export function giveName({ id: fsid }: ClusterRow, t: T): RowAction {
         action: ({ name }) =>
           action("put", "/api/v2/cluster_spec/{id}", {
             params: { id: String(name) },
-            body: { document: `fsid: ${fsid}\nexternal: true\n`, version: 0 } as never,
+            body: { document: `fsid: ${fsid}\nexternal: true\n`, version: 0 },
             refresh: [keys.clusters(), keys.declared()],
           }),
         headline: ({ name }) => t("name.headline", { name }),

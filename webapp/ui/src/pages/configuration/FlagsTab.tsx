@@ -3,8 +3,10 @@ import { useQuery } from "@tanstack/react-query";
 import type { TFunction } from "i18next";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
+import type { FlagRow } from "@/api/types";
 import { type Command, useCommands } from "@/app/commands";
 import { PageLink } from "@/app/links";
+import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import type { RowAction } from "@/components/RowMenu";
@@ -12,9 +14,8 @@ import { StateMark } from "@/components/StateMark";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
-import { Icon } from "@/icons";
 import classes from "./Configuration.module.css";
-import { configurationQueries, type FlagRow } from "./data";
+import { configurationQueries } from "./data";
 import { CLUSTER_FLAGS, type Flag } from "./flags";
 import { useFlagSheets } from "./flagSheets";
 
@@ -40,14 +41,9 @@ export function FlagsTab({ fsid }: { fsid: string }) {
         lines={3}
         actions={
           canWrite && (
-            <Button
-              size="compact-sm"
-              variant="default"
-              leftSection={<Icon name="plus" size={14} />}
-              onClick={(event) => void sheets.part({}, event.currentTarget)}
-            >
+            <CardButton icon="plus" run={(from) => void sheets.part({}, from)}>
               {t("flag.setPart")}
-            </Button>
+            </CardButton>
           )
         }
       >

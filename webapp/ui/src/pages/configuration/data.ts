@@ -2,8 +2,6 @@ import { keys } from "@/api/keys";
 import { read, type Row } from "@/api/read";
 
 export type OptionRow = Row<"/api/v2/cluster/{fsid}/config_option">;
-export type FlagRow = Row<"/api/v2/cluster/{fsid}/flag">;
-
 export type ModuleRow = Row<"/api/v2/cluster/{fsid}/mgr_module">;
 
 export const configurationQueries = {

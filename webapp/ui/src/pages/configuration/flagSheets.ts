@@ -4,14 +4,14 @@ import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { api } from "@/api/client";
 import { queries } from "@/api/queries";
-import { type Check, closeSheet, type FormField, type FormValues, openForm, openSheet, type Parsed } from "@/components/sheets";
+import type { FlagRow } from "@/api/types";
+import { type Check, closeSheet, type Focus, type FormField, type FormValues, openForm, openSheet, type Parsed } from "@/components/sheets";
 import { useFormat } from "@/format/useFormat";
-import { flagId, type Place, SAME_END, setFlag, termsAgain, termsOf, unsetFlag } from "./actions";
-import { configurationQueries, type FlagRow } from "./data";
+import { flagId, type Place, SAME_END, setFlag, termsAgain, termsOf, unsetFlag } from "@/api/configuration";
+import { configurationQueries } from "./data";
 import { type Flag, HOLDING, isFlag, PART_FLAGS, TIMES } from "./flags";
 
 type T = TFunction<"configuration">;
-type Focus = HTMLElement | null;
 type Scope = FlagRow["scope"];
 
 export function useFlagSheets(fsid: string) {

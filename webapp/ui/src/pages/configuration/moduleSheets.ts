@@ -1,11 +1,9 @@
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import type { RowAction } from "@/components/RowMenu";
-import { type Check, openSheet } from "@/components/sheets";
-import { switchModule } from "./actions";
+import { type Check, type Focus, openSheet } from "@/components/sheets";
+import { switchModule } from "@/api/configuration";
 import type { ModuleRow } from "./data";
-
-type Focus = HTMLElement | null;
 
 /** Orchestrator modules. */
 const ORCHESTRATORS: ReadonlySet<string> = new Set(["cephadm", "rook"]);

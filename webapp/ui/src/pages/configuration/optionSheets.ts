@@ -3,12 +3,11 @@ import type { TFunction } from "i18next";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import type { RowAction } from "@/components/RowMenu";
-import { type Check, type FormField, openForm, openSheet } from "@/components/sheets";
-import { removeOption, setOption } from "./actions";
+import { type Check, type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
+import { removeOption, setOption } from "@/api/configuration";
 import { configurationQueries, type OptionRow, whoOf } from "./data";
 
 type T = TFunction<"configuration">;
-type Focus = HTMLElement | null;
 
 /** Sections, and what narrows them; a form of any daemon may be typed. */
 const SECTIONS = ["global", "mon", "mgr", "osd", "mds", "client"] as const;

@@ -6,6 +6,7 @@ export const page = definePage({
   position: 20,
   icon: "configuration",
   scope: "cluster",
+  reads: ["config"],
   goKey: "s",
   load: () => import("./ConfigurationPage"),
 });

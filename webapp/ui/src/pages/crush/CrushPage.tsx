@@ -3,6 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { useFsid } from "@/app/links";
+import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { Facts } from "@/components/Facts";
@@ -105,12 +106,12 @@ function Tunables({ fsid }: { fsid: string }) {
           canWrite &&
           now && (
             <>
-              <Button size="compact-sm" variant="default" onClick={(event) => sheets.profile(event.currentTarget)}>
+              <CardButton run={(from) => sheets.profile(from)}>
                 {t("tunable.profile")}
-              </Button>
-              <Button size="compact-sm" variant="default" onClick={(event) => sheets.values(now, event.currentTarget)}>
+              </CardButton>
+              <CardButton run={(from) => sheets.values(now, from)}>
                 {t("tunable.values")}
-              </Button>
+              </CardButton>
             </>
           )
         }

@@ -1,12 +1,10 @@
 import { type Action, action } from "@/api/action";
+import { command } from "@/api/resources";
 import type { CrushBucket } from "@/maps/crushTree";
 
 /** Puts one OSD into a bucket, beside what that holds. */
 export function moveOsd(fsid: string, osd: number, target: CrushBucket): Action {
-  return action("post", "/api/v2/cluster/{fsid}/osd/{id}/command/{command}", {
-    params: { fsid, id: osd, command: "move" },
-    body: { to: { type: target.bucket_type, name: target.name } } as never,
-  });
+  return command(fsid, "osd", osd, "move", { to: { type: target.bucket_type, name: target.name } });
 }
 
 /** An empty bucket, in another or as a root of its own. */

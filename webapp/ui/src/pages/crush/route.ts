@@ -6,6 +6,7 @@ export const page = definePage({
   position: 30,
   icon: "crush",
   scope: "cluster",
+  reads: ["crush"],
   goKey: "c",
   load: () => import("./CrushPage"),
   catalogues: ["maps"],

@@ -1,9 +1,8 @@
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
-import { type Action, action } from "@/api/action";
-import { openForm, openSheet, type Parsed } from "@/components/sheets";
-
-type Focus = HTMLElement | null;
+import { type Action, action, type BodyOf } from "@/api/action";
+import { create, type Creation, type Update } from "@/api/resources";
+import { type Focus, openForm, openSheet, type Parsed } from "@/components/sheets";
 
 export interface RuleStep {
   op: string;
@@ -20,17 +19,21 @@ export interface RuleRow {
   steps: readonly RuleStep[];
 }
 
+type Step = NonNullable<Update<"crush_rule">["steps"]>[number];
+
 export function writeStep({ op, item_name: item, num, type }: RuleStep): string {
   return [op, item, num, type].filter((one) => one !== undefined && one !== "").join(" ");
 }
 
 /** Parses lines as `writeStep` writes them. The server validates them. */
-export function readSteps(text: string): RuleStep[] {
+export function readSteps(text: string): Step[] {
   return text
     .split("\n")
     .map((line) => line.trim().split(/\s+/))
     .filter(([op]) => op)
-    .map(([op = "", ...rest]) => {
+    .map(([word, ...rest]) => {
+// The server refuses a word that is no operation, and says which ones are.
+const op = word as Step["op"];
       if (op === "take") return { op, item_name: rest.join(" ") };
       const [num, type] = rest;
       return { op, ...(num === undefined ? {} : { num: Number(num) }), ...(type === undefined ? {} : { type }) };
@@ -54,12 +57,12 @@ export function useRuleSheets(fsid: string) {
       const stepped = steps === undefined ? {} : { steps: readSteps(String(steps)) };
       return action("patch", path, {
         params: { fsid, id: rule.id },
-        body: { ...renamed, ...stepped } as never,
+        body: { ...renamed, ...stepped },
       });
     };
     return {
       create: ({ roots, types, classes }: Choices, returnTo: Focus) =>
-        openForm({
+        openForm<Creation<"crush_rule">>({
           title: t("rule.createTitle"),
           button: t("rule.create"),
           fields: [
@@ -74,12 +77,8 @@ export function useRuleSheets(fsid: string) {
             },
           ],
           initial: { name: "", root: roots[0] ?? "", failure_domain: types.includes("host") ? "host" : (types[0] ?? ""), device_class: "" },
-          action: ({ name, root, failure_domain: domain, device_class: ofClass }) =>
-            action("post", "/api/v2/cluster/{fsid}/crush_rule", {
-              params: { fsid },
-              body: { name, root, failure_domain: domain, ...(ofClass ? { device_class: ofClass } : {}) } as never,
-            }),
-          headline: ({ name }) => t("rule.createHeadline", { name: String(name) }),
+          action: (body) => create(fsid, "crush_rule", body),
+headline: ({ name }) => t("rule.createHeadline", { name: String(name) }),
           returnTo,
         }),
       edit: (rule: RuleRow, returnTo: Focus) =>
@@ -111,6 +110,8 @@ export function useRuleSheets(fsid: string) {
   }, [fsid, t]);
 }
 
+type Tunables = BodyOf<"/api/v2/cluster/{fsid}/crush_tunables", "patch">;
+
 const PROFILES = ["optimal", "default", "jewel", "hammer", "firefly", "bobtail", "argonaut", "legacy"];
 const VALUES = ["choose_local_tries", "choose_local_fallback_tries", "choose_total_tries", "chooseleaf_descend_once", "chooseleaf_vary_r", "chooseleaf_stable", "straw_calc_version", "allowed_bucket_algs"] as const;
 
@@ -118,10 +119,10 @@ const VALUES = ["choose_local_tries", "choose_local_fallback_tries", "choose_tot
 export function useTunableSheets(fsid: string) {
   const { t } = useTranslation("crush");
   return useMemo(() => {
-    const change = (body: object) => action("patch", "/api/v2/cluster/{fsid}/crush_tunables", { params: { fsid }, body: body as never });
+    const change = (body: Tunables) => action("patch", "/api/v2/cluster/{fsid}/crush_tunables", { params: { fsid }, body: body });
     return {
       profile: (returnTo: Focus) =>
-        openForm({
+        openForm<Tunables>({
           title: t("tunable.profileTitle"),
           text: t("tunable.text"),
           button: t("tunable.button"),
@@ -134,7 +135,7 @@ export function useTunableSheets(fsid: string) {
           returnTo,
         }),
       values: (now: Record<string, unknown>, returnTo: Focus) =>
-        openForm({
+        openForm<Tunables>({
           title: t("tunable.valuesTitle"),
           text: t("tunable.text"),
           button: t("tunable.button"),

@@ -1,25 +1,20 @@
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { action } from "@/api/action";
-import { openForm, openSheet } from "@/components/sheets";
+import { command } from "@/api/resources";
+import { type Focus, openForm, openSheet } from "@/components/sheets";
 import type { CrushBucket, CrushTree } from "@/maps/crushTree";
 import { createBucket, moveOsd } from "./actions";
 import { commonWeight, type TreeRow } from "./data";
 
-type Focus = HTMLElement | null;
-
 export function useCrushSheets(fsid: string) {
   const { t } = useTranslation("crush");
   return useMemo(() => {
-    const command = (row: TreeRow, name: string, body: object) =>
-      action("post", "/api/v2/cluster/{fsid}/crush_node/{id}/command/{command}", {
-        params: { fsid, id: row.id, command: name },
-        body: body as never,
-      });
+    
     const moveInto = (row: TreeRow, target: CrushBucket | undefined) =>
-      command(row, "move", { to: { type: target?.bucket_type ?? "", name: target?.name ?? "" } });
-    const reweighted = (row: TreeRow, weight: unknown) => command(row, "reweight", { weight });
-    const renamed = (row: TreeRow, name: string) => command(row, "rename", { name });
+      command(fsid, "crush_node", row.id, "move", { to: { type: target?.bucket_type ?? "", name: target?.name ?? "" } });
+    const reweighted = (row: TreeRow, weight: number) => command(fsid, "crush_node", row.id, "reweight", { weight });
+    const renamed = (row: TreeRow, name: string) => command(fsid, "crush_node", row.id, "rename", { name });
     /** The form field for a row's new parent; it starts with the current one. */
     const whereTo = (row: TreeRow, tree: CrushTree, targets: readonly CrushBucket[]) => ({
       fields: [
@@ -72,7 +67,7 @@ export function useCrushSheets(fsid: string) {
         });
       },
       reweight: (row: TreeRow, tree: CrushTree, returnTo: Focus) =>
-        openForm({
+        openForm<{ weight: number }>({
           title: t("reweight.title", { name: row.name }),
           text: t("reweight.text"),
           button: t("reweight.button"),

@@ -6,6 +6,7 @@ export const page = definePage({
   position: 15,
   icon: "edit",
   scope: "server",
+  reads: ["orchestrator"],
   goKey: "d",
   load: () => import("./DeclaredPage"),
   below: { $id: () => import("./SpecPage") },

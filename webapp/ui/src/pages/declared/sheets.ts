@@ -3,17 +3,16 @@ import { action } from "@/api/action";
 import { api } from "@/api/client";
 import { keys } from "@/api/keys";
 import type { ClusterRow } from "@/api/types";
-import { type FormField, openForm, openSheet } from "@/components/sheets";
+import { type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
 import type { Declared } from "./data";
 import { Review } from "./review";
 
 type T = TFunction<"declared">;
-type Focus = HTMLElement | null;
 
 const refresh = [keys.declared()];
 const EXAMPLE = "hosts: [n1, n2, n3]\nmon:\n  count: 3\nosds:\n  - data_devices:\n      all: true\n";
 
-function nameField(t: T): FormField {
+function nameField(t: T): FormField<{ name: string }> {
   return { name: "name", label: t("name"), help: t("nameHelp"), required: true };
 }
 
@@ -21,21 +20,21 @@ function nameField(t: T): FormField {
 export function edit(row: Declared | undefined, t: T, returnTo: Focus): void {
   let id = row?.id ?? "";
   const review = new Review(t);
-  openForm({
+  openForm<{ name?: string; document: string }>({
     title: row ? t("edit.title", { name: row.id }) : t("declare"),
     text: t("edit.text"),
     button: t("edit.apply"),
-    fields: [...(row ? [] : [nameField(t)]), { name: "document", label: t("document"), kind: "area", required: true }],
+    fields: [...(row ? [] : [nameField(t)]), { name: "document", label: t("document"), kind: "code", required: true }],
     initial: { name: id, document: row?.text ?? EXAMPLE },
     action: ({ name, document }) => {
       id = row?.id ?? String(name);
       const params = { id };
-      return review.action((more) => action("put", "/api/v2/cluster_spec/{id}", { params, body: { document, version: row?.version ?? 0, ...more } as never, refresh }));
+      return review.action((more) => action("put", "/api/v2/cluster_spec/{id}", { params, body: { document, version: row?.version ?? 0, ...more }, refresh }));
     },
     headline: () => t("edit.headline", { name: id }),
     dryRun: ([first], signal) => {
       const { document } = first!.body as { document: string };
-      return review.show(api.POST("/api/v2/cluster_spec/{id}/plan", { params: { path: { id } }, body: { document } as never, signal }));
+      return review.show(api.POST("/api/v2/cluster_spec/{id}/plan", { params: { path: { id } }, body: { document }, signal }));
     },
     typed: row?.id ?? "create",
     desiredState: true,
@@ -73,7 +72,7 @@ export function revert({ id }: Declared, version: number, t: T, returnTo: Focus)
 export function end({ id }: Declared, how: "release" | "destroy", t: T, returnTo: Focus): void {
   const destroys = how === "destroy";
   openSheet({
-    actions: [action("post", `/api/v2/cluster_spec/{id}/${destroys ? "purge" : "release"}`, { params: { id }, body: (destroys ? { confirm: id } : {}) as never, refresh })],
+    actions: [destroys ? action("post", "/api/v2/cluster_spec/{id}/purge", { params: { id }, body: { confirm: id }, refresh }) : action("post", "/api/v2/cluster_spec/{id}/release", { params: { id }, body: {}, refresh })],
     title: t(`${how}.title`, { name: id }),
     text: t(`${how}.text`),
     button: t(`${how}.button`),
@@ -87,7 +86,7 @@ export function end({ id }: Declared, how: "release" | "destroy", t: T, returnTo
 
 export function steer({ fsid }: Declared, verb: "pause" | "resume" | "stop", t: T, returnTo: Focus): void {
   openSheet({
-    actions: [action("post", `/api/v2/orchestrator/{id}/${verb}_upgrade`, { params: { id: fsid }, body: {} as never, refresh })],
+    actions: [action("post", `/api/v2/orchestrator/{id}/${verb}_upgrade`, { params: { id: fsid }, body: {}, refresh })],
     title: t(`upgrade.${verb}`),
     text: t("upgrade.text"),
     button: t(`upgrade.${verb}`),

@@ -160,7 +160,7 @@ function useActions({ set }: EventState): (event: EventRow) => RowAction[] {
             run: () => {
               const at = Math.floor(Date.parse(when) / 1000);
               const search = { from: String(at - AROUND), until: String(at + AROUND) };
-              void navigate({ to: `/cluster/${fsid}/graphs`, search: search as never });
+              void navigate({ to: `/cluster/${fsid}/graphs`, search: () => search });
             },
           },
         ]

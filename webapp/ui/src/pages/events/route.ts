@@ -6,6 +6,7 @@ export const page = definePage({
   position: 40,
   icon: "events",
   scope: "cluster",
+  reads: ["log"],
   goKey: "l",
   load: () => import("./EventsPage"),
   catalogues: ["graph"],

@@ -1,25 +1,21 @@
 import { Group, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { Fragment, useMemo } from "react";
-import { PageLink } from "@/app/links";
 import { text, useUrlState } from "@/app/urlState";
+import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { Facts } from "@/components/Facts";
 import { Meter } from "@/components/Meter";
-import { Ago } from "@/pages/pgs/Ago";
-import { SmallButton, SubvolumeLink } from "./cells";
-import { type Context, offered, useFsContext } from "./context";
-import { type DirectoryRow, fsQueries } from "./data";
+import { Ago } from "@/components/Ago";
+import { DirectoryLink, ObjectLink } from "@/components/ObjectLink";
+import { offered } from "@/components/RowMenu";
+import { type Context, type DirectoryRow, fsQueries, useFsContext } from "./data";
 import { createSchedule } from "./scheduleSheets";
 import { editQuotas } from "./sheets";
 
 const SEARCH = { path: text("/") };
 const nameOf = ({ path }: DirectoryRow) => path.slice(path.lastIndexOf("/") + 1);
-
-function DirectoryLink({ filesystem, path, children }: { filesystem: string; path: string; children: string }) {
-  return <PageLink page="filesystems" id={filesystem} search={{ tab: "directories", path }}>{children}</PageLink>;
-}
 
 function actionsOf(context: Context, row: DirectoryRow) {
   const { t } = context;
@@ -70,7 +66,7 @@ export function DirectoriesCard({ filesystem }: { filesystem: string }) {
   );
   const buttons = own && (
     <Group gap="xs">
-      {actionsOf(context, own).map(({ key, icon, run, label }) => <SmallButton key={key} icon={icon} run={run}>{label}</SmallButton>)}
+      {actionsOf(context, own).map(({ key, icon, run, label }) => <CardButton key={key} icon={icon} run={run}>{label}</CardButton>)}
     </Group>
   );
   return (
@@ -84,7 +80,7 @@ export function DirectoriesCard({ filesystem }: { filesystem: string }) {
                 { label: t("column.files"), value: format.number(own.files) },
                 { label: t("column.quota"), value: quotaOf(context, own) },
                 { label: t("column.fileQuota"), value: own.quota_files > 0 ? format.number(own.quota_files) : null },
-                { label: t("column.subvolume"), value: own.subvolume && <SubvolumeLink id={own.subvolume} /> },
+                { label: t("column.subvolume"), value: own.subvolume && <ObjectLink kind="subvolume" id={own.subvolume} /> },
               ]}
             />
           )}

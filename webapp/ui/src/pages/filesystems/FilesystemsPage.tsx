@@ -1,21 +1,17 @@
-import { Button } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
-import { useNavigate } from "@tanstack/react-router";
 import { useMemo } from "react";
 import { type Command, useCommands } from "@/app/commands";
 import { PageLink } from "@/app/links";
-import { pageHref } from "@/app/pages";
 import { text, useUrlState } from "@/app/urlState";
+import { NewButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { Page } from "@/components/Page";
 import { type Tab, TabbedView } from "@/components/TabbedView";
-import { Icon } from "@/icons";
 import { State, Unknown } from "./cells";
 import { ClientsCard } from "./ClientsCard";
-import { type Context, useFsContext } from "./context";
-import { type FilesystemRow, fsQueries } from "./data";
-import { page } from "./route";
+import { type Context, type FilesystemRow, fsQueries, useFsContext } from "./data";
+
 import { SchedulesCard } from "./SchedulesCard";
 import { createFilesystem, filesystemActions } from "./sheets";
 
@@ -43,9 +39,9 @@ export default function FilesystemsPage() {
       lead={t("lead")}
       actions={
         mayCreate && (
-          <Button size="xs" leftSection={<Icon name="plus" size={14} />} onClick={(event) => createFilesystem(context, event.currentTarget)}>
+          <NewButton run={(from) => createFilesystem(context, from)}>
             {t("create.label")}
-          </Button>
+          </NewButton>
         )
       }
     >
@@ -56,7 +52,7 @@ export default function FilesystemsPage() {
 
 function Filesystems({ context }: { context: Context }) {
   const { t, fsid, format } = context;
-  const navigate = useNavigate();
+  
   const query = useQuery(fsQueries.filesystems(fsid));
   const columns = useMemo<Column<FilesystemRow>[]>(() => {
     const active = ({ ranks }: FilesystemRow) => ranks.filter(({ state }) => state === "active").length;
@@ -81,7 +77,7 @@ function Filesystems({ context }: { context: Context }) {
           rows={rows}
           rowKey={({ id }) => id}
           rowName={({ id }) => id}
-          onOpen={({ id }) => void navigate({ to: pageHref(page, fsid, id) })}
+          onOpen={({ id }) => context.go(id)}
           actions={(row) => filesystemActions(context, row)}
           empty={t("empty.filesystems")}
         />

@@ -1,13 +1,14 @@
 import { Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
+import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
+import { DirectoryLink, ObjectLink } from "@/components/ObjectLink";
 import { StateMark } from "@/components/StateMark";
-import { Ago } from "@/pages/pgs/Ago";
-import { SmallButton, SubvolumeLink, Unknown } from "./cells";
-import { useFsContext } from "./context";
-import { fsQueries, type ScheduleRow } from "./data";
+import { Ago } from "@/components/Ago";
+import { Unknown } from "./cells";
+import { fsQueries, type ScheduleRow, useFsContext } from "./data";
 import { createSchedule, PERIODS, scheduleActions } from "./scheduleSheets";
 
 const targetOf = (row: ScheduleRow) => row.subvolume ?? `${row.filesystem}:${row.path}`;
@@ -44,7 +45,7 @@ export function SchedulesCard({ filesystem, subvolume }: { filesystem?: string; 
       return active ? <StateMark tone="ok" icon="ok">{t("schedule.active")}</StateMark> : <StateMark tone="warn" icon="warning">{t("schedule.paused")}</StateMark>;
     };
     return [
-      { key: "target", title: t("schedule.target"), cell: (row) => (row.subvolume ? <SubvolumeLink id={row.subvolume} /> : targetOf(row)), sort: targetOf },
+      { key: "target", title: t("schedule.target"), cell: (row) => (row.subvolume ? <ObjectLink kind="subvolume" id={row.subvolume} /> : <DirectoryLink filesystem={row.filesystem} path={row.path} />), sort: targetOf },
       { key: "every", title: t("schedule.interval"), cell: every, sort: every },
       { key: "kept", title: t("schedule.keeps"), optional: true, cell: kept, sort: kept },
       { key: "last", title: t("schedule.last"), optional: true, cell: (row) => row.active !== null && <Ago time={row.last_run} never={t("schedule.never")} />, sort: (row) => row.last_run ?? "" },
@@ -52,9 +53,9 @@ export function SchedulesCard({ filesystem, subvolume }: { filesystem?: string; 
     ];
   }, [t]);
   const shown = (row: ScheduleRow) => (!filesystem || row.filesystem === filesystem) && (!subvolume || row.subvolume === subvolume);
-  const button = <SmallButton icon="plus" run={(from) => createSchedule(context, names, { filesystem, subvolume }, from)}>{t("schedule.create")}</SmallButton>;
+  const button = <CardButton icon="plus" run={(from) => createSchedule(context, names, { filesystem, subvolume }, from)}>{t("schedule.create")}</CardButton>;
   return (
-    <Card title={t("schedule.title")} summary={<SubvolumeLink id={subvolume} />} query={query} actions={may("create") && names.length > 0 && button}>
+    <Card title={t("schedule.title")} summary={<ObjectLink kind="subvolume" id={subvolume} />} query={query} actions={may("create") && names.length > 0 && button}>
       {(rows) => (
         <DataTable
           main={subvolume ? undefined : "filesystems-schedules"}

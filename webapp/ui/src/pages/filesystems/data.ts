@@ -1,6 +1,7 @@
 import { api, reply } from "@/api/client";
 import { keys } from "@/api/keys";
 import { read, type Row } from "@/api/read";
+import { type StorageContext, useStorageContext } from "@/storage/context";
 
 export type FilesystemRow = Row<"/api/v2/cluster/{fsid}/filesystem">;
 export type ClientRow = Row<"/api/v2/cluster/{fsid}/fs_client">;
@@ -24,3 +25,6 @@ export const fsQueries = {
 export async function readDeletion(fsid: string, id: string) {
   return (await reply(api.GET("/api/v2/cluster/{fsid}/filesystem/{id}/deletion", { params: { path: { fsid, id } } }))).data;
 }
+
+export type Context = StorageContext<"filesystems">;
+export const useFsContext = () => useStorageContext("filesystems", "cephfs");

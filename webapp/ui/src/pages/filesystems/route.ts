@@ -6,7 +6,9 @@ export const page = definePage({
   position: 20,
   icon: "filesystems",
   scope: "cluster",
+  reads: ["cephfs"],
   goKey: "f",
   load: () => import("./FilesystemsPage"),
   below: { $id: () => import("./FilesystemPage") },
+  catalogues: ["graph"],
 });

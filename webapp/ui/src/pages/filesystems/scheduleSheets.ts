@@ -1,9 +1,8 @@
-import type { RowAction } from "@/components/RowMenu";
-import { type FormField, openForm, openSheet, type Parsed } from "@/components/sheets";
-import { readStart, writeStart } from "@/pages/images/words";
-import { create, removeSchedule, update } from "./actions";
-import { type Context, type Focus, offered } from "./context";
-import type { ScheduleRow } from "./data";
+import { create, type Creation, remove, type Update, update } from "@/api/resources";
+import { offered, type RowAction } from "@/components/RowMenu";
+import { type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
+import { readStart, writeStart } from "@/format/startTime";
+import type { Context, ScheduleRow } from "./data";
 
 export const PERIODS = ["last", "hourly", "daily", "weekly", "monthly", "yearly"] as const;
 const UNITS = ["hours", "days", "weeks", "months", "years"] as const;
@@ -15,11 +14,13 @@ export interface Target {
   subvolume?: string;
 }
 
-function timingFields({ t }: Context): FormField[] {
+type Timing = Omit<Update<"fs_schedule">, "allow_deletion">;
+
+function timingFields({ t }: Context): FormField<Timing>[] {
   return [
     { name: "every", label: t("schedule.everyLabel"), kind: "integer", required: true },
     { name: "unit", label: t("schedule.unitLabel"), kind: "select", options: UNITS.map((value) => ({ value, label: t(`schedule.unit.${value}`) })) },
-    ...PERIODS.map<FormField>((period) => ({
+    ...PERIODS.map<FormField<Timing>>((period) => ({
       name: `keep_${period}`,
       label: t(`schedule.keep.${period}`),
       kind: "integer",
@@ -31,15 +32,14 @@ function timingFields({ t }: Context): FormField[] {
   ];
 }
 
-function bodyOf({ start, ...parsed }: Parsed) {
-  const body = Object.fromEntries(Object.entries(parsed).filter(([name]) => name !== "of"));
-  return start === undefined ? body : { ...body, start: readStart(String(start)) };
+function bodyOf<V extends { start?: string | null }>(parsed: V): V {
+  return { ...parsed, start: parsed.start && readStart(parsed.start) };
 }
 
 export function createSchedule(context: Context, filesystems: string[], target: Target, returnTo: Focus): void {
   const { t, fsid } = context;
   const kinds = (["path", "subvolume"] as const).map((value) => ({ value, label: t(`schedule.of.${value}`) }));
-  openForm({
+  openForm<Creation<"fs_schedule"> & { of: string }>({
     title: t("schedule.create"),
     text: t("schedule.text"),
     button: t("button.create"),
@@ -59,7 +59,7 @@ export function createSchedule(context: Context, filesystems: string[], target: 
       unit: "days",
       keep_daily: "7",
     },
-    action: (parsed) => create(fsid, "fs_schedule", bodyOf(parsed)),
+    action: ({ of: _of, ...parsed }) => create(fsid, "fs_schedule", bodyOf(parsed)),
     headline: () => t("schedule.createHeadline"),
     returnTo,
   });
@@ -78,20 +78,20 @@ export function scheduleActions(context: Context, schedule: ScheduleRow): RowAct
       actions: [update(fsid, "fs_schedule", schedule.id, { active: verb === "resume" })],
       returnTo,
     });
-  const remove = (returnTo: Focus) =>
+  const removeIt = (returnTo: Focus) =>
     openSheet({
       title: t("schedule.removeTitle"),
       text: t("schedule.removeText"),
       facts,
       button: t("button.delete"),
       danger: true,
-      actions: [removeSchedule(fsid, schedule.id)],
+      actions: [remove(fsid, "fs_schedule", schedule.id)],
       returnTo,
     });
   return offered(context, [
     { key: "edit", label: t("button.edit"), icon: "edit", needs: "update", run: (from) => edit(context, schedule, from) },
     { key: verb, label: t(`schedule.${verb}.label`), needs: "update", run: toggle },
-    { key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "delete", run: remove },
+    { key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "delete", run: removeIt },
   ]);
 }
 
@@ -99,8 +99,8 @@ function edit(context: Context, schedule: ScheduleRow, returnTo: Focus): void {
   const { t, fsid, may } = context;
   const [first] = schedule.intervals;
   const kept = PERIODS.map((period) => [`keep_${period}`, schedule[`keep_${period}`]] as const);
-  const change = (body: object) => update(fsid, "fs_schedule", schedule.id, body);
-  openForm({
+  const change = (body: Update<"fs_schedule">) => update(fsid, "fs_schedule", schedule.id, body);
+  openForm<Update<"fs_schedule">>({
     title: t("schedule.editTitle"),
     text: schedule.id,
     button: t("button.save"),

@@ -1,12 +1,11 @@
+import { command, create, type Creation, type Update, update } from "@/api/resources";
 import { askToDelete } from "@/components/deletion";
-import type { RowAction } from "@/components/RowMenu";
-import { type FormField, openForm, openSheet } from "@/components/sheets";
+import { offered, type RowAction } from "@/components/RowMenu";
+import { type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
 import { writeBytes } from "@/format/bytes";
-import { create, evict, removeFilesystem, update } from "./actions";
-import { type Context, type Focus, offered } from "./context";
-import { type ClientRow, type DirectoryRow, type FilesystemRow, readDeletion } from "./data";
+import { type ClientRow, type Context, type DirectoryRow, type FilesystemRow, readDeletion } from "./data";
 
-function settings({ t }: Context, advanced: boolean): FormField[] {
+function settings({ t }: Context, advanced: boolean): FormField<Update<"filesystem">>[] {
   return [
     { name: "max_mds", label: t("field.maxMds"), help: t("field.maxMdsHelp"), kind: "integer", required: true, advanced },
     { name: "standby_count_wanted", label: t("field.standbys"), help: t("field.standbysHelp"), kind: "integer", min: 0, advanced },
@@ -16,7 +15,7 @@ function settings({ t }: Context, advanced: boolean): FormField[] {
 
 export function createFilesystem(context: Context, returnTo?: Focus): void {
   const { t, fsid } = context;
-  openForm({
+  openForm<Partial<Creation<"filesystem">>>({
     title: t("create.title"),
     text: t("create.text"),
     button: t("button.create"),
@@ -28,7 +27,7 @@ export function createFilesystem(context: Context, returnTo?: Focus): void {
     ],
     initial: { max_mds: "1", standby_replay: false },
     changesOnly: true,
-    action: (parsed) => create(fsid, "filesystem", parsed),
+    action: ({ name = "", ...rest }) => create(fsid, "filesystem", { name, ...rest }),
     headline: ({ name }) => t("create.headline", { name }),
     returnTo,
   });
@@ -37,7 +36,7 @@ export function createFilesystem(context: Context, returnTo?: Focus): void {
 export function filesystemActions(context: Context, row: FilesystemRow): RowAction[] {
   const { t, fsid } = context;
   const edit = (returnTo: Focus) =>
-    openForm({
+    openForm<Update<"filesystem">>({
       title: t("edit.title", { name: row.id }),
       button: t("button.save"),
       fields: settings(context, false),
@@ -49,12 +48,12 @@ export function filesystemActions(context: Context, row: FilesystemRow): RowActi
     });
   return offered(context, [
     { key: "edit", label: t("button.edit"), icon: "edit", needs: "update", run: edit },
-    { key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "delete", run: (from) => remove(context, row.id, from) },
+    { key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "delete", run: (from) => removeFilesystem(context, row.id, from) },
   ]);
 }
 
 /** Where Ceph forbids deleting the pools, the sheet says why, and offers to delete only the file system. */
-function remove({ t, common, fsid, format }: Context, name: string, returnTo: Focus): void {
+function removeFilesystem({ t, fsid }: Context, name: string, returnTo: Focus): void {
   const reading = readDeletion(fsid, name);
   const ask = (text: string, keep: boolean) =>
     askToDelete({
@@ -62,9 +61,7 @@ function remove({ t, common, fsid, format }: Context, name: string, returnTo: Fo
       text,
       button: t(keep ? "remove.keeping" : "button.delete"),
       read: () => reading,
-      remove: (body) => removeFilesystem(fsid, name, keep ? { ...body, keep_pools: true } : body),
-      t: common,
-      bytes: format.bytes,
+      remove: (body) => command(fsid, "filesystem", name, "remove", keep ? { ...body, keep_pools: true } : body),
       returnTo,
     });
   void reading.then(
@@ -97,7 +94,7 @@ export function clientActions(context: Context, client: ClientRow): RowAction[] 
       danger: true,
       typed: name,
       always: true,
-      actions: [evict(fsid, client.id)],
+      actions: [command(fsid, "fs_client", client.id, "evict")],
       returnTo,
     });
   return offered(context, [{ key: "evict", label: t("evict.button"), danger: true, needs: "update", run }]);
@@ -105,7 +102,7 @@ export function clientActions(context: Context, client: ClientRow): RowAction[] 
 
 export function editQuotas({ t, fsid }: Context, directory: DirectoryRow, returnTo: Focus): void {
   const title = t("quota.title", { path: directory.path });
-  openForm({
+  openForm<Update<"fs_directory">>({
     title,
     text: t("quota.text"),
     button: t("button.save"),

@@ -20,11 +20,11 @@ export interface BoardInput {
 }
 
 export function createBoard(input: BoardInput): Action {
-  return action("post", "/api/v2/metrics/board", { body: input as never, refresh: [BOARDS] });
+  return action("post", "/api/v2/metrics/board", { body: input, refresh: [BOARDS] });
 }
 
 export function changeBoard(id: number, input: Partial<BoardInput>): Action {
-  return action("patch", "/api/v2/metrics/board/{id}", { params: { id }, body: input as never, refresh: [BOARDS] });
+  return action("patch", "/api/v2/metrics/board/{id}", { params: { id }, body: input, refresh: [BOARDS] });
 }
 
 export function deleteBoard(id: number): Action {

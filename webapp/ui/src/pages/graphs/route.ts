@@ -6,6 +6,7 @@ export const page = definePage({
   position: 30,
   icon: "graphs",
   scope: "cluster",
+  reads: ["metrics"],
   goKey: "g",
   load: () => import("./GraphsPage"),
   catalogues: ["graph"],

@@ -1,11 +1,10 @@
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
-import { type FormField, type FormValues, openForm, openSheet } from "@/components/sheets";
+import { type Focus, type FormField, type FormValues, openForm, openSheet } from "@/components/sheets";
 import type { Catalogue } from "@/graphs/queries";
 import { useGraphWords } from "@/graphs/words";
 import { type Board, type BoardGraph, type BoardInput, changeBoard, createBoard, deleteBoard, SCOPES } from "./boards";
 
-type Focus = HTMLElement | null;
 /** What is shown now, besides the graphs. */
 export type Shown = Pick<BoardInput, "from" | "until" | "compare" | "variables">;
 

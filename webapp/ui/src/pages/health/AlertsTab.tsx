@@ -1,26 +1,24 @@
 import { Button } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
-import { PageLink, useFsid } from "@/app/links";
+import { useFsid } from "@/app/links";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { Missing } from "@/components/Missing";
 import { StateMark } from "@/components/StateMark";
-import { StorageLink } from "@/components/StorageLink";
+import { ObjectLink } from "@/components/ObjectLink";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import { formatValue } from "@/graphs/units";
-import { type AlertRow, alertsQuery, mutesQuery, QUOTA_SCOPES } from "./alerts";
-import classes from "./Health.module.css";
+import { type AlertRow, alertsQuery, mutesQuery, QUOTA_SCOPES } from "@/health/alerts";
+import classes from "@/health/Health.module.css";
 import { Muted } from "./MutedCard";
 import { muteAction, muted, unmute } from "./muteSheets";
 import { RulesCard } from "./RulesCard";
 
 /** Seconds after which a value is stale: several evaluations have found no data. */
 const OLD = 180;
-const PAGE = { osd: "osds", pool: "pools", host: "hosts" } as const;
-
 /** Firing alerts, mutes and alert rules. */
 export function AlertsTab() {
   return (
@@ -39,7 +37,7 @@ function FiringCard() {
   const canWrite = useCanWrite("health");
   const query = useQuery(alertsQuery(useFsid()));
   const columns: Column<AlertRow>[] = [
-    { key: "object", title: t("alerts.object"), cell: (row) => <Thing row={row} />, sort: (row) => row.object_name },
+    { key: "object", title: t("alerts.object"), cell: (row) => <ObjectLink kind={row.scope} id={row.object}>{row.object_name}</ObjectLink>, sort: (row) => row.object_name },
     {
       key: "rule",
       title: t("alerts.rule"),
@@ -79,22 +77,6 @@ function FiringCard() {
         />
       )}
     </Card>
-  );
-}
-
-function Thing({ row: { scope, object, object_name: name } }: { row: AlertRow }) {
-  if (scope === "wait") {
-    return (
-      <PageLink page="hosts" search={{ tab: "services" }}>
-        {name}
-      </PageLink>
-    );
-  }
-  if (!(scope in PAGE)) return <StorageLink kind={scope} id={name} />;
-  return (
-    <PageLink page={PAGE[scope as keyof typeof PAGE]} id={object}>
-      {name}
-    </PageLink>
   );
 }
 

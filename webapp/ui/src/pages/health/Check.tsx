@@ -2,28 +2,21 @@ import { Button, Text } from "@mantine/core";
 import { useEffect, useRef } from "react";
 import { useTranslation } from "react-i18next";
 import { PageLink, useFsid } from "@/app/links";
-import { StateMark, type Tone } from "@/components/StateMark";
+import { StateMark } from "@/components/StateMark";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
-import type { IconName } from "@/icons";
-import { Consequences } from "./Consequences";
-import type { CheckRow } from "./data";
-import classes from "./Health.module.css";
-import { EndMaintenance, Summary } from "./maintenance";
-import { Objects } from "./Objects";
-import { useMuteSheets } from "./sheets";
+import { Consequences, look } from "@/health/Consequences";
+import type { CheckRow } from "@/health/data";
+import classes from "@/health/Health.module.css";
+import { EndMaintenance, Summary } from "@/health/maintenance";
+import { Objects } from "@/health/Objects";
+import { useMuteSheets } from "@/health/sheets";
 import { useExplanation, WithCode } from "./words";
 
 /** More than this many stand on the page of the check itself. */
 const OBJECTS = 12;
 const DETAILS = 10;
-
-export function look({ severity, muted, active }: Pick<CheckRow, "severity" | "muted" | "active">): { tone: Tone; icon: IconName } {
-  const icon = severity === "HEALTH_ERR" ? "error" : "warning";
-  if (muted || !active) return { tone: "quiet", icon: active ? icon : "clock" };
-  return { tone: severity === "HEALTH_ERR" ? "err" : "warn", icon };
-}
 
 interface Props {
   check: CheckRow;

@@ -6,12 +6,13 @@ import { Facts } from "@/components/Facts";
 import { Page } from "@/components/Page";
 import { StateMark } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
-import { look, MuteButton, Since } from "./Check";
-import { type CheckRow, checksQuery, explanationQuery } from "./data";
-import classes from "./Health.module.css";
+import { look } from "@/health/Consequences";
+import { MuteButton, Since } from "./Check";
+import { type CheckRow, checksQuery, explanationQuery } from "@/health/data";
+import classes from "@/health/Health.module.css";
 import { HistoryCard } from "./HistoryCard";
 import { Muted } from "./MutedCard";
-import { Objects } from "./Objects";
+import { Objects } from "@/health/Objects";
 import { useExplanation, WithCode } from "./words";
 
 /** One check: its messages, affected objects and history. */

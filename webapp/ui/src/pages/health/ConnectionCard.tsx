@@ -7,8 +7,8 @@ import { Card } from "@/components/Card";
 import { StateMark } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
-import { useLive } from "@/stream/live";
-import classes from "./Health.module.css";
+import { useLive } from "@/api/live";
+import classes from "@/health/Health.module.css";
 
 /** Calamari's own problems: lost contact, and agents with errors. */
 export function ConnectionCard() {

@@ -13,11 +13,11 @@ import { useCanWrite } from "@/components/useCan";
 import type { IconName } from "@/icons";
 import { AlertsTab } from "./AlertsTab";
 import { Check } from "./Check";
-import { type CheckRow, checksQuery, incidents, type Level, sorted } from "./data";
-import classes from "./Health.module.css";
+import { type CheckRow, checksQuery, incidents, type Level, sorted } from "@/health/data";
+import classes from "@/health/Health.module.css";
 import { HistoryCard } from "./HistoryCard";
 import { MutedCard } from "./MutedCard";
-import { useMuteSheets } from "./sheets";
+import { useMuteSheets } from "@/health/sheets";
 import { ConnectionCard } from "./ConnectionCard";
 
 const LOOK: Record<Level, { tone: Tone; icon: IconName }> = {

@@ -9,8 +9,8 @@ import { StateMark } from "@/components/StateMark";
 import { useServerList } from "@/components/useServerList";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
-import classes from "./Health.module.css";
-import { type HistoryRow, historyKey, historyPath, historyWords } from "./data";
+import classes from "@/health/Health.module.css";
+import { type HistoryRow, historyKey, historyPath, historyWords } from "@/health/data";
 
 /** `find` is the table's own: the server looks for it. */
 const SEARCH = { show: choice(["all", "now", "errors"], "all"), find: text() };

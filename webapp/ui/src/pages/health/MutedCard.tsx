@@ -4,9 +4,10 @@ import { Card } from "@/components/Card";
 import { StateMark } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
-import { look, MuteButton } from "./Check";
-import type { CheckRow } from "./data";
-import classes from "./Health.module.css";
+import { look } from "@/health/Consequences";
+import { MuteButton } from "./Check";
+import type { CheckRow } from "@/health/data";
+import classes from "@/health/Health.module.css";
 
 /** Muted checks: until when, by whom, and why. */
 export function MutedCard({ checks }: { checks: CheckRow[] }) {

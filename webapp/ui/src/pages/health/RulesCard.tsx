@@ -1,10 +1,11 @@
-import { Button, Text } from "@mantine/core";
+import { Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { queries } from "@/api/queries";
 import type { ClusterRow } from "@/api/types";
 import { useFsid } from "@/app/links";
+import { NewButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { Missing } from "@/components/Missing";
@@ -13,8 +14,7 @@ import { useCanWrite, useIsLimited } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { graphQueries } from "@/graphs/queries";
 import { formatValue } from "@/graphs/units";
-import { Icon } from "@/icons";
-import { measureName, type RuleRow, rulesQuery } from "./alerts";
+import { measureName, type RuleRow, rulesQuery } from "@/health/alerts";
 import { createRule, ruleActions } from "./ruleSheets";
 
 const NONE: ClusterRow[] = [];
@@ -77,13 +77,9 @@ export function RulesCard() {
       actions={
         canCreate &&
         measures && (
-          <Button
-            size="xs"
-            leftSection={<Icon name="plus" size={14} />}
-            onClick={(event) => createRule(measures, clusters, t, event.currentTarget)}
-          >
+          <NewButton run={(from) => createRule(measures, clusters, t, from)}>
             {t("alerts.create")}
-          </Button>
+          </NewButton>
         )
       }
     >

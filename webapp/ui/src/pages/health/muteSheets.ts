@@ -2,8 +2,8 @@ import type { TFunction } from "i18next";
 import { action } from "@/api/action";
 import type { RowAction } from "@/components/RowMenu";
 import { openForm, openSheet } from "@/components/sheets";
-import { type MuteRow, refresh } from "./alerts";
-import { MUTE, muteFields, muteOf } from "./sheets";
+import { type MuteRow, refresh } from "@/health/alerts";
+import { MUTE, muteFields, muteOf } from "@/health/sheets";
 
 type T = TFunction<"health">;
 

@@ -1,5 +1,5 @@
 import { definePage, objectsOf } from "@/app/page";
-import { type CheckRow, checksQuery } from "./data";
+import { type CheckRow, checksQuery } from "@/health/data";
 
 export const page = definePage({
   name: "health",
@@ -7,6 +7,7 @@ export const page = definePage({
   position: 20,
   icon: "health",
   scope: "cluster",
+  reads: ["health"],
   goKey: "e",
   load: () => import("./HealthPage"),
   below: { $id: () => import("./CheckPage") },

@@ -1,16 +1,17 @@
 import type { TFunction } from "i18next";
-import { action } from "@/api/action";
+import { action, type BodyOf } from "@/api/action";
 import { clusterLabel } from "@/api/clusters";
 import type { ClusterRow } from "@/api/types";
 import type { RowAction } from "@/components/RowMenu";
-import { type FormField, openForm, openSheet, type Parsed } from "@/components/sheets";
+import { type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
 import type { Catalogue } from "@/graphs/queries";
 import { readTyped, typedIn, writeTyped } from "@/graphs/units";
-import { measureName, QUOTA_SCOPES, refresh, type RuleRow } from "./alerts";
+import { measureName, QUOTA_SCOPES, refresh, type RuleRow } from "@/health/alerts";
 import { muteAction } from "./muteSheets";
 
 type T = TFunction<"health">;
-type Focus = HTMLElement | null;
+type Body = BodyOf<"/api/v2/alert_rule", "post">;
+type Values = Omit<Body, "scope">;
 type Measure = { scope: string; name: string; unit: string; title?: string };
 
 const SCOPES = ["osd", "pool", "host", "cluster", ...QUOTA_SCOPES, "rbd_image", "wait"] as const;
@@ -38,7 +39,7 @@ export function createRule(ofMetrics: Catalogue["measures"], clusters: Choices, 
   const key = ({ scope, name }: Measure) => `${scope} ${name}`;
   const chosen = (value: unknown) => measures.find((measure) => key(measure) === value)!;
   const units = new Map(measures.map(({ unit }) => [typedIn(unit).name, unit]));
-  openForm({
+  openForm<Values>({
     title: t("alerts.createTitle"),
     button: t("alerts.createButton"),
     fields: fields(clusters, t, [
@@ -68,15 +69,15 @@ export function createRule(ofMetrics: Catalogue["measures"], clusters: Choices, 
     initial: { name: "", measure: "osd fill", condition: "above", threshold: "", lasting: "5", severity: "WARNING", fsid: clusters.only ?? ALL },
     action: ({ measure, ...others }) => {
       const { scope, name, unit } = chosen(measure);
-      const body = { ...bodyOf(others, unit), scope, measure: name };
-      return action("post", "/api/v2/alert_rule", { body: body as never, refresh });
+      const body = { ...bodyOf(others, unit), threshold: readTyped(others.threshold, unit), scope: SCOPES.find((one) => one === scope)!, measure: name };
+      return action("post", "/api/v2/alert_rule", { body: body, refresh });
     },
     headline: ({ name }) => t("alerts.createHeadline", { name: String(name) }),
     returnTo,
   });
 }
 
-function fields({ rows, only }: Choices, t: T, when: FormField[]): FormField[] {
+function fields({ rows, only }: Choices, t: T, when: FormField<Values>[]): FormField<Values>[] {
   return [
     { name: "name", label: t("alerts.name"), required: true },
     ...when,
@@ -97,7 +98,7 @@ function fields({ rows, only }: Choices, t: T, when: FormField[]): FormField[] {
   ];
 }
 
-function condition(t: T): FormField {
+function condition(t: T): FormField<Values> {
   return {
     name: "condition",
     label: t("alerts.conditionField"),
@@ -106,7 +107,7 @@ function condition(t: T): FormField {
   };
 }
 
-function threshold(unit: string, t: T): FormField {
+function threshold(unit: string, t: T): FormField<Values> {
   const { name } = typedIn(unit);
   return {
     name: "threshold",
@@ -118,19 +119,14 @@ function threshold(unit: string, t: T): FormField {
 }
 
 /** What the fields mean to the API. */
-function bodyOf({ threshold: limit, lasting, fsid, ...others }: Parsed, unit: string): object {
-  return {
-    ...others,
-    ...(limit === undefined ? {} : { threshold: readTyped(Number(limit), unit) }),
-    ...(lasting === undefined ? {} : { lasting: Number(lasting) * 60 }),
-    ...(fsid === undefined ? {} : { fsid: fsid === ALL ? null : fsid }),
-  };
+function bodyOf<V extends Partial<Values>>({ threshold: limit, lasting, fsid, ...others }: V, unit: string) {
+  return { ...others, threshold: limit === undefined ? undefined : readTyped(limit, unit), lasting: lasting && lasting * 60, fsid: fsid === ALL ? null : fsid };
 }
 
 export function ruleActions(row: RuleRow, clusters: Choices, t: T): RowAction[] {
   if (clusters.only && row.fsid === null) return [];
   const { id, name, enabled, unit } = row;
-  const change = (body: object) => action("patch", "/api/v2/alert_rule/{id}", { params: { id }, body: body as never, refresh });
+  const change = (body: Partial<Body>) => action("patch", "/api/v2/alert_rule/{id}", { params: { id }, body: body, refresh });
   const verb = enabled ? "switchOff" : "switchOn";
   return [
     {
@@ -138,7 +134,7 @@ export function ruleActions(row: RuleRow, clusters: Choices, t: T): RowAction[] 
       label: t("alerts.edit"),
       icon: "edit",
       run: (returnTo) =>
-        openForm({
+        openForm<Partial<Values>>({
           title: t("alerts.editTitle", { name }),
           button: t("alerts.save"),
           fields: fields(clusters, t, [condition(t), threshold(unit, t)]),

@@ -1,6 +1,6 @@
 import { Fragment } from "react";
 import { useTranslation } from "react-i18next";
-import type { CheckRow } from "./data";
+import type { CheckRow } from "@/health/data";
 
 /** What a check means and what to do, in the page's language; in the server's words when it knows more codes. */
 export function useExplanation() {

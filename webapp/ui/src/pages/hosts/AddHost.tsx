@@ -2,14 +2,14 @@ import { Switch, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
+import { queries } from "@/api/queries";
 import { Card } from "@/components/Card";
 import { CodeBlock } from "@/components/Equivalent";
-import { adminQueries } from "@/pages/admin/data";
 
 /** The one command that a new host needs. */
 export function AddHost() {
   const { t } = useTranslation("hosts");
-  const query = useQuery(adminQueries.info());
+  const query = useQuery(queries.info());
   const [manage, setManage] = useState(false);
   return (
     <Card title={t("add.title")} query={query} lines={2}>

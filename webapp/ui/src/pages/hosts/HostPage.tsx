@@ -5,9 +5,10 @@ import { lazy, Suspense, useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { keys } from "@/api/keys";
 import { queries } from "@/api/queries";
-import type { KeyRow, ServerRow } from "@/api/types";
+import type { FlagRow, KeyRow, ServerRow } from "@/api/types";
 import { type Command, useCommands } from "@/app/commands";
 import { useFsid, useObjectId } from "@/app/links";
+import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { Facts } from "@/components/Facts";
 import { ObjectGate } from "@/components/ObjectGate";
@@ -25,13 +26,13 @@ import { Icon } from "@/icons";
 import { type HostRow, useManagedHost } from "@/orchestrator/data";
 import { HostState } from "@/orchestrator/HostState";
 import { HostMark } from "@/orchestrator/marks";
-import { type Drain, drainOf, type FlagRow, hostQueries, maintenanceOf, osdsById } from "./data";
+import { type Drain, drainOf, hostQueries, maintenanceOf, osdsById } from "@/hosts/data";
 import { type HostContext, useHostActions } from "./hostActions";
-import classes from "./Hosts.module.css";
+import classes from "@/hosts/Hosts.module.css";
 import { HostSummary } from "./HostSummary";
-import { keyActions } from "./keySheets";
+import { keyActions } from "@/hosts/keySheets";
 import { AgentMark, DrainMark, KeyMark, MaintenanceMark } from "./marks";
-import { useHostSheets } from "./sheets";
+import { useHostSheets } from "@/hosts/sheets";
 
 // uPlot is for those who look at graphs.
 const ObjectGraphs = lazy(() => import("@/graphs/ObjectGraphs").then(({ ObjectGraphs: component }) => ({ default: component })));
@@ -176,9 +177,9 @@ function Maintenance({ fsid, row, flag }: { fsid: string; row: ServerRow; flag: 
           )}
         </div>
         {canWrite && (
-          <Button size="compact-sm" variant="default" onClick={(event) => sheets.end(row, flag, event.currentTarget)}>
+          <CardButton run={(from) => sheets.end(row, flag, from)}>
             {t("end.action")}
-          </Button>
+          </CardButton>
         )}
       </div>
     </Alert>
@@ -195,9 +196,9 @@ function Draining({ fsid, row, drain }: { fsid: string; row: ServerRow; drain: D
       <div className={classes.banner}>
         <p>{drain.pgs === 0 ? t("drain.bannerDone") : t("drain.banner")}</p>
         {canWrite && (
-          <Button size="compact-sm" variant="default" onClick={(event) => sheets.undrain(row, drain, event.currentTarget)}>
+          <CardButton run={(from) => sheets.undrain(row, drain, from)}>
             {t("undrain.action")}
-          </Button>
+          </CardButton>
         )}
       </div>
     </Alert>

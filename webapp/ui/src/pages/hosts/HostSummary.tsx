@@ -19,8 +19,8 @@ import { type DaemonRow, type HostRow, labelsOf, orchestrator } from "@/orchestr
 import { DaemonMark as ManagedDaemonMark } from "@/orchestrator/marks";
 import { useStopText } from "@/orchestrator/stops";
 import { trafficText } from "./columns";
-import { BUSY, hostLoad, hostQueries, type OsdDfRow, rounded, type Service } from "./data";
-import classes from "./Hosts.module.css";
+import { BUSY, hostLoad, hostQueries, type OsdDfRow, rounded, type Service } from "@/hosts/data";
+import classes from "@/hosts/Hosts.module.css";
 import { AgentMark, Contact, DaemonLink, HostClock } from "./marks";
 
 interface Props {

@@ -51,7 +51,7 @@ export default function HostsPage() {
           <Button
             size="xs"
             leftSection={<Icon name="plus" size={14} />}
-            onClick={() => void navigate({ to: ".", search: { tab: "keys" } as never })}
+            onClick={() => void navigate({ to: ".", search: () => ({ tab: "keys" }) })}
           >
             {t("add.title")}
           </Button>

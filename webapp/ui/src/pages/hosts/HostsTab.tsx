@@ -16,7 +16,7 @@ import { orchestrator } from "@/orchestrator/data";
 import { useManagedHostSheets } from "@/orchestrator/hostSheets";
 import { useOrchestrated } from "@/orchestrator/useOrchestrated";
 import { hostColumns, managedColumns } from "./columns";
-import { hostLoad, hostQueries, hostsOf, hostView, type HostView, needsAttention, type Known, osdsById } from "./data";
+import { hostLoad, hostQueries, hostsOf, hostView, type HostView, needsAttention, type Known, osdsById } from "@/hosts/data";
 import { useHostActions } from "./hostActions";
 
 const SEARCH = { show: choice(["all", "trouble"], "all") };
@@ -81,7 +81,7 @@ function Hosts({ fsid, rows, fetchedAt, known }: Props) {
     return isManaged ? [name!, agent!, ...managedColumns(ofManaged), { ...contact!, extra: true }, ...rest] : [name!, agent!, contact!, ...rest];
   }, [t, ofManaged, format, fetchedAt, isManaged]);
   const open = (row: ServerRow, tab?: string) =>
-    void navigate({ to: `/cluster/${fsid}/hosts/${encodeURIComponent(row.fqdn)}`, search: (tab ? { tab } : {}) as never });
+    void navigate({ to: `/cluster/${fsid}/hosts/${encodeURIComponent(row.fqdn)}`, search: () => (tab ? { tab } : {}) });
   const actions = (view: HostView): RowAction[] => [
     { key: "doctor", label: t("examine"), icon: "health", run: () => open(view.row, "doctor") },
     { key: "graphs", label: t("tab.graphs"), icon: "graphs", run: () => open(view.row, "graphs") },

@@ -9,8 +9,8 @@ import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import type { RowAction } from "@/components/RowMenu";
 import { useCanWrite } from "@/components/useCan";
-import classes from "./Hosts.module.css";
-import { bulkKeys, keyActions } from "./keySheets";
+import classes from "@/hosts/Hosts.module.css";
+import { bulkKeys, keyActions } from "@/hosts/keySheets";
 import { KeyAgentMark, KeyMark } from "./marks";
 
 /** Waiting ones first: somebody has to decide. */
@@ -72,7 +72,7 @@ function Keys({ rows }: { rows: KeyRow[] }) {
     [t],
   );
   const open = ({ id, agent }: KeyRow, tab?: string) =>
-    void navigate({ to: `/cluster/${fsid}/hosts/${encodeURIComponent(agent.server ?? id)}`, search: (tab ? { tab } : {}) as never });
+    void navigate({ to: `/cluster/${fsid}/hosts/${encodeURIComponent(agent.server ?? id)}`, search: () => (tab ? { tab } : {}) });
   const actions = (row: KeyRow): RowAction[] => [
     ...(canWrite ? keyActions(row, t).slice(0, -1) : []),
     { key: "doctor", label: t("examine"), icon: "health", run: () => open(row, "doctor") },

@@ -15,7 +15,7 @@ import { useFormat } from "@/format/useFormat";
 import { daemonActions } from "@/orchestrator/daemons";
 import { orchestrator } from "@/orchestrator/data";
 import { useOrchestrated } from "@/orchestrator/useOrchestrated";
-import { hostQueries, type MgrRow, type MonMetadataRow } from "./data";
+import { hostQueries, type MgrRow, type MonMetadataRow } from "@/hosts/data";
 
 type Format = ReturnType<typeof useFormat>;
 

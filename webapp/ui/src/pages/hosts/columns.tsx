@@ -6,8 +6,8 @@ import { StateMark } from "@/components/StateMark";
 import type { useFormat } from "@/format/useFormat";
 import { labelsOf } from "@/orchestrator/data";
 import { HostMark } from "@/orchestrator/marks";
-import { BUSY, type HostView, rounded, type Traffic } from "./data";
-import classes from "./Hosts.module.css";
+import { BUSY, type HostView, rounded, type Traffic } from "@/hosts/data";
+import classes from "@/hosts/Hosts.module.css";
 import { AgentMark, Contact, Daemons, DrainMark, HostClock, MaintenanceMark } from "./marks";
 
 type Format = ReturnType<typeof useFormat>;

@@ -2,8 +2,8 @@ import { useCallback } from "react";
 import type { RowAction } from "@/components/RowMenu";
 import { useManagedHostSheets } from "@/orchestrator/hostSheets";
 import { useOrchestrated } from "@/orchestrator/useOrchestrated";
-import type { HostView } from "./data";
-import { useHostSheets } from "./sheets";
+import type { HostView } from "@/hosts/data";
+import { useHostSheets } from "@/hosts/sheets";
 
 /** What its actions depend on. */
 export type HostContext = Pick<HostView, "row" | "maintenance" | "drain" | "managed">;

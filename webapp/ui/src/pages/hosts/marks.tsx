@@ -1,12 +1,12 @@
 import { useTranslation } from "react-i18next";
-import type { KeyRow, ServerRow } from "@/api/types";
+import type { FlagRow, KeyRow, ServerRow } from "@/api/types";
 import { PageLink } from "@/app/links";
 import { StateMark, type Tone } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import type { IconName } from "@/icons";
-import type { Drain, FlagRow, Service } from "./data";
-import classes from "./Hosts.module.css";
+import type { Drain, Service } from "@/hosts/data";
+import classes from "@/hosts/Hosts.module.css";
 
 interface Look {
   tone: Tone;

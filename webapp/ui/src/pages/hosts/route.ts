@@ -8,6 +8,7 @@ export const page = definePage({
   position: 10,
   icon: "hosts",
   scope: "cluster",
+  reads: ["host", "key", "orchestrator"],
   goKey: "h",
   load: () => import("./HostsPage"),
   below: { $id: () => import("./HostPage") },

@@ -4,8 +4,7 @@ import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { ObjectGraphs } from "@/graphs/ObjectGraphs";
 import { sharedColumns } from "./cells";
-import type { Context } from "./context";
-import { imageQueries, type LoadRow } from "./data";
+import { type Context, imageQueries, type LoadRow } from "./data";
 import { StaleNote } from "./Notes";
 
 const GRAPHS = ["cluster_rbd_ops", "cluster_rbd_bytes"];

@@ -1,19 +1,16 @@
 import { NativeSelect } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
-import { useNavigate } from "@tanstack/react-router";
 import { useMemo } from "react";
 import { keys } from "@/api/keys";
-import { pageHref } from "@/app/pages";
 import { choice, order, text, useUrlState } from "@/app/urlState";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { Cut } from "@/components/Cut";
+import { type Column, DataTable, serverColumn } from "@/components/DataTable";
+import { ifOffered } from "@/components/RowMenu";
 import { useServerList } from "@/components/useServerList";
-import { Cut, ImageMarks, mirroringText, parentLink, parentText, sharedColumns } from "./cells";
-import type { Context } from "./context";
-import { type ImageRow, KEEP_WATCHED } from "./data";
-import classes from "./Images.module.css";
-import { imageActions } from "./imageSheets";
-import { page } from "./route";
+import { ImageMarks, mirroringText, parentLink, parentText, sharedColumns } from "./cells";
+import { type Context, type ImageRow, KEEP_WATCHED } from "./data";
+import { bulkActions, imageActions } from "./imageSheets";
 import { OWNER_KINDS } from "./words";
 
 /** The API's filter for each choice. */
@@ -36,17 +33,17 @@ const SEARCH = { find: text(), sort: order(SORTED), place: text(), show: choice(
 /** Milliseconds. */
 const TYPING = 150;
 
-function imageColumns(context: Context): Column<ImageRow>[] {
+function imageColumns(context: Context, troubled: boolean): Column<ImageRow>[] {
   const { t, format } = context;
   const shared = sharedColumns(context);
-  const own = (field: string, title: string, cell: Column<ImageRow>["cell"], more?: Partial<Column<ImageRow>>) => ({ key: field, field, title, cell, optional: true, ...more });
+  const own = serverColumn<ImageRow>;
   return [
     shared.image,
-    own("locked", t("column.state"), (image) => <ImageMarks image={image} />, { optional: false }),
-    { ...shared.size, optional: true },
+    own("locked", t("column.state"), (image) => <ImageMarks image={image} />, { optional: !troubled }),
+    { ...shared.size, optional: troubled },
     { ...shared.used, optional: true },
     shared.owner,
-    own("parent.name", t("column.parent"), ({ parent }) => parent && <Cut title={parentText(context, parent)} part="parent">{parentLink(context, parent)}</Cut>),
+    own("parent.name", t("column.parent"), ({ parent }) => parent && <Cut title={parentText(context, parent)}>{parentLink(context, parent)}</Cut>),
     shared.snapshots,
     own("clones", t("column.clones"), ({ clones }) => (clones ? format.number(clones) : null), { end: true, extra: true }),
     shared.opened,
@@ -61,7 +58,7 @@ function imageColumns(context: Context): Column<ImageRow>[] {
 /** The server sorts, filters and pages it. With `parent`, the clones of that image. */
 export function ImageList({ context, parent }: { context: Context; parent?: string }) {
   const { t, fsid, namespaces } = context;
-  const navigate = useNavigate();
+  
   const [{ find, sort, place, show, owner }, set] = useUrlState(SEARCH);
   const [search] = useDebouncedValue(find, TYPING);
   const chosen = namespaces.find(({ id }) => id === place);
@@ -73,7 +70,9 @@ export function ImageList({ context, parent }: { context: Context; parent?: stri
     words,
     { every: KEEP_WATCHED },
   );
-  const columns = useMemo(() => imageColumns(context), [context]);
+  // A phone has room for either the state or the size.
+  const troubled = rows.some(({ error, unfinished }) => error || unfinished);
+  const columns = useMemo(() => imageColumns(context, troubled), [context, troubled]);
   const filtered = place !== "" || show !== "all" || owner !== "any";
   const filters = (
     <>
@@ -103,22 +102,22 @@ export function ImageList({ context, parent }: { context: Context; parent?: stri
   return (
     <Card title={t(parent ? "column.clones" : "tab.images")} titleHidden query={query} lines={8}>
       {() => (
-        <div className={classes.list}>
+        
           <DataTable
             main="images"
             caption={t("caption.images")}
             columns={columns}
             rows={rows}
             rowKey={({ id }) => id}
-            onOpen={({ id }) => void navigate({ to: pageHref(page, fsid, id) })}
+            onOpen={({ id }) => context.go(id)}
             actions={(image) => imageActions(context, image)}
-            remote={remote}
+            bulk={ifOffered((images: ImageRow[]) => bulkActions(context, images))}
+remote={remote}
             empty={t(filtered ? "empty.filtered" : parent ? "empty.clones" : "empty.images")}
             toolbar={filters}
             maxHeight="max(20rem, calc(100dvh - 18rem))"
           />
-        </div>
-      )}
-    </Card>
+)}
+</Card>
   );
 }

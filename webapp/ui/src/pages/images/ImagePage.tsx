@@ -1,10 +1,12 @@
-import { Alert, Button, Group } from "@mantine/core";
+import { Alert } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { useEffect, useMemo } from "react";
+import { isNotFound } from "@/api/problem";
 import { type Command, useCommands } from "@/app/commands";
 import { useObjectId } from "@/app/links";
 import { pageHref } from "@/app/pages";
+import { ActionButtons } from "@/components/buttons";
 import { Missing } from "@/components/Missing";
 import { ObjectGate } from "@/components/ObjectGate";
 import { Page } from "@/components/Page";
@@ -14,8 +16,7 @@ import { UsedByCard } from "@/components/UsedByCard";
 import { ObjectGraphs } from "@/graphs/ObjectGraphs";
 import { Icon } from "@/icons";
 import { ImageMarks } from "./cells";
-import { type Context, useImageContext } from "./context";
-import { imageQueries, type ImageRow, isNotFound } from "./data";
+import { type Context, imageQueries, type ImageRow, useImageContext } from "./data";
 import { ImageList } from "./ImageList";
 import classes from "./Images.module.css";
 import { imageActions } from "./imageSheets";
@@ -92,9 +93,8 @@ function Restrictions({ context: { t }, image: { restrictions, error } }: { cont
 }
 
 function Actions({ context, image }: { context: Context; image: ImageRow }) {
-  const { t, fsid } = context;
-  const navigate = useNavigate();
-  const actions = useMemo(() => imageActions(context, image, () => void navigate({ to: pageHref(page, fsid) })), [context, image, navigate, fsid]);
+  const { t } = context;
+  const actions = useMemo(() => imageActions(context, image, () => context.go()), [context, image]);
   useCommands(
     useMemo<Command[]>(
       () => actions.map(({ key, label, icon, run }) => ({ id: `image.${key}`, label: t("command", { action: label, image: image.name }), icon, run: () => run(null) })),
@@ -103,16 +103,9 @@ function Actions({ context, image }: { context: Context; image: ImageRow }) {
   );
   const others = actions.filter(({ key }) => !BUTTONS.has(key));
   return (
-    <Group gap="xs">
-      {actions
-        .filter(({ key }) => BUTTONS.has(key))
-        .map(({ key, label, icon, run }) => (
-          <Button key={key} size="xs" variant="default" leftSection={icon && <Icon name={icon} size={14} />} onClick={(event) => run(event.currentTarget)}>
-            {label}
-          </Button>
-        ))}
-      {others.length > 0 && <RowMenu name={image.id} actions={others} />}
-    </Group>
+    <ActionButtons actions={actions.filter(({ key }) => BUTTONS.has(key))}>
+{others.length > 0 && <RowMenu name={image.id} actions={others} />}
+</ActionButtons>
   );
 }
 

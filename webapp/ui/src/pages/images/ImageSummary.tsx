@@ -1,13 +1,15 @@
 import { useQuery } from "@tanstack/react-query";
 import { PageLink } from "@/app/links";
+import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { Facts } from "@/components/Facts";
+import { ObjectLink, PoolLink } from "@/components/ObjectLink";
+import { offered } from "@/components/RowMenu";
 import { StateMark } from "@/components/StateMark";
-import { Ago } from "@/pages/pgs/Ago";
-import { CardButton, mirroringText, parentLink } from "./cells";
-import { type Context, offered } from "./context";
-import { type ClientRow, imageQueries, type ImageRow } from "./data";
+import { Ago } from "@/components/Ago";
+import { mirroringText, parentLink } from "./cells";
+import { type ClientRow, type Context, imageQueries, type ImageRow } from "./data";
 import classes from "./Images.module.css";
 import { blocklist, QOS, removeMetadata, setMetadata } from "./imageSheets";
 import { CopyFacts } from "./MirrorCopy";
@@ -19,12 +21,9 @@ interface Props {
 }
 
 export function ImageSummary({ context, image }: Props) {
-  const { t, format, pools } = context;
+  const { t, format } = context;
   const bytes = (value: number | null) => (value === null ? null : format.bytes(value));
-  const poolLink = (name: string | null) => {
-    const id = pools.find((pool) => pool.name === name)?.id;
-    return id === undefined || id === null ? name : <PageLink page="pools" id={id}>{name}</PageLink>;
-  };
+  
   const limits = QOS.flatMap((name) => {
     const value = image.qos[name];
     if (value === undefined) return [];
@@ -49,9 +48,9 @@ export function ImageSummary({ context, image }: Props) {
         <Card title={t("card.settings")}>
           <Facts
             facts={[
-              { label: t("column.pool"), value: poolLink(image.pool) },
+              { label: t("column.pool"), value: <PoolLink name={image.pool} /> },
               { label: t("column.namespace"), value: image.namespace && <PageLink page="images" search={{ place: namespaceOf(image.id) }}>{image.namespace}</PageLink> },
-              { label: t("column.dataPool"), value: poolLink(image.data_pool) },
+              { label: t("column.dataPool"), value: image.data_pool && <PoolLink name={image.data_pool} /> },
               { label: t("column.objectSize"), value: bytes(image.object_size) },
               { label: t("column.features"), value: image.features.join(", ") },
               ...limits,
@@ -103,7 +102,7 @@ function Clients({ context, image }: Props) {
   const query = useQuery(imageQueries.clients(fsid, image.id));
   const columns: Column<ClientRow>[] = [
     { key: "address", title: t("clients.address"), cell: (row) => <span className="calamari-code calamari-break">{row.address}</span> },
-    { key: "user", title: t("clients.user"), cell: (row) => row.user ?? <span className="calamari-quiet">{t("unknown")}</span> },
+    { key: "user", title: t("clients.user"), cell: (row) => row.user ? <ObjectLink kind="cephx_user" id={row.user} /> : <span className="calamari-quiet">{t("unknown")}</span> },
     { key: "client", title: t("clients.instance"), optional: true, cell: (row) => row.client },
     {
       key: "state",

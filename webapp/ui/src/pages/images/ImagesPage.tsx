@@ -1,16 +1,16 @@
-import { Alert, Button } from "@mantine/core";
+import { Alert } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useSearch } from "@tanstack/react-router";
 import { useMemo } from "react";
 import { type Command, useCommands } from "@/app/commands";
 import { PageLink } from "@/app/links";
+import { NewButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { Page } from "@/components/Page";
 import { type Tab, TabbedView } from "@/components/TabbedView";
 import { Icon } from "@/icons";
 import { BusiestTab } from "./BusiestTab";
-import { type Context, useImageContext } from "./context";
-import { imageQueries, KEEP_WATCHED } from "./data";
+import { type Context, imageQueries, KEEP_WATCHED, useImageContext } from "./data";
 import { ImageList } from "./ImageList";
 import classes from "./Images.module.css";
 import { createImage } from "./imageSheets";
@@ -52,9 +52,9 @@ export default function ImagesPage() {
       lead={t("lead")}
       actions={
         mayCreate && (
-          <Button size="xs" leftSection={<Icon name="plus" size={14} />} onClick={(event) => createImage(context, event.currentTarget, place)}>
+          <NewButton run={(from) => createImage(context, from, place)}>
             {t("create.label")}
-          </Button>
+          </NewButton>
         )
       }
     >

@@ -29,9 +29,10 @@ export function MirrorMark({ mirroring }: Props) {
   const { t } = useTranslation("images");
   const { primary, problem } = mirroring;
   return (
-    <StateMark tone={problem ? "warn" : "info"} icon="copy">
-      {t(problem ? `mirroring.problem.${problem}` : primary === false ? "state.secondary" : "state.mirrored")} · <Age mirroring={mirroring} />
-    </StateMark>
+    <StateMark tone={problem ? "warn" : "info"} icon="copy" wrap>
+<span>
+      {t(problem ? `mirroring.problem.${problem}` : primary === false ? "state.secondary" : "state.mirrored")} · <Age mirroring={mirroring} /></span>
+</StateMark>
   );
 }
 

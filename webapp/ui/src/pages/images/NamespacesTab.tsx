@@ -1,15 +1,14 @@
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
+import { create, type Creation, remove, type Update, update } from "@/api/resources";
 import { PageLink } from "@/app/links";
+import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
-import type { RowAction } from "@/components/RowMenu";
-import { openForm, openSheet } from "@/components/sheets";
+import { offered, type RowAction } from "@/components/RowMenu";
+import { type Focus, openForm, openSheet } from "@/components/sheets";
 import { StateMark } from "@/components/StateMark";
-import { create, remove, update } from "./actions";
-import { CardButton } from "./cells";
-import { type Context, type Focus, offered } from "./context";
-import { imageQueries, type NamespaceRow } from "./data";
+import { type Context, imageQueries, type NamespaceRow } from "./data";
 
 const MODES = ["disabled", "image", "pool"] as const;
 
@@ -81,7 +80,7 @@ function namespaceActions(context: Context, row: NamespaceRow): RowAction[] {
 
 function createNamespace({ fsid, t, namespaces }: Context, returnTo: Focus): void {
   const pools = [...new Set(namespaces.map(({ pool }) => pool))];
-  openForm({
+  openForm<Creation<"rbd_namespace">>({
     title: t("namespace.create"),
     text: t("namespace.createText"),
     button: t("button.create"),
@@ -98,7 +97,7 @@ function createNamespace({ fsid, t, namespaces }: Context, returnTo: Focus): voi
 
 function setMirroring({ fsid, t, may }: Context, { id, mirroring: present }: NamespaceRow, returnTo: Focus): void {
   const headline = t("namespace.mirroringHeadline", { namespace: id });
-  openForm({
+  openForm<Update<"rbd_namespace">>({
     title: t("namespace.mirroringTitle", { namespace: id }),
     text: t("namespace.mirroringText"),
     button: t("button.save"),

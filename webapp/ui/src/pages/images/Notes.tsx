@@ -11,8 +11,8 @@ import { CodeBlock } from "@/components/Equivalent";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import { Icon } from "@/icons";
-import { Progress } from "@/pages/requests/Steps";
-import { useLive } from "@/stream/live";
+import { Progress } from "@/requests/Steps";
+import { useLive } from "@/api/live";
 import { openRequests } from "@/tray/data";
 import type { NamespaceRow } from "./data";
 

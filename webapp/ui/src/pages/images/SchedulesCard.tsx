@@ -1,12 +1,12 @@
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
+import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { StateMark } from "@/components/StateMark";
-import { Ago } from "@/pages/pgs/Ago";
-import { CardButton, ImageLink } from "./cells";
-import type { Context } from "./context";
-import { imageQueries, type ImageRow, type ScheduleRow } from "./data";
+import { Ago } from "@/components/Ago";
+import { ImageLink } from "./cells";
+import { type Context, imageQueries, type ImageRow, type ScheduleRow } from "./data";
 import { createSchedule, scheduleActions, targetText } from "./scheduleSheets";
 import { covers, inUnits, isOwned } from "./words";
 

@@ -2,12 +2,12 @@ import { Button } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { Card } from "@/components/Card";
+import { Cut } from "@/components/Cut";
 import { type Column, DataTable } from "@/components/DataTable";
 import { Missing } from "@/components/Missing";
 import { StateMark } from "@/components/StateMark";
-import { Cut, sharedColumns } from "./cells";
-import type { Context } from "./context";
-import { imageQueries, type ImageRow, type SnapshotRow } from "./data";
+import { sharedColumns } from "./cells";
+import { type Context, imageQueries, type ImageRow, type SnapshotRow } from "./data";
 import classes from "./Images.module.css";
 import { snapshotActions } from "./snapshotSheets";
 

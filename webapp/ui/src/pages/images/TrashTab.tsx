@@ -1,17 +1,17 @@
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
+import { command } from "@/api/resources";
 import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
+import { Cut } from "@/components/Cut";
 import { type Column, DataTable } from "@/components/DataTable";
-import type { RowAction } from "@/components/RowMenu";
-import { openForm, openSheet } from "@/components/sheets";
+import { ifOffered, offered, type RowAction } from "@/components/RowMenu";
+import { type BulkItem, type Focus, openBulk, openForm, openSheet } from "@/components/sheets";
 import { StateMark } from "@/components/StateMark";
-import { Ago } from "@/pages/pgs/Ago";
-import { command } from "./actions";
-import { Cut, sharedColumns } from "./cells";
+import { Ago } from "@/components/Ago";
+import { sharedColumns } from "./cells";
 import { FORCE, known } from "./checks";
-import { type Context, type Focus, offered } from "./context";
-import { imageQueries, type TrashRow } from "./data";
+import { type Context, imageQueries, type TrashRow } from "./data";
 import classes from "./Images.module.css";
 import { namespaceOf, refusals } from "./words";
 
@@ -48,7 +48,8 @@ export function TrashTab({ context }: { context: Context }) {
             rowKey={({ id }) => id}
             rowName={nameOf}
             actions={(row) => trashActions(context, row)}
-            empty={t("empty.trash")}
+            bulk={ifOffered((chosen: TrashRow[]) => bulkActions(context, chosen))}
+empty={t("empty.trash")}
           />
         </>
       )}
@@ -76,7 +77,7 @@ function TrashMarks({ context: { t, format }, row }: { context: Context; row: Tr
         </StateMark>
       ))}
       {until && (
-        <StateMark tone="info" icon="clock">
+        <StateMark tone="info" icon="clock" wrap>
           {t("trash.kept", { time: format.full(until) })}
         </StateMark>
       )}
@@ -99,8 +100,32 @@ function trashActions(context: Context, row: TrashRow): RowAction[] {
   ]);
 }
 
+function bulkActions(context: Context, rows: TrashRow[]): RowAction[] {
+  const { t, fsid, format } = context;
+  const item = (verb: "restore" | "purge", row: TrashRow): BulkItem => {
+    const { id, source, snapshots, clones } = row;
+    // Several images in the trash may have had this name.
+    const name = `${nameOf(row)} (${row.image_id})`;
+    const busy = (source === "migration" || (source === "removing" && verb === "restore")) && t(`trash.${source}`);
+    if (verb === "restore") return { name, refusal: busy, action: () => command(fsid, "rbd_trash", id, verb) };
+    const until = keptUntil(row);
+    return {
+      name,
+      refusal: busy || refusals(row, verb)[0] || (clones > 0 && t("purge.clones", { count: clones })) || (until && t("trash.kept", { time: format.full(until) })),
+      checks: known(snapshots > 0 && { key: "snapshots", tone: "warn", text: t("purge.snapshots", { count: snapshots }) }),
+      action: () => command(fsid, "rbd_trash", id, verb, snapshots > 0 ? { snapshots: true } : {}),
+    };
+  };
+  const ask = (verb: "restore" | "purge", returnTo: Focus) =>
+    openBulk({ title: t(`${verb}.many`, { count: rows.length }), text: t(`${verb}.manyText`), button: t(`${verb}.label`), danger: verb === "purge", final: verb === "purge", items: rows.map((row) => item(verb, row)), returnTo });
+  return offered(context, [
+    { key: "restore", label: t("restore.label"), icon: "undo", needs: "update", run: (from) => ask("restore", from) },
+    { key: "purge", label: t("purge.label"), icon: "trash", needs: "delete", run: (from) => ask("purge", from) },
+  ]);
+}
+
 function restore({ fsid, t }: Context, row: TrashRow, returnTo: Focus): void {
-  openForm({
+  openForm<{ name: string }>({
     title: t("restore.title", { image: nameOf(row) }),
     button: t("restore.label"),
     fields: [{ name: "name", label: t("field.name"), required: true }],

@@ -1,25 +1,14 @@
-import { Button } from "@mantine/core";
 import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
 import { PageLink } from "@/app/links";
+import { Cut } from "@/components/Cut";
 import type { Column } from "@/components/DataTable";
 import { StateMark } from "@/components/StateMark";
-import { Icon, type IconName } from "@/icons";
-import { Ago } from "@/pages/pgs/Ago";
-import type { Context, Focus } from "./context";
-import type { ImageRow } from "./data";
+import { Ago } from "@/components/Ago";
+import type { Context, ImageRow } from "./data";
 import classes from "./Images.module.css";
 import { MirrorMark } from "./MirrorCopy";
 import { ownerText } from "./words";
-
-/** One line, cut if it is long; `title` has all of it. */
-export function Cut({ title, part, children = title }: { title: string; part?: "image" | "owner" | "parent"; children?: ReactNode }) {
-  return (
-    <span className={classes.cut} title={title} data-part={part}>
-      {children}
-    </span>
-  );
-}
 
 /** To the image's page, or to its row in the trash. */
 export function ImageLink({ id, name = id, inTrash }: { id: string; name?: string; inTrash?: boolean }) {
@@ -27,14 +16,6 @@ export function ImageLink({ id, name = id, inTrash }: { id: string; name?: strin
     <PageLink page="images" id={inTrash ? undefined : id} search={inTrash ? { tab: "trash", find: id } : undefined}>
       {name}
     </PageLink>
-  );
-}
-
-export function CardButton({ icon, run, children }: { icon: IconName; run: (returnTo: Focus) => void; children: ReactNode }) {
-  return (
-    <Button size="compact-sm" variant="default" leftSection={<Icon name={icon} size={14} />} onClick={(event) => run(event.currentTarget)}>
-      {children}
-    </Button>
   );
 }
 
@@ -103,14 +84,14 @@ type Sized = Pick<ImageRow, "size" | "used_bytes" | "owner" | "snapshots" | "las
 /** Columns of several tables: `field` is for those that the server sorts, `sort` for the others. */
 export function sharedColumns({ t, format }: Context) {
   const bytes = (value: number | null) =>
-    value === null ? <span className="calamari-quiet">{t("unknown")}</span> : <span className={classes.cut}>{format.bytes(value)}</span>;
+    value === null ? <span className="calamari-quiet">{t("unknown")}</span> : format.bytes(value);
   return {
     image: {
       key: "id",
       field: "id",
       title: t("column.image"),
       cell: ({ id }) => (
-        <Cut title={id} part="image">
+        <Cut title={id}>
           <ImageLink id={id} />
         </Cut>
       ),
@@ -130,7 +111,7 @@ export function sharedColumns({ t, format }: Context) {
       field: "owner.name",
       title: t("column.owner"),
       optional: true,
-      cell: (row) => <Cut title={ownerText(row.owner)} part="owner" />,
+      cell: (row) => <Cut title={ownerText(row.owner)} />,
       sort: (row) => ownerText(row.owner),
     } as Column<Pick<Sized, "owner">>,
     snapshots: {
@@ -147,11 +128,7 @@ export function sharedColumns({ t, format }: Context) {
       field: "last_opened",
       title: t("column.opened"),
       optional: true,
-      cell: (row) => (
-        <span className={classes.cut}>
-          <Ago time={row.last_opened} never={t("unknown")} />
-        </span>
-      ),
+      cell: (row) => <Ago time={row.last_opened} never={t("unknown")} />,
       sort: (row) => row.last_opened ?? "",
     } as Column<Pick<Sized, "last_opened">>,
   };

@@ -1,7 +1,6 @@
 import { api } from "@/api/client";
 import type { Check } from "@/components/sheets";
-import type { Context } from "./context";
-import type { ClientRow } from "./data";
+import type { ClientRow, Context } from "./data";
 
 /** The key of the check that calls for `force`. A check that got no answer never does. */
 export const FORCE = "force";

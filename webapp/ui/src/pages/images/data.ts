@@ -1,6 +1,9 @@
+import { useQuery } from "@tanstack/react-query";
+import { useMemo } from "react";
 import { keys } from "@/api/keys";
-import { ApiProblem } from "@/api/problem";
+import { queries } from "@/api/queries";
 import { type Data, read, type Readable, type Row } from "@/api/read";
+import { useStorageContext } from "@/storage/context";
 
 export type ImageRow = Row<"/api/v2/cluster/{fsid}/rbd_image">;
 export type SnapshotRow = Row<"/api/v2/cluster/{fsid}/rbd_snapshot">;
@@ -61,6 +64,11 @@ export const imageQueries = {
   }),
 };
 
-export function isNotFound(error: unknown): boolean {
-  return error instanceof ApiProblem && error.status === 404;
+export type Context = ReturnType<typeof useImageContext>;
+
+export function useImageContext() {
+  const context = useStorageContext("images", "rbd");
+  const namespaces = useQuery(imageQueries.namespaces(context.fsid)).data?.data;
+  const pools = useQuery(queries.pools(context.fsid)).data?.data;
+  return useMemo(() => ({ ...context, namespaces: namespaces ?? [], pools: pools ?? [] }), [context, namespaces, pools]);
 }

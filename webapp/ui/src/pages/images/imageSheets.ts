@@ -1,13 +1,14 @@
-import type { RowAction } from "@/components/RowMenu";
-import { type Check, type FormField, openForm, openSheet, type Parsed, type Sheet } from "@/components/sheets";
+import { type Arguments, command, create, type Creation, type Update, update } from "@/api/resources";
+import { offered, type RowAction } from "@/components/RowMenu";
+import { type Check, type Focus, type FormField, openBulk, openForm, openSheet, type Parsed, type Sheet } from "@/components/sheets";
 import { writeBytes } from "@/format/bytes";
-import { command, create, update } from "./actions";
 import { FORCE, known, notInUse } from "./checks";
-import { type Context, type Focus, offered } from "./context";
-import type { ClientRow, ImageRow, UnusedRow } from "./data";
+import type { ClientRow, Context, ImageRow, UnusedRow } from "./data";
 import { mirroringOffers } from "./mirroringSheets";
 import { createSchedule } from "./scheduleSheets";
 import { namespaceOf, ownerText, refusals } from "./words";
+
+type NewImage = Creation<"rbd_image">;
 
 const FEATURES = ["layering", "exclusive-lock", "object-map", "fast-diff", "deep-flatten", "journaling"];
 const DIRECTIONS = ["", "read_", "write_"] as const;
@@ -36,7 +37,7 @@ export function imageActions(context: Context, image: ImageRow, onRemoved?: () =
 }
 
 /** Of a new image: where it goes, and its name; then `more`; then how it is stored. */
-function newImageFields({ t, namespaces, pools }: Context, ...more: FormField[]): FormField[] {
+function newImageFields({ t, namespaces, pools }: Context, ...more: FormField<NewImage>[]): FormField<NewImage>[] {
   const dataPools = pools.filter(
     ({ type, allow_ec_overwrites: overwrites, applications }) =>
       (type === "replicated" || overwrites) && (applications.length === 0 || applications.includes("rbd")),
@@ -58,19 +59,19 @@ function newImageFields({ t, namespaces, pools }: Context, ...more: FormField[])
   ];
 }
 
-function newImage({ fsid, namespaces }: Context, { pool, features: chosen, ...rest }: Record<string, unknown>) {
+function newImage({ fsid, namespaces }: Context, { pool, features: chosen, ...rest }: NewImage) {
   const place = namespaces.find(({ id }) => id === pool);
   return create(fsid, "rbd_image", {
     pool: place?.pool ?? pool,
     namespace: place?.name || undefined,
     ...rest,
-    features: (chosen as string[]).length > 0 ? chosen : undefined,
+    features: chosen?.length ? chosen : undefined,
   });
 }
 
 export function createImage(context: Context, returnTo: Focus = null, place?: string): void {
   const { t, namespaces } = context;
-  openForm({
+  openForm<NewImage>({
     title: t("create.title"),
     button: t("button.create"),
     fields: newImageFields(context, { name: "size", label: t("column.size"), help: t("field.sizeHelp"), kind: "bytes", required: true }),
@@ -84,21 +85,21 @@ export function createImage(context: Context, returnTo: Focus = null, place?: st
 /** `source` is the id of `image`, or of one of its snapshots. */
 export function createFrom(context: Context, how: "copy" | "clone", source: string, image: ImageRow, returnTo: Focus): void {
   const { t } = context;
-  openForm({
+  openForm<NewImage>({
     title: t(`${how}.title`, { source }),
     text: t(`${how}.text`),
     button: t(`${how}.label`),
     fields: newImageFields(context).map((field) => (field.name === "data_pool" ? { ...field, advanced: !image.data_pool } : field)),
     initial: { pool: namespaceOf(image.id), data_pool: (how === "copy" && image.data_pool) || "" },
     checks: source === image.id ? known(image.locked && { key: "locked", tone: "warn", text: t("copy.locked") }) : undefined,
-    action: (parsed) => newImage(context, { ...parsed, data_pool: parsed.data_pool || (image.data_pool ? null : undefined), [`${how}_of`]: source }),
+    action: (parsed) => newImage(context, { ...parsed, data_pool: parsed.data_pool || (image.data_pool ? null : undefined), ...(how === "copy" ? { copy_of: source } : { clone_of: source }) }),
     headline: ({ pool, name }) => t(`${how}.headline`, { source, image: `${pool}/${name}` }),
     returnTo,
   });
 }
 
 export function createSnapshot({ fsid, t }: Context, { id }: ImageRow, returnTo: Focus): void {
-  openForm({
+  openForm<{ name: string }>({
     title: t("snapshot.title", { image: id }),
     text: t("snapshot.text"),
     button: t("button.create"),
@@ -128,7 +129,7 @@ function resize(context: Context, image: ImageRow, returnTo: Focus): void {
     headline: t("resize.headline", { image: id }),
     returnTo,
   });
-  openForm({
+  openForm<Update<"rbd_image">>({
     title: t("resize.title", { image: id }),
     text: t(may("delete") ? "resize.text" : "resize.onlyLarger", { size: format.bytes(present) }),
     button: t("resize.label"),
@@ -143,7 +144,7 @@ function resize(context: Context, image: ImageRow, returnTo: Focus): void {
 }
 
 function rename({ fsid, t }: Context, { id, name, owner }: ImageRow, returnTo: Focus): void {
-  openForm({
+  openForm<Update<"rbd_image">>({
     title: t("rename.title", { name: id }),
     button: t("rename.label"),
     fields: [{ name: "name", label: t("field.name"), required: true }],
@@ -170,7 +171,7 @@ export function flatten({ fsid, t }: Context, id: string, returnTo: Focus): void
 function features({ fsid, t }: Context, { id, features: present }: ImageRow, returnTo: Focus): void {
   // layering cannot be changed, and deep-flatten can only be disabled.
   const free = FEATURES.filter((one) => one !== "layering" && (one !== "deep-flatten" || present.includes(one)));
-  openForm({
+  openForm<Update<"rbd_image">>({
     title: t("features.title", { image: id }),
     button: t("button.save"),
     fields: [{ name: "features", label: t("column.features"), help: t("features.help"), kind: "checks", options: options(free) }],
@@ -184,7 +185,7 @@ function features({ fsid, t }: Context, { id, features: present }: ImageRow, ret
 
 function qos({ fsid, t }: Context, { id, qos: present }: ImageRow, returnTo: Focus): void {
   const written = (name: string, value: number) => (name.includes("bps") && writeBytes(value)) || String(value);
-  const limits = (changed: Parsed, value: (name: string) => unknown) =>
+  const limits = (changed: Parsed, value: (name: string) => number | null) =>
     update(fsid, "rbd_image", id, { qos: Object.fromEntries(Object.keys(changed).map((name) => [name, value(name)])) });
   openForm({
     title: t("qos.title", { image: id }),
@@ -200,7 +201,7 @@ function qos({ fsid, t }: Context, { id, qos: present }: ImageRow, returnTo: Foc
     })),
     initial: Object.fromEntries(Object.entries(present).map(([name, value]) => [name, written(name, value)])),
     changesOnly: true,
-    action: (parsed) => limits(parsed, (name) => (parsed[name] === "" ? null : parsed[name])),
+    action: (parsed) => limits(parsed, (name) => (parsed[name] === "" ? null : Number(parsed[name]))),
     headline: () => t("qos.headline", { image: id }),
     undo: (parsed) => ({ headline: t("qos.undo", { image: id }), action: limits(parsed, (name) => present[name] ?? null) }),
     returnTo,
@@ -209,7 +210,7 @@ function qos({ fsid, t }: Context, { id, qos: present }: ImageRow, returnTo: Foc
 
 /** Without `key`, it adds one. */
 export function setMetadata({ fsid, t }: Context, { id, metadata }: ImageRow, key: string | null, returnTo: Focus): void {
-  openForm({
+  openForm<{ key?: string; value: string }>({
     title: key === null ? t("metadata.addTitle", { image: id }) : t("metadata.editTitle", { key }),
     button: t("button.save"),
     fields: [
@@ -234,22 +235,58 @@ export function removeMetadata({ fsid, t }: Context, { id }: ImageRow, key: stri
   });
 }
 
-export function moveToTrash(context: Context, image: UnusedRow, returnTo: Focus, onSent?: () => void): void {
-  const { fsid, t, may } = context;
-  const { id, owner, clones, mirroring } = image;
+function trashWarnings({ t }: Context, { owner, clones, mirroring }: UnusedRow): Check[] {
   const warnings: Check[] = [];
   if (owner) warnings.push({ key: "owner", tone: "warn", text: t("check.owner", { owner: ownerText(owner) }) });
   if (clones > 0) warnings.push({ key: "clones", tone: "warn", text: t("check.clones", { count: clones }) });
   if (mirroring) warnings.push({ key: "mirrored", tone: "err", text: t("remove.mirrored") });
+  return warnings;
+}
+
+export function bulkActions(context: Context, images: ImageRow[]): RowAction[] {
+  const { t, fsid } = context;
+  const count = images.length;
+  const snapshot = (returnTo: Focus) =>
+    openBulk({
+      title: t("snapshot.many", { count }),
+      text: t("snapshot.manyText"),
+      button: t("button.create"),
+      input: t("field.name"),
+      items: images.map((image) => ({ name: image.id, refusal: refusals(image, "change")[0], action: (name) => create(fsid, "rbd_snapshot", { image: image.id, name }) })),
+      returnTo,
+    });
+  const trash = (returnTo: Focus) =>
+    openBulk({
+      title: t("remove.many", { count }),
+      text: t("remove.manyText"),
+      button: t("remove.label"),
+      danger: true,
+      items: images.map((image) => ({
+        name: image.id,
+        refusal: refusals(image, "remove")[0],
+        checks: async (signal) => (await notInUse(context, image.id, trashWarnings(context, image))(signal)).map((check) => (check.key === FORCE ? { ...check, text: t("check.open") } : check)),
+        action: () => command(fsid, "rbd_image", image.id, "remove"),
+      })),
+      returnTo,
+    });
+  return offered(context, [
+    { key: "snapshot", label: t("snapshot.label"), icon: "camera", needs: "create", run: snapshot },
+    { key: "remove", label: t("remove.label"), icon: "trash", needs: "delete", run: trash },
+  ]);
+}
+
+export function moveToTrash(context: Context, image: UnusedRow, returnTo: Focus, onSent?: () => void): void {
+  const { fsid, t, may } = context;
+  const { id, mirroring } = image;
   const restore = command(fsid, "rbd_trash", `${namespaceOf(id)}/${image.image_id}`, "restore");
-  openForm({
+  openForm<Arguments<"rbd_image", "remove">>({
     title: t("remove.title", { image: id }),
     text: t("remove.text"),
     button: t("remove.label"),
     danger: true,
     fields: [{ name: "keep_days", label: t("remove.keepDays"), help: t("remove.keepDaysHelp"), kind: "integer", min: 0 }],
     initial: {},
-    checks: notInUse(context, id, warnings),
+    checks: notInUse(context, id, trashWarnings(context, image)),
     typed: image.name,
     action: (parsed) => command(fsid, "rbd_image", id, "remove", parsed),
     forced: (parsed) => command(fsid, "rbd_image", id, "remove", { ...parsed, force: true }),

@@ -1,9 +1,9 @@
 import { api } from "@/api/client";
-import { type Check, type FormField, openForm, openSheet, type Sheet } from "@/components/sheets";
-import { command } from "./actions";
+import { type Arguments, command } from "@/api/resources";
+import type { Offer } from "@/components/RowMenu";
+import { type Check, type Focus, type FormField, openForm, openSheet, type Sheet } from "@/components/sheets";
 import { FORCE, known, notInUse } from "./checks";
-import type { Context, Focus, Offer } from "./context";
-import type { ImageRow } from "./data";
+import type { Context, ImageRow } from "./data";
 import { roundedUp } from "./MirrorCopy";
 import { namespaceOf } from "./words";
 
@@ -14,7 +14,7 @@ type Key = Verb | "mirror_schedule";
 export function mirroringOffers(context: Context, { id, name, mirroring }: ImageRow): Offer[] {
   const { fsid, t, format, namespaces } = context;
   const mode = namespaces.find((namespace) => namespace.id === namespaceOf(id))?.mirroring;
-  const call = (verb: Verb, body?: object) => command(fsid, "rbd_image", id, verb, body);
+  const call = <V extends Verb>(verb: V, body?: Arguments<"rbd_image", V>) => command(fsid, "rbd_image", id, verb, body);
   const sheet = (verb: Key, returnTo: Focus) =>
     ({
       title: t(`${verb}.title`, { image: id }),
@@ -23,14 +23,14 @@ export function mirroringOffers(context: Context, { id, name, mirroring }: Image
       headline: t(`${verb}.headline`, { image: id }),
       returnTo,
     }) satisfies Partial<Sheet>;
-  const forceable = (verb: Verb) => ({ actions: [call(verb)], forced: [call(verb, { force: true })], forcedBy: FORCE, typed: name, danger: true });
+  const forceable = (verb: "disable_mirroring" | "demote") => ({ actions: [call(verb)], forced: [call(verb, { force: true })], forcedBy: FORCE, typed: name, danger: true });
 
-  const minutes: FormField = { name: "interval", label: t("mirroring.interval"), kind: "integer" };
+  const minutes: FormField<{ interval: number }> = { name: "interval", label: t("mirroring.interval"), kind: "integer" };
   const seconds = (count: unknown) => (count === undefined ? undefined : Number(count) * 60);
 
   function enable(from: Focus) {
     const texts = sheet("enable_mirroring", from);
-    openForm({
+    openForm<Arguments<"rbd_image", "enable_mirroring">>({
       ...texts,
       fields: [
         {

@@ -1,9 +1,11 @@
-import type { RowAction } from "@/components/RowMenu";
-import { type FormField, type FormValues, openForm, openSheet, type Parsed } from "@/components/sheets";
-import { create, remove, update } from "./actions";
-import { type Context, type Focus, offered } from "./context";
-import type { ImageRow, ScheduleRow } from "./data";
-import { inUnits, isOwned, readStart, type Unit, UNITS, writeStart } from "./words";
+import { create, remove, type Update, update } from "@/api/resources";
+import { offered, type RowAction } from "@/components/RowMenu";
+import { type Focus, type FormField, type FormValues, openForm, openSheet } from "@/components/sheets";
+import { readStart, writeStart } from "@/format/startTime";
+import type { Context, ImageRow, ScheduleRow } from "./data";
+import { inUnits, isOwned, type Unit, UNITS } from "./words";
+
+type Values = { pool: string; interval: number; unit: Unit; keep: number; start?: string; include_owned?: boolean };
 
 /** Which images a schedule is for, in words. */
 export function targetText({ t }: Context, { image, pool, namespace }: Pick<ScheduleRow, "image" | "pool" | "namespace">): string {
@@ -12,7 +14,7 @@ export function targetText({ t }: Context, { image, pool, namespace }: Pick<Sche
   return namespace ? t("schedule.ofNamespace", { namespace: `${pool}/${namespace}` }) : t("schedule.ofDefault", { pool });
 }
 
-function timingFields({ t }: Context, present: Unit): FormField[] {
+function timingFields({ t }: Context, present: Unit): FormField<Values>[] {
   const units = (Object.keys(UNITS) as Unit[]).filter((unit) => unit !== "seconds" || unit === present).toReversed();
   return [
     { name: "interval", label: t("schedule.interval"), kind: "integer", required: true },
@@ -22,11 +24,11 @@ function timingFields({ t }: Context, present: Unit): FormField[] {
   ];
 }
 
-function ownedField({ t }: Context, shown = true): FormField {
+function ownedField({ t }: Context, shown = true): FormField<Values> {
   return { name: "include_owned", label: t("schedule.includeOwned"), help: t("schedule.includeOwnedHelp"), kind: "switch", when: () => shown };
 }
 
-function timing({ keep, start, include_owned }: Parsed, { interval, unit }: FormValues) {
+function timing({ keep, start, include_owned }: Partial<Values>, { interval, unit }: FormValues) {
   return { interval: Number(interval) * UNITS[unit as Unit], keep, include_owned, start: start === undefined ? undefined : readStart(String(start)) };
 }
 
@@ -39,13 +41,13 @@ export function createSchedule(context: Context, image: ImageRow | null, returnT
     const { pool, namespace } = targets[Number(at)] ?? {};
     return image ? { image: image.id } : { pool, namespace: namespace ?? undefined };
   };
-  openForm({
+  openForm<Values>({
     title: image ? t("schedule.imageTitle", { image: image.id }) : t("schedule.create"),
     text: t(image ? "schedule.text" : "schedule.manyText"),
     button: t("button.create"),
     fields: [...timingFields(context, "days"), { name: "pool", label: t("schedule.target"), kind: "select", options, when: () => !image }, ownedField(context, !image || isOwned(image))],
     initial: { pool: "0", interval: "1", unit: "days", keep: "7", include_owned: false },
-    action: (parsed, values) => create(fsid, "rbd_schedule", { ...targetOf(parsed.pool), ...timing(parsed, values) }),
+    action: (parsed, values) => create(fsid, "rbd_schedule", { ...targetOf(parsed.pool), ...timing(parsed, values), keep: parsed.keep }),
     headline: () => t("schedule.createHeadline"),
     returnTo,
   });
@@ -86,8 +88,8 @@ export function scheduleActions(context: Context, schedule: ScheduleRow): RowAct
 function edit(context: Context, schedule: ScheduleRow, returnTo: Focus): void {
   const { fsid, t, may } = context;
   const { count, unit } = inUnits(schedule.interval);
-  const change = (body: object) => update(fsid, "rbd_schedule", schedule.id, body);
-  openForm({
+  const change = (body: Update<"rbd_schedule">) => update(fsid, "rbd_schedule", schedule.id, body);
+  openForm<Partial<Values>>({
     title: t("schedule.editTitle"),
     text: targetText(context, schedule),
     button: t("button.save"),

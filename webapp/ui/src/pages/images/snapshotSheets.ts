@@ -1,9 +1,8 @@
-import type { RowAction } from "@/components/RowMenu";
-import { openForm, openSheet } from "@/components/sheets";
-import { command, remove, update } from "./actions";
+import { command, remove, type Update, update } from "@/api/resources";
+import { offered, type RowAction } from "@/components/RowMenu";
+import { type Focus, openForm, openSheet } from "@/components/sheets";
 import { FORCE, known, notInUse } from "./checks";
-import { type Context, type Focus, offered } from "./context";
-import type { ImageRow, SnapshotRow } from "./data";
+import type { Context, ImageRow, SnapshotRow } from "./data";
 import { createFrom, createSnapshot } from "./imageSheets";
 
 /** Ceph itself manages all snapshots but the users'. */
@@ -31,7 +30,7 @@ export function snapshotActions(context: Context, image: ImageRow, snapshot: Sna
 }
 
 function rename({ fsid, t }: Context, { id, name }: SnapshotRow, returnTo: Focus): void {
-  openForm({
+  openForm<Update<"rbd_snapshot">>({
     title: t("rename.title", { name: id }),
     button: t("rename.label"),
     fields: [{ name: "name", label: t("field.name"), required: true }],

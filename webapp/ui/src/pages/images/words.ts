@@ -50,17 +50,3 @@ export function inUnits(seconds: number): { count: number; unit: Unit } {
   const unit = (Object.keys(UNITS) as Unit[]).find((each) => seconds % UNITS[each] === 0) ?? "seconds";
   return { count: seconds / UNITS[unit], unit };
 }
-
-/** `2027-01-31 02:00`, or `02:00` of today, in the browser's zone. Any other text is left to the server. */
-export function readStart(text: string, now = new Date()): string {
-  const [, day, hour, minute] = /^(?:(\d{4}-\d\d-\d\d)[ T])?(\d\d?):(\d\d)$/.exec(text) ?? [];
-  if (!hour) return text;
-  const date = day ?? writeStart(now).slice(0, 10);
-  const time = new Date(`${date}T${hour.padStart(2, "0")}:${minute}`);
-  // Date accepts 31 February.
-  return Number.isNaN(time.getTime()) || !writeStart(time).startsWith(date) ? text : time.toISOString();
-}
-
-export function writeStart(time: Date): string {
-  return new Date(time.getTime() - time.getTimezoneOffset() * 60_000).toISOString().slice(0, 16).replace("T", " ");
-}

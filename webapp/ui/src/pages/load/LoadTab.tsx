@@ -5,8 +5,9 @@ import { useTranslation } from "react-i18next";
 import { useFsid } from "@/app/links";
 import { choice, useUrlState } from "@/app/urlState";
 import { Card } from "@/components/Card";
+import { Cut } from "@/components/Cut";
 import { type Column, DataTable } from "@/components/DataTable";
-import { StorageLink } from "@/components/StorageLink";
+import { ObjectLink } from "@/components/ObjectLink";
 import { useFormat } from "@/format/useFormat";
 import { type ConsumerRow, loadQuery, type SourceRow } from "./data";
 import { Sources } from "./Sources";
@@ -37,9 +38,9 @@ export function LoadTab() {
     });
     const client = ({ user, host, path }: ConsumerRow) => [user, host, path].filter(Boolean).join(" · ");
     return [
-      { key: "object", title: t("load.who"), cell: (row) => <StorageLink kind={row.source} id={row.object} />, sort: (row) => row.object },
+      { key: "object", title: t("load.who"), cell: (row) => <Cut title={row.object}><ObjectLink kind={row.source} id={row.object} /></Cut>, sort: (row) => row.object },
       { key: "source", title: t("kind"), cell: (row) => t(`one.${row.source}`), sort: (row) => t(`one.${row.source}`), optional: true },
-      { key: "client", title: t("load.client"), cell: client, sort: client, optional: true },
+      { key: "client", title: t("load.client"), cell: (row) => <Cut title={client(row)} />, sort: client, optional: true },
       figure("ops"),
       figure("bytes"),
       figure("read_ops", { extra: true }),

@@ -7,11 +7,12 @@ import { keys } from "@/api/keys";
 import { useFsid } from "@/app/links";
 import { choice, order, text, useUrlState } from "@/app/urlState";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { Cut } from "@/components/Cut";
+import { type Column, DataTable, serverColumn } from "@/components/DataTable";
 import { Meter } from "@/components/Meter";
 import { Missing } from "@/components/Missing";
 import { StateMark } from "@/components/StateMark";
-import { StorageLink } from "@/components/StorageLink";
+import { ObjectLink } from "@/components/ObjectLink";
 import { useServerList } from "@/components/useServerList";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
@@ -37,12 +38,12 @@ export function QuotasTab() {
   const sampling = useQuery(samplingQuery(fsid));
   const sources = sampling.data?.data;
   const columns = useMemo<Column<QuotaRow>[]>(() => {
-    const column = (field: string, title: string, cell: Column<QuotaRow>["cell"], more?: Partial<Column<QuotaRow>>) => ({ key: field, field, title, cell, optional: true, ...more });
+    const column = serverColumn<QuotaRow>;
     const share = (used: number | null, quota: number | null, write: (value: number) => string) =>
       used !== null && (quota ? t("quotas.of", { used: write(used), quota: write(quota) }) : write(used));
     const signed = (bytes: number | null) => !!bytes && `${bytes < 0 ? "−" : "+"}${format.bytes(Math.abs(bytes))}`;
     return [
-      column("object", t("quotas.name"), (row) => <StorageLink kind={row.kind} id={row.object} />, { optional: false }),
+      column("object", t("quotas.name"), (row) => <Cut title={row.object}><ObjectLink kind={row.kind} id={row.object} /></Cut>, { optional: false }),
       column("kind", t("kind"), (row) => t(`one.${row.kind}`)),
       column("fill", t("quotas.fill"), ({ fill }) => fill !== null && <Meter ratio={fill} label={format.percent(fill)} warn={0.9} full={1} />, { optional: false }),
       column("used_bytes", t("quotas.bytes"), (row) => share(row.used_bytes, row.quota_bytes, format.bytes), { end: true }),
@@ -87,7 +88,7 @@ export function QuotasTab() {
 function Forecast({ row: { forecast, days_until_full: days } }: { row: QuotaRow }) {
   const { t } = useTranslation("load");
   if (forecast === "full") return <StateMark tone="err" icon="error">{t("forecast.full")}</StateMark>;
-  if (forecast !== "growing") return <span className="calamari-quiet">{t(`forecast.${forecast}`)}</span>;
+  if (forecast !== "growing") return <span className="calamari-quiet"><Cut title={t(`forecast.${forecast}`)} /></span>;
   const count = Math.floor(days ?? 0);
   const words = count ? t("forecast.days", { count }) : t("forecast.today");
   return count < SOON ? <StateMark tone="warn" icon="warning">{words}</StateMark> : words;
@@ -95,6 +96,6 @@ function Forecast({ row: { forecast, days_until_full: days } }: { row: QuotaRow 
 
 function SampleAge({ row: { measured_at: at, stale } }: { row: QuotaRow }) {
   const { t } = useTranslation("load");
-  const age = useFormat().age(at, useNow());
+  const age = useTranslation().t("ago", { age: useFormat().age(at, useNow()) });
   return stale ? <StateMark tone="warn" icon="clock">{t("quotas.stale", { age })}</StateMark> : age;
 }

@@ -1,14 +1,13 @@
 import { Button } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import { useFsid } from "@/app/links";
+import { Ago } from "@/components/Ago";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { openSheet } from "@/components/sheets";
 import { StateMark } from "@/components/StateMark";
 import { useCan } from "@/components/useCan";
-import { useFormat } from "@/format/useFormat";
-import { useNow } from "@/format/useNow";
-import { setOption, switchModule } from "../configuration/actions";
+import { setOption, switchModule } from "@/api/configuration";
 import type { SamplingRow, SourceRow } from "./data";
 
 const MARKS = {
@@ -26,13 +25,12 @@ type Source = (SourceRow | SamplingRow) & Partial<Pick<SourceRow, "fix">>;
 /** Where the rows above come from, and which are missing. */
 export function Sources({ sources }: { sources: Source[] }) {
   const { t } = useTranslation("load");
-  const format = useFormat();
-  const now = useNow();
+  
   const columns: Column<Source>[] = [
     { key: "id", title: t("kind"), cell: ({ id }) => t(`many.${id}`) },
     { key: "state", title: t("sources.state"), cell: ({ state }) => <StateMark {...MARKS[state]}>{t(`state.${state}`)}</StateMark> },
     { key: "message", title: t("sources.detail"), cell: ({ message }) => <span className="calamari-break">{message}</span> },
-    { key: "age", title: t("age"), cell: ({ measured_at: at }) => at && format.age(at, now), end: true, optional: true },
+    { key: "age", title: t("age"), cell: ({ measured_at: at }) => at && <Ago time={at} never="" />, end: true, optional: true },
     { key: "fix", title: t("sources.fix"), titleHidden: true, cell: ({ fix }) => fix && <Fix fix={fix} />, end: true },
   ];
   return (

@@ -6,6 +6,7 @@ export const page = definePage({
   position: 70,
   icon: "load",
   scope: "cluster",
+  reads: ["rbd", "cephfs", "s3", "pool"],
   goKey: "w",
   load: () => import("./LoadPage"),
 });

@@ -1,24 +1,31 @@
-import { Button, Text } from "@mantine/core";
+import { Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { PageLink, useFsid } from "@/app/links";
+import { text, useUrlState } from "@/app/urlState";
+import { CardButton, NewButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
+import { Cut } from "@/components/Cut";
 import { type Column, DataTable } from "@/components/DataTable";
 import { Dialog } from "@/components/Dialog";
 import { CodeBlock } from "@/components/Equivalent";
 import { Facts } from "@/components/Facts";
+import { DirectoryLink, HostLink, ObjectLink } from "@/components/ObjectLink";
 import { Page } from "@/components/Page";
-import type { RowAction } from "@/components/RowMenu";
+import { ifOffered, offered, type RowAction } from "@/components/RowMenu";
+import type { Focus } from "@/components/sheets";
 import { StateMark } from "@/components/StateMark";
 import { useCan } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
-import { Icon } from "@/icons";
-import { Cut } from "@/pages/images/cells";
+import { useStorageContext } from "@/storage/context";
 import { type ClusterRow, type ExportRow, nfsQueries } from "./data";
 import { Rules, ruleTexts, securityText } from "./Rules";
 import { useNfsSheets } from "./sheets";
+
+const SEARCH = { filesystem: text() };
+type Opened = { row: ExportRow; returnTo: Focus };
 
 export default function NfsPage() {
   const { t } = useTranslation("nfs");
@@ -35,9 +42,9 @@ export default function NfsPage() {
       actions={
         can("nfs", "create") &&
         !!known?.length && (
-          <Button size="xs" leftSection={<Icon name="plus" size={14} />} onClick={(event) => void sheets.create(known, event.currentTarget)}>
+          <NewButton run={(from) => void sheets.create(known, from)}>
             {t("create.title")}
-          </Button>
+          </NewButton>
         )
       }
     >
@@ -71,8 +78,10 @@ function Gateways({ cluster: { gateways } }: { cluster: ClusterRow }) {
   if (gateways.length === 0) return <span className="calamari-quiet">{t("gateways.unknown")}</span>;
   return gateways.map(({ host, address, port, state, checked }) => (
     <div key={`${host}:${port}`}>
-      <StateMark tone={state === "running" ? "ok" : "warn"} icon={state === "running" ? "ok" : "warning"}>
-        {t(state === "running" ? "gateways.running" : state === "unknown" ? "gateways.stateUnknown" : "gateways.notRunning", { host, address, port })}
+      <StateMark tone={state === "running" ? "ok" : "warn"} icon={state === "running" ? "ok" : "warning"} wrap>
+        <span>
+<HostLink name={host} /> {t(state === "running" ? "gateways.running" : state === "unknown" ? "gateways.stateUnknown" : "gateways.notRunning", { address, port })}
+</span>
       </StateMark>
       {checked && <div className="calamari-quiet">{t("gateways.checked", { age: format.age(checked, now) })}</div>}
     </div>
@@ -80,20 +89,20 @@ function Gateways({ cluster: { gateways } }: { cluster: ClusterRow }) {
 }
 
 function Exports({ fsid, rows, clusters }: { fsid: string; rows: ExportRow[]; clusters: ClusterRow[] }) {
-  const { t } = useTranslation("nfs");
-  const can = useCan();
+  const context = useStorageContext("nfs", "nfs");
+  const { t } = context;
   const sheets = useNfsSheets(fsid);
-  const columns = useColumns();
-  const [opened, setOpened] = useState<{ row: ExportRow; returnTo: HTMLElement | null } | null>(null);
+  const [opened, setOpened] = useState<Opened | null>(null);
+  const columns = useColumns(setOpened, rows.some(({ security }) => security.some((type) => type.startsWith("krb5"))));
+  const [{ filesystem }, set] = useUrlState(SEARCH);
 
   function actions(row: ExportRow): RowAction[] {
-    const offered: [boolean, RowAction][] = [
-      [true, { key: "mount", label: t("mount.menu"), icon: "copy", run: (returnTo) => setOpened({ row, returnTo }) }],
-      [can("nfs", "update"), { key: "edit", label: t("edit.menu"), icon: "edit", run: (from) => (row.custom_rules ? sheets.adjust : sheets.edit)(row, from) }],
-      [can("nfs", "update") && row.custom_rules, { key: "replace", label: t("replace.menu"), icon: "edit", run: (from) => sheets.replace(row, from) }],
-      [can("nfs", "delete"), { key: "remove", label: t("remove.button"), icon: "trash", danger: true, run: (from) => sheets.remove(row, from) }],
-    ];
-    return offered.filter(([allowed]) => allowed).map(([, action]) => action);
+    return offered(context, [
+      { key: "mount", label: t("mount.menu"), icon: "copy", run: (returnTo) => setOpened({ row, returnTo }) },
+      { key: "edit", label: t("edit.menu"), icon: "edit", needs: "update", run: (from) => (row.custom_rules ? sheets.adjust : sheets.edit)(row, from) },
+      { key: "replace", label: t("replace.menu"), icon: "edit", needs: "update", when: row.custom_rules, run: (from) => sheets.replace(row, from) },
+      { key: "remove", label: t("remove.button"), icon: "trash", danger: true, needs: "delete", run: (from) => sheets.remove(row, from) },
+    ]);
   }
 
   const hasAddress = clusters.some(({ id, gateways }) => id === opened?.row.nfs_cluster && gateways.length > 0);
@@ -103,8 +112,10 @@ function Exports({ fsid, rows, clusters }: { fsid: string; rows: ExportRow[]; cl
         main="nfs"
         caption={t("caption")}
         columns={columns}
-        rows={rows}
-        rowKey={({ id }) => id}
+        rows={filesystem ? rows.filter((row) => row.filesystem === filesystem) : rows}
+toolbar={filesystem && <CardButton icon="cancel" run={() => set({ filesystem: "" })}>{t("onlyOf", { name: filesystem })}</CardButton>}
+bulk={ifOffered((chosen: ExportRow[]) => offered(context, [{ key: "remove", label: t("remove.button"), icon: "trash", needs: "delete", run: (from) => sheets.removeAll(chosen, from) }]))}
+rowKey={({ id }) => id}
         rowName={(row) => row.pseudo_path}
         onOpen={(row) => setOpened({ row, returnTo: null })}
         actions={actions}
@@ -123,18 +134,18 @@ function Exports({ fsid, rows, clusters }: { fsid: string; rows: ExportRow[]; cl
   );
 }
 
-function useColumns(): Column<ExportRow>[] {
+function useColumns(open: (opened: Opened) => void, kerberos: boolean): Column<ExportRow>[] {
   const { t } = useTranslation("nfs");
   return useMemo(() => {
     const source = ({ subvolume, filesystem, path, bucket, s3_user: user }: ExportRow) => {
       if (filesystem) return subvolume ? t("of.subvolume", { name: subvolume }) : `${filesystem}:${path}`;
       return bucket ? t("of.bucket", { name: bucket }) : t("of.user", { name: user });
     };
-    const plain = (key: string, title: string, text: (row: ExportRow) => string, more?: Partial<Column<ExportRow>>) => ({
+    const plain = (key: string, title: string, words: (row: ExportRow) => string, more?: Partial<Column<ExportRow>>) => ({
       key,
       title,
-      cell: (row: ExportRow) => <Cut title={text(row)} />,
-      sort: text,
+      cell: (row: ExportRow) => <Cut title={words(row)} />,
+sort: words,
       optional: true,
       ...more,
     });
@@ -146,19 +157,30 @@ function useColumns(): Column<ExportRow>[] {
     };
     return [
       plain("pseudo_path", t("column.pseudoPath"), (row) => row.pseudo_path, { optional: false }),
-      plain("source", t("column.source"), source),
+      plain("source", t("column.source"), source, {
+        cell: (row) => (
+          <Cut title={source(row)}>
+            {row.filesystem && !row.subvolume ? (
+              <DirectoryLink filesystem={row.filesystem} path={row.path ?? "/"} />
+            ) : (
+              <ObjectLink kind={row.subvolume ? "subvolume" : row.bucket ? "bucket" : "s3_user"} id={row.subvolume ?? row.bucket ?? row.s3_user}>{source(row)}</ObjectLink>
+            )}
+          </Cut>
+        ),
+      }),
       plain("clients", t("column.clients"), clients, {
         optional: false,
         cell: (row) => {
-          const text = <Cut title={clients(row)} />;
-          return row.public || isUnenforced(row) ? <StateMark tone="warn" icon="warning">{text}</StateMark> : text;
+          const cut = <Cut title={clients(row)} />;
+return row.public || isUnenforced(row) ? <StateMark tone="warn" icon="warning">{cut}</StateMark> : cut;
         },
       }),
       plain("access", t("column.access"), (row) => t(row.custom_rules ? "rules.each" : row.read_only ? "access.readOnly" : "access.readWrite")),
       plain("squash", t("column.squash"), (row) => t(row.custom_rules ? "rules.each" : `squash.${row.squash}`)),
-      plain("security", t("column.security"), (row) => securityText(row, t)),
+      plain("security", t("column.security"), (row) => securityText(row, t), { extra: !kerberos }),
       plain("cluster", t("column.cluster"), (row) => row.nfs_cluster),
       plain("id", t("column.id"), (row) => row.id, { extra: true }),
+      { key: "mount", title: t("mount.menu"), titleHidden: true, optional: true, cell: (row) => <CardButton run={(returnTo) => open({ row, returnTo })}>{t("mount.button")}</CardButton> },
     ];
-  }, [t]);
+  }, [t, open, kerberos]);
 }

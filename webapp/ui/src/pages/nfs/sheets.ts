@@ -2,12 +2,13 @@ import { createElement, useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { action } from "@/api/action";
 import { api } from "@/api/client";
+import type { Creation, Update } from "@/api/resources";
 import type { Page } from "@/api/types";
-import { type FormField, type FormValues, openForm, openSheet } from "@/components/sheets";
+import { type Focus, type FormField, type FormValues, openBulk, openForm, openSheet } from "@/components/sheets";
 import type { ClusterRow, ExportRow } from "./data";
 import { Rules } from "./Rules";
 
-type Focus = HTMLElement | null;
+type Access = Pick<Update<"nfs_export">, "clients" | "squash" | "read_only">;
 
 const SOURCES = ["subvolume", "filesystem", "bucket"] as const;
 const SQUASH = ["none", "root", "root_id", "all"] as const;
@@ -24,17 +25,17 @@ async function idsOf(fsid: string, resource: (typeof SOURCES)[number]): Promise<
 export function useNfsSheets(fsid: string) {
   const { t } = useTranslation("nfs");
   return useMemo(() => {
-    const clients: FormField = { name: "clients", label: t("column.clients"), kind: "words", help: t("field.clientsHelp"), placeholder: "10.0.0.0/24, 10.0.1.5" };
+    const clients: FormField<Pick<Access, "clients">> = { name: "clients", label: t("column.clients"), kind: "words", help: t("field.clientsHelp"), placeholder: "10.0.0.0/24, 10.0.1.5" };
     const squashing = SQUASH.map((value) => ({ value, label: t(`squash.${value}`) }));
-    const squash: FormField = { name: "squash", label: t("column.squash"), kind: "select", help: t("field.squashHelp"), options: squashing };
-    const readOnly: FormField = { name: "read_only", label: t("access.readOnly"), kind: "switch" };
+    const squash: FormField<Pick<Access, "squash">> = { name: "squash", label: t("column.squash"), kind: "select", help: t("field.squashHelp"), options: squashing };
+    const readOnly: FormField<Pick<Access, "read_only">> = { name: "read_only", label: t("access.readOnly"), kind: "switch" };
     const access = [clients, squash, readOnly];
 
     const create = async (clusters: ClusterRow[], returnTo: Focus) => {
       const [subvolume, filesystem] = await Promise.all([idsOf(fsid, "subvolume"), idsOf(fsid, "filesystem")]);
       const suggestions = { subvolume, filesystem, bucket: [] };
       const of = (kind: string) => (values: FormValues) => values["source"] === kind;
-      openForm({
+      openForm<Creation<"nfs_export"> & { source: string }>({
         title: t("create.title"),
         button: t("create.button"),
         fields: [
@@ -46,13 +47,13 @@ export function useNfsSheets(fsid: string) {
           ...access,
         ],
         initial: { nfs_cluster: clusters[0]?.id ?? "", source: subvolume.length > 0 ? "subvolume" : "filesystem", filesystem: filesystem[0] ?? "", path: "/", squash: "none", read_only: false },
-        action: ({ source: _source, ...body }) => action("post", "/api/v2/cluster/{fsid}/nfs_export", { params: { fsid }, body: body as never }),
+        action: ({ source: _source, ...body }) => action("post", "/api/v2/cluster/{fsid}/nfs_export", { params: { fsid }, body: body }),
         headline: ({ pseudo_path: name }) => t("create.headline", { name }),
         returnTo,
       });
     };
 
-    const patch = ({ id }: ExportRow, body: object) => action("patch", "/api/v2/cluster/{fsid}/nfs_export/{id}", { params: { fsid, id }, body });
+    const patch = ({ id }: ExportRow, body: Update<"nfs_export">) => action("patch", "/api/v2/cluster/{fsid}/nfs_export/{id}", { params: { fsid, id }, body });
     const changing = (row: ExportRow, returnTo: Focus, note?: string) => ({
       title: t("edit.title", { name: row.pseudo_path }),
       text: createElement(Rules, { row, note: [note, row.s3_user && t("edit.restarts")].filter(Boolean).join(" ") }),
@@ -63,7 +64,7 @@ export function useNfsSheets(fsid: string) {
     });
 
     const edit = (row: ExportRow, returnTo: Focus) =>
-      openForm({
+      openForm<Access>({
         ...changing(row, returnTo),
         fields: access,
         initial: { clients: row.clients.join(", "), squash: row.squash, read_only: row.read_only },
@@ -74,7 +75,7 @@ export function useNfsSheets(fsid: string) {
     const adjust = (row: ExportRow, returnTo: Focus) => {
       const keep = { value: "", label: t("rules.each") };
       const other = { value: "other", label: t(row.read_only ? "access.readWrite" : "access.readOnly") };
-      openForm({
+      openForm<Pick<Access, "squash"> & { read_only?: string }>({
         ...changing(row, returnTo, t("edit.custom")),
         fields: [
           { name: "read_only", label: t("column.access"), kind: "select", options: [keep, other] },
@@ -86,12 +87,12 @@ export function useNfsSheets(fsid: string) {
     };
 
     const replace = (row: ExportRow, returnTo: Focus) =>
-      openForm({
+      openForm<Omit<Access, "clients"> & { clients?: string }>({
         ...changing(row, returnTo, t("replace.text")),
         title: t("replace.title", { name: row.pseudo_path }),
         fields: [{ ...clients, kind: "text", required: true, help: t("replace.clientsHelp") }, squash, readOnly],
         initial: { clients: "", squash: "all", read_only: true },
-        action: ({ clients: typed }, values) => patch(row, { ...values, clients: typed === "*" ? [] : (String(typed).match(/[^\s,]+/g) ?? [typed]), custom_rules: false }),
+        action: ({ clients: typed = "" }, values) => patch(row, { squash: SQUASH.find((one) => one === values.squash), read_only: values.read_only === true, clients: typed === "*" ? [] : (typed.match(/[^\s,]+/g) ?? [typed]), custom_rules: false }),
       });
 
     const remove = ({ id, pseudo_path: name }: ExportRow, returnTo: Focus) =>
@@ -104,6 +105,16 @@ export function useNfsSheets(fsid: string) {
         returnTo,
       });
 
-    return { create, edit, adjust, replace, remove };
+    const removeAll = (rows: ExportRow[], returnTo: Focus) =>
+      openBulk({
+        title: t("remove.many", { count: rows.length }),
+        text: t("remove.manyText"),
+        button: t("remove.button"),
+        danger: true,
+        items: rows.map(({ id, pseudo_path: path, nfs_cluster: cluster }) => ({ name: `${cluster}:${path}`, action: () => action("delete", "/api/v2/cluster/{fsid}/nfs_export/{id}", { params: { fsid, id } }) })),
+        returnTo,
+      });
+
+    return { create, edit, adjust, replace, remove, removeAll };
   }, [fsid, t]);
 }

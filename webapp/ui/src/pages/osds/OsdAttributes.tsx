@@ -6,6 +6,7 @@ import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
 import { Facts } from "@/components/Facts";
 import { Meter } from "@/components/Meter";
+import { Links, PoolLink } from "@/components/ObjectLink";
 import { useFormat } from "@/format/useFormat";
 import { ancestors, crushTree } from "@/maps/crushTree";
 import { osdQueries } from "./data";
@@ -52,7 +53,7 @@ export function OsdAttributes({ fsid, osd }: { fsid: string; osd: OsdRow }) {
             { label: t("column.weight"), value: osd.crush_weight !== null && format.number(osd.crush_weight ?? 0) },
             { label: t("column.reweight"), value: format.number(osd.reweight ?? 0) },
             { label: t("column.affinity"), value: format.number(osd.primary_affinity ?? 1) },
-            { label: t("fact.pools"), value: used?.join(", ") },
+            { label: t("fact.pools"), value: used?.length ? <Links names={used} as={PoolLink} /> : null },
             { label: t("column.address"), value: osd.public_addr },
             { label: t("fact.clusterAddress"), value: osd.cluster_addr },
             { label: t("column.uuid"), value: osd.uuid },

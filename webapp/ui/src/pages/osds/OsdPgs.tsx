@@ -5,6 +5,7 @@ import type { Row } from "@/api/read";
 import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
+import { ObjectLink } from "@/components/ObjectLink";
 import { OsdSet, PgState } from "@/components/PgState";
 import { useServerList } from "@/components/useServerList";
 
@@ -18,7 +19,7 @@ export function OsdPgs({ fsid, id }: { fsid: string; id: number }) {
   const columns = useMemo<Column<PgRow>[]>(
     () => [
       { key: "id", title: t("pg.id"), cell: (pg) => <PageLink page="pgs" id={pg.id}>{pg.id}</PageLink> },
-      { key: "pool", title: t("pg.pool"), cell: (pg) => pg.pool },
+      { key: "pool", title: t("pg.pool"), cell: (pg) => <ObjectLink kind="pool" id={pg.id.split(".")[0]}>{pg.pool}</ObjectLink> },
       { key: "state", title: t("pg.state"), cell: (pg) => <PgState state={pg.state} /> },
       { key: "primary", title: t("pg.primary"), cell: (pg) => (pg.acting_primary === id ? t("yes", { ns: "common" }) : t("no", { ns: "common" })) },
       { key: "acting", title: t("pg.acting"), cell: (pg) => <OsdSet osds={pg.acting} primary={pg.acting_primary} none={t("none", { ns: "common" })} /> },
@@ -27,7 +28,7 @@ export function OsdPgs({ fsid, id }: { fsid: string; id: number }) {
     [t, id],
   );
   return (
-    <Card title={t("tab.pgs")} query={query as never} lines={8}>
+    <Card title={t("tab.pgs")} query={query} lines={8}>
       {() => (
         <DataTable
           caption={t("pg.caption")}

@@ -4,8 +4,10 @@ import { type ReactNode, useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import type { OsdRow } from "@/api/types";
 import { PageLink } from "@/app/links";
+import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { Facts } from "@/components/Facts";
+import type { Focus } from "@/components/sheets";
 import { StateMark } from "@/components/StateMark";
 import { useCan } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
@@ -76,9 +78,9 @@ function Begin({ fsid, osd, sheets }: Omit<Props, "managed"> & { sheets: Sheets 
             {t("removal.replace.button")}
           </Button>
           {!osd.destroyed && (
-            <Button size="compact-sm" variant="default" onClick={(event) => sheets.remove(event.currentTarget)}>
+            <CardButton run={(from) => sheets.remove(from)}>
               {t("removal.remove.action")}
-            </Button>
+            </CardButton>
           )}
         </div>
       )}
@@ -102,11 +104,11 @@ function Now({ fsid, stage, removal, host, sheets }: NowProps) {
   const open = useQuery(openRequests(fsid)).data?.data.results;
   const busy = open?.filter(({ state, object_id: about }) => state !== "complete" && (about === name || about === String(removal.osd)));
 
-  const button = (label: string, run: (from: HTMLElement) => void) =>
+  const button = (label: string, run: (from: Focus) => void) =>
     can("orchestrator", "update") && (
-      <Button size="compact-sm" variant="default" onClick={(event) => run(event.currentTarget)}>
+      <CardButton run={run}>
         {label}
-      </Button>
+      </CardButton>
     );
   const ways: Record<Stage, ReactNode> = {
     empty: (
@@ -157,9 +159,9 @@ function Swap({ fsid, removal, host, sheets }: Omit<NowProps, "stage">) {
         ]}
       />
       {old && can("orchestrator", "update") && (
-        <Button size="compact-sm" variant="default" onClick={(event) => sheets.light(removal, event.currentTarget)}>
+        <CardButton run={(from) => sheets.light(removal, from)}>
           {t("disk.light.on")}
-        </Button>
+        </CardButton>
       )}
       {offered.length > 0 && (
         <>

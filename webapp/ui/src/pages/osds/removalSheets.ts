@@ -2,13 +2,11 @@ import type { TFunction } from "i18next";
 import { osdAction } from "@/api/actions";
 import { safeToDestroy } from "@/api/checks";
 import { impactOf } from "@/api/impact";
+import { command } from "@/api/resources";
 import type { OsdRow } from "@/api/types";
-import { openForm, openSheet } from "@/components/sheets";
+import { type Focus, openForm, openSheet } from "@/components/sheets";
 import { changeRemoval, keepOsd, removeOsd, switchLight } from "@/orchestrator/actions";
 import { type DiskRow, diskId, type Removal } from "@/orchestrator/data";
-import { osdCommand } from "./actions";
-
-type Focus = HTMLElement | null;
 
 /** Disk replacement and OSD removal on a managed host. */
 export function removalSheets(fsid: string, osd: Pick<OsdRow, "id" | "destroyed">, t: TFunction<"orchestrator">) {
@@ -76,8 +74,8 @@ export function removalSheets(fsid: string, osd: Pick<OsdRow, "id" | "destroyed"
     /** No new disk will come: purge the OSD id too. */
     giveUp: (returnTo: Focus) =>
       openSheet({
-        actions: [keepOsd(fsid, id), osdCommand(fsid, id, "purge")],
-        forced: [keepOsd(fsid, id), osdCommand(fsid, id, "purge", { force: true })],
+        actions: [keepOsd(fsid, id), command(fsid, "osd", id, "purge")],
+        forced: [keepOsd(fsid, id), command(fsid, "osd", id, "purge", { force: true })],
         title: t("removal.giveUp.title", { osd: name }),
         text: t("removal.giveUp.text", { osd: name }),
         button: t("removal.giveUp.button"),

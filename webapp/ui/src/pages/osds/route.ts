@@ -8,6 +8,7 @@ export const page = definePage({
   position: 20,
   icon: "osds",
   scope: "cluster",
+  reads: ["osd"],
   goKey: "o",
   load: () => import("./OsdsPage"),
   below: { $id: () => import("./OsdPage") },

@@ -2,21 +2,21 @@ import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { osdAction, type OsdVerb, together } from "@/api/actions";
 import { okToStop, safeToDestroy } from "@/api/checks";
+import { command, type Update } from "@/api/resources";
 import type { OsdRow } from "@/api/types";
 import { formerly } from "@/components/forms";
 import type { RowAction } from "@/components/RowMenu";
-import { closeSheet, openForm, openSheet } from "@/components/sheets";
+import { closeSheet, type Focus, openForm, openSheet } from "@/components/sheets";
 import { type Can, useCan } from "@/components/useCan";
-import { editOsd, type Ending, ENDINGS, osdCommand, type Scrub, SCRUBS } from "./actions";
+import { editOsd, type Ending, ENDINGS, type Scrub, SCRUBS } from "./actions";
 
 type Osd = Pick<OsdRow, "id" | "up" | "in" | "reweight" | "crush_weight" | "device_class" | "primary_affinity" | "destroyed">;
-type Focus = HTMLElement | null;
 
 const UNDO: Partial<Record<OsdVerb, OsdVerb>> = { in: "out", out: "in" };
 
 /** Those that the signed-in user may run: removing an OSD needs the delete permission. */
 function permitted(actions: RowAction[], can: Can): RowAction[] {
-  const ending = ({ key }: RowAction) => ENDINGS.some((command) => command === key);
+  const ending = ({ key }: RowAction) => ENDINGS.some((verb) => verb === key);
   return actions.filter((one) => can("osd", ending(one) ? "delete" : "update"));
 }
 
@@ -64,32 +64,32 @@ export function useOsdSheets(fsid: string) {
       });
     };
 
-    const scrub = (osds: readonly Osd[], command: Scrub, returnTo: Focus = null) => {
+    const scrub = (osds: readonly Osd[], verb: Scrub, returnTo: Focus = null) => {
       const osd = nameOf(osds);
       openSheet({
-        actions: osds.map((one) => osdCommand(fsid, idOf(one), command)),
-        title: t(`scrub.${command}.title`, { osd }),
-        text: t(`scrub.${command}.text`),
-        button: t(`scrub.${command}.button`),
-        headline: t(`scrub.${command}.headline`, { osd }),
+        actions: osds.map((one) => command(fsid, "osd", idOf(one), verb)),
+        title: t(`scrub.${verb}.title`, { osd }),
+        text: t(`scrub.${verb}.text`),
+        button: t(`scrub.${verb}.button`),
+        headline: t(`scrub.${verb}.headline`, { osd }),
         returnTo,
       });
     };
 
-    const end = (one: Osd, command: Ending, returnTo: Focus = null, onSent?: () => void) => {
+    const end = (one: Osd, verb: Ending, returnTo: Focus = null, onSent?: () => void) => {
       const osd = nameOf([one]);
       openSheet({
-        actions: [osdCommand(fsid, idOf(one), command, command === "lost" ? { confirm: true } : {})],
-        forced: command === "lost" ? undefined : [osdCommand(fsid, idOf(one), command, { force: true })],
-        title: t(`end.${command}.title`, { osd }),
-        text: t(`end.${command}.text`),
-        button: t(`end.${command}.button`),
-        headline: t(`end.${command}.headline`, { osd }),
+        actions: [verb === "lost" ? command(fsid, "osd", idOf(one), verb, { confirm: true }) : command(fsid, "osd", idOf(one), verb)],
+        forced: verb === "lost" ? undefined : [command(fsid, "osd", idOf(one), verb, { force: true })],
+        title: t(`end.${verb}.title`, { osd }),
+        text: t(`end.${verb}.text`),
+        button: t(`end.${verb}.button`),
+        headline: t(`end.${verb}.headline`, { osd }),
         danger: true,
         checks: safeToDestroy(fsid, [idOf(one)]),
-        moves: command === "lost" ? undefined : fsid,
+        moves: verb === "lost" ? undefined : fsid,
         typed: osd,
-        always: command !== "destroy",
+        always: verb !== "destroy",
         alternatives: one.in
           ? [
               {
@@ -109,7 +109,7 @@ export function useOsdSheets(fsid: string) {
 
     const edit = (one: Osd, returnTo: Focus = null) => {
       const osd = nameOf([one]);
-      openForm({
+      openForm<Update<"osd">>({
         title: t("edit.title", { osd }),
         text: t("edit.text"),
         button: t("edit.button"),
@@ -146,18 +146,18 @@ export function useOsdSheets(fsid: string) {
           ]),
       ...(one.up
         ? [
-            ...SCRUBS.map((command) => ({
-              key: command,
-              label: t(`scrub.${command}.action`),
-              run: (from: Focus) => scrub([one], command, from),
+            ...SCRUBS.map((verb) => ({
+              key: verb,
+              label: t(`scrub.${verb}.action`),
+              run: (from: Focus) => scrub([one], verb, from),
             })),
             { key: "down", label: t("mark.down.action"), danger: true, run: (from: Focus) => mark([one], "down", from) },
           ]
-        : (one.destroyed ? (["purge"] as const) : ENDINGS).map((command) => ({
-            key: command,
-            label: t(`end.${command}.action`),
+        : (one.destroyed ? (["purge"] as const) : ENDINGS).map((verb) => ({
+            key: verb,
+            label: t(`end.${verb}.action`),
             danger: true,
-            run: (from: Focus) => end(one, command, from, command === "purge" ? onGone : undefined),
+            run: (from: Focus) => end(one, verb, from, verb === "purge" ? onGone : undefined),
           }))),
     ];
 

@@ -1,13 +1,14 @@
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { type ForecastBody, metrics } from "@/api/metrics";
+import { type Status, statusQuery } from "@/api/status";
 import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
 import { Meter } from "@/components/Meter";
 import { problemText } from "@/components/problemText";
 import { StateMark, type Tone } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
-import { overview, type Status } from "./data";
+import { overview } from "./data";
 import classes from "./Overview.module.css";
 
 const NEARFULL = 0.85;
@@ -23,7 +24,7 @@ export function CapacityCard({ fsid }: { fsid: string }) {
   const { t } = useTranslation("overview");
   const format = useFormat();
   const query = useQuery(overview.space(fsid));
-  const status = useQuery(overview.status(fsid)).data?.data as unknown as Status | undefined;
+  const status = useQuery(statusQuery(fsid)).data?.data as unknown as Status | undefined;
   const forecast = useQuery(metrics.forecast(fsid));
   const known = forecast.data?.data;
   const nearfull = known?.nearfull_ratio || NEARFULL;

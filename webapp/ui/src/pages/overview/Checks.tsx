@@ -5,11 +5,11 @@ import { StateMark } from "@/components/StateMark";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
-import { Consequences } from "@/pages/health/Consequences";
-import type { Incident } from "@/pages/health/data";
-import { EndMaintenance, Summary } from "@/pages/health/maintenance";
-import { Objects } from "@/pages/health/Objects";
-import { useMuteSheets } from "@/pages/health/sheets";
+import { Consequences } from "@/health/Consequences";
+import type { Incident } from "@/health/data";
+import { EndMaintenance, Summary } from "@/health/maintenance";
+import { Objects } from "@/health/Objects";
+import { useMuteSheets } from "@/health/sheets";
 import classes from "./Overview.module.css";
 
 /** More than this many are counted, not named: a full cluster has thousands of them. */

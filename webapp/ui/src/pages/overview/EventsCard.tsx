@@ -8,6 +8,7 @@ import { LOOK } from "@/components/eventLook";
 import { StateMark } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
+import { withoutStarts } from "./data";
 import classes from "./Overview.module.css";
 
 const SHOWN = 10;
@@ -26,7 +27,7 @@ export function EventsCard({ fsid }: { fsid: string }) {
           // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex
           <div className={classes.scroll} tabIndex={0} role="group" aria-label={t("events.title")}>
             <ol className={classes.list} aria-live="off">
-              {results.slice(0, SHOWN).map((event) => (
+              {withoutStarts(results).slice(0, SHOWN).map((event) => (
                 <li key={event.id} className={classes.event} data-testid="event">
                   <StateMark {...LOOK[event.severity]}>
                     <span className="calamari-hidden">{t(`events.severity.${event.severity}`)}</span>

@@ -5,7 +5,7 @@ import { useTranslation } from "react-i18next";
 import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
 import { Icon } from "@/icons";
-import { checksQuery, incidents, sorted } from "@/pages/health/data";
+import { checksQuery, incidents, sorted } from "@/health/data";
 import classes from "./Overview.module.css";
 
 const Checks = lazy(() => import("./Checks"));

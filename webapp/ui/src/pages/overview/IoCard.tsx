@@ -3,12 +3,12 @@ import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { useLostManager } from "@/api/clusters";
 import { metrics } from "@/api/metrics";
+import { type Status, statusQuery } from "@/api/status";
 import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
 import { StateMark } from "@/components/StateMark";
 import { columnsOf, type GraphData } from "@/graphs/data";
 import { useGraphWords } from "@/graphs/words";
-import { overview, type Status } from "./data";
 import { MiniGraph } from "./MiniGraph";
 import classes from "./Overview.module.css";
 
@@ -32,7 +32,7 @@ export function IoCard({ fsid, graph }: Props) {
   const { t } = useTranslation(["overview", "graph"]);
   const words = useGraphWords();
   const query = useQuery(metrics.graph(fsid, graph, null, SPAN, MINUTE));
-  const status = useQuery(overview.status(fsid)).data?.data as unknown as Status | undefined;
+  const status = useQuery(statusQuery(fsid)).data?.data as unknown as Status | undefined;
   const lostManager = useLostManager(fsid);
   const now = (legend: string) => (status && !lostManager ? Number(status.pgmap[NOW[graph][legend]!] ?? 0) : undefined);
   const data = query.data?.data as GraphData | undefined;

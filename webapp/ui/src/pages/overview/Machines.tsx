@@ -5,6 +5,7 @@ import { queries } from "@/api/queries";
 import type { MonRow, ServerRow } from "@/api/types";
 import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
+import { ObjectLink } from "@/components/ObjectLink";
 import { StateMark, type Tone } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
@@ -117,7 +118,8 @@ function Mon({ mon }: { mon: MonRow }) {
     <li className={classes.host}>
       <div className={classes.row}>
         <Text span size="sm" fw={500}>{`mon.${mon.name}`}</Text>
-        <span className={classes.daemons}>{[mon.server, mon.addr].filter(Boolean).join(" · ")}</span>
+<ObjectLink kind="host" id={mon.server} />
+        <span className={classes.daemons}>{mon.addr}</span>
         <span className={classes.agent}>
           <StateMark tone={mon.in_quorum ? "ok" : "err"} icon={mon.in_quorum ? "ok" : "error"}>
             {t(word)}

@@ -13,6 +13,7 @@ import classes from "./Overview.module.css";
 import { Tiles } from "./Tiles";
 
 const Activity = lazy(() => import("./Activity"));
+const Attention = lazy(() => import("./Attention"));
 const Capacity = lazy(() => import("./Capacity"));
 const Machines = lazy(() => import("./Machines"));
 
@@ -36,7 +37,10 @@ export default function OverviewPage() {
         <Part title={t("part.wrong")}>
           <div className={classes.cells}>
             <div className={classes.cell} data-wide="7" data-low>
-              <HealthCard fsid={fsid} />
+              <div className="calamari-stack">
+<HealthCard fsid={fsid} />
+<InSight room="5rem"><Attention fsid={fsid} /></InSight>
+</div>
             </div>
             <div className={classes.cell} data-wide="5" data-low>
               <EventsCard fsid={fsid} />

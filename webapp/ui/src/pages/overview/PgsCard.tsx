@@ -1,14 +1,14 @@
 import { Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
+import { type Status, statusQuery } from "@/api/status";
 import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
 import { LostManagerMark } from "@/components/LostManager";
 import { useFormat } from "@/format/useFormat";
-import { overview, type Status } from "./data";
 import classes from "./Overview.module.css";
 import { pgStates } from "./pgs";
-import { RecoveryLine, recoveryOf } from "./recovery";
+import { ProgressLine, RecoveryLine, recoveryOf } from "@/requests/recovery";
 
 /** So many states have a line; the others are counted. */
 const SHOWN = 6;
@@ -17,7 +17,7 @@ const SHOWN = 6;
 export function PgsCard({ fsid }: { fsid: string }) {
   const { t } = useTranslation("overview");
   const format = useFormat();
-  const query = useQuery(overview.status(fsid));
+  const query = useQuery(statusQuery(fsid));
   return (
     <Card title={t("pgs.title")} query={query} lines={6} summary={<LostManagerMark fsid={fsid} />} actions={<PageLink page="pgs">{t("pgs.all")}</PageLink>}>
       {(body) => {
@@ -52,11 +52,7 @@ export function PgsCard({ fsid }: { fsid: string }) {
             {moving.length > 0 && <p className={classes.moving}>{moving.join(" · ")}</p>}
             {recovery && <RecoveryLine recovery={recovery} />}
             {Object.values(events).map(({ message, progress }) => (
-              <div key={message} className={classes.progress}>
-                <span>{message}</span>
-                <progress value={progress} max={1} aria-label={message} />
-                <span>{format.percent(progress)}</span>
-              </div>
+              <ProgressLine key={message} label={message} share={progress} />
             ))}
           </>
         );

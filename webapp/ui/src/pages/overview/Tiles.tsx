@@ -5,30 +5,34 @@ import { useTranslation } from "react-i18next";
 import type { Reply } from "@/api/client";
 import { useCluster, useLostManager } from "@/api/clusters";
 import { queries } from "@/api/queries";
+import { type Status, statusQuery } from "@/api/status";
 import { PageLink } from "@/app/links";
 import type { PageName } from "@/app/page";
 import { Age } from "@/components/Age";
 import { Contained } from "@/components/Card";
 import { LostManagerMark } from "@/components/LostManager";
-import { problemText } from "@/components/problemText";
+import { isForbidden, problemText } from "@/components/problemText";
 import { StateMark, type Tone } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
+import { poolLevel } from "@/health/pools";
 import type { IconName } from "@/icons";
-import { checksQuery, sorted } from "@/pages/health/data";
-import { poolLevel } from "@/pages/pools/data";
-import { countOsds, fullOsds, overview, type Status } from "./data";
+import { checksQuery, sorted } from "@/health/data";
+import { countOsds, fullOsds, overview, tightQuotas } from "./data";
 import classes from "./Overview.module.css";
 import { pgCounts } from "./pgs";
 
-/** The eight status tiles. */
+/** The status tiles. */
 export function Tiles({ fsid }: { fsid: string }) {
   const { t } = useTranslation("overview");
   const format = useFormat();
   const checks = useQuery(checksQuery(fsid));
-  const status = useQuery(overview.status(fsid));
+  const status = useQuery(statusQuery(fsid));
   const osds = useQuery(queries.osds(fsid));
   const mons = useQuery(queries.mons(fsid));
   const servers = useQuery(queries.servers(fsid));
+  const namespaces = useQuery(overview.namespaces(fsid));
+  const nfs = useQuery(overview.nfs(fsid));
+  const quotas = useQuery(overview.quotas(fsid));
   const full = fullOsds(checks.data?.data ?? []);
   const blocked = useCluster(fsid)?.client_io === "blocked";
   const lostManager = useLostManager(fsid) !== undefined;
@@ -184,6 +188,48 @@ export function Tiles({ fsid }: { fsid: string }) {
           );
         }}
       </Tile>
+      <Tile title={t("storage.images")} page="images" query={namespaces}>
+        {(rows) => {
+          const sum = (key: "images" | "size") => rows.reduce((total, row) => total + row[key], 0);
+          const unlisted = rows.some(({ problem }) => problem && problem.code !== "no_change_caps");
+          return (
+            <>
+              <Big value={format.number(sum("images"))} />
+              <StatusLine>{unlisted ? t("storage.unlisted") : t("storage.provisioned", { size: format.bytes(sum("size")) })}</StatusLine>
+            </>
+          );
+        }}
+      </Tile>
+      <Tile title={t("storage.s3")} page="buckets" query={status}>
+        {(body) => {
+          const daemons = Object.keys((body as unknown as Status).servicemap?.services?.rgw?.daemons ?? {});
+          return <Big value={t("storage.running", { count: daemons.filter((name) => name !== "summary").length })} />;
+        }}
+      </Tile>
+      <Tile title={t("storage.nfs")} page="nfs" query={nfs}>
+        {(rows) => {
+          const gateways = rows.flatMap((row) => row.gateways);
+          const count = gateways.filter(({ state }) => state === "running").length;
+          const known = rows.length === 0 || gateways.length > 0;
+          return (
+            <>
+              <Big value={t("storage.exports", { count: rows.reduce((total, row) => total + (row.exports ?? 0), 0) })} />
+              {known && <StatusLine tone={count < gateways.length ? "warn" : "ok"}>{gateways.length > 0 ? t("storage.gateways", { running: count, total: gateways.length }) : t("storage.noGateway")}</StatusLine>}
+            </>
+          );
+        }}
+      </Tile>
+      <Tile title={t("storage.quotas")} page="load" search={{ tab: "quotas" }} query={quotas}>
+        {(rows) => {
+          const count = tightQuotas(rows).length;
+          return (
+            <>
+              <Big value={format.number(rows.length)} />
+              <StatusLine tone={count ? "warn" : "ok"}>{count ? t("storage.tight", { count }) : t("storage.roomy")}</StatusLine>
+            </>
+          );
+        }}
+      </Tile>
     </div>
   );
 }
@@ -238,19 +284,21 @@ function StatusLine({ tone = "quiet", children }: { tone?: Tone; children: React
 interface Props<T> {
   title: string;
   page: PageName;
+  search?: Record<string, string>;
   query: UseQueryResult<Reply<T>>;
   children: (data: T) => ReactNode;
 }
 
 /** A card as small as a card can be: it loads, fails and ages alone. */
-function Tile<T>({ title, page, query, children }: Props<T>) {
+function Tile<T>({ title, page, search, query, children }: Props<T>) {
   const { t } = useTranslation("common");
   const id = useId();
   const { data: reply, error, isPending } = query;
+  if (isForbidden(error)) return null;
   return (
     <Paper role="group" withBorder className={classes.tile} aria-labelledby={id} aria-busy={isPending}>
       <h3 id={id} className={classes.tileTitle}>
-        <PageLink page={page}>{title}</PageLink>
+        <PageLink page={page} search={search}>{title}</PageLink>
       </h3>
       {reply && <Contained>{children(reply.data)}</Contained>}
       {isPending && (

@@ -6,7 +6,7 @@ import type { Reply } from "@/api/client";
 import type { KeyRow } from "@/api/types";
 import { Card } from "@/components/Card";
 import { useCanWrite } from "@/components/useCan";
-import { acceptWaiting, waits } from "@/pages/hosts/keySheets";
+import { acceptWaiting, waits } from "@/hosts/keySheets";
 import classes from "./Overview.module.css";
 
 interface Props {

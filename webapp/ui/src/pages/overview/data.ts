@@ -1,44 +1,23 @@
 import { keys } from "@/api/keys";
 import { read } from "@/api/read";
+import { SELDOM } from "@/api/status";
 import type { EventRow, OsdRow } from "@/api/types";
-import type { CheckRow } from "@/pages/health/data";
+import type { CheckRow } from "@/health/data";
 
-/** Of `ceph status`, what is shown; sections come as Ceph prints them. */
-export interface Status {
-  pgmap: {
-    pgs_by_state?: { state_name: string; count: number }[];
-    num_pgs?: number;
-    bytes_used?: number;
-    bytes_total?: number;
-    bytes_avail?: number;
-    degraded_objects?: number;
-    degraded_total?: number;
-    misplaced_objects?: number;
-    misplaced_total?: number;
-    unfound_objects?: number;
-    read_bytes_sec?: number;
-    write_bytes_sec?: number;
-    read_op_per_sec?: number;
-    write_op_per_sec?: number;
-    recovering_bytes_per_sec?: number;
-    recovering_objects_per_sec?: number;
-  };
-  mgrmap: { available?: boolean; num_standbys?: number };
-  fsmap: { by_rank?: { name: string; rank: number; status: string }[]; "up:standby"?: number };
-  progress_events: Record<string, { message: string; progress: number }>;
-}
-
-/** Polling interval for data that the stream does not cover, such as space; ms. */
-const SELDOM = 300_000;
 const HOUR = 3_600_000;
 /** An OSD that goes down this often in a day is flapping. */
 const FLAPS = 3;
 
 export const overview = {
-  status: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/status", { params: { fsid }, key: keys.resource(fsid, "status"), every: SELDOM }),
-  space: (fsid: string) =>
+    space: (fsid: string) =>
     read("/api/v2/cluster/{fsid}/df", { params: { fsid }, key: keys.resource(fsid, "df"), every: SELDOM }),
+  /** An alert that begins or ends causes an event, and the key makes each event read it again. */
+  alerts: (fsid: string) => read("/api/v2/cluster/{fsid}/alert", { params: { fsid }, key: [...keys.events(fsid), "list", "alerts"], every: SELDOM }),
+  quotas: (fsid: string) =>
+    read("/api/v2/cluster/{fsid}/quota", { params: { fsid }, query: { fields: "id,kind,object,fill,days_until_full" }, key: [...keys.resource(fsid, "quota"), "all"], every: SELDOM }),
+  /** Not below the resource's key: on a busy cluster, the stream would have it read again and again. */
+  namespaces: (fsid: string) => read("/api/v2/cluster/{fsid}/rbd_namespace", { params: { fsid }, key: keys.resource(fsid, "image_totals"), every: SELDOM }),
+  nfs: (fsid: string) => read("/api/v2/cluster/{fsid}/nfs_cluster", { params: { fsid }, key: keys.resource(fsid, "nfs_cluster"), every: SELDOM }),
   /** The five fullest OSDs, as they are now: metrics are a minute behind. */
   fullest: (fsid: string) =>
     read("/api/v2/cluster/{fsid}/osd_df", {
@@ -94,4 +73,20 @@ export function flapping(events: readonly EventRow[]): { id: string; times: numb
     .filter(([, { times }]) => times >= FLAPS)
     .map(([id, rest]) => ({ id, ...rest }))
     .toSorted((a, b) => b.times - a.times || Number(a.id) - Number(b.id));
+}
+
+/** Quotas that are 90 % full, or will be full within a week, as the default alert rules have it. The fullest is first. */
+export function tightQuotas<T extends { fill: number | null; days_until_full: number | null }>(rows: readonly T[]): T[] {
+  return rows.filter(({ fill, days_until_full: days }) => (fill ?? 0) >= 0.9 || (days ?? Infinity) < 7).toSorted((a, b) => (b.fill ?? 0) - (a.fill ?? 0));
+}
+
+/** Leaves out the start of each request whose end follows. The events are sorted with the newest first. */
+export function withoutStarts<T extends { message: string }>(events: readonly T[]): T[] {
+  const ends: string[] = [];
+  return events.filter(({ message }) => {
+    const [, word, headline = ""] = /^(Started|Succeeded|Failed): (.*)$/s.exec(message) ?? [];
+    if (word && word !== "Started") ends.push(headline);
+    const at = word === "Started" ? ends.findIndex((end) => end.startsWith(headline)) : -1;
+    return at < 0 || !ends.splice(at, 1);
+  });
 }

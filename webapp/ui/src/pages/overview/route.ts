@@ -1,6 +1,6 @@
 import { queries } from "@/api/queries";
 import { definePage } from "@/app/page";
-import { checksQuery } from "@/pages/health/data";
+import { checksQuery } from "@/health/data";
 import OverviewPage from "./OverviewPage";
 
 export const page = definePage({

@@ -4,7 +4,7 @@ import { Facts } from "@/components/Facts";
 import { OsdSet } from "@/components/PgState";
 import { StateMark } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
-import { Ago } from "./Ago";
+import { Ago } from "@/components/Ago";
 import classes from "./Pgs.module.css";
 import type { PgStep } from "./query";
 

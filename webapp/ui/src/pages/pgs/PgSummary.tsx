@@ -8,7 +8,7 @@ import { OsdSet } from "@/components/PgState";
 import { StateMark } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
 import { Icon } from "@/icons";
-import { Ago } from "./Ago";
+import { Ago } from "@/components/Ago";
 import type { PgDetail, PgQuery } from "./data";
 import { PgRecovery } from "./PgRecovery";
 import type { PgPeer, PgView } from "./query";

@@ -1,10 +1,9 @@
-import { type Action, action } from "@/api/action";
+import type { Action } from "@/api/action";
+import { command } from "@/api/resources";
 
 export const PG_COMMANDS = ["scrub", "deep_scrub", "repair"] as const;
 export type PgCommand = (typeof PG_COMMANDS)[number];
 
-export function pgCommand(fsid: string, id: string, command: PgCommand): Action {
-  return action("post", "/api/v2/cluster/{fsid}/pg/{id}/command/{command}", {
-    params: { fsid, id, command },
-  });
+export function pgCommand(fsid: string, id: string, verb: PgCommand): Action {
+  return command(fsid, "pg", id, verb);
 }

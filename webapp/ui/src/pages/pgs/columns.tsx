@@ -3,7 +3,7 @@ import { PageLink } from "@/app/links";
 import type { Column } from "@/components/DataTable";
 import { OsdSet, PgState } from "@/components/PgState";
 import type { useFormat } from "@/format/useFormat";
-import { Ago } from "./Ago";
+import { Ago } from "@/components/Ago";
 import type { PgRow } from "./data";
 
 type T = TFunction<"pgs">;

@@ -2,10 +2,11 @@ import { definePage } from "@/app/page";
 
 export const page = definePage({
   name: "pgs",
-  group: "data",
-  position: 20,
+  group: "hardware",
+  position: 25,
   icon: "pgs",
   scope: "cluster",
+  reads: ["pg"],
   goKey: "i",
   load: () => import("./PgsPage"),
   below: { $id: () => import("./PgPage") },

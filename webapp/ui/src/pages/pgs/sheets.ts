@@ -2,10 +2,8 @@ import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { api } from "@/api/client";
 import type { RowAction } from "@/components/RowMenu";
-import { type Check, closeSheet, openSheet } from "@/components/sheets";
+import { type Check, closeSheet, type Focus, openSheet } from "@/components/sheets";
 import { PG_COMMANDS, type PgCommand, pgCommand } from "./actions";
-
-type Focus = HTMLElement | null;
 
 interface Pg {
   id: string;

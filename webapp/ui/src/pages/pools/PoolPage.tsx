@@ -11,6 +11,7 @@ import { Card } from "@/components/Card";
 import { Facts } from "@/components/Facts";
 import { Meter } from "@/components/Meter";
 import { ObjectGate } from "@/components/ObjectGate";
+import { ObjectLink } from "@/components/ObjectLink";
 import { Page } from "@/components/Page";
 import { TabbedView } from "@/components/TabbedView";
 import { useCanWrite } from "@/components/useCan";
@@ -134,7 +135,7 @@ function Summary({ fsid, pool }: { fsid: string; pool: PoolRow }) {
             { label: t("fact.id"), value: pool.id },
             { label: t("column.type"), value: t(pool.type) },
             { label: t("column.replicas"), value: t("sizeOf", { size: pool.size, min: pool.min_size }) },
-            { label: t("fact.ecProfile"), value: pool.erasure_code_profile },
+            { label: t("fact.ecProfile"), value: pool.erasure_code_profile && <ObjectLink kind="erasure_profile" id={pool.erasure_code_profile} /> },
             { label: t("column.rule"), value: <PageLink page="crush" search={{ tab: "rules" }}>{pool.crush_rule}</PageLink> },
             { label: t("column.pgs"), value: <PageLink page="pgs" search={{ pool: String(pool.id) }}>{format.number(pool.pg_num ?? 0)}</PageLink> },
             { label: t("fact.hash"), value: format.number(pool.pgp_num ?? 0) },

@@ -1,4 +1,3 @@
-import { Button } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { useMemo } from "react";
@@ -7,6 +6,7 @@ import { queries } from "@/api/queries";
 import type { PoolRow } from "@/api/types";
 import { type Command, useCommands } from "@/app/commands";
 import { useFsid } from "@/app/links";
+import { NewButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { DataTable } from "@/components/DataTable";
 import { Page } from "@/components/Page";
@@ -14,7 +14,6 @@ import type { RowAction } from "@/components/RowMenu";
 import { type Tab, TabbedView } from "@/components/TabbedView";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
-import { Icon } from "@/icons";
 import { poolColumns } from "./columns";
 import { poolQueries, useCheckedPools } from "./data";
 import { ProfilesCard } from "./ProfilesCard";
@@ -52,13 +51,9 @@ export default function PoolsPage() {
       lead={t("lead")}
       actions={
         canWrite && (
-          <Button
-            size="xs"
-            leftSection={<Icon name="plus" size={14} />}
-            onClick={(event) => void sheets.create(event.currentTarget)}
-          >
+          <NewButton run={(from) => void sheets.create(from)}>
             {t("create")}
-          </Button>
+          </NewButton>
         )
       }
     >

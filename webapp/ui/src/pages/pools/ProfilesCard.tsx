@@ -1,12 +1,12 @@
-import { Button } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
+import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
+import { Links, PoolLink } from "@/components/ObjectLink";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
-import { Icon } from "@/icons";
 import { poolQueries, type ProfileRow } from "./data";
 import { usePoolSheets } from "./sheets";
 
@@ -30,7 +30,7 @@ export function ProfilesCard({ fsid }: { fsid: string }) {
       { key: "plugin", title: t("profile.column.plugin"), cell: plugin, sort: plugin, optional: true },
       { key: "domain", title: t("profile.column.domain"), cell: (row) => row.crush_failure_domain, sort: (row) => row.crush_failure_domain ?? "", optional: true },
       { key: "class", title: t("profile.column.class"), cell: (row) => row.crush_device_class, sort: (row) => row.crush_device_class ?? "", optional: true },
-      { key: "pools", title: t("profile.column.pools"), cell: (row) => row.pools.join(", "), sort: (row) => row.pools.join(" ") },
+      { key: "pools", title: t("profile.column.pools"), cell: (row) => <Links names={row.pools} as={PoolLink} />, sort: (row) => row.pools.join(" ") },
     ],
     [t, format],
   );
@@ -41,9 +41,9 @@ export function ProfilesCard({ fsid }: { fsid: string }) {
       titleHidden
       actions={
         canWrite && (
-          <Button size="compact-sm" variant="default" leftSection={<Icon name="plus" size={14} />} onClick={(event) => sheets.createProfile(event.currentTarget)}>
+          <CardButton icon="plus" run={(from) => sheets.createProfile(from)}>
             {t("profile.create")}
-          </Button>
+          </CardButton>
         )
       }
     >

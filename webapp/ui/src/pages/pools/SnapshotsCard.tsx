@@ -1,13 +1,12 @@
-import { Button } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import type { PoolRow } from "@/api/types";
+import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
-import { Icon } from "@/icons";
 import { poolQueries, type SnapshotRow } from "./data";
 import { usePoolSheets } from "./sheets";
 
@@ -31,9 +30,9 @@ export function SnapshotsCard({ fsid, pool }: { fsid: string; pool: PoolRow }) {
       query={query}
       actions={
         canWrite && (
-          <Button size="compact-sm" variant="default" leftSection={<Icon name="camera" size={14} />} onClick={(event) => sheets.snapshot(pool, event.currentTarget)}>
+          <CardButton icon="camera" run={(from) => sheets.snapshot(pool, from)}>
             {t("snapshot")}
-          </Button>
+          </CardButton>
         )
       }
     >

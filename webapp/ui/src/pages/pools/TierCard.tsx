@@ -1,14 +1,14 @@
-import { Button, Group } from "@mantine/core";
+import { Group } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import type { PoolRow } from "@/api/types";
 import { PageLink } from "@/app/links";
+import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { Facts } from "@/components/Facts";
 import { StateMark } from "@/components/StateMark";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
-import { Icon } from "@/icons";
 import { poolQueries } from "./data";
 import { knownMode, tierQuery, type TierRow } from "./tiers";
 import { useTierSheets } from "./tierSheets";
@@ -29,9 +29,9 @@ export function TierCard({ fsid, pool }: { fsid: string; pool: PoolRow }) {
             <div>{t("tier.none")}</div>
             {canWrite && (
               <div>
-                <Button size="compact-sm" variant="default" leftSection={<Icon name="plus" size={14} />} onClick={(event) => void sheets.add(pool, event.currentTarget)}>
+                <CardButton icon="plus" run={(from) => void sheets.add(pool, from)}>
                   {t("tier.add")}
-                </Button>
+                </CardButton>
               </div>
             )}
           </div>
@@ -68,15 +68,15 @@ function Tier({ fsid, tier, sheets }: { fsid: string; tier: TierRow; sheets: Ret
       )}
       {canWrite && (
         <Group gap="xs">
-          <Button size="compact-sm" variant="default" onClick={(event) => sheets.change(tier, event.currentTarget)}>
+          <CardButton run={(from) => sheets.change(tier, from)}>
             {t("tier.change")}
-          </Button>
-          <Button size="compact-sm" variant="default" onClick={(event) => sheets.overlay(tier, event.currentTarget)}>
+          </CardButton>
+          <CardButton run={(from) => sheets.overlay(tier, from)}>
             {t(tier.overlay ? "tier.bypass" : "tier.send")}
-          </Button>
-          <Button size="compact-sm" variant="default" onClick={(event) => sheets.remove(tier, event.currentTarget)}>
+          </CardButton>
+          <CardButton run={(from) => sheets.remove(tier, from)}>
             {t("tier.remove")}
-          </Button>
+          </CardButton>
         </Group>
       )}
     </div>

@@ -1,11 +1,13 @@
 import type { TFunction } from "i18next";
 import type { PoolRow } from "@/api/types";
 import { PageLink } from "@/app/links";
+import { Cut } from "@/components/Cut";
 import type { Column } from "@/components/DataTable";
 import { Meter } from "@/components/Meter";
+import { ObjectLink } from "@/components/ObjectLink";
 import { StateMark } from "@/components/StateMark";
 import type { useFormat } from "@/format/useFormat";
-import { type DfRow, poolLevel } from "./data";
+import { type DfRow, poolLevel } from "@/health/pools";
 
 type Format = ReturnType<typeof useFormat>;
 type T = TFunction<"pools">;
@@ -24,9 +26,9 @@ export function poolColumns(
       key: "name",
       title: t("column.name"),
       cell: (pool) => (
-        <PageLink page="pools" id={pool.id ?? ""}>
+        <Cut title={pool.name ?? ""}><PageLink page="pools" id={pool.id ?? ""}>
           {pool.name}
-        </PageLink>
+        </PageLink></Cut>
       ),
       sort: (pool) => pool.name ?? "",
     },
@@ -50,7 +52,7 @@ export function poolColumns(
       title: t("column.autoscale"),
       cell: (pool) => autoscale(pool, t),
       sort: (pool) => autoscale(pool, t),
-      optional: true,
+extra: true,
     },
     {
       key: "used",
@@ -88,7 +90,7 @@ export function poolColumns(
       end: true,
       extra: true,
     },
-    { key: "rule", title: t("column.rule"), cell: (pool) => pool.crush_rule, sort: (pool) => pool.crush_rule ?? "", optional: true },
+    { key: "rule", title: t("column.rule"), cell: (pool) => <Cut title={pool.crush_rule ?? ""}><ObjectLink kind="crush_rule" id={pool.crush_rule} /></Cut>, sort: (pool) => pool.crush_rule ?? "", optional: true },
     {
       key: "applications",
       title: t("column.applications"),

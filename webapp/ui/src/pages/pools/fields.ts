@@ -1,4 +1,5 @@
 import type { TFunction } from "i18next";
+import type { Creation, Update } from "@/api/resources";
 import type { PoolRow } from "@/api/types";
 import type { FormField } from "@/components/sheets";
 
@@ -14,7 +15,7 @@ export const EDITED = [
   "fast_read", "allow_ec_overwrites", "allow_ec_optimizations", ...FLAGS,
 ] as const;
 
-export function createFields(t: T, rules: string[], profiles: string[]): FormField[] {
+export function createFields(t: T, rules: string[], profiles: string[]): FormField<Creation<"pool">>[] {
   const erasure = ({ type }: Record<string, unknown>) => type === "erasure";
   const replicated = ({ type }: Record<string, unknown>) => type !== "erasure";
   return [
@@ -56,10 +57,10 @@ function modes(t: T, unset: boolean) {
   return unset ? [{ value: "", label: t("field.ruleDefault") }, ...all] : all;
 }
 
-export function editFields(t: T, pool: PoolRow, rules: string[]): FormField[] {
+export function editFields(t: T, pool: PoolRow, rules: string[]): FormField<Update<"pool">>[] {
   const erasure = pool.type === "erasure";
   const unset = { value: "unset", label: t("field.unset") };
-  const fields: (FormField | false)[] = [
+  const fields: (FormField<Update<"pool">> | false)[] = [
     { name: "name", label: t("field.name"), required: true },
     { name: "pg_num", label: t("field.pgNum"), help: t("field.pgNumEditHelp"), kind: "integer", required: true },
     !erasure && { name: "size", label: t("field.size"), kind: "integer", required: true },
@@ -97,14 +98,14 @@ export function editFields(t: T, pool: PoolRow, rules: string[]): FormField[] {
   return fields.filter((field) => field !== false);
 }
 
-export function quotaFields(t: T): FormField[] {
+export function quotaFields(t: T): FormField<Update<"pool">>[] {
   return [
     { name: "quota_max_bytes", label: t("field.quotaBytes"), help: t("field.quotaBytesHelp"), kind: "bytes", whenEmpty: 0 },
     { name: "quota_max_objects", label: t("field.quotaObjects"), help: t("field.quotaObjectsHelp"), kind: "integer", min: 0, required: true },
   ];
 }
 
-export function profileFields(t: T): FormField[] {
+export function profileFields(t: T): FormField<Creation<"erasure_profile">>[] {
   const plugin = (...names: string[]) => (values: Record<string, unknown>) => names.includes(String(values.plugin));
   return [
     { name: "name", label: t("field.name"), required: true },

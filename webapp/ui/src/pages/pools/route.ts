@@ -4,10 +4,11 @@ import { definePage, objectsOf } from "@/app/page";
 
 export const page = definePage({
   name: "pools",
-  group: "data",
-  position: 10,
+  group: "storage",
+  position: 5,
   icon: "pools",
   scope: "cluster",
+  reads: ["pool"],
   goKey: "p",
   load: () => import("./PoolsPage"),
   below: { $id: () => import("./PoolPage") },

@@ -3,42 +3,42 @@ import type { TFunction } from "i18next";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { api } from "@/api/client";
+import { command, create, type Creation, remove, type Update, update } from "@/api/resources";
 import type { PoolRow } from "@/api/types";
 import { formerly } from "@/components/forms";
-import { type Check, closeSheet, openForm, openSheet, type Parsed } from "@/components/sheets";
+import { type Check, closeSheet, type Focus, openForm, openSheet } from "@/components/sheets";
 import { IN_USE, type UsedBy, usedByChecks } from "@/components/usedBy";
 import { formatBytes, writeBytes } from "@/format/bytes";
-import { createPool, createProfile, deletePool, deleteProfile, deleteSnapshot, editPool, forceDeletion, takeSnapshot } from "./actions";
+import { deleteSnapshot, takeSnapshot } from "./actions";
 import { poolQueries, type SnapshotRow } from "./data";
-import { createFields, editFields, EDITED, profileFields, quotaFields } from "./fields";
+import { createFields, EDITED, editFields, profileFields, quotaFields } from "./fields";
 import { withWarnings } from "./warnings";
 
 type Pool = Pick<PoolRow, "id" | "name">;
-type Focus = HTMLElement | null;
 
 export function usePoolSheets(fsid: string) {
   const { t, i18n } = useTranslation("pools");
   const client = useQueryClient();
   return useMemo(() => {
     const named = (pool: Pool) => ({ id: pool.id ?? 0, name: pool.name ?? "" });
-    const undoOf = (pool: PoolRow) => (changed: Parsed) =>
+    const undoOf = (pool: PoolRow) => (changed: Update<"pool">) =>
       // Once allowed, they stay.
       changed.allow_ec_overwrites || changed.allow_ec_optimizations
         ? undefined
         : {
             headline: t("undoHeadline", { pool: pool.name ?? "" }),
-            action: editPool(fsid, pool.id ?? 0, formerly(pool, changed)),
+            action: update(fsid, "pool", pool.id ?? 0, formerly(pool, changed)),
           };
     return {
       create: async (returnTo: Focus = null) => {
         const [rules, profiles] = await choices(client, fsid);
         const warned = new Set<string>();
-        openForm({
+        openForm<Creation<"pool">>({
           title: t("createTitle"),
           button: t("createButton"),
           fields: createFields(t, rules, profiles),
           initial: { name: "", type: "replicated", pg_num: "32", size: "", min_size: "", erasure_code_profile: "", crush_rule: "", applications: "", quota_max_bytes: "", pg_autoscale_mode: "" },
-          action: (parsed) => withWarnings(fsid, createPool(fsid, withoutEmpty(parsed)), warned, t("warned", { button: t("createButton") })),
+          action: (parsed) => withWarnings(fsid, create(fsid, "pool", { ...parsed, applications: parsed.applications?.length ? parsed.applications : undefined }), warned, t("warned", { button: t("createButton") })),
           headline: ({ name }) => t("createHeadline", { pool: String(name) }),
           returnTo,
         });
@@ -48,14 +48,14 @@ export function usePoolSheets(fsid: string) {
         const [rules] = await choices(client, fsid);
         const { name } = named(pool);
         const warned = new Set<string>();
-        openForm({
+        openForm<Update<"pool">>({
           title: t("editTitle", { pool: name }),
           text: t("editText"),
           button: t("editButton"),
           fields: editFields(t, pool, rules),
           initial: Object.fromEntries(EDITED.map((field) => [field, shown(pool, field)])),
           changesOnly: true,
-          action: (parsed) => withWarnings(fsid, editPool(fsid, pool.id ?? 0, parsed), warned, t("warned", { button: t("editButton") })),
+          action: (parsed) => withWarnings(fsid, update(fsid, "pool", pool.id ?? 0, parsed), warned, t("warned", { button: t("editButton") })),
           headline: () => t("editHeadline", { pool: name }),
           undo: undoOf(pool),
           returnTo,
@@ -64,13 +64,13 @@ export function usePoolSheets(fsid: string) {
 
       quota: (pool: PoolRow, returnTo: Focus = null) => {
         const { name } = named(pool);
-        openForm({
+        openForm<Update<"pool">>({
           title: t("quotaTitle", { pool: name }),
           button: t("editButton"),
           fields: quotaFields(t),
           initial: { quota_max_bytes: writeBytes(pool.quota_max_bytes), quota_max_objects: String(pool.quota_max_objects) },
           changesOnly: true,
-          action: (parsed) => editPool(fsid, pool.id ?? 0, parsed),
+          action: (parsed) => update(fsid, "pool", pool.id ?? 0, parsed),
           headline: () => t("quotaHeadline", { pool: name }),
           undo: undoOf(pool),
           returnTo,
@@ -80,8 +80,8 @@ export function usePoolSheets(fsid: string) {
       remove: (pool: Pool & Partial<PoolRow>, returnTo: Focus = null, onSent?: () => void) => {
         const { id, name } = named(pool);
         openSheet({
-          actions: [deletePool(fsid, id)],
-          forced: [forceDeletion(fsid, id)],
+          actions: [remove(fsid, "pool", id)],
+          forced: [command(fsid, "pool", id, "remove", { force: true })],
           forcedBy: IN_USE,
           title: t("deleteTitle", { pool: name }),
           text: t("deleteText"),
@@ -101,8 +101,8 @@ export function usePoolSheets(fsid: string) {
                       title: t("lockHeadline", { pool: name }),
                       text: t("lockHelp"),
                       button: t("lock"),
-                      actions: [editPool(fsid, id, { nodelete: true })],
-                      undo: { headline: t("editHeadline", { pool: name }), action: editPool(fsid, id, { nodelete: false }) },
+                      actions: [update(fsid, "pool", id, { nodelete: true })],
+                      undo: { headline: t("editHeadline", { pool: name }), action: update(fsid, "pool", id, { nodelete: false }) },
                       returnTo,
                     });
                   },
@@ -115,13 +115,13 @@ export function usePoolSheets(fsid: string) {
 
       snapshot: (pool: PoolRow, returnTo: Focus = null) => {
         const { name } = named(pool);
-        openForm({
+        openForm<{ name: string; force?: boolean }>({
           title: t("snapshotTitle", { pool: name }),
           button: t("snapshotButton"),
           fields: [
             { name: "name", label: t("snapshotName"), required: true },
             ...(pool.applications.some((one) => one === "rbd" || one === "cephfs")
-              ? [{ name: "force", label: t("snapshotForce"), help: t("snapshotForceHelp"), kind: "switch" as const }]
+              ? [{ name: "force" as const, label: t("snapshotForce"), help: t("snapshotForceHelp"), kind: "switch" as const }]
               : []),
           ],
           initial: { name: "", force: false },
@@ -142,19 +142,19 @@ export function usePoolSheets(fsid: string) {
         }),
 
       createProfile: (returnTo: Focus = null) =>
-        openForm({
+        openForm<Creation<"erasure_profile">>({
           title: t("profile.createTitle"),
           button: t("createButton"),
           fields: profileFields(t),
           initial: { name: "", plugin: "", k: "2", m: "1", l: "", c: "", d: "", technique: "", crush_failure_domain: "host", crush_device_class: "", crush_root: "" },
-          action: (parsed) => createProfile(fsid, parsed),
+          action: (parsed) => create(fsid, "erasure_profile", parsed),
           headline: ({ name }) => t("profile.headline", { name: String(name) }),
           returnTo,
         }),
 
       removeProfile: (name: string, returnTo: Focus = null) =>
         openSheet({
-          actions: [deleteProfile(fsid, name)],
+          actions: [remove(fsid, "erasure_profile", name)],
           title: t("profile.deleteTitle", { name }),
           text: t("profile.deleteText"),
           button: t("remove"),
@@ -179,12 +179,6 @@ async function choices(client: QueryClient, fsid: string): Promise<[string[], st
     names(client.ensureQueryData(poolQueries.rules(fsid))),
     names(client.ensureQueryData(poolQueries.profiles(fsid))),
   ]);
-}
-
-function withoutEmpty<T extends Record<string, unknown>>(parsed: T): T {
-  return Object.fromEntries(
-    Object.entries(parsed).filter(([, value]) => !(Array.isArray(value) && value.length === 0)),
-  ) as T;
 }
 
 function shown(pool: PoolRow, field: string): string | boolean {

@@ -4,13 +4,13 @@ import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { api } from "@/api/client";
 import { queries } from "@/api/queries";
+import { create, type Creation, type Update, update } from "@/api/resources";
 import type { PoolRow } from "@/api/types";
-import { type Check, type FormField, openForm, openSheet } from "@/components/sheets";
+import { type Check, type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
 import { writeBytes } from "@/format/bytes";
 import { poolQueries } from "./data";
-import { addTier, cacheCandidates, changeTier, formerTier, reachable, removeTier, type TierMode, tierQuery, type TierRow } from "./tiers";
+import { cacheCandidates, formerTier, reachable, removeTier, type TierMode, tierQuery, type TierRow } from "./tiers";
 
-type Focus = HTMLElement | null;
 type T = TFunction<"pools">;
 
 export function useTierSheets(fsid: string) {
@@ -37,7 +37,7 @@ export function useTierSheets(fsid: string) {
           client.ensureQueryData(poolQueries.df(fsid)).catch(() => undefined),
         ]);
         const names = cacheCandidates(pool, pools.data, tiers.data, df?.data.pools);
-        openForm({
+        openForm<Omit<Creation<"cache_tier">, "pool">>({
           title: t("tier.addTitle", { pool: base }),
           text: t("tier.addText"),
           button: t("tier.add"),
@@ -54,14 +54,14 @@ export function useTierSheets(fsid: string) {
             ...settingFields(t, reachable("none")),
           ],
           initial: { cache_pool: "", mode: "writeback", target_max_bytes: "", target_max_objects: "", force: false },
-          action: (parsed) => addTier(fsid, base, parsed),
+          action: (parsed) => create(fsid, "cache_tier", { pool: base, ...parsed }),
           headline: ({ cache_pool }) => t("tier.addHeadline", { cache: String(cache_pool), pool: base }),
           returnTo,
         });
       },
 
       change: (tier: TierRow, returnTo: Focus = null) =>
-        openForm({
+        openForm<Update<"cache_tier">>({
           title: t("tier.changeTitle", { cache: tier.cache_pool }),
           button: t("editButton"),
           fields: settingFields(t, reachable(tier.mode)),
@@ -72,11 +72,11 @@ export function useTierSheets(fsid: string) {
             force: false,
           },
           changesOnly: true,
-          action: (parsed) => changeTier(fsid, tier, parsed),
+          action: (parsed) => update(fsid, "cache_tier", tier.id, parsed),
           headline: () => t("tier.changeHeadline", { cache: tier.cache_pool }),
           undo: (changed) => {
             const back = formerTier(tier, changed);
-            return back && { headline: t("tier.undoHeadline", { cache: tier.cache_pool }), action: changeTier(fsid, tier, back) };
+            return back && { headline: t("tier.undoHeadline", { cache: tier.cache_pool }), action: update(fsid, "cache_tier", tier.id, back) };
           },
           returnTo,
         }),
@@ -85,7 +85,7 @@ export function useTierSheets(fsid: string) {
         const on = !tier.overlay;
         const names = { cache: tier.cache_pool, pool: tier.pool };
         openSheet({
-          actions: [changeTier(fsid, tier, { overlay: on })],
+          actions: [update(fsid, "cache_tier", tier.id, { overlay: on })],
           title: t(on ? "tier.sendTitle" : "tier.bypassTitle", names),
           text: t(on ? "tier.sendText" : "tier.bypassText", names),
           button: t(on ? "tier.send" : "tier.bypass"),
@@ -96,7 +96,7 @@ export function useTierSheets(fsid: string) {
             alternatives: [{ label: t("tier.remove"), help: t("tier.removeHelp"), run: () => remove(tier, returnTo) }],
           }),
           headline: t(on ? "tier.sendHeadline" : "tier.bypassHeadline", names),
-          undo: { headline: t(on ? "tier.bypassHeadline" : "tier.sendHeadline", names), action: changeTier(fsid, tier, { overlay: !on }) },
+          undo: { headline: t(on ? "tier.bypassHeadline" : "tier.sendHeadline", names), action: update(fsid, "cache_tier", tier.id, { overlay: !on }) },
           returnTo,
         });
       },
@@ -106,7 +106,7 @@ export function useTierSheets(fsid: string) {
   }, [fsid, t, client]);
 }
 
-function settingFields(t: T, modes: TierMode[]): FormField[] {
+function settingFields(t: T, modes: TierMode[]): FormField<Omit<Update<"cache_tier">, "overlay">>[] {
   return [
     {
       name: "mode",

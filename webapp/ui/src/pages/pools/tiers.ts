@@ -1,10 +1,10 @@
 import { type Action, action } from "@/api/action";
 import { keys } from "@/api/keys";
 import { read, type Row } from "@/api/read";
+import type { Update } from "@/api/resources";
 import type { PoolRow } from "@/api/types";
 import { formerly } from "@/components/forms";
-import type { Parsed } from "@/components/sheets";
-import type { DfRow } from "./data";
+import type { DfRow } from "@/health/pools";
 
 export type TierRow = Row<"/api/v2/cluster/{fsid}/cache_tier">;
 
@@ -33,21 +33,13 @@ export function cacheCandidates(base: PoolRow, pools: PoolRow[], tiers: TierRow[
     .flatMap(({ name }) => name ?? []);
 }
 
-export function addTier(fsid: string, pool: string, input: Parsed): Action {
-  return action("post", "/api/v2/cluster/{fsid}/cache_tier", { params: { fsid }, body: { pool, ...input } as never });
-}
-
-export function changeTier(fsid: string, { id }: TierRow, input: Parsed): Action {
-  return action("patch", "/api/v2/cluster/{fsid}/cache_tier/{id}", { params: { fsid, id }, body: input as never });
-}
-
 /** The server does it in the order that loses nothing, and stops where a step fails. */
 export function removeTier(fsid: string, { id }: TierRow): Action {
   return action("delete", "/api/v2/cluster/{fsid}/cache_tier/{id}", { params: { fsid, id } });
 }
 
 /** What takes a change back; nothing where the monitors do not allow the way back. */
-export function formerTier(tier: TierRow, { force: _force, ...changed }: Parsed): Parsed | undefined {
+export function formerTier(tier: TierRow, { force: _force, ...changed }: Update<"cache_tier">): Update<"cache_tier"> | undefined {
   if (changed.mode === "writeback" && !reachable("writeback").some((mode) => mode === tier.mode)) return undefined;
   const back = formerly(tier, changed);
   return back.mode === "readonly" ? { ...back, force: true } : back;

@@ -1,5 +1,6 @@
 import type { Action } from "@/api/action";
 import { api } from "@/api/client";
+import { previewOf } from "@/api/commands";
 import { ApiProblem } from "@/api/problem";
 
 /**
@@ -22,10 +23,9 @@ export function withWarnings(fsid: string, change: Action, shown: Set<string>, a
   return { ...change, run };
 }
 
-async function warningsOf(fsid: string, { method, path, body }: Action) {
-  const changes = [{ method, path: path.replace(`/api/v2/cluster/${fsid}/`, ""), body }];
+async function warningsOf(fsid: string, change: Action) {
   try {
-    const { data } = await api.POST("/api/v2/cluster/{fsid}/preview", { params: { path: { fsid } }, body: { changes } as never });
+    const { data } = await api.POST("/api/v2/cluster/{fsid}/preview", { params: { path: { fsid } }, body: { changes: previewOf(fsid, [change]) } });
     return data?.warnings ?? [];
   } catch {
     return []; // the change itself will report the error

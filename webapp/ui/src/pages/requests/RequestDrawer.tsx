@@ -13,8 +13,8 @@ import { ObjectGate } from "@/components/ObjectGate";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { confirmRetry, originalCall, canRetry, type RequestDetail } from "./retry";
-import { confirmCancel } from "./phases";
-import { Progress, Steps } from "./Steps";
+import { confirmCancel } from "@/requests/phases";
+import { Progress, Steps } from "@/requests/Steps";
 import { RequestObject } from "./RequestObject";
 
 /** One request: its steps with their times, its error and its output. */

@@ -13,8 +13,8 @@ import { useCanWrite } from "@/components/useCan";
 import { useServerList } from "@/components/useServerList";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
-import { confirmCancel, Phase } from "./phases";
-import classes from "./Requests.module.css";
+import { confirmCancel, Phase } from "@/requests/phases";
+import classes from "@/requests/Requests.module.css";
 import { RequestDrawer } from "./RequestDrawer";
 import { RequestObject } from "./RequestObject";
 

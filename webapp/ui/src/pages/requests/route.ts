@@ -6,6 +6,7 @@ export const page = definePage({
   position: 10,
   icon: "requests",
   scope: "cluster",
+  reads: ["task"],
   // Saved links use this path, and `?task=<id>`.
   path: "tasks",
   goKey: "t",

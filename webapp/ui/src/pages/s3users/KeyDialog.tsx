@@ -1,13 +1,14 @@
 import { Alert, Button, Group, Text } from "@mantine/core";
 import { useMutation } from "@tanstack/react-query";
 import { useEffect, useRef, useState } from "react";
+import { useTranslation } from "react-i18next";
 import { action } from "@/api/action";
 import { api } from "@/api/client";
 import type { components } from "@/api/schema";
 import { Dialog } from "@/components/Dialog";
 import { CodeBlock } from "@/components/Equivalent";
 import { problemText } from "@/components/problemText";
-import { s3Queries } from "@/pages/buckets/data";
+import { s3Queries } from "@/s3/data";
 import type { Offer, UserContext } from "./context";
 
 type Key = components["schemas"]["S3Key"];
@@ -35,7 +36,8 @@ async function accessKeyOf({ t, fsid, client }: UserContext, { user, key }: Offe
 
 /** The secret is fetched only on request, and is in no query cache: it goes with the dialog. */
 export function KeyDialog({ context, offer }: { context: UserContext; offer: Offer }) {
-  const { t, common, fsid, setOffer } = context;
+  const { t, fsid, setOffer } = context;
+  const { t: common } = useTranslation();
   const [shown, setShown] = useState<Key | null>(null);
   const open = useRef(true);
   useEffect(() => {

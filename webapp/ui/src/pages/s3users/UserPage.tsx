@@ -1,16 +1,15 @@
-import { Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useObjectId } from "@/app/links";
+import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { DataTable } from "@/components/DataTable";
 import { Facts } from "@/components/Facts";
+import { offered } from "@/components/RowMenu";
 import { UsedByCard } from "@/components/UsedByCard";
-import { BucketList } from "@/pages/buckets/BucketList";
-import { offered } from "@/pages/buckets/context";
-import { s3Queries, type UserRow } from "@/pages/buckets/data";
-import { factsOf, S3Object } from "@/pages/buckets/parts";
-import { createBucket } from "@/pages/buckets/sheets";
-import { CardButton } from "@/pages/images/cells";
+import { BucketList } from "@/s3/BucketList";
+import { s3Queries, type UserRow } from "@/s3/data";
+import { factsOf, S3Object } from "@/s3/parts";
+import { createBucket } from "@/s3/sheets";
 import { userColumns } from "./columns";
 import { type UserContext, useUserContext } from "./context";
 import { KeyDialog } from "./KeyDialog";
@@ -24,22 +23,24 @@ interface Props {
 
 export default function UserPage() {
   const [context, offer] = useUserContext();
-  const { s3, fsid, can } = context;
+  const { s3, fsid } = context;
   const query = useQuery(s3Queries.user(fsid, useObjectId()));
   const actions = (user: UserRow, leave: () => void) => [
-    ...offered([[can("s3", "create") && isChangeable(user), { key: "bucket", label: s3.t("create.title"), icon: "plus", run: (from) => void createBucket(s3, from, user.id) }]]),
+    ...offered(context, [
+{ key: "bucket", label: s3.t("create.title"), icon: "plus", needs: "create", when: isChangeable(user) && !user.suspended, run: (from) => void createBucket(s3, from, user.id) },
+]),
     ...userActions(context, user, leave),
   ];
   return (
     <>
       <S3Object context={s3} resource="s3_user" query={query} actions={actions}>
         {(user) => {
-          const props = { user, context: isChangeable(user) ? context : { ...context, can: () => false } };
+          const props = { user, context: isChangeable(user) ? context : { ...context, can: () => false, may: () => false } };
           return (
             <>
               <div className="calamari-halves">
                 <Summary {...props} />
-                {user.measured_at && <Rates {...props} />}
+                {user.rate_limit && <Rates {...props} />}
                 {user.measured_at && <Keys {...props} />}
                 {user.measured_at && <Subusers {...props} />}
               </div>
@@ -71,14 +72,14 @@ function Rates({ context, user }: Props) {
   const { t, can, format } = context;
   const limits = user.rate_limit;
   const printed = (rate: (typeof RATES)[number], value = limits?.[rate]) => (value ? format[rate.endsWith("bytes") ? "bytes" : "number"](value) : t("noLimit"));
-  const button = limits && can("s3", "update") && (
+  const button = can("s3", "update") && (
     <CardButton icon="edit" run={(from) => editRates(context, user, from)}>
       {t("rate.edit")}
     </CardButton>
   );
   return (
     <Card title={t("rate.title")} actions={button}>
-      {limits ? <Facts facts={RATES.map((rate) => ({ label: t(`rate.${rate}`), value: printed(rate) }))} /> : <Text size="sm">{t("rate.unsupported")}</Text>}
+      <Facts facts={RATES.map((rate) => ({ label: t(`rate.${rate}`), value: printed(rate) }))} />
     </Card>
   );
 }
@@ -101,9 +102,9 @@ function Keys({ context, user }: Props) {
         rows={user.keys ?? []}
         rowKey={(key) => key.access_key}
         actions={({ access_key: accessKey }) =>
-          offered([
-            [can("s3_key", "update"), { key: "show", label: t("key.menu"), icon: "lock", run: (returnTo) => setOffer({ user: user.id, key: { accessKey }, returnTo }) }],
-            [can("s3", "delete"), { key: "remove", label: t("remove.button"), icon: "trash", danger: true, run: (from) => removePart(context, user, "key", accessKey, from) }],
+          offered(context, [
+            { key: "show", label: t("key.menu"), icon: "lock", when: can("s3_key", "update"), run: (returnTo) => setOffer({ user: user.id, key: { accessKey }, returnTo }) },
+            { key: "remove", label: t("remove.button"), icon: "trash", danger: true, needs: "delete", run: (from) => removePart(context, user, "key", accessKey, from) },
           ])
         }
         empty={t("noKeys")}
@@ -130,9 +131,9 @@ function Subusers({ context, user }: Props) {
         rows={user.subusers ?? []}
         rowKey={({ name }) => name}
         actions={({ name }) =>
-          offered([
-            [can("s3", "update"), { key: "key", label: t("addKey.button"), icon: "plus", run: (from) => addKey(context, user, from, name) }],
-            [can("s3", "delete"), { key: "remove", label: t("remove.button"), icon: "trash", danger: true, run: (from) => removePart(context, user, "subuser", name, from) }],
+          offered(context, [
+            { key: "key", label: t("addKey.button"), icon: "plus", needs: "update", run: (from) => addKey(context, user, from, name) },
+            { key: "remove", label: t("remove.button"), icon: "trash", danger: true, needs: "delete", run: (from) => removePart(context, user, "subuser", name, from) },
           ])
         }
         empty={t("noSubusers")}

@@ -1,11 +1,11 @@
 import { useCallback, useMemo } from "react";
 import { Page } from "@/components/Page";
-import type { Focus } from "@/pages/buckets/context";
-import { CreateButton, S3List } from "@/pages/buckets/parts";
+import type { Focus } from "@/components/sheets";
+import { CreateButton, S3List } from "@/s3/parts";
 import { userColumns } from "./columns";
 import { useUserContext } from "./context";
 import { KeyDialog } from "./KeyDialog";
-import { createUser, userActions } from "./sheets";
+import { bulkActions, createUser, userActions } from "./sheets";
 
 export default function UsersPage() {
   const [context, offer] = useUserContext();
@@ -14,7 +14,7 @@ export default function UsersPage() {
   const create = useCallback((returnTo: Focus) => createUser(context, returnTo), [context]);
   return (
     <Page page="s3users" lead={t("lead")} actions={can("s3", "create") && <CreateButton label={t("create.title")} run={create} />}>
-      <S3List context={s3} resource="s3_user" caption={t("caption")} columns={columns} actions={(user) => userActions(context, user)} empty={t("empty")} />
+      <S3List context={s3} resource="s3_user" caption={t("caption")} columns={columns} actions={(user) => userActions(context, user)} bulk={(users) => bulkActions(context, users)} empty={t("empty")} />
       {offer && <KeyDialog context={context} offer={offer} />}
     </Page>
   );

@@ -1,12 +1,12 @@
-import type { Column } from "@/components/DataTable";
+import { Cut } from "@/components/Cut";
+import { type Column, serverColumn } from "@/components/DataTable";
 import { StateMark } from "@/components/StateMark";
-import type { UserRow } from "@/pages/buckets/data";
-import { column, NameLink, usageColumns } from "@/pages/buckets/parts";
-import { Cut } from "@/pages/images/cells";
+import type { UserRow } from "@/s3/data";
+import { NameLink, usageColumns } from "@/s3/parts";
 import type { UserContext } from "./context";
 
 export function userColumns({ t, s3, format }: UserContext): Column<UserRow>[] {
-  const own = column<UserRow>;
+  const own = serverColumn<UserRow>;
   const state = (user: UserRow) => {
     if (user.suspended) return <StateMark tone="warn" icon="cancel">{t("state.suspended")}</StateMark>;
     if (user.protected) return <StateMark tone="quiet" icon="lock">{t("state.protected")}</StateMark>;

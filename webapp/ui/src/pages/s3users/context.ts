@@ -1,6 +1,7 @@
 import { useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { type Focus, useS3Context } from "@/pages/buckets/context";
+import type { Focus } from "@/components/sheets";
+import { useS3Context } from "@/s3/data";
 
 /** A key whose secret is offered: an existing one, or the one that a request adds to `known`. */
 export interface Offer {

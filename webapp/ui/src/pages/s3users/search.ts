@@ -1,3 +1,3 @@
-import { searchOf } from "@/pages/buckets/search";
+import { searchOf } from "@/s3/search";
 
 export const findObjects = searchOf("s3_user", "display_name");

@@ -1,33 +1,27 @@
-import { action, type Outcome } from "@/api/action";
-import type { RowAction } from "@/components/RowMenu";
-import { type FormField, openForm, openSheet } from "@/components/sheets";
+import type { Outcome } from "@/api/action";
+import { type Arguments, command, create, type Creation, remove, type Update, update } from "@/api/resources";
+import { type Offer, offered, type RowAction } from "@/components/RowMenu";
+import { type Focus, type FormField, openBulk, openForm, openSheet } from "@/components/sheets";
+import { IN_USE, refusedAsInUse } from "@/components/usedBy";
 import { writeBytes } from "@/format/bytes";
-import { type Focus, offered, quotaFields, quotaValues } from "@/pages/buckets/context";
-import type { UserRow } from "@/pages/buckets/data";
+import type { UserRow } from "@/s3/data";
+import { quotaFields, quotaValues } from "@/s3/sheets";
 import type { UserContext } from "./context";
 
 export const RATES = ["read_ops", "write_ops", "read_bytes", "write_bytes"] as const;
 const ACCESS = ["read", "write", "readwrite", "full"] as const;
-
-function change({ fsid }: UserContext, id: string, body: object) {
-  return action("patch", "/api/v2/cluster/{fsid}/s3_user/{id}", { params: { fsid, id }, body });
-}
-
-function command({ fsid }: UserContext, id: string, name: string, body: object) {
-  return action("post", "/api/v2/cluster/{fsid}/s3_user/{id}/command/{command}", { params: { fsid, id, command: name }, body: body as never });
-}
 
 function offerNewKey({ can, setOffer }: UserContext, user: Pick<UserRow, "id" | "keys">, [sent]: Outcome[], returnTo: Focus): void {
   const known = (user.keys ?? []).map((key) => key.access_key);
   if (sent?.requestId && can("s3_key", "update")) setOffer({ user: user.id, key: { requestId: sent.requestId, known }, returnTo });
 }
 
-function settings({ t, s3 }: UserContext): FormField[] {
+function settings({ t, s3 }: UserContext): FormField<Update<"s3_user">>[] {
   return [
     { name: "display_name", label: t("column.displayName") },
     { name: "email", label: t("column.email"), whenEmpty: "" },
-    ...quotaFields(s3),
-    ...quotaFields(s3, "bucket_", { advanced: true }),
+    ...quotaFields(s3, ""),
+    ...quotaFields(s3, "bucket_"),
     { name: "max_buckets", label: t("column.maxBuckets"), help: t("field.maxBucketsHelp"), kind: "number", advanced: true },
   ];
 }
@@ -35,14 +29,14 @@ function settings({ t, s3 }: UserContext): FormField[] {
 export function createUser(context: UserContext, returnTo: Focus): void {
   const { t, fsid } = context;
   let id = "";
-  openForm({
+  openForm<Partial<Creation<"s3_user">>>({
     title: t("create.title"),
     text: t("create.text"),
     button: t("create.button"),
     fields: [{ name: "name", label: t("column.name"), help: t("field.nameHelp"), required: true }, ...settings(context)],
     initial: {},
-    changesOnly: true,
-    action: (body) => action("post", "/api/v2/cluster/{fsid}/s3_user", { params: { fsid }, body: body as never }),
+changesOnly: true,
+action: ({ name = "", ...body }) => create(fsid, "s3_user", { name, ...body }),
     // Called when the form is sent, so that later typing does not count.
     headline: ({ name }) => t("create.headline", { name: (id = String(name)) }),
     onSent: (sent) => offerNewKey(context, { id, keys: [] }, sent, returnTo),
@@ -53,7 +47,7 @@ export function createUser(context: UserContext, returnTo: Focus): void {
 function edit(context: UserContext, user: UserRow, returnTo: Focus): void {
   const { t } = context;
   const name = user.id;
-  openForm({
+  openForm<Update<"s3_user">>({
     title: t("edit.title", { name }),
     button: t("edit.button"),
     fields: settings(context),
@@ -65,7 +59,7 @@ function edit(context: UserContext, user: UserRow, returnTo: Focus): void {
       ...quotaValues(user.bucket_quota_bytes, user.bucket_quota_objects, "bucket_"),
     },
     changesOnly: true,
-    action: (body) => change(context, name, body),
+    action: (body) => update(context.fsid, "s3_user", name, body),
     headline: () => t("edit.headline", { name }),
     returnTo,
   });
@@ -74,14 +68,14 @@ function edit(context: UserContext, user: UserRow, returnTo: Focus): void {
 export function editRates(context: UserContext, { id: name, rate_limit: limits }: UserRow, returnTo: Focus): void {
   const { t } = context;
   const written = (rate: (typeof RATES)[number], value = limits?.[rate] ?? 0) => (rate.endsWith("bytes") ? writeBytes(value) : String(value || ""));
-  openForm({
+  openForm<NonNullable<Update<"s3_user">["rate_limit"]>>({
     title: t("rate.editTitle", { name }),
     text: t("rate.text"),
     button: t("edit.button"),
     fields: RATES.map((rate) => ({ name: rate, label: t(`rate.${rate}`), kind: rate.endsWith("bytes") ? "bytes" : "integer", min: 0, whenEmpty: 0, placeholder: t("noLimit") })),
     initial: Object.fromEntries(RATES.map((rate) => [rate, written(rate)])),
     changesOnly: true,
-    action: (changed) => change(context, name, { rate_limit: changed }),
+    action: (changed) => update(context.fsid, "s3_user", name, { rate_limit: changed }),
     headline: () => t("edit.headline", { name }),
     returnTo,
   });
@@ -95,13 +89,13 @@ function suspend(context: UserContext, { id: name, suspended }: UserRow, returnT
     text: t(`${verb}.text`),
     button: t(`${verb}.button`),
     danger: !suspended,
-    actions: [change(context, name, { suspended: !suspended })],
-    undo: { headline: t(`${back}.headline`, { name }), action: change(context, name, { suspended }) },
+    actions: [update(context.fsid, "s3_user", name, { suspended: !suspended })],
+    undo: { headline: t(`${back}.headline`, { name }), action: update(context.fsid, "s3_user", name, { suspended: suspended === true }) },
     returnTo,
   });
 }
 
-function remove({ t, fsid }: UserContext, { id }: UserRow, returnTo: Focus, onSent?: () => void): void {
+function removeUser({ t, fsid }: UserContext, { id }: UserRow, returnTo: Focus, onSent?: () => void): void {
   openSheet({
     title: t("remove.title", { name: id }),
     text: t("remove.text"),
@@ -109,7 +103,7 @@ function remove({ t, fsid }: UserContext, { id }: UserRow, returnTo: Focus, onSe
     danger: true,
     typed: id,
     always: true,
-    actions: [action("delete", "/api/v2/cluster/{fsid}/s3_user/{id}", { params: { fsid, id } })],
+    actions: [remove(fsid, "s3_user", id)],
     returnTo,
     onSent,
   });
@@ -121,7 +115,7 @@ export function addKey(context: UserContext, user: UserRow, returnTo: Focus, sub
     title: t("addKey.title", { name: subuser ? `${user.id}:${subuser}` : user.id }),
     text: t("addKey.text"),
     button: t("addKey.button"),
-    actions: [command(context, user.id, "add_key", { subuser })],
+    actions: [command(context.fsid, "s3_user", user.id, "add_key", { subuser })],
     onSent: (sent) => offerNewKey(context, user, sent, returnTo),
     returnTo,
   });
@@ -129,7 +123,7 @@ export function addKey(context: UserContext, user: UserRow, returnTo: Focus, sub
 
 export function addSubuser(context: UserContext, user: UserRow, returnTo: Focus): void {
   const { t } = context;
-  openForm({
+  openForm<Arguments<"s3_user", "add_subuser">>({
     title: t("addSubuser.title"),
     text: t("addSubuser.text"),
     button: t("create.button"),
@@ -138,7 +132,7 @@ export function addSubuser(context: UserContext, user: UserRow, returnTo: Focus)
       { name: "access", label: t("column.access"), kind: "select", options: ACCESS.map((value) => ({ value, label: t(`access.${value}`) })) },
     ],
     initial: { access: "read" },
-    action: (body) => command(context, user.id, "add_subuser", body),
+    action: (body) => command(context.fsid, "s3_user", user.id, "add_subuser", body),
     headline: ({ subuser }) => t("addSubuser.headline", { name: `${user.id}:${String(subuser)}` }),
     onSent: (sent) => offerNewKey(context, user, sent, returnTo),
     returnTo,
@@ -147,7 +141,8 @@ export function addSubuser(context: UserContext, user: UserRow, returnTo: Focus)
 
 /** A secret cannot be brought back, so the name is typed. */
 export function removePart(context: UserContext, user: UserRow, part: "key" | "subuser", name: string, returnTo: Focus): void {
-  const { t } = context;
+  const { t, fsid } = context;
+  const removal = (more?: { force: true }) => part === "key" ? command(fsid, "s3_user", user.id, "remove_key", { access_key: name, ...more }) : command(fsid, "s3_user", user.id, "remove_subuser", { subuser: name, ...more });
   openSheet({
     title: t(`remove.${part}Title`, { name }),
     text: t(`remove.${part}Text`),
@@ -155,7 +150,10 @@ export function removePart(context: UserContext, user: UserRow, part: "key" | "s
     danger: true,
     typed: name,
     always: true,
-    actions: [command(context, user.id, `remove_${part}`, part === "key" ? { access_key: name } : { subuser: name })],
+    checks: (signal) => refusedAsInUse(removal(), t("remove.keyUnused"), signal),
+    actions: [removal()],
+    forced: [removal({ force: true })],
+    forcedBy: IN_USE,
     returnTo,
   });
 }
@@ -168,10 +166,34 @@ export function userActions(context: UserContext, user: UserRow, leave?: () => v
   const { t, can, setOffer } = context;
   if (!isChangeable(user)) return [];
   const accessKey = user.keys?.find(({ subuser }) => !subuser)?.access_key ?? "";
-  return offered([
-    [can("s3_key", "update") && accessKey !== "", { key: "key", label: t("key.menu"), icon: "lock", run: (returnTo) => setOffer({ user: user.id, key: { accessKey }, returnTo }) }],
-    [can("s3", "update"), { key: "edit", label: t("edit.menu"), icon: "edit", run: (from) => edit(context, user, from) }],
-    [can("s3", "update"), { key: "suspend", label: t(user.suspended ? "resume.button" : "suspend.button"), run: (from) => suspend(context, user, from) }],
-    [can("s3", "delete"), { key: "remove", label: t("remove.button"), icon: "trash", danger: true, run: (from) => remove(context, user, from, leave) }],
+  return offered(context, [
+    { key: "key", label: t("key.menu"), icon: "lock", when: can("s3_key", "update") && accessKey !== "", run: (returnTo) => setOffer({ user: user.id, key: { accessKey }, returnTo }) },
+    { key: "edit", label: t("edit.menu"), icon: "edit", needs: "update", run: (from) => edit(context, user, from) },
+    { key: "suspend", label: t(user.suspended ? "resume.button" : "suspend.button"), needs: "update", run: (from) => suspend(context, user, from) },
+    { key: "remove", label: t("remove.button"), icon: "trash", danger: true, needs: "delete", run: (from) => removeUser(context, user, from, leave) },
   ]);
+}
+
+export function bulkActions(context: UserContext, users: UserRow[]): RowAction[] {
+  const { t, fsid } = context;
+  const offer = (verb: "suspend" | "resume" | "remove"): Offer => ({
+    key: verb,
+    label: t(`${verb}.button`),
+    needs: verb === "remove" ? "delete" : "update",
+    run: (returnTo) =>
+      openBulk({
+        title: t(`${verb}.many`, { count: users.length }),
+        text: t(`${verb}.manyText`),
+        button: t(`${verb}.button`),
+        danger: verb !== "resume",
+        final: verb === "remove",
+        items: users.map(({ id, protected: isProtected }) => ({
+          name: id,
+          refusal: isProtected && t("isProtected"),
+          action: () => (verb === "remove" ? remove(fsid, "s3_user", id) : update(fsid, "s3_user", id, { suspended: verb === "suspend" })),
+        })),
+        returnTo,
+      }),
+  });
+  return offered(context, [offer("suspend"), offer("resume"), offer("remove")]);
 }

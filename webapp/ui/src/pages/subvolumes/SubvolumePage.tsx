@@ -1,18 +1,20 @@
-import { Alert, Button, Group } from "@mantine/core";
+import { Alert } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
-import { ApiProblem } from "@/api/problem";
+import { isNotFound } from "@/api/problem";
 import { PageLink, useObjectId } from "@/app/links";
+import { ActionButtons } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { Facts } from "@/components/Facts";
 import { Missing } from "@/components/Missing";
 import { ObjectGate } from "@/components/ObjectGate";
+import { ObjectLink } from "@/components/ObjectLink";
 import { Page } from "@/components/Page";
 import { UsedByCard } from "@/components/UsedByCard";
 import { Icon } from "@/icons";
+import { DeclaredNote } from "@/storage/DeclaredNote";
 import { subvolumeColumns } from "./cells";
-import { type Context, useSubvolumeContext } from "./context";
-import { isCloning, type SnapshotRow, subvolumeQueries, type SubvolumeRow } from "./data";
+import { type Context, isCloning, type SnapshotRow, subvolumeQueries, type SubvolumeRow, useSubvolumeContext } from "./data";
 import { snapshotActions, subvolumeActions } from "./sheets";
 import { UsersCard } from "./UsersCard";
 
@@ -26,19 +28,13 @@ export default function SubvolumePage() {
   const { t, fsid, go } = context;
   const id = useObjectId();
   const query = useQuery(subvolumeQueries.one(fsid, id));
-  const gone = query.error instanceof ApiProblem && query.error.status === 404;
+  const gone = isNotFound(query.error);
   const found = gone ? undefined : query.data?.data;
   const buttons = found && (
-    <Group gap="xs">
-      {subvolumeActions(context, found, () => go()).map(({ key, label, icon, run }) => (
-        <Button key={key} size="xs" variant="default" leftSection={icon && <Icon name={icon} size={14} />} onClick={(event) => run(event.currentTarget)}>
-          {label}
-        </Button>
-      ))}
-    </Group>
+    <ActionButtons actions={subvolumeActions(context, found, () => go())} />
   );
   return (
-    <Page page="subvolumes" object={id} actions={buttons}>
+    <Page page="subvolumes" object={id.replace("/_nogroup/", "/")} actions={buttons}>
       <ObjectGate page="subvolumes" name={id} query={gone ? { isPending: false, error: null } : query} found={found}>
         {(row) => (
           <div className="calamari-stack">
@@ -48,7 +44,8 @@ export default function SubvolumePage() {
                 {row.error}
               </Alert>
             )}
-            <Summary context={context} row={row} />
+            <DeclaredNote kind="subvolumes" id={row.id} />
+<Summary context={context} row={row} />
             {row.path && <UsersCard context={context} row={row} />}
             {row.path && <UsedByCard fsid={fsid} kind="subvolume" id={row.id} />}
             {(row.path || row.state === "snapshot-retained") && <Snapshots context={context} row={row} />}
@@ -62,11 +59,12 @@ export default function SubvolumePage() {
 function Summary({ context, row }: Props) {
   const { t } = context;
   const facts = [
+{ label: t("field.filesystem"), value: <ObjectLink kind="filesystem" id={row.filesystem} /> },
     ...subvolumeColumns(context).slice(1).map(({ title, cell }) => ({ label: title, value: cell(row) })),
     { label: t("column.path"), value: row.path && <span className="calamari-break">{row.path}</span> },
     { label: t("column.permissions"), value: row.path && `${row.mode} ${row.uid}:${row.gid}` },
     { label: t("field.isolated"), value: row.path && t(row.namespace_isolated ? "yes" : "no") },
-    { label: t("column.cloneOf"), value: row.clone_of },
+    { label: t("column.cloneOf"), value: row.clone_of && <ObjectLink kind="subvolume" id={row.clone_of.split("/").slice(0, 3).join("/")}>{row.clone_of}</ObjectLink> },
   ];
   return (
     <Card title={t("summary")}>

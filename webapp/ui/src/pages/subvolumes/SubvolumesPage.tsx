@@ -5,18 +5,19 @@ import { useMemo } from "react";
 import { keys } from "@/api/keys";
 import { PageLink } from "@/app/links";
 import { order, text, useUrlState } from "@/app/urlState";
+import { NewButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { FreshRead } from "@/components/FreshRead";
 import { Page } from "@/components/Page";
+import { ifOffered } from "@/components/RowMenu";
 import { type Tab, TabbedView } from "@/components/TabbedView";
 import { useServerList } from "@/components/useServerList";
 import { useNow } from "@/format/useNow";
 import { Icon } from "@/icons";
 import { subvolumeColumns } from "./cells";
-import { type Context, useSubvolumeContext } from "./context";
-import { type GroupRow, KEEP_WATCHED, subvolumeQueries, type SubvolumeRow } from "./data";
-import { createGroup, createSubvolume, groupActions, subvolumeActions } from "./sheets";
+import { type Context, type GroupRow, KEEP_WATCHED, subvolumeQueries, type SubvolumeRow, useSubvolumeContext } from "./data";
+import { bulkActions, createGroup, createSubvolume, groupActions, subvolumeActions } from "./sheets";
 
 const SORTED = ["id", "state", "used_bytes", "quota_bytes", "used_percent", "owner.name", "data_pool", "measured_at"];
 const SEARCH = { find: text(), sort: order(SORTED), filesystem: text() };
@@ -37,9 +38,9 @@ export default function SubvolumesPage() {
       <Button size="xs" variant="default" onClick={(event) => createGroup(context, filesystems, event.currentTarget)}>
         {t("group.create")}
       </Button>
-      <Button size="xs" leftSection={<Icon name="plus" size={14} />} onClick={(event) => createSubvolume(context, filesystems, event.currentTarget)}>
+      <NewButton run={(from) => createSubvolume(context, filesystems, from)}>
         {t("create.title")}
-      </Button>
+      </NewButton>
     </Group>
   );
   return (
@@ -85,7 +86,8 @@ function List({ context, filesystems }: { context: Context; filesystems: string[
             rowKey={({ id }) => id}
             onOpen={({ id }) => go(id)}
             actions={(row) => subvolumeActions(context, row)}
-            remote={remote}
+            bulk={ifOffered((chosen: SubvolumeRow[]) => bulkActions(context, chosen))}
+remote={remote}
             empty={t("empty.subvolumes")}
             toolbar={
               <>

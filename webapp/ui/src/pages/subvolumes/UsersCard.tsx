@@ -5,9 +5,9 @@ import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { Dialog } from "@/components/Dialog";
 import { CodeBlock } from "@/components/Equivalent";
-import { KeyDialog } from "@/pages/cephx/KeyDialog";
-import type { Context } from "./context";
-import { type MountRow, subvolumeQueries, type SubvolumeRow } from "./data";
+import { ObjectLink } from "@/components/ObjectLink";
+import { KeyDialog } from "@/storage/KeyDialog";
+import { type Context, type MountRow, subvolumeQueries, type SubvolumeRow } from "./data";
 import { userActions } from "./sheets";
 
 /** The user whose mount commands are shown, as soon as it has access. */
@@ -19,7 +19,7 @@ export function UsersCard({ context, row }: { context: Context; row: SubvolumeRo
   const query = useQuery(subvolumeQueries.mounts(fsid, row.id));
   const opened = query.data?.data.find(({ user }) => user === mount);
   const columns: Column<MountRow>[] = [
-    { key: "user", title: t("field.user"), cell: ({ user }) => user },
+    { key: "user", title: t("field.user"), cell: ({ user }) => <ObjectLink kind="cephx_user" id={user} /> },
     { key: "access", title: t("field.access"), cell: ({ access }) => t(access === "r" ? "access.r" : "access.rw") },
     {
       key: "mount",

@@ -1,11 +1,10 @@
-import { PageLink } from "@/app/links";
-import type { Column } from "@/components/DataTable";
+import { Cut } from "@/components/Cut";
+import { type Column, serverColumn } from "@/components/DataTable";
 import { Meter } from "@/components/Meter";
+import { ObjectLink, PoolLink } from "@/components/ObjectLink";
 import { StateMark } from "@/components/StateMark";
-import { Ago } from "@/pages/pgs/Ago";
-import type { Context } from "./context";
-import type { SubvolumeRow } from "./data";
-import classes from "./Subvolumes.module.css";
+import { Ago } from "@/components/Ago";
+import type { Context, SubvolumeRow } from "./data";
 
 const STATES = {
   complete: ["ok", "ok"],
@@ -17,7 +16,8 @@ const STATES = {
   unreadable: ["err", "error"],
 } as const;
 
-function stateMark({ t, format }: Context, { state, clone_percent: percent }: SubvolumeRow) {
+function stateMark({ t, format }: Context, { state, clone_percent: percent, used_percent: used }: SubvolumeRow) {
+  if (state === "complete" && (used ?? 0) >= 100) return <StateMark tone="err" icon="error">{t("state.full")}</StateMark>;
   if (!state || !(state in STATES)) return state;
   const known = state as keyof typeof STATES;
   return (
@@ -31,26 +31,18 @@ function ownerText({ t }: Context, { owner }: SubvolumeRow): string {
   return owner ? t(`owner.${owner.kind}`, { name: [owner.namespace, owner.name].filter(Boolean).join("/") }) : "";
 }
 
-/** One line, cut if it is long. */
-const cut = (title: string, content: React.ReactNode = title) =>
-  title && (
-    <span className={classes.cut} title={title}>
-      {content}
-    </span>
-  );
-
 /** The subvolume's own page shows all but the first as facts. */
 export function subvolumeColumns(context: Context): Column<SubvolumeRow>[] {
   const { t, format } = context;
-  const column = (field: string, title: string, cell: Column<SubvolumeRow>["cell"], more?: Partial<Column<SubvolumeRow>>) => ({ key: field, field, title, cell, optional: true, ...more });
+  const column = serverColumn<SubvolumeRow>;
   return [
-    column("id", t("column.id"), ({ id }) => cut(id, <PageLink page="subvolumes" id={id}>{id}</PageLink>), { optional: false }),
+    column("id", t("column.id"), ({ id }) => <Cut title={id}><ObjectLink kind="subvolume" id={id} /></Cut>, { optional: false }),
     column("state", t("column.state"), (row) => stateMark(context, row)),
     column("used_bytes", t("column.used"), ({ used_bytes: used }) => (typeof used === "number" ? format.bytes(used) : null), { end: true, optional: false }),
     column("quota_bytes", t("column.quota"), ({ quota_bytes: quota, path }) => (quota ? format.bytes(quota) : path && t("none")), { end: true }),
-    column("used_percent", t("column.full"), ({ used_percent: used }) => (typeof used === "number" ? <Meter ratio={used / 100} label={format.percent(used / 100)} /> : null)),
-    column("owner.name", t("column.owner"), (row) => cut(ownerText(context, row))),
-    column("data_pool", t("column.pool"), (row) => cut(row.data_pool ?? ""), { extra: true }),
+    column("used_percent", t("column.full"), ({ used_percent: used }) => (typeof used === "number" ? <Meter ratio={used / 100} warn={0.9} full={1} label={format.percent(used / 100)} /> : null)),
+    column("owner.name", t("column.owner"), (row) => row.owner && <Cut title={ownerText(context, row)} />),
+    column("data_pool", t("column.pool"), (row) => row.data_pool && <PoolLink name={row.data_pool} />, { extra: true }),
     column("measured_at", t("column.measured"), (row) => <Ago time={row.measured_at ?? null} never={t("notYet")} />),
   ];
 }

@@ -1,8 +1,11 @@
+import { useQuery } from "@tanstack/react-query";
+import { useMemo } from "react";
 import { api } from "@/api/client";
 import { keys } from "@/api/keys";
 import { read, type Row } from "@/api/read";
 import type { Deletion } from "@/components/deletion";
 import type { UsedBy } from "@/components/usedBy";
+import { useStorageContext } from "@/storage/context";
 
 export type SubvolumeRow = Row<"/api/v2/cluster/{fsid}/subvolume">;
 export type GroupRow = Row<"/api/v2/cluster/{fsid}/subvolume_group">;
@@ -41,4 +44,12 @@ export async function readDeletion(fsid: string, id: string): Promise<Deletion> 
 
 export async function readGroupUsers(fsid: string, id: string, signal: AbortSignal): Promise<UsedBy> {
   return (await api.GET("/api/v2/cluster/{fsid}/used_by/subvolume_group/{id}", { params: { path: { fsid, id }, query: { fresh: true } }, signal })).data as UsedBy;
+}
+
+export type Context = ReturnType<typeof useSubvolumeContext>;
+
+export function useSubvolumeContext() {
+  const context = useStorageContext("subvolumes", "cephfs");
+  const groups = useQuery(subvolumeQueries.groups(context.fsid)).data?.data;
+  return useMemo(() => ({ ...context, groups: groups ?? [] }), [context, groups]);
 }

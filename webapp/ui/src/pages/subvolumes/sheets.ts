@@ -1,19 +1,18 @@
-import { askToDelete } from "@/components/deletion";
-import type { RowAction } from "@/components/RowMenu";
-import { type FormField, openForm, openSheet, type Sheet } from "@/components/sheets";
+import { type Arguments, command, create, type Creation, remove, type Update, update } from "@/api/resources";
+import { askToDelete, type Deletable, deletionItem } from "@/components/deletion";
+import { offered, type RowAction } from "@/components/RowMenu";
+import { type Focus, type FormField, openBulk, openForm, openSheet, type Sheet } from "@/components/sheets";
 import { IN_USE, usedByChecks } from "@/components/usedBy";
 import { writeBytes } from "@/format/bytes";
-import { command, create, forceGroupRemoval, remove, update } from "./actions";
-import { type Context, type Focus, offered } from "./context";
-import { type GroupRow, isCloning, type MountRow, readDeletion, readGroupUsers, type SnapshotRow, type SubvolumeRow } from "./data";
+import { type Context, type GroupRow, isCloning, type MountRow, readDeletion, readGroupUsers, type SnapshotRow, type SubvolumeRow } from "./data";
 
 const options = (values: readonly string[]) => values.map((value) => ({ value, label: value }));
-const nameField = ({ t }: Context): FormField => ({ name: "name", label: t("field.name"), help: t("field.nameHelp"), required: true });
-const quotaField = ({ t }: Context): FormField => ({ name: "quota_bytes", label: t("column.quota"), help: t("field.quotaHelp"), kind: "bytes", whenEmpty: 0 });
-const filesystemField = ({ t }: Context, names: string[]): FormField => ({ name: "filesystem", label: t("field.filesystem"), kind: "select", required: true, options: options(names) });
+const nameField = ({ t }: Context): FormField<{ name: string }> => ({ name: "name", label: t("field.name"), help: t("field.nameHelp"), required: true });
+const quotaField = ({ t }: Context): FormField<{ quota_bytes: number }> => ({ name: "quota_bytes", label: t("column.quota"), help: t("field.quotaHelp"), kind: "bytes", whenEmpty: 0 });
+const filesystemField = ({ t }: Context, names: string[]): FormField<{ filesystem: string }> => ({ name: "filesystem", label: t("field.filesystem"), kind: "select", required: true, options: options(names) });
 
 /** The server refuses a group of another file system. */
-function groupField({ t, groups }: Context, filesystems: string[]): FormField {
+function groupField({ t, groups }: Context, filesystems: string[]): FormField<{ group: string }> {
   const names = groups.filter(({ filesystem }) => filesystems.includes(filesystem)).map(({ name }) => name);
   return { name: "group", label: t("field.group"), kind: "select", options: [{ value: "", label: t("field.noGroup") }, ...options([...new Set(names)])] };
 }
@@ -33,7 +32,7 @@ export function subvolumeActions(context: Context, row: SubvolumeRow, onRemoved?
 
 export function createSubvolume(context: Context, filesystems: string[], returnTo: Focus): void {
   const { t, fsid } = context;
-  openForm({
+  openForm<Creation<"subvolume">>({
     title: t("create.title"),
     button: t("button.create"),
     fields: [
@@ -62,45 +61,73 @@ function resize(context: Context, { id, name, quota_bytes: present, used_bytes: 
     text: t("resize.belowText", { name: id, used: format.bytes(used ?? 0), quota: format.bytes(quota) }),
     button: t("resize.label"),
     danger: true,
-    actions: [update(fsid, id, { quota_bytes: quota, allow_below_used: true })],
+    actions: [update(fsid, "subvolume", id, { quota_bytes: quota, allow_below_used: true })],
     headline: title,
     returnTo,
   });
-  openForm({
+  openForm<Update<"subvolume">>({
     title,
     button: t("button.save"),
     fields: [quotaField(context)],
     initial: { quota_bytes: present ? writeBytes(present) : "" },
-    action: (parsed) => update(fsid, id, parsed),
+    action: (parsed) => update(fsid, "subvolume", id, parsed),
     confirm: ({ quota_bytes: quota }) => (quota && Number(quota) < (used ?? 0) ? below(Number(quota)) : undefined),
     headline: () => title,
     returnTo,
   });
 }
 
-function removeSubvolume({ t, common, fsid, format }: Context, { id }: SubvolumeRow, returnTo: Focus, onSent?: () => void): void {
+function deletionOf(fsid: string, id: string): Deletable {
+  return { read: () => readDeletion(fsid, id), remove: (body) => command(fsid, "subvolume", id, "remove", body) };
+}
+
+export function bulkActions(context: Context, rows: SubvolumeRow[]): RowAction[] {
+  const { t, fsid } = context;
+  const count = rows.length;
+  const snapshot = (returnTo: Focus) =>
+    openBulk({
+      title: t("snapshot.many", { count }),
+      text: t("snapshot.manyText"),
+      button: t("button.create"),
+      input: t("field.name"),
+      items: rows.map(({ id }) => ({ name: id, action: (name) => create(fsid, "subvolume_snapshot", { subvolume: id, name }) })),
+      returnTo,
+    });
+  const removeAll = (returnTo: Focus) =>
+    openBulk({
+      title: t("remove.many", { count }),
+      text: t("remove.manyText"),
+      button: t("button.delete"),
+      danger: true,
+      items: rows.map((row) => ({ ...deletionItem(row.id, deletionOf(fsid, row.id)), refusal: isCloning(row) && t("remove.cloning") })),
+      returnTo,
+    });
+  return offered(context, [
+    { key: "snapshot", label: t("snapshot.create"), icon: "camera", needs: "create", run: snapshot },
+    { key: "remove", label: t("button.delete"), icon: "trash", needs: "delete", run: removeAll },
+  ]);
+}
+
+function removeSubvolume({ t, fsid }: Context, { id }: SubvolumeRow, returnTo: Focus, onSent?: () => void): void {
   void askToDelete({
     title: t("remove.title", { name: id }),
     text: t("remove.text"),
     button: t("button.delete"),
-    read: () => readDeletion(fsid, id),
-    remove: (body) => command(fsid, id, "remove", body),
-    t: common,
-    bytes: format.bytes,
+    ...deletionOf(fsid, id),
     onSent,
     returnTo,
   });
 }
 
 function cancelClone({ t, fsid }: Context, { id }: SubvolumeRow, returnTo: Focus): void {
-  const actions = [command(fsid, id, "cancel_clone")];
+  const actions = [command(fsid, "subvolume", id, "cancel_clone")];
   openSheet({ title: t("cancel.title", { name: id }), text: t("cancel.text"), button: t("cancel.label"), keep: t("cancel.keep"), danger: true, actions, returnTo });
 }
 
 /** For a new user, the subvolume's page then shows how to mount it. */
 function grant({ t, fsid, go }: Context, { id }: SubvolumeRow, returnTo: Focus, known?: MountRow): void {
   let user = "";
-  openForm({
+  openForm<Arguments<"subvolume", "authorize">>({
     title: t("access.title", { name: id }),
     button: t(known ? "button.save" : "access.grant"),
     fields: [
@@ -111,7 +138,7 @@ function grant({ t, fsid, go }: Context, { id }: SubvolumeRow, returnTo: Focus, 
     initial: { user: known?.user ?? "client.", access: known?.access ?? "rw" },
     action: (parsed) => {
       user = String(parsed.user);
-      return command(fsid, id, "authorize", parsed);
+      return command(fsid, "subvolume", id, "authorize", parsed);
     },
     headline: (parsed) => t("access.headline", { user: parsed.user }),
     onSent: () => known ?? go(id, { mount: user }),
@@ -123,14 +150,14 @@ export function userActions(context: Context, row: SubvolumeRow, mount: MountRow
   const { t, fsid } = context;
   const { user } = mount;
   const revoke = (returnTo: Focus) =>
-    openForm({
+    openForm<{ evict: boolean }>({
       title: t("access.revokeTitle", { user }),
       text: t("access.revokeText"),
       button: t("access.revoke"),
       danger: true,
       fields: [{ name: "evict", label: t("access.evict"), help: t("access.evictHelp"), kind: "switch" }],
       initial: { evict: false },
-      action: ({ evict }) => command(fsid, row.id, "deauthorize", evict ? { user, evict } : { user }),
+      action: ({ evict }) => command(fsid, "subvolume", row.id, "deauthorize", evict ? { user, evict } : { user }),
       headline: () => t("access.revokeHeadline", { user }),
       returnTo,
     });
@@ -142,7 +169,7 @@ export function userActions(context: Context, row: SubvolumeRow, mount: MountRow
 
 function createSnapshot(context: Context, row: SubvolumeRow, returnTo: Focus): void {
   const { t, fsid } = context;
-  openForm({
+  openForm<{ name: string }>({
     title: t("snapshot.title", { name: row.id }),
     button: t("button.create"),
     fields: [nameField(context)],
@@ -156,7 +183,7 @@ function createSnapshot(context: Context, row: SubvolumeRow, returnTo: Focus): v
 export function snapshotActions(context: Context, { filesystem, group }: SubvolumeRow, snapshot: SnapshotRow): RowAction[] {
   const { t, fsid } = context;
   const clone = (returnTo: Focus) =>
-    openForm({
+    openForm<{ name: string; group?: string }>({
       title: t("clone.title", { name: snapshot.id }),
       text: t("clone.text"),
       button: t("clone.label"),
@@ -183,7 +210,7 @@ export function snapshotActions(context: Context, { filesystem, group }: Subvolu
 
 export function createGroup(context: Context, filesystems: string[], returnTo: Focus): void {
   const { t, fsid } = context;
-  openForm({
+  openForm<Creation<"subvolume_group">>({
     title: t("group.create"),
     button: t("button.create"),
     fields: [nameField(context), filesystemField(context, filesystems)],
@@ -205,7 +232,7 @@ export function groupActions(context: Context, { id }: GroupRow): RowAction[] {
       actions: [remove(fsid, "subvolume_group", id)],
       checks: (signal) => readGroupUsers(fsid, id, signal).then(usedByChecks),
       typed: id,
-      forced: [forceGroupRemoval(fsid, id)],
+      forced: [command(fsid, "subvolume_group", id, "remove", { force: true })],
       forcedBy: IN_USE,
       returnTo,
     });

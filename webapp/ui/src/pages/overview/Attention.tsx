@@ -1,0 +1,91 @@
+import { useQuery } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import { useTranslation } from "react-i18next";
+import { PageLink } from "@/app/links";
+import { Card } from "@/components/Card";
+import { Missing } from "@/components/Missing";
+import { ObjectLink } from "@/components/ObjectLink";
+import { isForbidden } from "@/components/problemText";
+import { StateMark } from "@/components/StateMark";
+import { useFormat } from "@/format/useFormat";
+import { openRequests, useUnseenFailures } from "@/tray/data";
+import { overview, tightQuotas } from "./data";
+import classes from "./Overview.module.css";
+
+/** Of each kind; a link leads to the rest. */
+const SHOWN = 4;
+
+interface Item {
+  key: string;
+  severe: boolean;
+  what: ReactNode;
+  why: string;
+}
+
+/** What needs attention besides Ceph's health checks: alerts, quotas and failed requests. */
+export default function Attention({ fsid }: { fsid: string }) {
+  const { t } = useTranslation("overview");
+  const format = useFormat();
+  const alerts = useQuery(overview.alerts(fsid));
+  const quotas = useQuery(overview.quotas(fsid));
+  const requests = useQuery(openRequests(fsid));
+  const { failed } = useUnseenFailures(fsid);
+  const tight = tightQuotas(quotas.data?.data ?? []);
+  const firing = (alerts.data?.data ?? []).filter(({ muted }) => !muted);
+  const kinds = [
+    {
+      kind: "alerts",
+      query: alerts,
+      all: { page: "health", search: { tab: "alerts" } },
+      items: firing.map(({ id, scope, object, object_name: name, name: rule, severity }): Item => ({
+        key: id,
+        severe: severity === "ERROR" || severity === "CRITICAL",
+        what: <ObjectLink kind={scope} id={object}>{name}</ObjectLink>,
+        why: rule,
+      })),
+    },
+    {
+      kind: "quotas",
+      query: quotas,
+      all: { page: "load", search: { tab: "quotas" } },
+      items: tight.map(({ id, kind, object, fill, days_until_full: days }): Item => {
+        const share = format.percent(fill ?? 0);
+        const why = days ? t("attention.fullIn", { share, count: Math.ceil(days) }) : t("attention.quota", { share });
+        return { key: id, severe: (fill ?? 0) >= 1, what: <ObjectLink kind={kind} id={object} />, why };
+      }),
+    },
+    {
+      kind: "failures",
+      query: requests,
+      all: { page: "requests" },
+      items: failed.map(({ id, headline, error_message: why }): Item => ({
+        key: id,
+        severe: true,
+        what: <PageLink page="requests" search={{ task: id }}>{headline}</PageLink>,
+        why,
+      })),
+    },
+  ] as const;
+  const readable = kinds.filter(({ query }) => !isForbidden(query.error));
+  const allWell = readable.every(({ query, items }) => query.isSuccess && items.length === 0);
+  return (
+    <Card title={t("attention.title")}>
+      <Missing parts={readable.map(({ kind, query }) => ({ what: t(`attention.${kind}`), query }))} />
+      {allWell && <p className={classes.said}>{t(readable.length < kinds.length ? "attention.noneVisible" : "attention.none")}</p>}
+      {readable.map(({ kind, all, items }) => items.length > 0 && (
+        <section key={kind} aria-label={t(`attention.${kind}`)}>
+          <p className={classes.about}>
+            <PageLink {...all}>{t("attention.count", { kind: t(`attention.${kind}`), number: items.length })}</PageLink>
+          </p>
+          <ul className={classes.list}>
+            {items.slice(0, SHOWN).map(({ key, severe, what, why }) => (
+              <li key={key} className={classes.attention}>
+                <StateMark tone={severe ? "err" : "warn"} icon={severe ? "error" : "warning"} wrap>{what}</StateMark> · {why}
+              </li>
+            ))}
+          </ul>
+        </section>
+      ))}
+    </Card>
+  );
+}
