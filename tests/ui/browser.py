@@ -90,6 +90,21 @@ def card(page: Page, title: str) -> Any:
     return page.get_by_role("region", name=re.compile(rf"^{title}$"))
 
 
+CUT_OFF = """
+[...document.querySelectorAll('#content table')].flatMap((table) => {
+  const box = table.parentElement, name = table.getAttribute('aria-label');
+  const over = Math.max(box.scrollWidth - box.clientWidth, box.getBoundingClientRect().right - innerWidth);
+  const clamped = [...table.querySelectorAll('td span[title]')].filter((it) => it.scrollHeight > it.clientHeight + 4 && it.clientHeight);
+  return [...(over > 1 ? [`${name}: ${over} px too wide`] : []), ...clamped.map((it) => `${name}: ${it.title}`)];
+})
+"""
+
+
+def cut_off(page: Page) -> list[str]:
+    """The tables that are wider than their place, and the names in them that are shortened."""
+    return page.evaluate(CUT_OFF)
+
+
 COLOUR_RULES = ("color-contrast", "link-in-text-block")
 SETTLING = 4
 """Looks at a page: a dialog or notification that is fading has little contrast for a moment."""

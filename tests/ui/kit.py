@@ -12,7 +12,7 @@ from typing import Any, Literal
 
 from playwright.sync_api import Browser, Error, Locator, Page, Route, expect
 
-from .browser import PATIENCE, chip, violations
+from .browser import PATIENCE, chip, cut_off, violations
 
 # Changes go over the agent to the cluster and come back with the next map.
 DONE = 60_000
@@ -84,6 +84,18 @@ class Ui:
         """The same, where another dialog follows."""
         self.dialog.get_by_role("button", name=button, exact=True).click(timeout=PATIENCE)
         expect(self.page.get_by_role("dialog", name=title)).to_be_visible(timeout=PATIENCE)
+
+    def select(self, *rows: str) -> Locator:
+        """Tick these rows; returns the bar with the bulk actions."""
+        for row in rows:
+            box = self.page.get_by_role("checkbox", name=f"Select {row}", exact=True)
+            box.click(timeout=PATIENCE)
+            expect(box).to_be_checked()
+        return self.page.get_by_role("group", name=f"{len(rows)} selected")
+
+    def item(self, name: str) -> Locator:
+        """One object in the dialog of a bulk action."""
+        return self.dialog.get_by_role("listitem", name=name, exact=True)
 
     def toast(self, text: str) -> Locator:
         return self.page.get_by_role("region", name="Messages").get_by_text(text)
@@ -180,6 +192,7 @@ class States:
                 timeout=PATIENCE
             )
             self._judge(page, f"{where}, loaded")
+            assert cut_off(page) == []
             if not self._every:
                 return
             if dialog is not None:

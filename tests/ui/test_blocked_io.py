@@ -67,7 +67,7 @@ def test_without_a_manager_the_pgs_are_marked_as_stale(ui: Ui, calamari: Calamar
     ui.open("")
     calamari.cluster.kill_daemon("mgr.x")
     banner = ui.page.get_by_test_id("manager-banner")
-    expect(banner).to_contain_text("No manager answers", timeout=DONE)
+    expect(banner).to_contain_text("No manager is responding", timeout=DONE)
     tile = ui.page.get_by_role("group", name="Placement groups", exact=True)
     expect(tile).to_contain_text(re.compile(r"Unknown.*Last known: All .*stale, .* old"))
     expect(ui.page.get_by_test_id("blocked-io")).to_have_count(0)

@@ -106,7 +106,7 @@ def test_neither_a_form_nor_an_undo_overwrites_a_later_quota(
     set_quota(5 * MIB)
     refused(ui, "Save", "Quota, bytes", "5 MiB")
     States._judge(ui.page, "quota")
-    button(ui, "Use the present state").click()
+    button(ui, "Use the current state").click()
     ui.field("Quota, bytes").fill("3 MiB")
     held_back(ui, "Save", "Open this dialog again")
     ui.field("Quota, bytes").fill("")

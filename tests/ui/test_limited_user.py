@@ -111,3 +111,13 @@ def test_what_the_role_lacks_is_left_out_or_said_once(browser: Browser, calamari
         links = ui.page.locator("#navigation").get_by_role("link")
         expect(links.filter(has_text="Pools")).to_have_count(1, timeout=PATIENCE)
         expect(links.filter(has_text="OSDs")).to_have_count(0, timeout=PATIENCE)
+        expect(links.filter(has_text="Buckets")).to_have_count(0)
+
+        ui.open("pools", live=False)
+        expect(ui.row("rbd")).to_contain_text("replicated_rule", timeout=PATIENCE)
+        expect(ui.row("rbd").get_by_role("link")).to_have_text(["rbd"])
+        ui.page.keyboard.press("Control+k")
+        expect(ui.dialog.get_by_role("option", name="Pools").first).to_be_visible(timeout=PATIENCE)
+        expect(ui.dialog.get_by_role("option", name="OSDs")).to_have_count(0)
+        ui.open("osds", live=False)
+        expect(ui.page.locator("#content h1")).to_have_text("Your role may not view this page")

@@ -49,7 +49,7 @@ def test_the_overview_answers_its_questions_with_the_real_cluster(
     expect(card(overview, "Health checks")).to_contain_text(
         "muted until unmuted"
         if any(permanent_mutes(calamari).values())
-        else "The cluster reports no problem."
+        else "Ceph reports no problem."
     )
 
     overview.get_by_role("heading", name="Activity").scroll_into_view_if_needed()

@@ -316,8 +316,8 @@ def test_a_parent_in_the_trash_is_purged_once_its_clone_is_flattened(
     ui.page.get_by_role("tab", name="Trash").click()
     expect(ui.row(parent)).not_to_contain_text("needs it", timeout=DONE)
     ui.menu(parent, "Purge")
-    shows(ui.dialog, "gone for good")
-    shows(checks(ui), "It is to be kept until")
+    shows(ui.dialog, "deleted permanently")
+    shows(checks(ui), "protected from purging until")
     type_name(ui, "template")
     ui.confirm("Purge the image and its data")
     expect(ui.row(parent)).to_have_count(0, timeout=DONE)
@@ -342,7 +342,7 @@ def test_a_namespace_is_created_and_deleted_and_an_image_mirrored(ui: Ui, images
     shows(ui.row(images.pool), "where it is enabled")
 
     ui.open(f"images/{image}")
-    shows(ui.card("Mirroring"), "Not mirrored")
+    shows(ui.card("Mirroring"), "is not mirrored")
     for action, headline, state in (
         ("Enable mirroring", "enable mirroring", "primary (snapshot)"),
         ("Demote", "demote image", "non-primary"),
@@ -360,7 +360,7 @@ def test_a_namespace_is_created_and_deleted_and_an_image_mirrored(ui: Ui, images
     shows(ui.dialog, "the other cluster deletes its copy")
     type_name(ui, "mirrored")
     ui.confirm("Disable mirroring")
-    shows(ui.card("Mirroring"), "Not mirrored")
+    shows(ui.card("Mirroring"), "is not mirrored")
 
 
 @pytest.mark.long
@@ -400,7 +400,7 @@ def test_a_damaged_image_and_an_unfinished_rollback_stand_out(ui: Ui, images: Im
     expect(ui.row(damaged)).to_contain_text("Cannot be read", timeout=2 * DONE)
     shows(ui.row(half), "Rollback unfinished")
     ui.page.get_by_role("note").get_by_role("link", name=half).click(timeout=PATIENCE)
-    shows(ui.page.get_by_role("note"), "partly old and partly new data")
+    shows(ui.page.get_by_role("note"), "a mix of old and new data")
 
 
 @pytest.mark.long

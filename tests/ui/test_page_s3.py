@@ -147,10 +147,10 @@ def test_keys_subusers_and_limits_of_a_tenant_s_user_are_changed(ui: Ui, radosgw
     ui.done(f"Change the S3 user {ODD}")
     assert in_ceph()["user_quota"]["max_size"] == 2**31
     if ceph_release() == 16:
-        expect(ui.card("Rate limits")).to_contain_text("came with Ceph 17")
+        expect(ui.card("Rate limits")).to_have_count(0)
     else:
         ui.button("Edit rate limits").click()
-        ui.field("Reads a minute").fill("600")
+        ui.field("Reads per minute").fill("600")
         ui.confirm("Save")
         expect(ui.card("Rate limits")).to_contain_text("600", timeout=PATIENCE)
 

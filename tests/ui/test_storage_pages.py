@@ -25,8 +25,9 @@ from tests.fixtures.declared import PATH, DeclaredStorage
 from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
 
-from .browser import PATIENCE
+from .browser import PATIENCE, cut_off
 from .kit import DONE, Ui
+from .test_lists import type_the_sentence
 from .test_page_s3 import client_of_dialog
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
@@ -57,6 +58,7 @@ def declared_objects(calamari: Calamari, cephfs: str, radosgw: Gateway) -> Itera
 def test_a_declared_subvolume_is_listed_and_its_quota_is_changed(ui: Ui, calamari: Calamari):
     ui.open("subvolumes")
     expect(ui.row(HOME)).to_contain_text("4 MiB", timeout=PATIENCE)
+    assert cut_off(ui.page) == []
     ui.open(f"subvolumes/{HOME}")
     ui.button("Change quota").click(timeout=PATIENCE)
     ui.field("Quota").fill("16 MiB")
@@ -83,6 +85,14 @@ def test_a_new_s3_user_uploads_to_a_new_bucket(ui: Ui) -> None:
     ui.open("buckets")
     ui.page.get_by_role("link", name="photos", exact=True).click(timeout=PATIENCE)
     expect(ui.card("Summary")).to_contain_text("1 of 5", timeout=PATIENCE)
+    ui.open("buckets")
+    bulk = ui.select("photos")
+    assert cut_off(ui.page) == []
+    bulk.get_by_role("button", name="Delete").click()
+    type_the_sentence(ui, "photos")
+    ui.dialog.get_by_role("button", name="Delete").click()
+    expect(ui.item("photos")).to_contain_text("Done", timeout=DONE)
+    assert client.list_buckets()["Buckets"] == []
 
 
 def test_a_new_nfs_export_is_served(ui: Ui, calamari: Calamari) -> None:
