@@ -13,15 +13,11 @@ const schema = join(ui, "src/api/schema.json");
 const types = join(ui, "src/api/schema.d.ts");
 
 if (existsSync(python)) {
-  const made = spawnSync(
-    python,
-    ["-m", "calamari_web", "spectacular", "--file", schema, "--format", "openapi-json"],
-    {
-      cwd: root,
-      stdio: ["ignore", "inherit", "inherit"],
-      env: { CALAMARI_CONFIG: join(root, "conf/calamari.conf"), ...process.env },
-    },
-  );
+  const made = spawnSync(python, ["-m", "calamari_web", "spectacular", "--file", schema, "--format", "openapi-json"], {
+    cwd: root,
+    stdio: ["ignore", "inherit", "inherit"],
+    env: { CALAMARI_CONFIG: join(root, "conf/calamari.conf"), ...process.env },
+  });
   if (made.status !== 0) {
     rmSync(schema, { force: true });
     process.stderr.write(`schema: ${python} could not write the OpenAPI schema\n`);

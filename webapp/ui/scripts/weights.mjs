@@ -18,7 +18,8 @@ function size(file) {
 }
 
 /** Files that an HTML page loads immediately. */
-const named = (html) => [...read(html).matchAll(/(?:src|href)="\/(assets\/[^"]+\.(?:js|css))"/g)].map(([, file]) => file);
+const named = (html) =>
+  [...read(html).matchAll(/(?:src|href)="\/(assets\/[^"]+\.(?:js|css))"/g)].map(([, file]) => file);
 
 /** Files that come with these entries: their code, what it imports, and the styles of all of it. */
 function closure(keys, found = new Set(), seen = new Set()) {

@@ -33,7 +33,13 @@ beforeEach(() => {
   stale = [];
   requests = [];
   const collector = { add: (key: QueryKey) => stale.push(key) } as unknown as Coalescer<QueryKey>;
-  applier = new StreamApplier(client, live, collector, (row) => requests.push(row), () => undefined);
+  applier = new StreamApplier(
+    client,
+    live,
+    collector,
+    (row) => requests.push(row),
+    () => undefined,
+  );
 });
 
 describe("a cluster", () => {
@@ -79,7 +85,9 @@ describe("statistics that change without a new map", () => {
   const space = () => {
     const queryKey = keys.resource(FSID, "df");
     client.setQueryData(queryKey, { ...reply({}), confirmedAt: Date.now() });
-    new QueryObserver(client, { queryKey, queryFn: () => new Promise(() => undefined), staleTime: Infinity }).subscribe(() => undefined);
+    new QueryObserver(client, { queryKey, queryFn: () => new Promise(() => undefined), staleTime: Infinity }).subscribe(
+      () => undefined,
+    );
     return queryKey;
   };
 
@@ -89,7 +97,10 @@ describe("statistics that change without a new map", () => {
   it("take the place of those shown, and leave the rest", () => {
     client.setQueryData(keys.resource(FSID, "status"), reply({ fsid: FSID, pgmap: { bytes_used: 1 } }));
     told(2);
-    expect(client.getQueryData<Reply<unknown>>(keys.resource(FSID, "status"))!.data).toEqual({ fsid: FSID, pgmap: { bytes_used: 2 } });
+    expect(client.getQueryData<Reply<unknown>>(keys.resource(FSID, "status"))!.data).toEqual({
+      fsid: FSID,
+      pgmap: { bytes_used: 2 },
+    });
   });
 
   it("have space read again while it changes, and once more when it has changed", async () => {
@@ -196,38 +207,74 @@ describe("a message of the stream", () => {
   it("about command output follows what is known, and asks again about a gap", () => {
     const key = keys.output(FSID, "r");
     const said = (offset: number, text: string, more = {}) =>
-      message("output", { id: "r", offset, text, next: offset + text.length, total: offset + text.length, finished: false, ...more });
+      message("output", {
+        id: "r",
+        offset,
+        text,
+        next: offset + text.length,
+        total: offset + text.length,
+        finished: false,
+        ...more,
+      });
     applier.message(said(0, "nobody reads it"));
     expect(client.getQueryData(key)).toBeUndefined();
     client.setQueryData(key, reply({ id: "r", offset: 0, text: "one ", next: 4, total: 4, finished: false }));
     applier.message(said(4, "two "));
     applier.message(said(4, "two "));
-    expect(client.getQueryData<Reply<{ text: string; next: number }>>(key)!.data).toMatchObject({ text: "one two ", next: 8 });
+    expect(client.getQueryData<Reply<{ text: string; next: number }>>(key)!.data).toMatchObject({
+      text: "one two ",
+      next: 8,
+    });
     expect(stale).toEqual([]);
     applier.message(said(20, "five"));
     expect(stale).toEqual([key]);
     // The response ends in the middle of the output that was streamed meanwhile.
-    client.setQueryData(key, reply({ id: "r", offset: 0, text: "one two and three, fi", next: 22, total: 22, finished: false }));
+    client.setQueryData(
+      key,
+      reply({ id: "r", offset: 0, text: "one two and three, fi", next: 22, total: 22, finished: false }),
+    );
     applier.message(said(24, "six"));
-    expect(client.getQueryData<Reply<{ text: string; next: number }>>(key)!.data).toMatchObject({ text: "one two and three, fivesix", next: 27 });
+    expect(client.getQueryData<Reply<{ text: string; next: number }>>(key)!.data).toMatchObject({
+      text: "one two and three, fivesix",
+      next: 27,
+    });
   });
 
   it("about a health report changes the cluster in the list of all", () => {
     const row = { id: FSID, name: "ceph", health: "HEALTH_OK" } as ClusterRow;
     client.setQueryData(keys.clusters(), reply([row, { ...row, id: "other" }]));
-    applier.message(message("map", { map: "health", version: 8, resources: ["health"], summary: { status: "HEALTH_WARN", checks: 1 } }));
+    applier.message(
+      message("map", {
+        map: "health",
+        version: 8,
+        resources: ["health"],
+        summary: { status: "HEALTH_WARN", checks: 1 },
+      }),
+    );
     const rows = client.getQueryData<Reply<ClusterRow[]>>(keys.clusters())!.data;
     expect(rows.map(({ health }) => health)).toEqual(["HEALTH_WARN", "HEALTH_OK"]);
   });
 
   it("makes nothing current that is out of date: a page that opens later reads it again", async () => {
-    const all: QueryKey[] = [keys.resource(FSID, "osd"), keys.events(FSID), keys.resource(FSID, "server"), [...keys.resource(FSID, "log_entry"), "*", "info"]];
+    const all: QueryKey[] = [
+      keys.resource(FSID, "osd"),
+      keys.events(FSID),
+      keys.resource(FSID, "server"),
+      [...keys.resource(FSID, "log_entry"), "*", "info"],
+    ];
     client.setQueryData(all[0]!, reply([osd(1)]));
     client.setQueryData(all[1]!, reply<Page<EventRow>>({ count: 0, results: [] }));
     client.setQueryData(all[2]!, reply([{ fqdn: "a" } as ServerRow]));
     client.setQueryData(all[3]!, reply<LogLine[]>([]));
     await client.invalidateQueries();
-    applier.message(message("map", { map: "osd_map", version: 7, resources: [], summary: { changed: [{ id: 1, up: false, in: true }] } }));
+    applier.message(
+      message("map", {
+        map: "osd_map",
+        version: 7,
+        resources: [],
+        summary: { changed: [{ id: 1, up: false, in: true }] },
+      }),
+    );
     applier.message(message("event", { id: 5 }));
     applier.message(message("server", { fqdn: "a", hostname: "a" }, null));
     applier.message(message("log", { lines: [{ id: "1", channel: "cluster", level: "info" }], dropped: 0 }));

@@ -26,12 +26,17 @@ function casts(name: string, text: string): string[] {
 
 describe("bodies", () => {
   it("are never cast", () => {
-    const names = readdirSync(SRC, { recursive: true, encoding: "utf8" }).filter((name) => /(?<!\.d)\.tsx?$/.test(name));
-    expect(names.flatMap((name) => casts(name, readFileSync(join(SRC, name), "utf8")).map((cast) => `${name}: ${cast}`))).toEqual([]);
+    const names = readdirSync(SRC, { recursive: true, encoding: "utf8" }).filter((name) =>
+      /(?<!\.d)\.tsx?$/.test(name),
+    );
+    expect(
+      names.flatMap((name) => casts(name, readFileSync(join(SRC, name), "utf8")).map((cast) => `${name}: ${cast}`)),
+    ).toEqual([]);
   });
 
   it("that are cast are noticed by this test", () => {
-    const text = 'const a = b as never; action("post", "/", { body: c as Body, d: "e" as const }); (body: object) => body;';
+    const text =
+      'const a = b as never; action("post", "/", { body: c as Body, d: "e" as const }); (body: object) => body;';
     expect(casts("a.ts", text)).toEqual(["b as never", "c as Body", "body: object"]);
   });
 });

@@ -3,10 +3,18 @@ import { local, written } from "@/pages/events/LogRange";
 import { apart, compared, type Counter } from "@/pages/osds/counters";
 
 const counter = (kind: Counter["kind"], value: number, count: number | null = null): Counter => ({
-  id: "osd.x", group: "osd", name: "x", description: "", unit: null, kind, value, count,
+  id: "osd.x",
+  group: "osd",
+  name: "x",
+  description: "",
+  unit: null,
+  kind,
+  value,
+  count,
 });
 const reading = (second: number, one: Counter) => ({ at: `2026-12-17T10:00:${second}+00:00`, counters: [one] });
-const after = (former: Counter, latter: Counter) => compared({ before: reading(10, former), now: reading(30, latter) })[0]!;
+const after = (former: Counter, latter: Counter) =>
+  compared({ before: reading(10, former), now: reading(30, latter) })[0]!;
 
 describe("the counters of a daemon", () => {
   it("have no rate until they have been read twice", () => {

@@ -9,7 +9,8 @@ import { commonWeight } from "@/pages/crush/data";
 import type { CheckRow } from "@/health/data";
 import { checksOfPools } from "@/pages/pools/data";
 
-const pool = (more: Partial<PoolRow>) => ({ quota_max_bytes: 0, quota_max_objects: 0, full: false, ...more }) as PoolRow;
+const pool = (more: Partial<PoolRow>) =>
+  ({ quota_max_bytes: 0, quota_max_objects: 0, full: false, ...more }) as PoolRow;
 const stats = (stored: number, objects: number) => ({ stored, objects }) as Parameters<typeof poolLevel>[1];
 
 describe("a pool", () => {
@@ -28,7 +29,14 @@ describe("a pool", () => {
 
   it("that health checks name is not well", () => {
     const checks = [
-      { active: true, muted: false, objects: [{ kind: "pool", id: "rbd" }, { kind: "pg", id: "1.a" }] },
+      {
+        active: true,
+        muted: false,
+        objects: [
+          { kind: "pool", id: "rbd" },
+          { kind: "pg", id: "1.a" },
+        ],
+      },
       { active: true, muted: false, objects: [{ kind: "pg", id: "1.0" }] },
       { active: true, muted: true, objects: [{ kind: "pool", id: "data" }] },
     ] as CheckRow[];
@@ -71,7 +79,11 @@ describe("a bucket that is reweighted", () => {
     }) as CrushBucket;
 
   it("can have its weight back when all of its OSDs had the same", () => {
-    const tree = crushTree([bucket(-1, "default", { "-2": 2, "-3": 3 }), bucket(-2, "a", { 0: 1, 1: 1 }), bucket(-3, "b", { 2: 1, 3: 2 })]);
+    const tree = crushTree([
+      bucket(-1, "default", { "-2": 2, "-3": 3 }),
+      bucket(-2, "a", { 0: 1, 1: 1 }),
+      bucket(-3, "b", { 2: 1, 3: 2 }),
+    ]);
     expect(commonWeight(tree, -2)).toBe(1);
     expect(commonWeight(tree, -3)).toBeNull();
     expect(commonWeight(tree, -1)).toBeNull();

@@ -8,13 +8,19 @@ const run = async () => ({ requestId: null, unchanged: false, data: undefined })
 
 describe("the server is asked for the commands of", () => {
   it("calls on a cluster, as they would be made", () => {
-    expect(changesOf([osdAction("f0f0", { id: 3 }, "out")])).toEqual([{ method: "PATCH", path: "cluster/f0f0/osd/3", body: { in: false } }]);
+    expect(changesOf([osdAction("f0f0", { id: 3 }, "out")])).toEqual([
+      { method: "PATCH", path: "cluster/f0f0/osd/3", body: { in: false } },
+    ]);
   });
 
   it("several keys one by one", () => {
     const keys = ["node1", "node2"].map((id) => ({ id, fingerprint: "aa" }));
     expect(changesOf([acceptKeys(keys as unknown as Parameters<typeof acceptKeys>[0])])).toEqual(
-      ["node1", "node2"].map((id) => ({ method: "PATCH", path: `key/${id}`, body: { status: "accepted", fingerprint: "aa" } })),
+      ["node1", "node2"].map((id) => ({
+        method: "PATCH",
+        path: `key/${id}`,
+        body: { status: "accepted", fingerprint: "aa" },
+      })),
     );
   });
 

@@ -12,11 +12,17 @@ const NOON = Date.parse("2026-11-21T12:00:00Z") / 1000;
 
 describe("the slots of the timeline", () => {
   it("are at most sixty, and as long as a person reads easily", () => {
-    expect([60, HOUR, 6 * HOUR, 24 * HOUR, 7 * 24 * HOUR, 365 * 24 * HOUR].map(widthOf)).toEqual([1, 60, 600, 1800, 10_800, 604_800]);
+    expect([60, HOUR, 6 * HOUR, 24 * HOUR, 7 * 24 * HOUR, 365 * 24 * HOUR].map(widthOf)).toEqual([
+      1, 60, 600, 1800, 10_800, 604_800,
+    ]);
   });
 
   it("hold the present moment while the range goes on with the clock", () => {
-    expect(boundsOf({ from: "-1h", until: "now" }, NOON + 61)).toEqual({ from: NOON - HOUR + 60, until: NOON + 120, width: 60 });
+    expect(boundsOf({ from: "-1h", until: "now" }, NOON + 61)).toEqual({
+      from: NOON - HOUR + 60,
+      until: NOON + 120,
+      width: 60,
+    });
     expect(boundsOf({ from: "-1h", until: "now" }, NOON)!.until).toBe(NOON + 60);
   });
 
@@ -28,13 +34,21 @@ describe("the slots of the timeline", () => {
     const bounds = { from: NOON, until: NOON + 4 * HOUR, width: HOUR };
     const slots = slotsOf(bounds, [{ from: "2026-11-21T13:00:00+00:00", severities: { WARNING: 2, INFO: 1 } }]);
     expect(slots.map(({ total }) => total)).toEqual([0, 3, 0, 0]);
-    expect(together(slots.slice(0, 2))).toEqual({ from: NOON, until: NOON + 2 * HOUR, total: 3, counts: { WARNING: 2, INFO: 1 } });
+    expect(together(slots.slice(0, 2))).toEqual({
+      from: NOON,
+      until: NOON + 2 * HOUR,
+      total: 3,
+      counts: { WARNING: 2, INFO: 1 },
+    });
   });
 
   it("show a single event beside thousands, and end within the field", () => {
     const [low] = bar({ from: 0, until: 1, total: 1, counts: { ERROR: 1 } }, 10_000);
     expect(low!.height).toBeGreaterThanOrEqual(4);
-    const parts = bar({ from: 0, until: 1, total: 10_003, counts: { CRITICAL: 1, ERROR: 1, RECOVERY: 1, INFO: 10_000 } }, 10_003);
+    const parts = bar(
+      { from: 0, until: 1, total: 10_003, counts: { CRITICAL: 1, ERROR: 1, RECOVERY: 1, INFO: 10_000 } },
+      10_003,
+    );
     expect(parts.at(-1)!.from + parts.at(-1)!.height).toBeLessThanOrEqual(100);
   });
 });
@@ -65,7 +79,10 @@ describe("new lines of the log", () => {
   it("reach every view that is open, and no other cluster's", () => {
     const client = new QueryClient();
     const reply = { data: [] as LogLine[] } as unknown as Reply<LogLine[]>;
-    const [mine, others] = [[...keys.resource("f", "log_entry"), "cluster", "info"], [...keys.resource("g", "log_entry"), "*", "info"]];
+    const [mine, others] = [
+      [...keys.resource("f", "log_entry"), "cluster", "info"],
+      [...keys.resource("g", "log_entry"), "*", "info"],
+    ];
     client.setQueryData(mine, reply);
     client.setQueryData(others, reply);
     addLogLines(client, "f", [line("a")]);
@@ -81,7 +98,14 @@ describe("new lines of the log", () => {
 
 describe("health checks", () => {
   const check = (id: string, more: Partial<CheckRow> = {}) =>
-    ({ id, active: true, muted: false, severity: "HEALTH_WARN", since: "2026-11-21T12:00:00+00:00", ...more }) as CheckRow;
+    ({
+      id,
+      active: true,
+      muted: false,
+      severity: "HEALTH_WARN",
+      since: "2026-11-21T12:00:00+00:00",
+      ...more,
+    }) as CheckRow;
 
   it("come with errors first, and the muted ones apart", () => {
     const { level, speaking, muted } = sorted([
@@ -103,7 +127,12 @@ describe("health checks", () => {
       check("OSD_DOWN"),
       check("PG_AVAILABILITY"),
     ]);
-    expect(speaking.map(({ id }) => id)).toEqual(["PG_AVAILABILITY", "OSD_DOWN", "OSDMAP_FLAGS", "POOL_PG_NUM_NOT_POWER_OF_TWO"]);
+    expect(speaking.map(({ id }) => id)).toEqual([
+      "PG_AVAILABILITY",
+      "OSD_DOWN",
+      "OSDMAP_FLAGS",
+      "POOL_PG_NUM_NOT_POWER_OF_TWO",
+    ]);
   });
 
   it("are one incident when a host has taken its OSDs and their replicas with it", () => {
@@ -122,6 +151,10 @@ describe("health checks", () => {
 
   it("are looked for by code or by words", () => {
     expect(historyWords("OSD_DOWN", "all")).toMatchObject({ code__contains: "OSD_DOWN", message__contains: undefined });
-    expect(historyWords("osds down", "now")).toMatchObject({ code__contains: undefined, message__contains: "osds down", to: "null" });
+    expect(historyWords("osds down", "now")).toMatchObject({
+      code__contains: undefined,
+      message__contains: "osds down",
+      to: "null",
+    });
   });
 });

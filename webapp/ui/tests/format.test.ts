@@ -104,7 +104,8 @@ describe("a table", () => {
   ];
 
   it("is sorted by numbers as numbers, also within names", () => {
-    const ids = (order: string) => sortRows(rows, columns, readOrder(order), "en").map((row) => (row as { id: number }).id);
+    const ids = (order: string) =>
+      sortRows(rows, columns, readOrder(order), "en").map((row) => (row as { id: number }).id);
     expect(ids("id")).toEqual([2, 10]);
     expect(ids("-id")).toEqual([10, 2]);
     expect(ids("name")).toEqual([10, 2]);
@@ -209,7 +210,8 @@ describe("a number or share", () => {
         expect(formatNumber(value, locale)).toBe(new Intl.NumberFormat(locale).format(value));
       }
       const share = new Intl.NumberFormat(locale, { style: "percent", maximumFractionDigits: 1 });
-      for (const value of [0, 0.004, 0.5, 0.876, 1, 12.5]) expect(formatPercent(value, locale)).toBe(share.format(value));
+      for (const value of [0, 0.004, 0.5, 0.876, 1, 12.5])
+        expect(formatPercent(value, locale)).toBe(share.format(value));
     }
   });
 });

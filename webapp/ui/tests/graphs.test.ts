@@ -30,7 +30,10 @@ describe("the columns of a graph", () => {
 
   it("are sums when stacked, and gaps only where nothing is known", () => {
     const { values, drawn } = columnsOf([line("r", 0, 60, [1, null, null]), line("w", 0, 60, [2, 5, null])], true);
-    expect(drawn).toEqual([[1, null, null], [3, 5, null]]);
+    expect(drawn).toEqual([
+      [1, null, null],
+      [3, 5, null],
+    ]);
     expect(values[1]).toEqual([2, 5, null]);
   });
 
@@ -146,8 +149,14 @@ describe("the range of time", () => {
   });
 
   it("goes back and forth, but not into the future", () => {
-    expect(shifted({ from: "-1h", until: "now" }, now, -1)).toEqual({ from: String(now - 5400), until: String(now - 1800) });
-    expect(shifted({ from: String(now - 5400), until: String(now - 1800) }, now, 1)).toEqual({ from: String(now - 3600), until: String(now) });
+    expect(shifted({ from: "-1h", until: "now" }, now, -1)).toEqual({
+      from: String(now - 5400),
+      until: String(now - 1800),
+    });
+    expect(shifted({ from: String(now - 5400), until: String(now - 1800) }, now, 1)).toEqual({
+      from: String(now - 3600),
+      until: String(now),
+    });
     expect(shifted({ from: "-1h", until: "now" }, now, 1)).toEqual({ from: String(now - 3600), until: String(now) });
   });
 

@@ -21,7 +21,9 @@ interface Text {
 
 function texts(node: object, prefix = ""): { key: string; text: string }[] {
   return Object.entries(node).flatMap(([key, value]) =>
-    typeof value === "object" ? texts(value as object, `${prefix}${key}.`) : [{ key: prefix + key, text: String(value) }],
+    typeof value === "object"
+      ? texts(value as object, `${prefix}${key}.`)
+      : [{ key: prefix + key, text: String(value) }],
   );
 }
 
@@ -29,10 +31,12 @@ function texts(node: object, prefix = ""): { key: string; text: string }[] {
 const OF_THE_SERVER = new Set(["healthAdvice.json", "healthCodes.json"]);
 
 function catalogue(language: string): Text[] {
-  return readdirSync(join(CATALOGUES, language)).filter((file) => !OF_THE_SERVER.has(file)).flatMap((file) => {
-    const text = readFileSync(join(CATALOGUES, language, file), "utf8");
-    return texts(JSON.parse(text) as object).map((one) => ({ file, ...one }));
-  });
+  return readdirSync(join(CATALOGUES, language))
+    .filter((file) => !OF_THE_SERVER.has(file))
+    .flatMap((file) => {
+      const text = readFileSync(join(CATALOGUES, language, file), "utf8");
+      return texts(JSON.parse(text) as object).map((one) => ({ file, ...one }));
+    });
 }
 
 /** A language has its own set of plural forms. */
@@ -77,9 +81,7 @@ function hardStrings(name: string, text: string): string[] {
 
 describe("texts", () => {
   it("are never written into components", () => {
-    const found = sources.flatMap(({ name, text }) =>
-      hardStrings(name, text).map((string) => `${name}: ${string}`),
-    );
+    const found = sources.flatMap(({ name, text }) => hardStrings(name, text).map((string) => `${name}: ${string}`));
     expect(found).toEqual([]);
   });
 
@@ -118,7 +120,12 @@ describe("texts", () => {
 
   it("that are not translated are noticed by this test", () => {
     expect(["Delete the pool", "{{count}} rows", "Type"].map(untranslated)).toEqual([true, true, true]);
-    expect(["存储池 {{pool}}", "OSD", "{{shown}} / {{total}}", "API"].map(untranslated)).toEqual([false, false, false, false]);
+    expect(["存储池 {{pool}}", "OSD", "{{shown}} / {{total}}", "API"].map(untranslated)).toEqual([
+      false,
+      false,
+      false,
+      false,
+    ]);
   });
 
   it("are empty nowhere", () => {

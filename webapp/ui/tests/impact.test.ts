@@ -13,7 +13,11 @@ const preview = (more: Partial<Preview> = {}): Preview => ({
   at_most: false,
   uncounted: false,
   warnings: [],
-  estimate: { seconds: 7300, bytes_per_second: 2 * 1024 ** 2, measured_at: new Date(Date.now() - 4 * 60_000).toISOString() },
+  estimate: {
+    seconds: 7300,
+    bytes_per_second: 2 * 1024 ** 2,
+    measured_at: new Date(Date.now() - 4 * 60_000).toISOString(),
+  },
   pgs_undersized: 0,
   pgs_below_min_size: 0,
   fullest_after: { osd: 3, percent_before: 61, percent_after: 74 },
@@ -44,8 +48,18 @@ describe("what a change does to the data", () => {
   });
 
   it("is red when groups stop serving or OSDs get too full, yellow when there are fewer replicas or little space", () => {
-    expect(tones({ pgs_undersized: 5, pgs_below_min_size: 2 })).toEqual([["moves", "ok"], ["fullest", "ok"], ["stopped", "err"], ["fewer", "warn"]]);
-    expect(tones({ too_full_after: [1], nearfull_after: [2] })).toEqual([["moves", "ok"], ["fullest", "ok"], ["full", "err"], ["near", "warn"]]);
+    expect(tones({ pgs_undersized: 5, pgs_below_min_size: 2 })).toEqual([
+      ["moves", "ok"],
+      ["fullest", "ok"],
+      ["stopped", "err"],
+      ["fewer", "warn"],
+    ]);
+    expect(tones({ too_full_after: [1], nearfull_after: [2] })).toEqual([
+      ["moves", "ok"],
+      ["fullest", "ok"],
+      ["full", "err"],
+      ["near", "warn"],
+    ]);
   });
 
   it("names some of many OSDs", () => {

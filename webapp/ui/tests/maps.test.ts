@@ -129,7 +129,14 @@ describe("the view", () => {
 describe("an icicle", () => {
   const leaf = (key: string, size: number) => ({ key, label: key, size });
   const { scene, nodes, parents } = icicleLayout(
-    [{ key: "root", label: "root", size: 0, children: [{ ...leaf("a", 0), children: [leaf("a1", 1), leaf("a2", 2)] }, leaf("b", 1)] }],
+    [
+      {
+        key: "root",
+        label: "root",
+        size: 0,
+        children: [{ ...leaf("a", 0), children: [leaf("a1", 1), leaf("a2", 2)] }, leaf("b", 1)],
+      },
+    ],
     400,
     90,
   );
@@ -167,7 +174,13 @@ describe("the look of OSDs", () => {
 
   it("counts states, and distinguishes them by shape as well as by colour", () => {
     const look = osdLook(
-      [cell({}), cell({ in: false }), cell({ up: false }), cell({ up: false, in: false }), cell({ destroyed: true, up: false })],
+      [
+        cell({}),
+        cell({ in: false }),
+        cell({ up: false }),
+        cell({ up: false, in: false }),
+        cell({ destroyed: true, up: false }),
+      ],
       "state",
       LIGHT,
       WORDS,
@@ -348,7 +361,10 @@ describe("the CRUSH tree", () => {
 
   it("gives the icicle its weights", () => {
     const [root] = weightTree(tree);
-    expect(root!.children!.map(({ label, size }) => [label, size])).toEqual([["rack2", 3], ["rack10", 1]]);
+    expect(root!.children!.map(({ label, size }) => [label, size])).toEqual([
+      ["rack2", 3],
+      ["rack10", 1],
+    ]);
     expect(weightTree(tree, -2)[0]!.children!.map(({ label }) => label)).toEqual(["osd.0", "osd.3"]);
     expect(weightTree(tree, -99)).toEqual([]);
   });

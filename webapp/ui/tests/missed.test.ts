@@ -27,7 +27,12 @@ describe("a tab that joins the stream of another", () => {
 
   it("joins nothing to what was before a resync", () => {
     const others = new RecentMessages();
-    for (const [id, type] of [["a-1", "event"], ["a-2", "resync"], ["a-3", "event"], ["", "service"]] as const) {
+    for (const [id, type] of [
+      ["a-1", "event"],
+      ["a-2", "resync"],
+      ["a-3", "event"],
+      ["", "service"],
+    ] as const) {
       others.add(message(id, type));
     }
     expect(others.since("a-1")).toBeNull();

@@ -25,6 +25,8 @@ describe("a new cluster", () => {
     const settings = (...hosts: string[]) => newCluster({ hosts, which: "all" }, DISKS).settings?.global;
     expect(settings("n1", "n2")).toEqual({ osd_pool_default_size: "2" });
     expect(settings("n1")).toEqual({ osd_pool_default_size: "2" });
-    expect(newCluster({ hosts: ["n1", "n2", "n3"], which: "all", replicas: 2 }, DISKS).settings).toEqual({ global: { osd_pool_default_size: "2" } });
+    expect(newCluster({ hosts: ["n1", "n2", "n3"], which: "all", replicas: 2 }, DISKS).settings).toEqual({
+      global: { osd_pool_default_size: "2" },
+    });
   });
 });

@@ -17,7 +17,12 @@ describe("health checks", () => {
 
 describe("a recovery", () => {
   it("reports how far it is, and how long it takes at the pace of now", () => {
-    const pgmap = { degraded_objects: 200, degraded_total: 1000, misplaced_objects: 50, recovering_objects_per_sec: 10 };
+    const pgmap = {
+      degraded_objects: 200,
+      degraded_total: 1000,
+      misplaced_objects: 50,
+      recovering_objects_per_sec: 10,
+    };
     expect(recoveryOf(pgmap)).toEqual({ left: 250, share: 0.75, seconds: 25 });
     expect(recoveryOf({ ...pgmap, recovering_objects_per_sec: 0 })?.seconds).toBeNull();
     expect(recoveryOf({})).toBeNull();
@@ -26,7 +31,11 @@ describe("a recovery", () => {
 
 describe("OSDs", () => {
   it("are counted by what they lack", () => {
-    const rows = [{ up: true, in: true }, { up: false, in: true }, { up: true, in: false }];
+    const rows = [
+      { up: true, in: true },
+      { up: false, in: true },
+      { up: true, in: false },
+    ];
     expect(countOsds(rows)).toEqual({ total: 3, up: 2, in: 2, down: 1, out: 1 });
   });
 
@@ -80,8 +89,16 @@ describe("parts of the metrics", () => {
 
 describe("the overview", () => {
   it("shows one event for a request that has ended", () => {
-    const messages = ["Started: Resizing a", "Failed: Deleting b (busy)", "Succeeded: Resizing a", "Started: Deleting b", "Started: Resizing a"];
-    expect(withoutStarts(messages.map((message) => ({ message }))).map(({ message }) => message)).toEqual(messages.slice(0, 3));
+    const messages = [
+      "Started: Resizing a",
+      "Failed: Deleting b (busy)",
+      "Succeeded: Resizing a",
+      "Started: Deleting b",
+      "Started: Resizing a",
+    ];
+    expect(withoutStarts(messages.map((message) => ({ message }))).map(({ message }) => message)).toEqual(
+      messages.slice(0, 3),
+    );
   });
 
   it("names quotas that are nearly full or will be within a week, the fullest first", () => {

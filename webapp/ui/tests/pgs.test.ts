@@ -5,7 +5,16 @@ import { cephTime, readQuery } from "@/pages/pgs/query";
 
 describe("the runs of pg_states", () => {
   const rows = [
-    { id: 2, name: "rbd", pg_num: 20, states: ["active+clean", "active+undersized"], runs: [[0, 18], [1, 2]] },
+    {
+      id: 2,
+      name: "rbd",
+      pg_num: 20,
+      states: ["active+clean", "active+undersized"],
+      runs: [
+        [0, 18],
+        [1, 2],
+      ],
+    },
     { id: 5, name: "data", pg_num: 2, states: ["unknown"], runs: [[0, 2]] },
   ];
   const cells = pgCells(rows);
@@ -17,7 +26,9 @@ describe("the runs of pg_states", () => {
 
   it("report the id of a cell, and the cell of an id", () => {
     expect([pgidOf(cells, 0), pgidOf(cells, 19), pgidOf(cells, 21)]).toEqual(["2.0", "2.13", "5.1"]);
-    expect([cellOf(cells, "2.13"), cellOf(cells, "5.1"), cellOf(cells, "5.2"), cellOf(cells, "7.0")]).toEqual([19, 21, -1, -1]);
+    expect([cellOf(cells, "2.13"), cellOf(cells, "5.1"), cellOf(cells, "5.2"), cellOf(cells, "7.0")]).toEqual([
+      19, 21, -1, -1,
+    ]);
   });
 
   it("are counted by the words of the states", () => {
@@ -39,11 +50,18 @@ describe("what a primary reports", () => {
         { peer: "3", last_update: "7'9", last_backfill: "3:1a::thing:head" },
       ],
       recovery_state: [
-        { name: "Started/Primary/Peering", enter_time: "2026-11-22T00:26:41.347745+0000", down_osds_we_would_probe: [4], blocked: "peering is blocked due to down osds" },
+        {
+          name: "Started/Primary/Peering",
+          enter_time: "2026-11-22T00:26:41.347745+0000",
+          down_osds_we_would_probe: [4],
+          blocked: "peering is blocked due to down osds",
+        },
       ],
     });
     expect([view.lastScrub, view.lastDeepScrub, view.blockedBy]).toEqual(["2026-11-22T00:26:41.347745Z", null, [4]]);
-    expect(view.peers.map(({ osd, shard, behind, missing, backfill }) => [osd, shard, behind, missing, backfill])).toEqual([
+    expect(
+      view.peers.map(({ osd, shard, behind, missing, backfill }) => [osd, shard, behind, missing, backfill]),
+    ).toEqual([
       [1, "2", true, 1, null],
       [3, null, false, 0, "3:1a::thing:head"],
     ]);
@@ -60,6 +78,11 @@ describe("what a primary reports", () => {
 });
 
 it("the steps of a rule are read as they are written", () => {
-  const steps = [{ op: "take", item_name: "default~ssd" }, { op: "set_chooseleaf_tries", num: 5 }, { op: "chooseleaf_firstn", num: 0, type: "host" }, { op: "emit" }];
+  const steps = [
+    { op: "take", item_name: "default~ssd" },
+    { op: "set_chooseleaf_tries", num: 5 },
+    { op: "chooseleaf_firstn", num: 0, type: "host" },
+    { op: "emit" },
+  ];
   expect(readSteps(steps.map(writeStep).join("\n\n"))).toEqual(steps);
 });

@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import type { Removal } from "@/orchestrator/data";
 import { stageOf } from "@/pages/osds/removing";
 
-const at = (phase: Removal["phase"], come: string[] = [], chosen = "") => stageOf({ phase, new_disks: come, new_disk: chosen });
+const at = (phase: Removal["phase"], come: string[] = [], chosen = "") =>
+  stageOf({ phase, new_disks: come, new_disk: chosen });
 
 describe("the replacement of a disk that Calamari carries out", () => {
   it("stands where its phase is", () => {

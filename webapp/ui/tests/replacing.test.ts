@@ -20,8 +20,13 @@ describe("the replacement of a disk", () => {
   });
 
   it("remembers only what destroyed this very OSD", () => {
-    const request = (object_id: string, headline: string) => ({ object_type: "osd", object_id, headline }) as RequestRow;
-    const rows = [request("1", "Marking ceph-osd.1 in"), request("12", "Destroying ceph-osd.12"), request("1", "Destroying ceph-osd.1")];
+    const request = (object_id: string, headline: string) =>
+      ({ object_type: "osd", object_id, headline }) as RequestRow;
+    const rows = [
+      request("1", "Marking ceph-osd.1 in"),
+      request("12", "Destroying ceph-osd.12"),
+      request("1", "Destroying ceph-osd.1"),
+    ];
     expect(lastDestroyed(rows, 1)).toBe(rows[2]);
     expect(lastDestroyed(rows, 2)).toBeUndefined();
     expect(lastDestroyed([request("1", "Marking ceph-osd.1 out"), ...rows], 1)).toBeUndefined();

@@ -10,12 +10,15 @@ beforeAll(async () => {
 });
 
 const t = () => i18next.getFixedT(null, "declared");
-const step = (headline: string, ...risks: Planned["risks"]) => ({ headline, risks, impact: "none", effect: "" }) as Planned;
+const step = (headline: string, ...risks: Planned["risks"]) =>
+  ({ headline, risks, impact: "none", effect: "" }) as Planned;
 
 describe("the plan of a cluster spec", () => {
   it("begins with the steps that have a risk, which make the dialog ask", () => {
     const plan = [step("Deploy mgr on n2"), step("Create an OSD on n1:/dev/sdb", "formats_disk")];
-    expect(draftChecks({ plan, removes: ["host n3"], notes: ["Not checked: a"] }, t()).map(({ tone, text }) => [tone, text])).toEqual([
+    expect(
+      draftChecks({ plan, removes: ["host n3"], notes: ["Not checked: a"] }, t()).map(({ tone, text }) => [tone, text]),
+    ).toEqual([
       ["err", "Formats a disk: Create an OSD on n1:/dev/sdb"],
       ["warn", "Removes: host n3"],
       ["warn", "Not checked: a"],
@@ -27,7 +30,9 @@ describe("the plan of a cluster spec", () => {
     const review = new Review(t());
     const sent: unknown[] = [];
     const apply = review.action(({ plan_id: id }) => ({ run: async () => void sent.push(id) }) as unknown as Action);
-    await review.show(Promise.resolve({ data: { plan: [], removes: [], notes: [], plan_id: "abc" } as unknown as Draft }));
+    await review.show(
+      Promise.resolve({ data: { plan: [], removes: [], notes: [], plan_id: "abc" } as unknown as Draft }),
+    );
     await apply.run();
     await expect(review.show(Promise.reject(new Error("no reply")))).rejects.toThrow("no reply");
     await apply.run();

@@ -13,7 +13,10 @@ const TYPES = [
   type("mon", false),
   type("osd", false),
   type("mds", true),
-  type("rgw", true, [{ name: "rgw_frontend_port", kind: "integer", help: "" }, { name: "ssl", kind: "switch", help: "" }]),
+  type("rgw", true, [
+    { name: "rgw_frontend_port", kind: "integer", help: "" },
+    { name: "ssl", kind: "switch", help: "" },
+  ]),
 ];
 const HOSTS = ["n1", "n2"].map((name) => ({ name, labels: ["fast"] }) as HostRow);
 
@@ -30,12 +33,16 @@ const written = (values: Record<string, string | boolean>) =>
 
 describe("a service", () => {
   it("is specified as ceph orch does", () => {
-    expect(written({ service_type: "rgw", service_id: "web", where: "label", label: "fast", rgw_frontend_port: "8080", ssl: false })).toEqual({
-      service_type: "rgw",
-      service_id: "web",
-      placement: { label: "fast" },
-      rgw_frontend_port: 8080,
-    });
+    expect(
+      written({
+        service_type: "rgw",
+        service_id: "web",
+        where: "label",
+        label: "fast",
+        rgw_frontend_port: "8080",
+        ssl: false,
+      }),
+    ).toEqual({ service_type: "rgw", service_id: "web", placement: { label: "fast" }, rgw_frontend_port: 8080 });
     expect(written({ service_type: "mds", service_id: "home", where: "hosts", hosts: "n1 n2", count: "1" })).toEqual({
       service_type: "mds",
       service_id: "home",
@@ -50,12 +57,25 @@ describe("a service", () => {
       placement: { host_pattern: "*" },
       data_devices: { all: true },
     });
-    const some = written({ service_type: "osd", service_id: "big", disks: "filter", rotational: "hdd", size: "1T:", db: "ssd", limit: "2" });
-    expect(some).toMatchObject({ data_devices: { rotational: true, size: "1T:", limit: 2 }, db_devices: { rotational: false } });
+    const some = written({
+      service_type: "osd",
+      service_id: "big",
+      disks: "filter",
+      rotational: "hdd",
+      size: "1T:",
+      db: "ssd",
+      limit: "2",
+    });
+    expect(some).toMatchObject({
+      data_devices: { rotational: true, size: "1T:", limit: 2 },
+      db_devices: { rotational: false },
+    });
   });
 
   it("has no second one of its type where there can be only one", () => {
-    const offered = fieldsOf().find(({ name }) => name === "service_type")!.options!.map(({ value }) => value);
+    const offered = fieldsOf()
+      .find(({ name }) => name === "service_type")!
+      .options!.map(({ value }) => value);
     expect(offered).toEqual(["osd", "mds", "rgw"]);
   });
 });
@@ -64,7 +84,13 @@ describe("the form", () => {
   const told: Members[] = [
     { service_type: "mon", placement: { count: 3 }, service_name: "mon" },
     { service_type: "mds", service_id: "home", placement: { host_pattern: "*" }, service_name: "mds.home" },
-    { service_type: "rgw", service_id: "web", placement: { label: "fast" }, service_name: "rgw.web", spec: { rgw_frontend_port: 8080, ssl: true } },
+    {
+      service_type: "rgw",
+      service_id: "web",
+      placement: { label: "fast" },
+      service_name: "rgw.web",
+      spec: { rgw_frontend_port: 8080, ssl: true },
+    },
     {
       service_type: "osd",
       service_id: "all",
@@ -74,7 +100,10 @@ describe("the form", () => {
     },
   ];
   const fitting = (spec: Members) =>
-    fitsForm(spec, fieldsOf(String(spec.service_type)), { service_type: spec.service_type, service_id: spec.service_id });
+    fitsForm(spec, fieldsOf(String(spec.service_type)), {
+      service_type: spec.service_type,
+      service_id: spec.service_id,
+    });
 
   it("says all that a usual specification does", () => {
     expect(told.filter((spec) => !fitting(spec))).toEqual([]);
@@ -94,16 +123,32 @@ describe("the form", () => {
 });
 
 describe("a preview", () => {
-  const plan = (more: Partial<Plan>): Plan => ({ service: "mds.home", adds: [], removes: [], osds: [], notes: [], ...more });
+  const plan = (more: Partial<Plan>): Plan => ({
+    service: "mds.home",
+    adds: [],
+    removes: [],
+    osds: [],
+    notes: [],
+    ...more,
+  });
   const texts = (...plans: Plan[]) => planChecks(plans).map(({ tone, text }) => [tone, text]);
 
   it("names each daemon that comes or goes, and each disk", () => {
-    expect(texts(plan({ adds: [{ host: "n2", daemon: "mds.home" }], removes: [{ host: "n1", daemon: "mds.home.n1" }] }))).toEqual([
+    expect(
+      texts(plan({ adds: [{ host: "n2", daemon: "mds.home" }], removes: [{ host: "n1", daemon: "mds.home.n1" }] })),
+    ).toEqual([
       ["ok", "mds.home: deploy a daemon on n2."],
       ["warn", "Remove mds.home.n1 on n1."],
     ]);
     const disk = (name: string, db: string | null) => ({ host: "n1", disk: name, db, wal: null });
-    expect(texts(plan({ osds: [disk("/dev/sdb", "/dev/nvme0n1"), disk("/dev/sdc", null)], notes: ["n4 takes no new daemons now"] }))).toEqual([
+    expect(
+      texts(
+        plan({
+          osds: [disk("/dev/sdb", "/dev/nvme0n1"), disk("/dev/sdc", null)],
+          notes: ["n4 takes no new daemons now"],
+        }),
+      ),
+    ).toEqual([
       ["ok", "n1: create OSDs on /dev/sdb (with /dev/nvme0n1), /dev/sdc."],
       ["warn", "n4 takes no new daemons now"],
     ]);

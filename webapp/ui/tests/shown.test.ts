@@ -32,7 +32,9 @@ it("finds an object in the lists of its own cluster, and prefers the oldest", ()
 });
 
 it("does not take the missing details of a row for its state", () => {
-  expect(rowOf([reply("cluster/f/bucket", [{ id: "b", policy: null, measured_at: null }])], `${API}cluster/f/bucket/b`)).toEqual({ id: "b" });
+  expect(
+    rowOf([reply("cluster/f/bucket", [{ id: "b", policy: null, measured_at: null }])], `${API}cluster/f/bucket/b`),
+  ).toEqual({ id: "b" });
 });
 
 it("does not take a daemon's effective value for a stored option", () => {
@@ -42,6 +44,14 @@ it("does not take a daemon's effective value for a stored option", () => {
 
 it("compares only the members that are covered and were shown", () => {
   const before = { used: 1, qos: { a: 1, b: 2 }, mirroring: null, holds: [{ kind: "osd", age: 1 }] };
-  const now = { used: 2, qos: { b: 2, a: 1 }, mirroring: { mode: "journal" }, holds: [{ kind: "osd", age: 2 }], size: 5 };
-  expect(differences(["qos", "size", "mirroring.mode", "holds.kind"], before, now)).toEqual([{ field: "mirroring.mode", before: null, now: "journal" }]);
+  const now = {
+    used: 2,
+    qos: { b: 2, a: 1 },
+    mirroring: { mode: "journal" },
+    holds: [{ kind: "osd", age: 2 }],
+    size: 5,
+  };
+  expect(differences(["qos", "size", "mirroring.mode", "holds.kind"], before, now)).toEqual([
+    { field: "mirroring.mode", before: null, now: "journal" },
+  ]);
 });

@@ -22,8 +22,6 @@ describe("the parser of server-sent events", () => {
   });
 
   it("understands CRLF and several data lines", () => {
-    expect(new SseParser().push("data: a\r\ndata: b\r\n\r\n")).toEqual([
-      { id: null, type: "message", data: "a\nb" },
-    ]);
+    expect(new SseParser().push("data: a\r\ndata: b\r\n\r\n")).toEqual([{ id: null, type: "message", data: "a\nb" }]);
   });
 });

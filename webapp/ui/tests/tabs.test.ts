@@ -18,7 +18,9 @@ const scope = globalThis as unknown as { onconnect: (event: { ports: Port[] }) =
 /** Sends a message from the server and waits until this tab has received it. */
 const say = async (type: string, data: object, to: { told: string[] }, id = "") => {
   const place = id && `id: ${id}\n`;
-  stream.enqueue(new TextEncoder().encode(`${place}event: ${type}\ndata: ${JSON.stringify({ id, type, fsid: null, data })}\n\n`));
+  stream.enqueue(
+    new TextEncoder().encode(`${place}event: ${type}\ndata: ${JSON.stringify({ id, type, fsid: null, data })}\n\n`),
+  );
   await vi.waitFor(() => expect(to.told.at(-1)).toBe(type));
 };
 
@@ -27,13 +29,17 @@ function tab(after = "a-1") {
   const window = new EventTarget();
   vi.stubGlobal("window", window);
   const told: string[] = [];
-  const handle = connectStream("/api/v2/stream", after, (signal: StreamSignal) => told.push(signal.kind === "status" ? signal.status.state : signal.message.type));
+  const handle = connectStream("/api/v2/stream", after, (signal: StreamSignal) =>
+    told.push(signal.kind === "status" ? signal.status.state : signal.message.type),
+  );
   const page = (type: string) => window.dispatchEvent(Object.assign(new Event(type), { persisted: true }));
   return { told, page, close: handle.close };
 }
 
 beforeEach(async () => {
-  vi.stubGlobal("fetch", () => Promise.resolve(new Response(new ReadableStream({ start: (controller) => void (stream = controller) }))));
+  vi.stubGlobal("fetch", () =>
+    Promise.resolve(new Response(new ReadableStream({ start: (controller) => void (stream = controller) }))),
+  );
   await import("@/stream/worker");
   vi.stubGlobal(
     "SharedWorker",

@@ -2,7 +2,17 @@ import { describe, expect, it } from "vitest";
 import type { PoolRow } from "@/api/types";
 import { cacheCandidates, formerTier, reachable, type TierRow } from "@/pages/pools/tiers";
 
-const TIER = { id: 2, pool: "cold", pool_id: 1, cache_pool: "hot", cache_pool_id: 2, mode: "writeback", overlay: true, target_max_bytes: 5, target_max_objects: 0 } as TierRow;
+const TIER = {
+  id: 2,
+  pool: "cold",
+  pool_id: 1,
+  cache_pool: "hot",
+  cache_pool_id: 2,
+  mode: "writeback",
+  overlay: true,
+  target_max_bytes: 5,
+  target_max_objects: 0,
+} as TierRow;
 
 describe("a cache tier", () => {
   it("leaves writeback only for modes that see what was not written back", () => {
@@ -11,7 +21,10 @@ describe("a cache tier", () => {
   });
 
   it("gets its former settings back where the monitors allow that", () => {
-    expect(formerTier(TIER, { mode: "proxy", target_max_bytes: 9 })).toEqual({ mode: "writeback", target_max_bytes: 5 });
+    expect(formerTier(TIER, { mode: "proxy", target_max_bytes: 9 })).toEqual({
+      mode: "writeback",
+      target_max_bytes: 5,
+    });
     expect(formerTier({ ...TIER, mode: "none" }, { mode: "writeback" })).toBeUndefined();
     expect(formerTier({ ...TIER, mode: "readonly" }, { mode: "proxy" })).toEqual({ mode: "readonly", force: true });
   });

@@ -2,16 +2,21 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { RequestRow } from "@/api/types";
 import { type RequestBatch, ToastStore } from "@/components/toasts";
 
-const ended = (id: string, error = false) => ({ id, fsid: "f0f0", state: "complete", error, error_message: error ? `${id} is gone` : "" }) as RequestRow;
+const ended = (id: string, error = false) =>
+  ({ id, fsid: "f0f0", state: "complete", error, error_message: error ? `${id} is gone` : "" }) as RequestRow;
 
 let toasts: ToastStore;
 const texts = () => toasts.get().map(({ tone, text }) => `${tone} ${text}`);
-const ask = (headline: string, ...requestIds: string[]) => toasts.show({ tone: "busy", text: headline }, { headline, requestIds });
+const ask = (headline: string, ...requestIds: string[]) =>
+  toasts.show({ tone: "busy", text: headline }, { headline, requestIds });
 
 beforeEach(() => {
   vi.useFakeTimers();
   toasts = new ToastStore();
-  toasts.setDescribe((row, { headline }: RequestBatch, failed) => ({ tone: row.error ? "bad" : "ok", text: row.error ? `${headline} ${failed}` : headline }));
+  toasts.setDescribe((row, { headline }: RequestBatch, failed) => ({
+    tone: row.error ? "bad" : "ok",
+    text: row.error ? `${headline} ${failed}` : headline,
+  }));
 });
 afterEach(() => vi.useRealTimers());
 

@@ -6,7 +6,13 @@ import { clusterProgress, sorted } from "@/tray/data";
 const request = (id: string, phase: RequestRow["phase"], minute: number) => {
   const time = new Date(Date.UTC(2026, 0, 1, 12, minute)).toISOString();
   const ended = ["complete", "failed", "cancelled"].includes(phase);
-  return { id, phase, state: ended ? "complete" : "submitted", requested_at: time, completed_at: ended ? time : null } as RequestRow;
+  return {
+    id,
+    phase,
+    state: ended ? "complete" : "submitted",
+    requested_at: time,
+    completed_at: ended ? time : null,
+  } as RequestRow;
 };
 const ids = (rows: RequestRow[]) => rows.map(({ id }) => id);
 
@@ -20,14 +26,23 @@ describe("the request tray", () => {
   });
 
   it("reports failures that nobody has seen, the newest first", () => {
-    const rows = [request("seen", "failed", 1), request("first", "failed", 3), request("runs", "verifying", 0), request("last", "failed", 4)];
+    const rows = [
+      request("seen", "failed", 1),
+      request("first", "failed", 3),
+      request("runs", "verifying", 0),
+      request("last", "failed", 4),
+    ];
     const { running, failed } = sorted(rows, request("", "failed", 1).completed_at!);
     expect(ids(running)).toEqual(["runs"]);
     expect(ids(failed)).toEqual(["last", "first"]);
   });
 
   it("shows of Ceph's own work the sentence, not the bar made of characters", () => {
-    const events = { a: { message: "Rebalancing after osd.1 marked out (25s)\n      [=====.......] (remaining: 2m)", progress: 0.4 } };
-    expect(clusterProgress(events)).toEqual([{ id: "a", text: "Rebalancing after osd.1 marked out (25s)", progress: 0.4 }]);
+    const events = {
+      a: { message: "Rebalancing after osd.1 marked out (25s)\n      [=====.......] (remaining: 2m)", progress: 0.4 },
+    };
+    expect(clusterProgress(events)).toEqual([
+      { id: "a", text: "Rebalancing after osd.1 marked out (25s)", progress: 0.4 },
+    ]);
   });
 });

@@ -3,7 +3,8 @@ import { treeKey, unfolded } from "@/components/tree";
 
 const row = (key: string, depth: number) => ({ key, depth });
 const ROWS = [row("root", 0), row("a", 1), row("osd.0", 2), row("osd.1", 2), row("b", 1), row("other", 0)];
-const grown = (...folded: string[]) => unfolded(ROWS, ({ key }) => key, { depth: ({ depth }) => depth, folded: new Set(folded) });
+const grown = (...folded: string[]) =>
+  unfolded(ROWS, ({ key }) => key, { depth: ({ depth }) => depth, folded: new Set(folded) });
 const names = (...folded: string[]) => grown(...folded).rows.map(({ key }) => key);
 
 describe("a tree", () => {

@@ -60,8 +60,13 @@ export function action<M extends Method, P extends PathsWith<M>>(
 }
 
 /** The same for a path that is put together; the caller's signature checks the body. */
-export function actionAt(method: Method, path: string, { params = {}, body, about, refresh }: Options<unknown>): Action {
-  const fill = (template: string) => template.replaceAll(/\{(\w+)\}/g, (_, name: string) => encodeURIComponent(String(params[name])));
+export function actionAt(
+  method: Method,
+  path: string,
+  { params = {}, body, about, refresh }: Options<unknown>,
+): Action {
+  const fill = (template: string) =>
+    template.replaceAll(/\{(\w+)\}/g, (_, name: string) => encodeURIComponent(String(params[name])));
   return {
     method: method.toUpperCase() as Action["method"],
     path: fill(path),
@@ -73,10 +78,22 @@ export function actionAt(method: Method, path: string, { params = {}, body, abou
 }
 
 /** Sends a change; `key` is its idempotency key. */
-export async function send(method: string, path: string, body: unknown, { key, ifMatch }: { key?: string; ifMatch?: string }): Promise<Outcome> {
+export async function send(
+  method: string,
+  path: string,
+  body: unknown,
+  { key, ifMatch }: { key?: string; ifMatch?: string },
+): Promise<Outcome> {
   // The path's type is a union here; the client needs a single member.
-  const call = api.request as (method: string, path: string, init: object) => Promise<{ data?: unknown; response: Response }>;
-  const { data, response } = await call(method, path, { body, headers: { "Idempotency-Key": key, "If-Match": ifMatch } });
+  const call = api.request as (
+    method: string,
+    path: string,
+    init: object,
+  ) => Promise<{ data?: unknown; response: Response }>;
+  const { data, response } = await call(method, path, {
+    body,
+    headers: { "Idempotency-Key": key, "If-Match": ifMatch },
+  });
   const answer = data as { request_id?: string } | undefined;
   return { requestId: answer?.request_id ?? null, unchanged: response.status === 304, data };
 }

@@ -14,7 +14,13 @@ export function okToStop(fsid: string, ids: number[]): (signal: AbortSignal) => 
     const inactive = says.bad_become_inactive?.length ?? 0;
     const degraded = (says.ok_become_degraded?.length ?? 0) + (says.ok_become_more_degraded?.length ?? 0);
     const checks: Check[] = [];
-    if (inactive > 0) checks.push({ key: "inactive", tone: "err", text: t("checks.inactive", { count: inactive }), detail: says.reason ?? undefined });
+    if (inactive > 0)
+      checks.push({
+        key: "inactive",
+        tone: "err",
+        text: t("checks.inactive", { count: inactive }),
+        detail: says.reason ?? undefined,
+      });
     else if (!says.ok_to_stop) checks.push({ key: "no", tone: "err", text: says.reason ?? t("checks.unknownPgs") });
     else checks.push({ key: "ok", tone: "ok", text: t("checks.okToStop") });
     if (degraded > 0) checks.push({ key: "degraded", tone: "warn", text: t("checks.degraded", { count: degraded }) });

@@ -68,9 +68,7 @@ api.use(session);
 /**
  * Wrap the result of a GET in a Reply. Bodies are always there: a failed call has thrown.
  */
-export async function reply<T>(
-  call: Promise<{ data?: T; response: Response }>,
-): Promise<Reply<T>> {
+export async function reply<T>(call: Promise<{ data?: T; response: Response }>): Promise<Reply<T>> {
   const now = Date.now();
   const { data, response } = await call;
   const age = response.headers.get("X-Calamari-Age");

@@ -3,7 +3,10 @@ import { queries } from "./queries";
 import type { ClusterRow } from "./types";
 
 /** Its name, with the beginning of its fsid if another cluster has the same. */
-export function clusterLabel({ id, name }: Pick<ClusterRow, "id" | "name">, all: readonly Pick<ClusterRow, "id" | "name">[]): string {
+export function clusterLabel(
+  { id, name }: Pick<ClusterRow, "id" | "name">,
+  all: readonly Pick<ClusterRow, "id" | "name">[],
+): string {
   return all.some((other) => other.name === name && other.id !== id) ? `${name} (${id.slice(0, 8)})` : name;
 }
 

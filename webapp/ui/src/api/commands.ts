@@ -15,7 +15,11 @@ export function changesOf(actions: readonly Action[]): Change[] {
     .flatMap(({ method, path, body }) => {
       const below = path.replace("/api/v2/", "");
       if (!Array.isArray(body)) return { method, path: below, body };
-      return (body as { id: string }[]).map(({ id, ...rest }) => ({ method, path: `${below}/${encodeURIComponent(id)}`, body: rest }));
+      return (body as { id: string }[]).map(({ id, ...rest }) => ({
+        method,
+        path: `${below}/${encodeURIComponent(id)}`,
+        body: rest,
+      }));
     });
 }
 
@@ -31,7 +35,8 @@ export function usePlanOf(actions: readonly Action[]) {
   const [settled] = useDebouncedValue(now, TYPING);
   const { data, error, isFetching } = useQuery({
     queryKey: ["commands", settled],
-    queryFn: async ({ signal }) => (await api.POST("/api/v2/preview/commands", { body: { changes: JSON.parse(settled) }, signal })).data!,
+    queryFn: async ({ signal }) =>
+      (await api.POST("/api/v2/preview/commands", { body: { changes: JSON.parse(settled) }, signal })).data!,
     enabled: settled !== "[]",
     placeholderData: keepPreviousData,
     // The plan depends on the cluster's current state.

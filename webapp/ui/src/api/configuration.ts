@@ -21,16 +21,11 @@ export function setOption(fsid: string, { who, name, value }: Setting): Action {
 }
 
 export function removeOption(fsid: string, { who, name }: Omit<Setting, "value">): Action {
-  return action("delete", "/api/v2/cluster/{fsid}/config_option/{id}", {
-    params: { fsid, id: optionId(who, name) },
-  });
+  return action("delete", "/api/v2/cluster/{fsid}/config_option/{id}", { params: { fsid, id: optionId(who, name) } });
 }
 
 export function switchModule(fsid: string, name: string, enabled: boolean): Action {
-  return action("patch", "/api/v2/cluster/{fsid}/mgr_module/{id}", {
-    params: { fsid, id: name },
-    body: { enabled },
-  });
+  return action("patch", "/api/v2/cluster/{fsid}/mgr_module/{id}", { params: { fsid, id: name }, body: { enabled } });
 }
 
 export type Place = Pick<FlagRow, "flag" | "scope" | "target">;

@@ -28,22 +28,38 @@ export function impactChecks(preview: Preview): Check[] {
   const locale = i18next.language;
   const percent = (value: number) => formatPercent(value / 100, locale);
   const named = (osds: number[]) => {
-    const names = osds.slice(0, NAMED).map((osd) => `osd.${osd}`).join(", ");
+    const names = osds
+      .slice(0, NAMED)
+      .map((osd) => `osd.${osd}`)
+      .join(", ");
     return osds.length > NAMED ? t("andMore", { osds: names, count: osds.length - NAMED }) : names;
   };
   const { pgs_remapped: moved, pgs_undersized: fewer, pgs_below_min_size: stopped, fullest_after: fullest } = preview;
   if (moved === 0) return [{ key: "moves", tone: "ok", text: t("nothing") }];
   const values = { count: preview.pgs_total, moved, size: formatBytes(preview.bytes_to_move, locale) };
-  const checks: Check[] = [{ key: "moves", tone: "ok", text: t("moves", values), detail: preview.bytes_to_move > 0 ? timeOf(preview.estimate) : undefined }];
+  const checks: Check[] = [
+    {
+      key: "moves",
+      tone: "ok",
+      text: t("moves", values),
+      detail: preview.bytes_to_move > 0 ? timeOf(preview.estimate) : undefined,
+    },
+  ];
   if (fullest && preview.bytes_to_move > 0) {
-    const text = t("fullest", { osd: `osd.${fullest.osd}`, before: percent(fullest.percent_before), after: percent(fullest.percent_after) });
+    const text = t("fullest", {
+      osd: `osd.${fullest.osd}`,
+      before: percent(fullest.percent_before),
+      after: percent(fullest.percent_after),
+    });
     checks.push({ key: "fullest", tone: "ok", text });
   }
   if (stopped > 0) checks.push({ key: "stopped", tone: "err", text: t("stopped", { count: stopped }) });
   if (fewer > stopped) checks.push({ key: "fewer", tone: "warn", text: t("fewer", { count: fewer - stopped }) });
   const { too_full_after: full, nearfull_after: near } = preview;
-  if (full.length > 0) checks.push({ key: "full", tone: "err", text: t("full", { count: full.length, osds: named(full) }) });
-  if (near.length > 0) checks.push({ key: "near", tone: "warn", text: t("near", { count: near.length, osds: named(near) }) });
+  if (full.length > 0)
+    checks.push({ key: "full", tone: "err", text: t("full", { count: full.length, osds: named(full) }) });
+  if (near.length > 0)
+    checks.push({ key: "near", tone: "warn", text: t("near", { count: near.length, osds: named(near) }) });
   return checks;
 }
 

@@ -107,7 +107,12 @@ interface Found<T> {
   problem: { status: number; code: string; detail: string } | null;
 }
 
-function partOf<T>(key: QueryKey, part: PartQuery, find: (batch: Batch) => Found<T> | null | undefined, every?: number) {
+function partOf<T>(
+  key: QueryKey,
+  part: PartQuery,
+  find: (batch: Batch) => Found<T> | null | undefined,
+  every?: number,
+) {
   return queryOptions<Reply<T>>({
     queryKey: key,
     queryFn: async () => {

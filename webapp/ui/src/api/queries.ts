@@ -23,8 +23,7 @@ export const queries = {
   me: () =>
     queryOptions<Reply<UserRow>>({
       queryKey: keys.me(),
-      queryFn: ({ signal }: Signal) =>
-        reply(api.GET("/api/v2/user/{id}", { params: { path: { id: "me" } }, signal })),
+      queryFn: ({ signal }: Signal) => reply(api.GET("/api/v2/user/{id}", { params: { path: { id: "me" } }, signal })),
     }),
 
   info: () => read("/api/v2/info", { key: ["info"] }),
@@ -84,10 +83,7 @@ export const queries = {
       queryKey: keys.requests(fsid),
       queryFn: ({ signal }: Signal) =>
         reply(
-          api.GET("/api/v2/cluster/{fsid}/request", {
-            params: { path: { fsid }, query: { page_size: 20 } },
-            signal,
-          }),
+          api.GET("/api/v2/cluster/{fsid}/request", { params: { path: { fsid }, query: { page_size: 20 } }, signal }),
         ),
     }),
 
@@ -96,10 +92,7 @@ export const queries = {
       queryKey: keys.events(fsid),
       queryFn: ({ signal }: Signal) =>
         reply(
-          api.GET("/api/v2/cluster/{fsid}/event", {
-            params: { path: { fsid }, query: { page_size: 50 } },
-            signal,
-          }),
+          api.GET("/api/v2/cluster/{fsid}/event", { params: { path: { fsid }, query: { page_size: 50 } }, signal }),
         ),
     }),
 };

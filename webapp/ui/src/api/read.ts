@@ -17,9 +17,8 @@ type Body<P extends Readable> = paths[P]["get"] extends {
   : never;
 
 /** The schema's type of a list also includes the paginated form. */
-export type Data<P extends Readable> = Extract<Body<P>, unknown[]> extends never
-  ? Body<P>
-  : Extract<Body<P>, unknown[]>;
+export type Data<P extends Readable> =
+  Extract<Body<P>, unknown[]> extends never ? Body<P> : Extract<Body<P>, unknown[]>;
 
 export type Row<P extends Readable> = Data<P> extends (infer R)[] ? R : never;
 

@@ -56,7 +56,10 @@ function isReadOnly(method: string, path: string): boolean {
 export function withoutSecrets(body: unknown): unknown {
   if (typeof body !== "object" || body === null || Array.isArray(body)) return body;
   return Object.fromEntries(
-    Object.entries(body).map(([key, value]) => [key, /password|secret|webhook_url/.test(key) ? "…" : (value as unknown)]),
+    Object.entries(body).map(([key, value]) => [
+      key,
+      /password|secret|webhook_url/.test(key) ? "…" : (value as unknown),
+    ]),
   );
 }
 

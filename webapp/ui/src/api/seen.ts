@@ -28,8 +28,10 @@ export class Outdated extends ApiProblem {
    */
   allows(actions: readonly Action[], fields: readonly { name: string }[]): boolean {
     const isSetting = ({ field, before, now }: Difference) =>
-      fields.some(({ name }) => name === field) || (!/(id|inode)$/.test(field) && [before, now].every((one) => ["number", "boolean"].includes(typeof one)));
-    const overwritten = ({ field }: Difference) => actions.some(({ method, body }) => method === "PUT" || Object.hasOwn(body ?? {}, field.split(".")[0]!));
+      fields.some(({ name }) => name === field) ||
+      (!/(id|inode)$/.test(field) && [before, now].every((one) => ["number", "boolean"].includes(typeof one)));
+    const overwritten = ({ field }: Difference) =>
+      actions.some(({ method, body }) => method === "PUT" || Object.hasOwn(body ?? {}, field.split(".")[0]!));
     return this.present !== undefined && this.changes.every((one) => isSetting(one) && !overwritten(one));
   }
 }

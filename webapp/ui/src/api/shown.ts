@@ -24,18 +24,26 @@ export function objectOf({ method, path, body }: Pick<Action, "method" | "path" 
 
 export function repliesOf(query: Query): Reply<unknown>[] {
   // While a list with a new filter loads, its observer still shows the former rows.
-  const data = (query.state.data ?? query.observers[0]?.getCurrentResult().data) as (Reply<unknown> & { pages?: Reply<unknown>[] }) | undefined;
+  const data = (query.state.data ?? query.observers[0]?.getCurrentResult().data) as
+    | (Reply<unknown> & { pages?: Reply<unknown>[] })
+    | undefined;
   return (data?.pages ?? (data ? [data] : [])).filter(({ path }) => path !== undefined);
 }
 
 /** What the page is drawn from now, the oldest first. Replies are never changed in place. */
 export function shownReplies(client: QueryClient): Reply<unknown>[] {
-  return client.getQueryCache().findAll({ type: "active" }).flatMap(repliesOf).toSorted((a, b) => a.fetchedAt - b.fetchedAt);
+  return client
+    .getQueryCache()
+    .findAll({ type: "active" })
+    .flatMap(repliesOf)
+    .toSorted((a, b) => a.fetchedAt - b.fetchedAt);
 }
 
 /** Whether the reply is the object's own, or its list. Hosts are listed below a cluster, and changed outside of it. */
 export function mayShow({ path = "" }: Reply<unknown>, object: string): boolean {
-  return [path, path.replace(CLUSTER, "")].some((one) => one === object || one === object.slice(0, object.lastIndexOf("/")));
+  return [path, path.replace(CLUSTER, "")].some(
+    (one) => one === object || one === object.slice(0, object.lastIndexOf("/")),
+  );
 }
 
 export function idOf(object: string): string {
@@ -67,11 +75,15 @@ export function differences(fields: readonly string[], before: Members, now: Mem
 
 function member(value: unknown, names: string[]): unknown {
   if (names.length === 0 || value === null || value === undefined) return value;
-  return Array.isArray(value) ? value.map((one) => member(one, names)) : member((value as Members)[names[0]!], names.slice(1));
+  return Array.isArray(value)
+    ? value.map((one) => member(one, names))
+    : member((value as Members)[names[0]!], names.slice(1));
 }
 
 function canonical(value: unknown): string {
   return JSON.stringify(value ?? null, (_key, one: unknown) =>
-    one && typeof one === "object" && !Array.isArray(one) ? Object.fromEntries(Object.entries(one).toSorted(([a], [b]) => (a < b ? -1 : 1))) : one,
+    one && typeof one === "object" && !Array.isArray(one)
+      ? Object.fromEntries(Object.entries(one).toSorted(([a], [b]) => (a < b ? -1 : 1)))
+      : one,
   );
 }

@@ -31,13 +31,13 @@ export function ClusterSwitch({ fsid }: { fsid: string | undefined }) {
       value={fsid}
       onChange={(event) =>
         void navigate({
-          to: page?.scope === "cluster" ? pageHref(page, event.currentTarget.value) : `/cluster/${event.currentTarget.value}`,
+          to:
+            page?.scope === "cluster"
+              ? pageHref(page, event.currentTarget.value)
+              : `/cluster/${event.currentTarget.value}`,
         })
       }
-      data={clusters.map(({ id, name }) => ({
-        value: id,
-        label: t("cluster.option", { name, id: id.slice(0, 8) }),
-      }))}
+      data={clusters.map(({ id, name }) => ({ value: id, label: t("cluster.option", { name, id: id.slice(0, 8) }) }))}
     />
   );
 }

@@ -31,7 +31,12 @@ const SHOWN = 40;
 const TYPING = 150;
 
 /** Actions available everywhere, by the id of the command that their page registers. */
-const ANYWHERE: readonly { id: "pool.create" | "profile.create" | "flag.part" | "host.add"; page: PageName; tab?: string; scope: Scope }[] = [
+const ANYWHERE: readonly {
+  id: "pool.create" | "profile.create" | "flag.part" | "host.add";
+  page: PageName;
+  tab?: string;
+  scope: Scope;
+}[] = [
   { id: "pool.create", page: "pools", scope: "pool" },
   { id: "profile.create", page: "pools", scope: "pool" },
   { id: "flag.part", page: "configuration", tab: "flags", scope: "config" },
@@ -81,7 +86,12 @@ function Finder({ fsid, onClose }: { fsid: string | undefined; onClose: () => vo
     const query = text.trim();
     if (!query) return items.filter(({ kind }) => kind !== "object").slice(0, SHOWN);
     return items
-      .map((item) => ({ item, rank: rank(item.label, query) ?? (item.hint ? (rank(item.hint, query) ?? rank(`${item.hint} ${item.label}`, query)) : null) }))
+      .map((item) => ({
+        item,
+        rank:
+          rank(item.label, query) ??
+          (item.hint ? (rank(item.hint, query) ?? rank(`${item.hint} ${item.label}`, query)) : null),
+      }))
       .filter((one) => one.rank !== null)
       .toSorted((a, b) => a.rank! - b.rank!)
       .slice(0, SHOWN)
@@ -203,13 +213,15 @@ function useItems(fsid: string | undefined, text: string): Item[] {
 
   return useMemo(() => {
     const go = (to: string | undefined) => () => to && void navigate({ to });
-    const items: Item[] = commands.flat().map((command) => ({
-      key: `action ${command.id}`,
-      kind: "action",
-      label: command.label,
-      icon: command.icon ?? "play",
-      run: command.run,
-    }));
+    const items: Item[] = commands
+      .flat()
+      .map((command) => ({
+        key: `action ${command.id}`,
+        kind: "action",
+        label: command.label,
+        icon: command.icon ?? "play",
+        run: command.run,
+      }));
     const offered = new Set(commands.flat().map(({ id }) => id));
     for (const { id, page, tab, scope } of ANYWHERE) {
       const definition = pages.find(({ name }) => name === page);
@@ -219,12 +231,24 @@ function useItems(fsid: string | undefined, text: string): Item[] {
         if (id !== "host.add") runWhenOffered(id);
         void navigate({ to, search: () => ({ tab }) });
       };
-      items.push({ key: `action ${id}`, kind: "action", label: t(`palette.do.${id.replace(".", "_") as "pool_create"}`), icon: "plus", run });
+      items.push({
+        key: `action ${id}`,
+        kind: "action",
+        label: t(`palette.do.${id.replace(".", "_") as "pool_create"}`),
+        icon: "plus",
+        run,
+      });
     }
     for (const page of pages) {
       const to = pageHref(page, fsid);
       if (to) {
-        items.push({ key: `page ${page.name}`, kind: "page", label: t(`nav.page.${page.name}`), icon: page.icon, run: go(to) });
+        items.push({
+          key: `page ${page.name}`,
+          kind: "page",
+          label: t(`nav.page.${page.name}`),
+          icon: page.icon,
+          run: go(to),
+        });
       }
     }
     if (clusters && clusters.length > 1) {
@@ -233,7 +257,9 @@ function useItems(fsid: string | undefined, text: string): Item[] {
         items.push({ key: `cluster ${id}`, kind: "cluster", label, icon: "clusters", run: go(`/cluster/${id}`) });
       }
     }
-    const listed = sources.map(({ page, list }, index) => [page, objects[index] ? list(objects[index].data) : []] as const);
+    const listed = sources.map(
+      ({ page, list }, index) => [page, objects[index] ? list(objects[index].data) : []] as const,
+    );
     for (const [page, found] of [...listed, ...(searched ?? [])]) {
       for (const { id, label, hint } of found) {
         items.push({

@@ -21,10 +21,12 @@ export function Nav({ fsid, opened, onClose }: Props) {
   const readable = useReadablePages();
   const groups = GROUPS.map((group) => ({
     group,
-    pages: readable.filter((page) => page.group === group).flatMap((page) => {
-      const to = pageHref(page, fsid);
-      return to ? [{ page, to }] : [];
-    }),
+    pages: readable
+      .filter((page) => page.group === group)
+      .flatMap((page) => {
+        const to = pageHref(page, fsid);
+        return to ? [{ page, to }] : [];
+      }),
   })).filter(({ pages }) => pages.length > 0);
   return (
     <>

@@ -77,7 +77,7 @@ export function Shell() {
 
   return (
     <ReadablePages value={readable}>
-<a className={classes.skip} href="#content">
+      <a className={classes.skip} href="#content">
         {t("skip")}
       </a>
       <header className={classes.header}>
@@ -120,9 +120,9 @@ export function Shell() {
               <UnknownCluster />
             </Suspense>
           ) : page && !readable.some(({ name }) => name === page) ? (
-<NotFound forbidden />
-) : (
-<Outlet />
+            <NotFound forbidden />
+          ) : (
+            <Outlet />
           )}
         </main>
       </div>
@@ -134,11 +134,15 @@ export function Shell() {
         )}
         {seen.has("keys") && <KeysHelp opened={overlay === "keys"} onClose={() => setOverlay(null)} />}
       </Suspense>
-</ReadablePages>
-);
+    </ReadablePages>
+  );
 }
 
-function useShellKeys(fsid: string | undefined, pages: readonly PageDefinition[], show: (which: Overlay) => void): void {
+function useShellKeys(
+  fsid: string | undefined,
+  pages: readonly PageDefinition[],
+  show: (which: Overlay) => void,
+): void {
   const { t } = useTranslation();
   const navigate = useNavigate();
   const shortcuts = useCallback(() => {

@@ -16,8 +16,7 @@ export function makeQueryClient(): QueryClient {
         networkMode: "always",
         retry: (count, error) => error instanceof ApiProblem && error.temporary && count < 1,
         retryDelay: 500,
-        refetchInterval: ({ state: { error } }) =>
-          error instanceof ApiProblem && error.temporary ? POLL : false,
+        refetchInterval: ({ state: { error } }) => (error instanceof ApiProblem && error.temporary ? POLL : false),
       },
       mutations: { networkMode: "always" },
     },

@@ -25,7 +25,12 @@ export interface PageObject {
 }
 
 /** Asks the server for the objects that match what was typed. */
-export type ObjectSearch = (client: QueryClient, fsid: string, text: string, signal: AbortSignal) => Promise<PageObject[]>;
+export type ObjectSearch = (
+  client: QueryClient,
+  fsid: string,
+  text: string,
+  signal: AbortSignal,
+) => Promise<PageObject[]>;
 
 export interface PageDefinition {
   name: PageName;
@@ -50,10 +55,7 @@ export interface PageDefinition {
   /** Queries of its first view: fetched while its code loads, and awaited briefly. */
   first?: (fsid: string) => readonly unknown[];
   /** Objects for the command palette, read when it opens. */
-  objects?: (fsid: string) => {
-    query: UseQueryOptions<Reply<never>>;
-    list: (data: never) => PageObject[];
-  };
+  objects?: (fsid: string) => { query: UseQueryOptions<Reply<never>>; list: (data: never) => PageObject[] };
   /** In place of `objects`, where there are too many to read them all. */
   search?: () => Promise<{ findObjects: ObjectSearch }>;
 }

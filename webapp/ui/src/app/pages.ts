@@ -16,11 +16,7 @@ export function pageNamed(name: PageName): PageDefinition | undefined {
 }
 
 /** The address of a page, or of an object on it; undefined when the page needs a cluster and there is none. */
-export function pageHref(
-  page: PageDefinition,
-  fsid: string | undefined,
-  below?: string,
-): string | undefined {
+export function pageHref(page: PageDefinition, fsid: string | undefined, below?: string): string | undefined {
   if (page.scope === "cluster" && !fsid) return undefined;
   const parts = [
     ...(page.scope === "cluster" ? ["cluster", fsid!] : []),

@@ -53,12 +53,17 @@ export function leaveField(): void {
 
 /** A focused button, link or widget handles Enter and Space itself; a row in a widget does not. */
 function handlesKey(target: EventTarget | null): boolean {
-  return target instanceof Element && (target.closest("a, button, summary") !== null || target.matches("[tabindex='0']"));
+  return (
+    target instanceof Element && (target.closest("a, button, summary") !== null || target.matches("[tabindex='0']"))
+  );
 }
 
 /** Those registered last come first: a page's keys win over the shell's. */
 function find(keys: string): Shortcut | undefined {
-  return registered.get().toReversed().flatMap((list) => list.filter((one) => one.keys === keys))[0];
+  return registered
+    .get()
+    .toReversed()
+    .flatMap((list) => list.filter((one) => one.keys === keys))[0];
 }
 
 function begins(key: string): boolean {
@@ -66,7 +71,8 @@ function begins(key: string): boolean {
 }
 
 export function onKey(event: KeyboardEvent): void {
-  if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey || event.isComposing || busy(event)) return;
+  if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey || event.isComposing || busy(event))
+    return;
   const { key } = event;
   const first = pending && event.timeStamp - pending.at < SEQUENCE ? pending.key : null;
   pending = null;

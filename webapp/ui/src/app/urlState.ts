@@ -52,8 +52,18 @@ function hold(value: string[]): string {
  */
 export function list(): Codec<string[]> {
   return {
-    read: (value) => (value?.startsWith("~") ? (held.get(value) ?? []) : value ? value.split(",").map((one) => one.replaceAll("%2C", ",").replaceAll("%25", "%")) : []),
-    write: (value) => (value.length > MOST ? hold(value) : value.length ? value.map((one) => one.replaceAll("%", "%25").replaceAll(",", "%2C")).join(",") : undefined),
+    read: (value) =>
+      value?.startsWith("~")
+        ? (held.get(value) ?? [])
+        : value
+          ? value.split(",").map((one) => one.replaceAll("%2C", ",").replaceAll("%25", "%"))
+          : [],
+    write: (value) =>
+      value.length > MOST
+        ? hold(value)
+        : value.length
+          ? value.map((one) => one.replaceAll("%", "%25").replaceAll(",", "%2C")).join(",")
+          : undefined,
   };
 }
 
@@ -74,9 +84,7 @@ type Change<S> = (change: Partial<State<S>>, options?: { push?: boolean }) => vo
  * outside the component: `const SEARCH = { find: text(), show: choice(["all", "down"], "all") }`.
  * `push` makes a step in the browser's history (tabs); by default the address is replaced (typing).
  */
-export function useUrlState<S extends Schema>(
-  schema: S,
-): [State<S>, Change<S>] {
+export function useUrlState<S extends Schema>(schema: S): [State<S>, Change<S>] {
   const search = useSearch({ strict: false }) as Record<string, string | undefined>;
   const navigate = useNavigate();
   const state = useMemo(

@@ -11,5 +11,8 @@ export const useReadablePages = () => use(ReadablePages);
 
 export function usePagesOfRole(): readonly PageDefinition[] {
   const grants = useCustomGrants();
-  return useMemo(() => PAGES.filter(({ reads }) => !grants || !reads || reads.some((scope) => grants[scope]?.includes("read"))), [grants]);
+  return useMemo(
+    () => PAGES.filter(({ reads }) => !grants || !reads || reads.some((scope) => grants[scope]?.includes("read"))),
+    [grants],
+  );
 }

@@ -21,12 +21,22 @@ export function BlockedIo({ fsid }: { fsid: string }) {
 
 function Causes({ fsid }: { fsid: string }) {
   const { t } = useTranslation();
-  const causes = useQuery(read("/api/v2/cluster/{fsid}/blocked_io", { params: { fsid }, key: keys.resource(fsid, "blocked_io") })).data?.data;
+  const causes = useQuery(
+    read("/api/v2/cluster/{fsid}/blocked_io", { params: { fsid }, key: keys.resource(fsid, "blocked_io") }),
+  ).data?.data;
   return (
-    <Alert color="red" variant="light" mb="md" icon={<Icon name="error" />} title={t("blocked.title")} data-testid="blocked-io">
+    <Alert
+      color="red"
+      variant="light"
+      mb="md"
+      icon={<Icon name="error" />}
+      title={t("blocked.title")}
+      data-testid="blocked-io"
+    >
       {causes?.map((cause) => (
         <Text key={cause.id} size="sm" mt={4}>
-          <strong>{t(`blocked.waits.${!cause.reads ? "writes" : cause.writes ? "both" : "reads"}`)}</strong> <Pools cause={cause} />
+          <strong>{t(`blocked.waits.${!cause.reads ? "writes" : cause.writes ? "both" : "reads"}`)}</strong>{" "}
+          <Pools cause={cause} />
           <br />
           {t(`blocked.cause.${cause.id}`)}
         </Text>

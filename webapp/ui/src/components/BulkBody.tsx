@@ -27,11 +27,15 @@ function useItemChecks(items: readonly BulkItem[]): Record<number, BulkCheck[]> 
   useEffect(() => {
     const stop = new AbortController();
     const queue = [...items.entries()];
-    const unknown = (error: unknown): Check[] => [{ key: "failed", tone: "unknown", text: t("confirm.checkFailed", { detail: problemText(error, t) }) }];
+    const unknown = (error: unknown): Check[] => [
+      { key: "failed", tone: "unknown", text: t("confirm.checkFailed", { detail: problemText(error, t) }) },
+    ];
     const work = async () => {
       for (let next = queue.shift(); next && !stop.signal.aborted; next = queue.shift()) {
         const [at, { refusal, checks }] = next;
-        const found: Check[] = refusal ? [{ key: "refusal", tone: "err", text: refusal }] : ((await checks?.(stop.signal).catch(unknown)) ?? []);
+        const found: Check[] = refusal
+          ? [{ key: "refusal", tone: "err", text: refusal }]
+          : ((await checks?.(stop.signal).catch(unknown)) ?? []);
         if (!stop.signal.aborted) setResults((known) => ({ ...known, [at]: found }));
       }
     };
@@ -62,7 +66,14 @@ export function BulkBody({ bulk, seen }: { bulk: Bulk; seen: Seen }) {
     const safe = found !== undefined && !isRisky(found);
     const sentence = safe ? found.find(({ confirm }) => confirm)?.confirm : undefined;
     const chosen = safe && (sentence === undefined || sentences[at] === sentence);
-    return { at, item, found, safe, sentence, action: chosen && item.action(sentence === undefined ? input.trim() : sentence) };
+    return {
+      at,
+      item,
+      found,
+      safe,
+      sentence,
+      action: chosen && item.action(sentence === undefined ? input.trim() : sentence),
+    };
   });
   const actions = rows.flatMap(({ action }) => action || []);
   const checked = rows.every(({ found }) => found);
@@ -91,16 +102,33 @@ export function BulkBody({ bulk, seen }: { bulk: Bulk; seen: Seen }) {
     setPhase("sent");
     if (requests.size === 0) return;
     const title = bulk.title.replace(/[?？]$/, "");
-    const headline = requests.size < rows.length ? t("toast.part", { headline: title, done: requests.size, total: rows.length }) : title;
-    const onEnded = ({ id, error, error_message: detail }: RequestRow) => report(requests.get(id)!, error ? { state: "failed", detail } : { state: "done" });
+    const headline =
+      requests.size < rows.length
+        ? t("toast.part", { headline: title, done: requests.size, total: rows.length })
+        : title;
+    const onEnded = ({ id, error, error_message: detail }: RequestRow) =>
+      report(requests.get(id)!, error ? { state: "failed", detail } : { state: "done" });
     const settle = () => showAgain(client, objectsOf(actions));
-    toasts.show({ tone: "busy", text: t("toast.submitted", { headline }) }, { headline, requestIds: [...requests.keys()], onEnded, settle });
+    toasts.show(
+      { tone: "busy", text: t("toast.submitted", { headline }) },
+      { headline, requestIds: [...requests.keys()], onEnded, settle },
+    );
   }
 
   return (
     <form onSubmit={(event) => void submit(event)} className="calamari-stack">
       {bulk.text && <Text component="div">{bulk.text}</Text>}
-      {bulk.input && <TextInput label={bulk.input} required readOnly={phase !== "asking"} value={input} onChange={(event) => setInput(event.currentTarget.value)} autoComplete="off" data-autofocus />}
+      {bulk.input && (
+        <TextInput
+          label={bulk.input}
+          required
+          readOnly={phase !== "asking"}
+          value={input}
+          onChange={(event) => setInput(event.currentTarget.value)}
+          autoComplete="off"
+          data-autofocus
+        />
+      )}
       <ul className={`calamari-plain ${classes.items}`} aria-label={t("bulk.objects")} aria-busy={!checked}>
         {rows.map(({ at, item, found, safe, sentence, action }) => {
           const outcome = outcomes[at];
@@ -112,26 +140,58 @@ export function BulkBody({ bulk, seen }: { bulk: Bulk; seen: Seen }) {
                 <span className="calamari-quiet">{found ? skipped && t("bulk.skipped") : t("confirm.checking")}</span>
               </div>
               {outcome ? (
-                <div role="status"><CheckLine check={{ tone: TONES[outcome.state], text: t(`bulk.${outcome.state}`), detail: outcome.detail }} /></div>
+                <div role="status">
+                  <CheckLine
+                    check={{ tone: TONES[outcome.state], text: t(`bulk.${outcome.state}`), detail: outcome.detail }}
+                  />
+                </div>
               ) : (
-                found?.map((check) => <div key={check.key}><CheckLine check={check} /></div>)
+                found?.map((check) => (
+                  <div key={check.key}>
+                    <CheckLine check={check} />
+                  </div>
+                ))
               )}
               {sentence !== undefined && phase === "asking" && (
-                <TextInput label={t("confirm.typeName", { name: sentence })} value={sentences[at] ?? ""} onChange={(event) => setSentences({ ...sentences, [at]: event.currentTarget.value })} autoComplete="off" spellCheck={false} />
+                <TextInput
+                  label={t("confirm.typeName", { name: sentence })}
+                  value={sentences[at] ?? ""}
+                  onChange={(event) => setSentences({ ...sentences, [at]: event.currentTarget.value })}
+                  autoComplete="off"
+                  spellCheck={false}
+                />
               )}
             </li>
           );
         })}
       </ul>
-      {warnings.length > 0 && <Checks title={t("confirm.warnings")} testId="warnings" pending={false} list={warnings} />}
+      {warnings.length > 0 && (
+        <Checks title={t("confirm.warnings")} testId="warnings" pending={false} list={warnings} />
+      )}
       {planned.length > 0 && <Equivalent actions={planned} />}
-      {phase === "asking" && checked && actions.length < rows.length && <Text size="sm" role="status">{t("bulk.some", { chosen: actions.length, total: rows.length })}</Text>}
+      {phase === "asking" && checked && actions.length < rows.length && (
+        <Text size="sm" role="status">
+          {t("bulk.some", { chosen: actions.length, total: rows.length })}
+        </Text>
+      )}
       {bulk.final && phase === "asking" && complete && (
-        <TextInput label={t("bulk.typeCount", { number: actions.length })} value={count} onChange={(event) => setCount(event.currentTarget.value)} autoComplete="off" inputMode="numeric" />
+        <TextInput
+          label={t("bulk.typeCount", { number: actions.length })}
+          value={count}
+          onChange={(event) => setCount(event.currentTarget.value)}
+          autoComplete="off"
+          inputMode="numeric"
+        />
       )}
       <Group justify="flex-end" className={classes.buttons}>
-        <Button variant="default" onClick={closeSheet}>{t(phase === "sent" ? "bulk.close" : "cancel")}</Button>
-        {phase !== "sent" && <Button type="submit" color={bulk.danger ? "red" : undefined} loading={phase === "sending"} disabled={!ready}>{bulk.button}</Button>}
+        <Button variant="default" onClick={closeSheet}>
+          {t(phase === "sent" ? "bulk.close" : "cancel")}
+        </Button>
+        {phase !== "sent" && (
+          <Button type="submit" color={bulk.danger ? "red" : undefined} loading={phase === "sending"} disabled={!ready}>
+            {bulk.button}
+          </Button>
+        )}
       </Group>
     </form>
   );

@@ -21,7 +21,9 @@ interface Frame {
   lines?: number;
 }
 
-export type Query<T> = Pick<UseQueryResult<Reply<T>>, "data" | "error" | "isPending"> & { refetch: () => Promise<unknown> };
+export type Query<T> = Pick<UseQueryResult<Reply<T>>, "data" | "error" | "isPending"> & {
+  refetch: () => Promise<unknown>;
+};
 
 interface Loaded<T> extends Frame {
   query: Query<T>;
@@ -57,12 +59,18 @@ export function Card<T>(props: Loaded<T> | Plain) {
         </div>
       </div>
       {error && (
-        <ProblemNote error={error} title={reply || isForbidden(error) ? undefined : t("error.cardTitle")} refetch={() => query?.refetch()} />
+        <ProblemNote
+          error={error}
+          title={reply || isForbidden(error) ? undefined : t("error.cardTitle")}
+          refetch={() => query?.refetch()}
+        />
       )}
       {query?.isPending && <CardSkeleton lines={lines} label={t("loading")} />}
-      {props.query
-        ? reply && <Contained>{props.children(reply.data as T, reply as Reply<T>)}</Contained>
-        : <Contained>{props.children}</Contained>}
+      {props.query ? (
+        reply && <Contained>{props.children(reply.data as T, reply as Reply<T>)}</Contained>
+      ) : (
+        <Contained>{props.children}</Contained>
+      )}
     </Paper>
   );
 }

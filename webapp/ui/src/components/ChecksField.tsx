@@ -20,7 +20,15 @@ export function ChecksField({ field, value, error, onChange }: ChoiceProps) {
   const chosen = value.split(" ").filter(Boolean);
   const groups = [...new Set(options.map(({ group }) => group ?? ""))];
   return (
-    <Input.Wrapper className={classes.wide} label={label} labelElement="div" description={help} error={error} role="group" aria-label={label}>
+    <Input.Wrapper
+      className={classes.wide}
+      label={label}
+      labelElement="div"
+      description={help}
+      error={error}
+      role="group"
+      aria-label={label}
+    >
       {groups.map((group) => (
         <div key={group} role="group" aria-label={group || label} className={classes.choices}>
           {group && (
@@ -28,16 +36,18 @@ export function ChecksField({ field, value, error, onChange }: ChoiceProps) {
               {group}
             </Text>
           )}
-          {options.filter((option) => (option.group ?? "") === group).map((option) => (
-            <Checkbox
-              key={option.value}
-              size="xs"
-              name={name}
-              label={option.label}
-              checked={chosen.includes(option.value)}
-              onChange={(event) => onChange(toggled(chosen, option.value, event.currentTarget.checked))}
-            />
-          ))}
+          {options
+            .filter((option) => (option.group ?? "") === group)
+            .map((option) => (
+              <Checkbox
+                key={option.value}
+                size="xs"
+                name={name}
+                label={option.label}
+                checked={chosen.includes(option.value)}
+                onChange={(event) => onChange(toggled(chosen, option.value, event.currentTarget.checked))}
+              />
+            ))}
         </div>
       ))}
     </Input.Wrapper>

@@ -82,8 +82,7 @@ export function DataTable<T>(props: TableProps<T>) {
 
   const hiddenHere = main === undefined ? NONE : hidden[main];
   const shownColumns = useMemo(
-    () =>
-      columns.filter((column) => (hiddenHere ? !hiddenHere.includes(column.key) : !column.extra)),
+    () => columns.filter((column) => (hiddenHere ? !hiddenHere.includes(column.key) : !column.extra)),
     [columns, hiddenHere],
   );
   const local = remote === undefined;
@@ -163,7 +162,10 @@ export function DataTable<T>(props: TableProps<T>) {
       ? () => {
           const row = shown[at];
           // Back to the row, where the keys go on.
-          if (row) actions?.(row).find(edits)?.run(document.activeElement as HTMLElement | null);
+          if (row)
+            actions?.(row)
+              .find(edits)
+              ?.run(document.activeElement as HTMLElement | null);
         }
       : undefined,
   });
@@ -208,7 +210,12 @@ export function DataTable<T>(props: TableProps<T>) {
         role="group"
         aria-label={caption}
       >
-        <table className={classes.table} role={grown ? "treegrid" : undefined} aria-rowcount={(remote?.total ?? shown.length) + 1} aria-label={caption}>
+        <table
+          className={classes.table}
+          role={grown ? "treegrid" : undefined}
+          aria-rowcount={(remote?.total ?? shown.length) + 1}
+          aria-label={caption}
+        >
           <thead className={classes.head}>
             <tr>
               {bulk && (
@@ -249,7 +256,7 @@ export function DataTable<T>(props: TableProps<T>) {
                   key={key}
                   aria-rowindex={index + 2}
                   data-index={index}
-ref={virtual ? virtualizer.measureElement : undefined}
+                  ref={virtual ? virtualizer.measureElement : undefined}
                   data-selected={selected.has(key) || undefined}
                   data-cursor={index === at || undefined}
                   aria-level={branch && branch.depth + 1}
@@ -366,6 +373,11 @@ function Spacer({ height, columns }: { height: number; columns: number }) {
 }
 
 /** A column that the server sorts by `field`. Phones leave it out unless `more` says otherwise. */
-export function serverColumn<T>(field: string, title: string, cell: Column<T>["cell"], more?: Partial<Column<T>>): Column<T> {
+export function serverColumn<T>(
+  field: string,
+  title: string,
+  cell: Column<T>["cell"],
+  more?: Partial<Column<T>>,
+): Column<T> {
   return { key: field, field, title, cell, optional: true, ...more };
 }

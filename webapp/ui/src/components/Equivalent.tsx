@@ -41,7 +41,9 @@ export function Equivalent({ actions, ran }: Props) {
           data={ways.map((value) => ({ value, label: t(`confirm.${value}`) }))}
         />
       </div>
-      {shown === "curl" && <CodeBlock text={calls.map((one) => asCurl(one, origin)).join("\n")} label={t("confirm.curl")} />}
+      {shown === "curl" && (
+        <CodeBlock text={calls.map((one) => asCurl(one, origin)).join("\n")} label={t("confirm.curl")} />
+      )}
       {shown === "python" && <CodeBlock text={asPython(calls, origin)} label={t("confirm.python")} />}
       {shown === "cli" &&
         (commands?.length && !asked?.error ? (
@@ -67,7 +69,12 @@ export function CodeBlock({ text, label }: { text: string; label: string }) {
       </pre>
       <CopyButton value={text}>
         {({ copied, copy }) => (
-          <UnstyledButton className={classes.copy} onClick={copy} aria-label={t(copied ? "copied" : "copy")} title={t("copy")}>
+          <UnstyledButton
+            className={classes.copy}
+            onClick={copy}
+            aria-label={t(copied ? "copied" : "copy")}
+            title={t("copy")}
+          >
             <Icon name={copied ? "ok" : "copy"} size={14} />
           </UnstyledButton>
         )}

@@ -26,7 +26,9 @@ export function FormBody({ form, seen }: { form: Form; seen: Seen }) {
   const action = valid ? ((isForced(form, results.list) && form.forced) || form.action)(parsed, values) : null;
   const confirmation = valid ? form.confirm?.(parsed, values) : undefined;
   const edits = form.edits ?? action?.method === "PATCH";
-  const changed = form.changesOnly ? Object.keys(parsed).length > 0 : !edits || JSON.stringify(all) !== JSON.stringify(readForm(form.fields, form.initial).parsed);
+  const changed = form.changesOnly
+    ? Object.keys(parsed).length > 0
+    : !edits || JSON.stringify(all) !== JSON.stringify(readForm(form.fields, form.initial).parsed);
   const send = useSend(form, seen, action ? [action] : []);
   const actions = action && changed && !confirmation ? [action] : [];
 
@@ -34,7 +36,8 @@ export function FormBody({ form, seen }: { form: Form; seen: Seen }) {
     event.preventDefault();
     setFaults(found);
     if (confirmation) openSheet(confirmation);
-    else if (action) send.mutate({ actions: [action], headline: form.headline(parsed, values), undo: form.undo?.(parsed, values) });
+    else if (action)
+      send.mutate({ actions: [action], headline: form.headline(parsed, values), undo: form.undo?.(parsed, values) });
     else {
       const name = fields.find((field) => found[field.name])?.name;
       event.currentTarget.querySelector<HTMLElement>(`[name="${name}"]`)?.focus();
@@ -73,14 +76,24 @@ export function FormBody({ form, seen }: { form: Form; seen: Seen }) {
     <form onSubmit={submit} noValidate>
       <div className="calamari-stack">
         {form.text && <Text component="div">{form.text}</Text>}
-        {draw(fields.filter((field) => !field.advanced), true)}
+        {draw(
+          fields.filter((field) => !field.advanced),
+          true,
+        )}
         {advanced.length > 0 && (
           <details className={classes.more} open={advanced.some(({ name }) => message(name)) || undefined}>
             <summary>{t("field.more")}</summary>
             <div>{draw(advanced, false)}</div>
           </details>
         )}
-        <SheetEnd open={form} results={results} send={send} actions={actions} ready={changed || !valid} fields={new Set(fields.map(({ name }) => name))}>
+        <SheetEnd
+          open={form}
+          results={results}
+          send={send}
+          actions={actions}
+          ready={changed || !valid}
+          fields={new Set(fields.map(({ name }) => name))}
+        >
           {actions.length > 0 && <Equivalent actions={actions} />}
         </SheetEnd>
       </div>
@@ -141,8 +154,21 @@ function Field({ field, value, error, autofocus, onChange }: FieldProps) {
       return <Textarea {...text} className={classes.wide} autosize minRows={3} maxRows={16} />;
     case "code": {
       // Errors name lines, so lines are numbered and do not wrap.
-      const numbers = text.value.split("\n").map((_, at) => at + 1).join("\n");
-      return <Textarea {...text} className={classes.wide} classNames={{ input: classes.code, section: classes.numbers }} wrap="off" rows={Math.max(6, text.value.split("\n").length + 1)} leftSection={<span aria-hidden="true">{numbers}</span>} leftSectionWidth={44} />;
+      const numbers = text.value
+        .split("\n")
+        .map((_, at) => at + 1)
+        .join("\n");
+      return (
+        <Textarea
+          {...text}
+          className={classes.wide}
+          classNames={{ input: classes.code, section: classes.numbers }}
+          wrap="off"
+          rows={Math.max(6, text.value.split("\n").length + 1)}
+          leftSection={<span aria-hidden="true">{numbers}</span>}
+          leftSectionWidth={44}
+        />
+      );
     }
     case "password":
       return <TextInput {...text} type="password" autoComplete="new-password" />;
@@ -161,7 +187,9 @@ function Field({ field, value, error, autofocus, onChange }: FieldProps) {
 function SizeInput(props: ComponentProps<typeof TextInput>) {
   const { t, i18n } = useTranslation();
   const size = parseBytes(String(props.value));
-  const understood = size ? t("field.understood", { size: writeBytes(size), bytes: formatNumber(size, i18n.language, 0) }) : t("field.units");
+  const understood = size
+    ? t("field.understood", { size: writeBytes(size), bytes: formatNumber(size, i18n.language, 0) })
+    : t("field.units");
   return (
     <div>
       <TextInput {...props} />
@@ -174,7 +202,10 @@ function SizeInput(props: ComponentProps<typeof TextInput>) {
   );
 }
 
-function SuggestingInput({ suggestions, ...rest }: ComponentProps<typeof TextInput> & { suggestions?: readonly string[] }) {
+function SuggestingInput({
+  suggestions,
+  ...rest
+}: ComponentProps<typeof TextInput> & { suggestions?: readonly string[] }) {
   const id = useId();
   if (!suggestions?.length) return <TextInput {...rest} />;
   return (

@@ -28,7 +28,11 @@ export function ObjectHistory({ title, caption, empty, path, words = NO_WORDS, q
   const columns = useMemo<Column<EventRow>[]>(
     () => [
       { key: "when", title: t("column.when"), cell: (event) => event.when && format.full(event.when) },
-      { key: "severity", title: t("column.severity"), cell: (event) => <StateMark {...LOOK[event.severity]}>{t(`severity.${event.severity}`)}</StateMark> },
+      {
+        key: "severity",
+        title: t("column.severity"),
+        cell: (event) => <StateMark {...LOOK[event.severity]}>{t(`severity.${event.severity}`)}</StateMark>,
+      },
       { key: "message", title: t("column.message"), cell: (event) => event.message },
     ],
     [t, format],

@@ -26,7 +26,15 @@ const PLACES: Record<string, (id: string) => Place> = {
   wait: () => ({ page: "hosts", search: { tab: "services" } }),
 };
 
-export function ObjectLink({ kind, id, children = id }: { kind: string | null; id: string | null | undefined; children?: ReactNode }) {
+export function ObjectLink({
+  kind,
+  id,
+  children = id,
+}: {
+  kind: string | null;
+  id: string | null | undefined;
+  children?: ReactNode;
+}) {
   const place = id ? PLACES[kind ?? ""]?.(id) : undefined;
   return place ? <PageLink {...place}>{children}</PageLink> : children;
 }
@@ -36,7 +44,11 @@ const useMayOpen = (page: Place["page"]) => useReadablePages().some(({ name }) =
 /** Ceph names pools by name, and their pages go by id. */
 export function PoolLink({ name }: { name: string | null | undefined }) {
   const pools = useQuery({ ...queries.pools(useFsid()), enabled: useMayOpen("pools") }).data?.data;
-  return <ObjectLink kind="pool" id={pools?.find((pool) => pool.name === name)?.id?.toString()}>{name}</ObjectLink>;
+  return (
+    <ObjectLink kind="pool" id={pools?.find((pool) => pool.name === name)?.id?.toString()}>
+      {name}
+    </ObjectLink>
+  );
 }
 
 /** Leads to the page of the host with this short or full name, or of the host that runs this daemon (`mds.a`). */
@@ -44,9 +56,21 @@ export function HostLink({ name, children = name }: { name: string | null | unde
   const fsid = useFsid();
   const servers = useQuery({ ...queries.servers(fsid), enabled: useMayOpen("hosts") && fsid !== "" }).data?.data;
   const osd = /^osd\.(\d+)$/.exec(name ?? "")?.[1];
-  if (osd) return <ObjectLink kind="osd" id={osd}>{children}</ObjectLink>;
-  const host = servers?.find(({ fqdn, hostname, services }) => fqdn === name || hostname === name || services.some(({ type, id }) => `${type}.${id}` === name));
-  return <ObjectLink kind="host" id={host?.fqdn}>{children}</ObjectLink>;
+  if (osd)
+    return (
+      <ObjectLink kind="osd" id={osd}>
+        {children}
+      </ObjectLink>
+    );
+  const host = servers?.find(
+    ({ fqdn, hostname, services }) =>
+      fqdn === name || hostname === name || services.some(({ type, id }) => `${type}.${id}` === name),
+  );
+  return (
+    <ObjectLink kind="host" id={host?.fqdn}>
+      {children}
+    </ObjectLink>
+  );
 }
 
 /** Several names, separated by commas. */
@@ -59,6 +83,18 @@ export function Links({ names, as: Link }: { names: readonly string[]; as: typeo
   ));
 }
 
-export function DirectoryLink({ filesystem, path, children = `${filesystem}:${path}` }: { filesystem: string; path: string; children?: string }) {
-  return <PageLink page="filesystems" id={filesystem} search={{ tab: "directories", path }}>{children}</PageLink>;
+export function DirectoryLink({
+  filesystem,
+  path,
+  children = `${filesystem}:${path}`,
+}: {
+  filesystem: string;
+  path: string;
+  children?: string;
+}) {
+  return (
+    <PageLink page="filesystems" id={filesystem} search={{ tab: "directories", path }}>
+      {children}
+    </PageLink>
+  );
 }

@@ -59,7 +59,9 @@ export function OutdatedNote({ outdated, fields, onAccept }: Props) {
         </table>
       )}
       <div className={classes.alternative}>
-        <Text size="sm">{t(onAccept ? "outdated.independent" : present ? "outdated.reopen" : "outdated.notApplied")}</Text>
+        <Text size="sm">
+          {t(onAccept ? "outdated.independent" : present ? "outdated.reopen" : "outdated.notApplied")}
+        </Text>
         {onAccept && (
           <Button size="compact-sm" variant="default" onClick={onAccept}>
             {t("outdated.accept")}
@@ -86,5 +88,8 @@ function withoutCommonEnds(a: string[], b: string[]): string[] {
   let [head, tail] = [0, 0];
   while (head < most && a[head] === b[head]) head += 1;
   while (head + tail < most && a.at(-1 - tail) === b.at(-1 - tail)) tail += 1;
-  return [a, b].map((lines) => `${head > 1 ? "…\n" : ""}${lines.slice(Math.max(head - 1, 0), lines.length - tail + 1).join("\n")}${tail > 1 ? "\n…" : ""}`);
+  return [a, b].map(
+    (lines) =>
+      `${head > 1 ? "…\n" : ""}${lines.slice(Math.max(head - 1, 0), lines.length - tail + 1).join("\n")}${tail > 1 ? "\n…" : ""}`,
+  );
 }

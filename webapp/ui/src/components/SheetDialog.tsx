@@ -11,7 +11,13 @@ export default function SheetDialog({ id, open, shown, opened }: Opened & { open
   const seen = useMemo(() => new Seen(shown), [shown]);
   return (
     <Dialog opened={opened} onClose={closeSheet} title={open.title} returnTo={open.returnTo}>
-      {open.kind === "bulk" ? <BulkBody key={id} bulk={open} seen={seen} /> : open.kind === "form" ? <FormBody key={id} form={open} seen={seen} /> : <SheetBody key={id} sheet={open} seen={seen} />}
+      {open.kind === "bulk" ? (
+        <BulkBody key={id} bulk={open} seen={seen} />
+      ) : open.kind === "form" ? (
+        <FormBody key={id} form={open} seen={seen} />
+      ) : (
+        <SheetBody key={id} sheet={open} seen={seen} />
+      )}
     </Dialog>
   );
 }

@@ -59,9 +59,19 @@ export function SheetEnd({ open, results, send, actions, sent = actions, ready, 
   const shownAtField = Object.keys(send.error?.errors ?? {}).some((name) => fields?.has(name));
   return (
     <>
-      {send.outdated && <OutdatedNote outdated={send.outdated} fields={open.kind === "form" ? open.fields : undefined} onAccept={send.accept} />}
-      {warnings.list.length > 0 && !send.outdated && <Checks title={t("confirm.warnings")} testId="warnings" pending={false} list={warnings.list} />}
-      {asked && !send.outdated && <Checks title={t(open.dryRun ? "confirm.changes" : "confirm.checks")} pending={pending} list={list} />}
+      {send.outdated && (
+        <OutdatedNote
+          outdated={send.outdated}
+          fields={open.kind === "form" ? open.fields : undefined}
+          onAccept={send.accept}
+        />
+      )}
+      {warnings.list.length > 0 && !send.outdated && (
+        <Checks title={t("confirm.warnings")} testId="warnings" pending={false} list={warnings.list} />
+      )}
+      {asked && !send.outdated && (
+        <Checks title={t(open.dryRun ? "confirm.changes" : "confirm.checks")} pending={pending} list={list} />
+      )}
       {open.alternatives && open.alternatives.length > 0 && (risky || !asked) && (
         <section aria-label={t("confirm.alternatives")} className={classes.alternatives}>
           <h3 className={classes.heading}>{t("confirm.alternatives")}</h3>
@@ -168,16 +178,31 @@ export function useWarnings(actions: readonly Action[], refusal: ApiProblem | nu
   const { opens = [], warnings = [] } = plan?.data ?? {};
   const list: Omit<Check, "key">[] = [
     ...opens.map(({ to, message }) =>
-      to === "everybody" ? { tone: "err" as const, text: t("confirm.opensToAll"), detail: message } : { tone: "warn" as const, text: t("confirm.opens"), detail: message },
+      to === "everybody"
+        ? { tone: "err" as const, text: t("confirm.opensToAll"), detail: message }
+        : { tone: "warn" as const, text: t("confirm.opens"), detail: message },
     ),
-    ...warnings.filter(({ message }) => !refusal?.detail.includes(message)).map(({ message }) => ({ tone: "warn" as const, text: message })),
+    ...warnings
+      .filter(({ message }) => !refusal?.detail.includes(message))
+      .map(({ message }) => ({ tone: "warn" as const, text: message })),
   ];
   // Any other error refuses the call itself, too.
-  if (grants && plan?.error instanceof ApiProblem && plan.error.temporary) list.push({ tone: "unknown", text: t("confirm.opensUnknown") });
+  if (grants && plan?.error instanceof ApiProblem && plan.error.temporary)
+    list.push({ tone: "unknown", text: t("confirm.opensUnknown") });
   return { pending: grants && plan?.pending === true, list: list.map((one, at) => ({ key: String(at), ...one })) };
 }
 
-export function Checks({ title, testId = "checks", pending, list }: { title: string; testId?: string; pending: boolean; list: Check[] }) {
+export function Checks({
+  title,
+  testId = "checks",
+  pending,
+  list,
+}: {
+  title: string;
+  testId?: string;
+  pending: boolean;
+  list: Check[];
+}) {
   const { t } = useTranslation();
   const worst = list.some(({ tone }) => tone === "err")
     ? "err"
@@ -196,7 +221,11 @@ export function Checks({ title, testId = "checks", pending, list }: { title: str
       <div role="status">
         <ul>
           {pending && <li className="calamari-quiet">{t("confirm.checking")}</li>}
-          {list.map((check) => <li key={check.key}><CheckLine check={check} /></li>)}
+          {list.map((check) => (
+            <li key={check.key}>
+              <CheckLine check={check} />
+            </li>
+          ))}
         </ul>
       </div>
     </section>
@@ -206,7 +235,9 @@ export function Checks({ title, testId = "checks", pending, list }: { title: str
 export function CheckLine({ check: { tone, text, detail } }: { check: Omit<Check, "key"> }) {
   return (
     <>
-      <StateMark {...LOOK[tone]} wrap>{text}</StateMark>
+      <StateMark {...LOOK[tone]} wrap>
+        {text}
+      </StateMark>
       {detail && <div className={classes.detail}>{detail}</div>}
     </>
   );

@@ -12,7 +12,10 @@ function useShownRows(): void {
     let atInput: Opened["shown"] = [];
     const listening = new AbortController();
     for (const type of ["click", "keydown"]) {
-      window.addEventListener(type, () => (atInput = shownReplies(client)), { capture: true, signal: listening.signal });
+      window.addEventListener(type, () => (atInput = shownReplies(client)), {
+        capture: true,
+        signal: listening.signal,
+      });
     }
     setShownReader(() => [...new Set([...atInput, ...shownReplies(client)])]);
     return () => listening.abort();

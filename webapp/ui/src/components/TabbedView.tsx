@@ -30,11 +30,7 @@ export function TabbedView({ label, tabs }: { label: string; tabs: Tab[] }) {
     void navigate({ to: ".", search: () => next, resetScroll: false });
   };
   return (
-    <Tabs
-      value={shown.key}
-      onChange={open}
-      keepMounted={false}
-    >
+    <Tabs value={shown.key} onChange={open} keepMounted={false}>
       <Tabs.List aria-label={label} mb="md" className="calamari-tabs">
         {tabs.map(({ key, label: name, hint }) => (
           <Tabs.Tab key={key} value={key} rightSection={hint}>

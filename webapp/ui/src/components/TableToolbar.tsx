@@ -42,9 +42,17 @@ export function TableToolbar(props: Props) {
         <div className={classes.bulk} role="group" aria-label={t("table.selected", { count: selected })}>
           <span>{t("table.selected", { count: selected })}</span>
           {props.bulk.map(({ key, label, icon, run }) => (
-            <CardButton key={key} icon={icon} run={run}>{label}</CardButton>
+            <CardButton key={key} icon={icon} run={run}>
+              {label}
+            </CardButton>
           ))}
-          <ActionIcon variant="subtle" color="gray" size="sm" aria-label={t("table.clearSelection")} onClick={props.onClear}>
+          <ActionIcon
+            variant="subtle"
+            color="gray"
+            size="sm"
+            aria-label={t("table.clearSelection")}
+            onClick={props.onClear}
+          >
             <Icon name="cancel" size={14} />
           </ActionIcon>
         </div>
@@ -64,9 +72,7 @@ function ColumnMenu({ name, columns }: Pick<Props, "name" | "columns">) {
   const { hidden } = usePreferences();
   const here = hidden[name] ?? columns.filter(({ extra }) => extra).map(({ key }) => key);
   const toggle = (key: string) =>
-    prefer({
-      hidden: { ...hidden, [name]: here.includes(key) ? here.filter((one) => one !== key) : [...here, key] },
-    });
+    prefer({ hidden: { ...hidden, [name]: here.includes(key) ? here.filter((one) => one !== key) : [...here, key] } });
   return (
     <Menu closeOnItemClick={false}>
       <Menu.Target>

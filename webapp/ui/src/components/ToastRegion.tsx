@@ -14,7 +14,11 @@ export function ToastRegion() {
     toasts.setDescribe((row, { headline, requestIds: { length: total } }, failed) => {
       if (!row.error) return { tone: "ok", text: t("toast.done", { headline }) };
       const reason = row.error_message;
-      return { tone: "bad", text: t("toast.failed", { headline }), detail: total > 1 ? t("toast.failedOf", { failed, total, reason }) : reason };
+      return {
+        tone: "bad",
+        text: t("toast.failed", { headline }),
+        detail: total > 1 ? t("toast.failedOf", { failed, total, reason }) : reason,
+      };
     });
   }, [t]);
 
@@ -50,11 +54,7 @@ export function ToastRegion() {
               )}
             </div>
           </div>
-          <CloseButton
-            size="sm"
-            aria-label={t("close")}
-            onClick={() => toasts.dismiss(toast.key)}
-          />
+          <CloseButton size="sm" aria-label={t("close")} onClick={() => toasts.dismiss(toast.key)} />
         </Paper>
       ))}
     </section>

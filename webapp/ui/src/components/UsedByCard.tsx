@@ -21,7 +21,13 @@ const EVERY = 60_000;
 function link({ resource, id, name }: Dependent) {
   // The name of an export is `<pseudo path> of <NFS cluster>`, and its list is searched by the path.
   const target = resource === "nfs_export" ? name.slice(0, name.lastIndexOf(" of ")) : id;
-  return <span className="calamari-break"><ObjectLink kind={resource} id={target}>{name}</ObjectLink></span>;
+  return (
+    <span className="calamari-break">
+      <ObjectLink kind={resource} id={target}>
+        {name}
+      </ObjectLink>
+    </span>
+  );
 }
 
 /** What is in an object and what uses it, as links. */
@@ -36,7 +42,10 @@ export function UsedByCard(props: Props) {
 function Loaded({ fsid, kind, id }: Props) {
   const { t } = useTranslation("usedBy");
   const key = [...keys.resource(fsid, "used_by"), kind, id];
-  const query = useQuery({ ...read(`/api/v2/cluster/{fsid}/used_by/${kind}/{id}`, { params: { fsid, id }, key, every: EVERY }), staleTime: 0 });
+  const query = useQuery({
+    ...read(`/api/v2/cluster/{fsid}/used_by/${kind}/{id}`, { params: { fsid, id }, key, every: EVERY }),
+    staleTime: 0,
+  });
   const columns: Column<Dependent>[] = [
     { key: "name", title: t("name"), cell: link },
     { key: "kind", title: t("kind"), cell: (row) => t(`kinds.${row.kind}`) },
@@ -48,7 +57,13 @@ function Loaded({ fsid, kind, id }: Props) {
         const more = Object.values(counts).reduce((sum, count) => sum + count, 0) - dependents.length;
         return (
           <>
-            <DataTable caption={t("title")} columns={columns} rows={dependents} rowKey={(row) => `${row.kind} ${row.id} ${row.name}`} empty={t(unknown.length + hidden.length ? "noneKnown" : "none")} />
+            <DataTable
+              caption={t("title")}
+              columns={columns}
+              rows={dependents}
+              rowKey={(row) => `${row.kind} ${row.id} ${row.name}`}
+              empty={t(unknown.length + hidden.length ? "noneKnown" : "none")}
+            />
             {more > 0 && <p className="calamari-quiet">{t("more", { number: more })}</p>}
             {unknown.map((each) => (
               <p key={each.kind + each.message}>

@@ -35,7 +35,9 @@ export function deletionItem(name: string, { read, remove }: Deletable): BulkIte
   const checks = async (): Promise<BulkCheck[]> => {
     const found = await read();
     if (found.confirm === null) return [{ key: "contents", tone: "ok", text: i18next.t("deletion.empty") }];
-    const text = factsOf(found).map(({ label, value }) => `${label}: ${value}`).join(" · ");
+    const text = factsOf(found)
+      .map(({ label, value }) => `${label}: ${value}`)
+      .join(" · ");
     return [{ key: "contents", tone: "warn", text, confirm: found.confirm }];
   };
   return { name, checks, action: (confirm) => remove(confirm ? { confirm } : {}) };
@@ -48,7 +50,11 @@ export async function askToDelete({ read, remove, ...sheet }: Asking): Promise<v
   try {
     found = await read();
   } catch (error) {
-    toasts.show({ tone: "bad", text: t("deletion.failed"), detail: error instanceof Error ? error.message : String(error) });
+    toasts.show({
+      tone: "bad",
+      text: t("deletion.failed"),
+      detail: error instanceof Error ? error.message : String(error),
+    });
     return;
   }
   const { confirm } = found;

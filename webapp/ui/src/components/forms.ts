@@ -5,10 +5,7 @@ import type { Form, FormField, FormValues, Parsed } from "./sheets";
 export type Fault = "required" | "wholeNumber" | "wholeOrZero" | "number" | ReturnType<typeof sizeFault>;
 
 /** The parsed values, or validation errors. Hidden and empty fields are omitted. */
-export function readForm(
-  fields: FormField[],
-  values: FormValues,
-): { parsed: Parsed; faults: Record<string, Fault> } {
+export function readForm(fields: FormField[], values: FormValues): { parsed: Parsed; faults: Record<string, Fault> } {
   const parsed: Parsed = {};
   const faults: Record<string, Fault> = {};
   for (const field of fields) {
@@ -60,7 +57,10 @@ export function formerly(row: object, changed: Parsed): Parsed {
 
 /** Only what differs from what the form began with. */
 export function changedOnly(form: Pick<Form, "fields" | "initial">, parsed: Parsed): Parsed {
-  const before = readForm(form.fields.map((field) => ({ ...field, when: undefined })), form.initial).parsed;
+  const before = readForm(
+    form.fields.map((field) => ({ ...field, when: undefined })),
+    form.initial,
+  ).parsed;
   return Object.fromEntries(
     Object.entries(parsed).filter(([name, value]) => JSON.stringify(value) !== JSON.stringify(before[name])),
   );

@@ -68,17 +68,40 @@ export interface Sheet extends Common {
   undo?: { headline: string; action: Action };
 }
 
-export type FieldKind = "text" | "password" | "integer" | "number" | "bytes" | "select" | "switch" | "words" | "checks" | "matrix" | "area" | "code";
+export type FieldKind =
+  | "text"
+  | "password"
+  | "integer"
+  | "number"
+  | "bytes"
+  | "select"
+  | "switch"
+  | "words"
+  | "checks"
+  | "matrix"
+  | "area"
+  | "code";
 export type FieldValue = string | boolean;
 export type FormValues = Record<string, FieldValue>;
 /** What the fields mean: numbers, words, bytes; what was left empty is not there. */
 export type Parsed = Record<string, string | number | boolean | string[]>;
 
 /** The kinds of field that yield a value of the type T. */
-type Yielding<T> = T extends boolean ? { kind: "switch" } : T extends number ? { kind: "integer" | "number" | "bytes" } : T extends readonly string[] ? { kind: "words" | "checks" | "matrix" } : T extends string ? { kind?: "text" | "password" | "select" | "area" | "code" } : never;
+type Yielding<T> = T extends boolean
+  ? { kind: "switch" }
+  : T extends number
+    ? { kind: "integer" | "number" | "bytes" }
+    : T extends readonly string[]
+      ? { kind: "words" | "checks" | "matrix" }
+      : T extends string
+        ? { kind?: "text" | "password" | "select" | "area" | "code" }
+        : never;
 
 /** A field of a form whose values are V, such as a body of the API. It must be named after a member, and yield its type. */
-export type FormField<V = Parsed> = FieldOptions & (string extends keyof V ? { name: string; kind?: FieldKind } : { [K in keyof V & string]: { name: K } & Yielding<V[K]> }[keyof V & string]);
+export type FormField<V = Parsed> = FieldOptions &
+  (string extends keyof V
+    ? { name: string; kind?: FieldKind }
+    : { [K in keyof V & string]: { name: K } & Yielding<V[K]> }[keyof V & string]);
 
 /** The server's errors are shown at the field that has their name. */
 interface FieldOptions {

@@ -77,8 +77,7 @@ export function sortRows<T>(
   const sign = order.down ? -1 : 1;
   return rows.toSorted((a, b) => {
     const [x, y] = [by(a), by(b)];
-    const difference =
-      typeof x === "number" && typeof y === "number" ? x - y : collator.compare(String(x), String(y));
+    const difference = typeof x === "number" && typeof y === "number" ? x - y : collator.compare(String(x), String(y));
     return sign * difference;
   });
 }

@@ -110,7 +110,10 @@ export class ToastStore extends Store<readonly Toast[]> {
     this.set(list.filter((each) => each.tone === "bad" || each === toast || over-- <= 0));
     clearTimeout(this.timers.get(toast.key));
     const linger = toast.undo && toast.tone === "ok" ? LINGER_UNDO : LINGER[toast.tone];
-    this.timers.set(toast.key, setTimeout(() => this.dismiss(toast.key), linger));
+    this.timers.set(
+      toast.key,
+      setTimeout(() => this.dismiss(toast.key), linger),
+    );
   }
 }
 

@@ -21,7 +21,11 @@ export interface Grown<T> {
 }
 
 /** The rows that no folded one hides. */
-export function unfolded<T>(all: readonly T[], rowKey: (row: T) => string | number, { depth, folded }: Pick<Tree<T>, "depth" | "folded">): Grown<T> {
+export function unfolded<T>(
+  all: readonly T[],
+  rowKey: (row: T) => string | number,
+  { depth, folded }: Pick<Tree<T>, "depth" | "folded">,
+): Grown<T> {
   const rows: T[] = [];
   const branches: Branch[] = [];
   /** Depth of the folded row below which we are. */
@@ -40,7 +44,11 @@ export function unfolded<T>(all: readonly T[], rowKey: (row: T) => string | numb
 }
 
 /** What an arrow key does at a row: go to another, fold it (or unfold it), or nothing. */
-export function treeKey(key: string, at: number, branches: readonly Branch[]): { to: number } | { fold: boolean } | null {
+export function treeKey(
+  key: string,
+  at: number,
+  branches: readonly Branch[],
+): { to: number } | { fold: boolean } | null {
   const own = branches[at];
   if (!own) return null;
   const to = (index: number) => (index >= 0 && index < branches.length ? { to: index } : null);
@@ -53,7 +61,9 @@ export function treeKey(key: string, at: number, branches: readonly Branch[]): {
       if (!own.holds) return null;
       return own.open ? to(at + 1) : { fold: false };
     case "ArrowLeft":
-      return own.open ? { fold: true } : to(branches.findLastIndex(({ depth }, index) => index < at && depth < own.depth));
+      return own.open
+        ? { fold: true }
+        : to(branches.findLastIndex(({ depth }, index) => index < at && depth < own.depth));
     default:
       return null;
   }

@@ -46,7 +46,10 @@ function needsAllClusters(scope: Scope, right: Permission): boolean {
 /** Undefined for a built-in role, and until they are known. */
 export function useCustomGrants() {
   const role = useQuery(queries.me()).data?.data.role ?? "none";
-  return useQuery({ ...read("/api/v2/role/{id}", { params: { id: role }, key: keys.role(role) }), enabled: !BUILT_IN.includes(role) }).data?.data.grants;
+  return useQuery({
+    ...read("/api/v2/role/{id}", { params: { id: role }, key: keys.role(role) }),
+    enabled: !BUILT_IN.includes(role),
+  }).data?.data.grants;
 }
 
 /** Whether the signed-in user has one of these write permissions; false until that is known. */
@@ -58,7 +61,8 @@ export function useCan(): Can {
     (scope, ...permissions) =>
       permissions.some(
         (right) =>
-          !(limited && needsAllClusters(scope, right)) && (role === "read/write" || role === "superuser" || grants?.[scope]?.includes(right)),
+          !(limited && needsAllClusters(scope, right)) &&
+          (role === "read/write" || role === "superuser" || grants?.[scope]?.includes(right)),
       ),
     [role, grants, limited],
   );

@@ -28,7 +28,9 @@ export function useRowKeys(active: boolean, handlers: Handlers): void {
             { keys: "k", label: t("keys.up"), group: "table", run: () => latest.current.move(-1) },
             { keys: "x", label: t("keys.select"), group: "table", run: () => latest.current.toggle() },
             { keys: "Enter", label: t("keys.openRow"), group: "table", run: () => latest.current.open() },
-            ...(editable ? [{ keys: "e", label: t("keys.edit"), group: "table" as const, run: () => latest.current.edit?.() }] : []),
+            ...(editable
+              ? [{ keys: "e", label: t("keys.edit"), group: "table" as const, run: () => latest.current.edit?.() }]
+              : []),
           ]
         : NONE,
     [active, editable, t],

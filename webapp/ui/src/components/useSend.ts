@@ -58,7 +58,12 @@ export function useSend(open: Sheet | Form, seen: Seen, planned: readonly Action
         }
       } finally {
         const [done, total] = [fresh.length, actions.length];
-        follow(fresh, { actions, headline: done < total ? t("toast.part", { headline, done, total }) : headline, undo }, client, t);
+        follow(
+          fresh,
+          { actions, headline: done < total ? t("toast.part", { headline, done, total }) : headline, undo },
+          client,
+          t,
+        );
       }
       return actions.map((one) => accepted.get(one)!);
     },
@@ -66,7 +71,11 @@ export function useSend(open: Sheet | Form, seen: Seen, planned: readonly Action
       if (outcomes.every(({ unchanged }) => unchanged)) {
         toasts.show({ tone: "plain", text: t("toast.nothing") });
       } else if (!open.onSent && outcomes.every(({ requestId }) => !requestId)) {
-        toasts.show(open.desiredState ? { tone: "plain", text: t("toast.submitted", { headline }) } : { tone: "ok", text: t("toast.done", { headline }) });
+        toasts.show(
+          open.desiredState
+            ? { tone: "plain", text: t("toast.submitted", { headline }) }
+            : { tone: "ok", text: t("toast.done", { headline }) },
+        );
       }
       closeSheet();
       open.onSent?.(outcomes);
@@ -115,24 +124,39 @@ function useOutdated(seen: Seen, planned: readonly Action[]) {
 }
 
 export function showAgain(client: QueryClient, objects: string[]): Promise<void> {
-  return client.invalidateQueries({ predicate: (query) => repliesOf(query).some((reply) => objects.some((object) => mayShow(reply, object))) });
+  return client.invalidateQueries({
+    predicate: (query) => repliesOf(query).some((reply) => objects.some((object) => mayShow(reply, object))),
+  });
 }
 
 /** Shows a toast for the accepted calls and tracks their outcome. */
-function follow(outcomes: Outcome[], { actions, headline, undo }: What, client: QueryClient, t: TFunction<"common">): void {
+function follow(
+  outcomes: Outcome[],
+  { actions, headline, undo }: What,
+  client: QueryClient,
+  t: TFunction<"common">,
+): void {
   const requestIds = outcomes.flatMap(({ requestId }) => requestId ?? []);
   if (requestIds.length === 0) return;
   // An undo applies to the state that the change has left, and so does the next dialog.
   const left = new Seen();
   const settle = () => {
-    const reads = [showAgain(client, objectsOf(actions)), ...objectsOf(undo ? [undo.action] : []).map((object) => left.stateOf(object))];
+    const reads = [
+      showAgain(client, objectsOf(actions)),
+      ...objectsOf(undo ? [undo.action] : []).map((object) => left.stateOf(object)),
+    ];
     return Promise.race([Promise.allSettled(reads), new Promise((resolve) => setTimeout(resolve, CATCH_UP))]);
   };
   const back = undo && { label: t("toast.undo"), run: () => void runUndo(undo, left, client, t) };
   toasts.show({ tone: "busy", text: t("toast.submitted", { headline }), undo: back }, { headline, requestIds, settle });
 }
 
-async function runUndo({ action, headline }: NonNullable<Sheet["undo"]>, seen: Seen, client: QueryClient, t: TFunction<"common">): Promise<void> {
+async function runUndo(
+  { action, headline }: NonNullable<Sheet["undo"]>,
+  seen: Seen,
+  client: QueryClient,
+  t: TFunction<"common">,
+): Promise<void> {
   try {
     follow([await seen.run(action)], { actions: [action], headline }, client, t);
   } catch (error) {
@@ -143,5 +167,7 @@ async function runUndo({ action, headline }: NonNullable<Sheet["undo"]>, seen: S
 /** Why a call that was sent without a dialog of its own was refused. */
 export function refusalText(error: unknown, t: TFunction<"common">): string {
   if (!(error instanceof Outdated)) return error instanceof Error ? error.message : String(error);
-  return error.present ? t("outdated.since", { fields: error.changes.map(({ field }) => field).join(", ") }) : t("outdated.gone", { name: idOf(error.object) });
+  return error.present
+    ? t("outdated.since", { fields: error.changes.map(({ field }) => field).join(", ") })
+    : t("outdated.gone", { name: idOf(error.object) });
 }

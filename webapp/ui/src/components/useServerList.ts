@@ -45,7 +45,8 @@ export function useServerList<T>(
     ...(behind ? { refetchInterval: ({ state }) => catchUp(state.data?.pages[0], state.error) } : {}),
     ...(every ? { staleTime: 0, refetchInterval: every } : {}),
   });
-  const { data, error, isPending, refetch, hasNextPage, isFetchingNextPage, isFetchNextPageError, fetchNextPage } = pages;
+  const { data, error, isPending, refetch, hasNextPage, isFetchingNextPage, isFetchNextPageError, fetchNextPage } =
+    pages;
   const rows = useMemo(() => data?.pages.flatMap((page) => page.data.results) ?? [], [data]);
   return {
     rows,

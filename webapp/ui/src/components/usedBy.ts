@@ -26,10 +26,14 @@ export async function usedByChecks({ dependents, counts, unknown, hidden, in_use
   const damaged = named(dependents.filter((each) => each.damaged));
   const inside = named(dependents.filter(({ relation }) => relation === "inside"));
   const allowed = named(dependents.filter(({ relation }) => relation === "caps"));
-  const gaps = [...unknown.filter((each) => each.damaged).map(({ message }) => message), ...(hidden.length ? [t("hidden")] : [])];
+  const gaps = [
+    ...unknown.filter((each) => each.damaged).map(({ message }) => message),
+    ...(hidden.length ? [t("hidden")] : []),
+  ];
   const checks: Check[] = [];
   if (!inUse) checks.push({ key: IN_USE, tone: "ok", text: t("check.unused") });
-  else if (damaged.length) checks.push({ key: IN_USE, tone: "err", text: t("check.damages"), detail: [...damaged, ...gaps].join("; ") });
+  else if (damaged.length)
+    checks.push({ key: IN_USE, tone: "err", text: t("check.damages"), detail: [...damaged, ...gaps].join("; ") });
   else checks.push({ key: IN_USE, tone: "unknown", text: t("check.mayDamage"), detail: gaps.join("; ") });
   if (inside.length) checks.push({ key: "inside", tone: "err", text: t("check.inside"), detail: inside.join("; ") });
   if (allowed.length) checks.push({ key: "caps", tone: "warn", text: t("check.caps"), detail: allowed.join("; ") });

@@ -30,10 +30,28 @@ function Health({ health }: { health: DeviceHealth }) {
     () => [
       { key: "name", title: t("attribute.name"), cell: ({ name }) => name, sort: ({ name }) => name },
       { key: "value", title: t("attribute.value"), cell: ({ value }) => value, end: true },
-      { key: "rating", title: t("attribute.rating"), cell: ({ rating }) => rating, sort: ({ rating }) => rating ?? -1, end: true, optional: true },
+      {
+        key: "rating",
+        title: t("attribute.rating"),
+        cell: ({ rating }) => rating,
+        sort: ({ rating }) => rating ?? -1,
+        end: true,
+        optional: true,
+      },
       { key: "worst", title: t("attribute.worst"), cell: ({ worst }) => worst, end: true, optional: true },
-      { key: "threshold", title: t("attribute.threshold"), cell: ({ threshold }) => threshold, end: true, optional: true },
-      { key: "failed", title: t("attribute.failed"), cell: ({ failed }) => <Failed failed={failed} />, sort: ({ failed }) => failed ?? "" },
+      {
+        key: "threshold",
+        title: t("attribute.threshold"),
+        cell: ({ threshold }) => threshold,
+        end: true,
+        optional: true,
+      },
+      {
+        key: "failed",
+        title: t("attribute.failed"),
+        cell: ({ failed }) => <Failed failed={failed} />,
+        sort: ({ failed }) => failed ?? "",
+      },
     ],
     [t],
   );
@@ -43,7 +61,10 @@ function Health({ health }: { health: DeviceHealth }) {
         facts={[
           { label: t("health.smartStatus"), value: <SmartStatus passed={health.passed} /> },
           { label: t("health.readAt"), value: at && format.full(at) },
-          { label: t("health.temperature"), value: temperature !== null && t("health.celsius", { number: format.number(temperature) }) },
+          {
+            label: t("health.temperature"),
+            value: temperature !== null && t("health.celsius", { number: format.number(temperature) }),
+          },
           { label: t("health.running"), value: hours !== null && format.duration(hours * 3600) },
           { label: t("health.model"), value: model },
           { label: t("health.serial"), value: serial },
@@ -52,7 +73,13 @@ function Health({ health }: { health: DeviceHealth }) {
         ].map((fact) => ({ ...fact, value: fact.value || null }))}
       />
       {attributes.length > 0 && (
-        <DataTable caption={t("attribute.caption")} columns={columns} rows={attributes} rowKey={({ name }) => name} empty={null} />
+        <DataTable
+          caption={t("attribute.caption")}
+          columns={columns}
+          rows={attributes}
+          rowKey={({ name }) => name}
+          empty={null}
+        />
       )}
     </>
   );
@@ -61,12 +88,20 @@ function Health({ health }: { health: DeviceHealth }) {
 function SmartStatus({ passed }: { passed: boolean | null }) {
   const { t } = useTranslation("devices");
   if (passed === null) return <span className="calamari-quiet">{t("notReported")}</span>;
-  return <StateMark tone={passed ? "ok" : "err"} icon={passed ? "ok" : "error"}>{t(passed ? "health.passed" : "health.failing")}</StateMark>;
+  return (
+    <StateMark tone={passed ? "ok" : "err"} icon={passed ? "ok" : "error"}>
+      {t(passed ? "health.passed" : "health.failing")}
+    </StateMark>
+  );
 }
 
 function Failed({ failed }: { failed: string | null }) {
   const { t } = useTranslation("devices");
   if (!failed) return null;
   const now = failed === "now";
-  return <StateMark tone={now ? "err" : "warn"} icon={now ? "error" : "warning"}>{t(now ? "attribute.now" : "attribute.past")}</StateMark>;
+  return (
+    <StateMark tone={now ? "err" : "warn"} icon={now ? "error" : "warning"}>
+      {t(now ? "attribute.now" : "attribute.past")}
+    </StateMark>
+  );
 }

@@ -29,7 +29,10 @@ export function Devices({ fsid, of }: Props) {
   const query = useQuery(deviceQueries.all(fsid));
   const [chosen, setChosen] = useState<string | null>(null);
   const columns = useMemo(() => deviceColumns(t, format, setChosen), [t, format]);
-  const found = query.data?.data.filter((row) => ("daemon" in of ? row.daemons.includes(of.daemon) : row.servers.includes(of.server))) ?? [];
+  const found =
+    query.data?.data.filter((row) =>
+      "daemon" in of ? row.daemons.includes(of.daemon) : row.servers.includes(of.server),
+    ) ?? [];
   // Of a single one there is nothing to choose.
   const shown = found.length === 1 ? found[0]!.id : found.find(({ id }) => id === chosen)?.id;
   return (
@@ -103,7 +106,12 @@ function deviceColumns(t: TFunction<"devices">, format: Format, choose: (id: str
     {
       key: "place",
       title: t("column.place"),
-      cell: ({ location }) => location.map(({ host, dev }) => <div key={`${host} ${dev}`}><HostLink name={host} />: {dev}</div>),
+      cell: ({ location }) =>
+        location.map(({ host, dev }) => (
+          <div key={`${host} ${dev}`}>
+            <HostLink name={host} />: {dev}
+          </div>
+        )),
       sort: ({ location }) => location[0]?.dev ?? "",
     },
     {
@@ -117,7 +125,11 @@ function deviceColumns(t: TFunction<"devices">, format: Format, choose: (id: str
       key: "wear",
       title: t("column.wear"),
       cell: ({ wear }) =>
-        wear === null ? <span className="calamari-quiet">{t("notReported")}</span> : <Meter ratio={wear} label={format.percent(wear)} />,
+        wear === null ? (
+          <span className="calamari-quiet">{t("notReported")}</span>
+        ) : (
+          <Meter ratio={wear} label={format.percent(wear)} />
+        ),
       sort: ({ wear }) => wear ?? -1,
     },
     {

@@ -14,7 +14,10 @@ export const deviceQueries = {
   all: (fsid: string) =>
     read("/api/v2/cluster/{fsid}/device", { params: { fsid }, key: keys.resource(fsid, "device"), every: SLOW }),
   health: (fsid: string, id: string) =>
-    read("/api/v2/cluster/{fsid}/device/{id}/health", { params: { fsid, id }, key: [...keys.resource(fsid, "device"), id] }),
+    read("/api/v2/cluster/{fsid}/device/{id}/health", {
+      params: { fsid, id },
+      key: [...keys.resource(fsid, "device"), id],
+    }),
   /** The module that reads the health of disks; read again whenever a request changes, as one may switch it on. */
   module: (fsid: string) =>
     read("/api/v2/cluster/{fsid}/mgr_module/{id}", {

@@ -11,12 +11,9 @@ const STEPS: [limit: number, divisor: number, unit: Intl.NumberFormatOptions["un
 export function formatDuration(seconds: number, locale: string): string {
   const whole = Math.max(0, seconds);
   const [, divisor, unit] = STEPS.find(([limit]) => whole < limit) ?? STEPS[3]!;
-  return numberFormat(locale, {
-    style: "unit",
-    unit,
-    unitDisplay: "short",
-    maximumFractionDigits: 0,
-  }).format(Math.floor(whole / divisor));
+  return numberFormat(locale, { style: "unit", unit, unitDisplay: "short", maximumFractionDigits: 0 }).format(
+    Math.floor(whole / divisor),
+  );
 }
 
 export function secondsSince(time: string | number, now: number): number {

@@ -21,8 +21,7 @@ export function useFormat() {
       age: (time: string | number, now: number) => formatDuration(secondsSince(time, now), locale),
       moment: (time: string | null, now: number) => formatMoment(time, locale, now),
       /** Date and time in full, for titles. */
-      full: (time: string) =>
-        dateFormat(locale, { dateStyle: "medium", timeStyle: "medium" }).format(new Date(time)),
+      full: (time: string) => dateFormat(locale, { dateStyle: "medium", timeStyle: "medium" }).format(new Date(time)),
     }),
     [locale],
   );

@@ -43,7 +43,10 @@ export function Graph(props: Props) {
     const old = before ?? [];
     return {
       columns: columnsOf([...own, ...old], data.kind === "stacked" && old.length === 0),
-      names: [...own.map(({ legend }) => name(legend)), ...old.map(({ legend }) => t("before", { name: name(legend) }))],
+      names: [
+        ...own.map(({ legend }) => name(legend)),
+        ...old.map(({ legend }) => t("before", { name: name(legend) })),
+      ],
       compared: old.length,
     };
   }, [data, before, name, t]);

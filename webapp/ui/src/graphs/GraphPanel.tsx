@@ -46,7 +46,10 @@ export function GraphPanel({ fsid, graph, object, objectName, range: state, mark
     ...graphQueries.graph(fsid, graph.id, object, earlier ?? range, live, now),
     enabled: seen && compare && earlier !== null,
   }).data?.data;
-  const before = useMemo(() => (compare && old ? moved(graphData(old).series, length) : undefined), [compare, old, length]);
+  const before = useMemo(
+    () => (compare && old ? moved(graphData(old).series, length) : undefined),
+    [compare, old, length],
+  );
 
   useEffect(() => {
     const watcher = new IntersectionObserver(

@@ -24,7 +24,12 @@ export function RangeChoice({ range, choose }: { range: TimeRange; choose: (rang
         <Button size="compact-sm" variant="default" onClick={() => choose(shifted(range, seconds(), -1))}>
           {t("range.earlier")}
         </Button>
-        <Button size="compact-sm" variant="default" disabled={isLive(range)} onClick={() => choose(shifted(range, seconds(), 1))}>
+        <Button
+          size="compact-sm"
+          variant="default"
+          disabled={isLive(range)}
+          onClick={() => choose(shifted(range, seconds(), 1))}
+        >
           {t("range.later")}
         </Button>
         <Button size="compact-sm" variant="default" onClick={() => choose(widened(range, seconds()))}>

@@ -150,10 +150,12 @@ export class Plot {
         }),
       ],
       bands: stacked
-        ? names.slice(1, own).map((_, at) => ({
-            series: [at + 2, at + 1] as [number, number],
-            fill: mix(lineColor(at + 1, theme), theme.background, 0.72),
-          }))
+        ? names
+            .slice(1, own)
+            .map((_, at) => ({
+              series: [at + 2, at + 1] as [number, number],
+              fill: mix(lineColor(at + 1, theme), theme.background, 0.72),
+            }))
         : [],
       hooks: {
         setCursor: [

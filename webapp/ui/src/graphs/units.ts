@@ -56,7 +56,10 @@ export function formatValue(value: number, unit: string, locale: string): string
 }
 
 /** What people type a value in; `factor` of them are one of the catalogue's unit. */
-export function typedIn(unit: string): { name: "percent" | "milliseconds" | "bytes" | "byteRate" | "minutes" | "days" | "rate" | "count"; factor: number } {
+export function typedIn(unit: string): {
+  name: "percent" | "milliseconds" | "bytes" | "byteRate" | "minutes" | "days" | "rate" | "count";
+  factor: number;
+} {
   switch (unit) {
     case "ratio":
       return { name: "percent", factor: 100 };

@@ -27,7 +27,10 @@ export function Consequences({ checks }: { checks: readonly CheckRow[] }) {
   );
 }
 
-export function look({ severity, muted, active }: Pick<CheckRow, "severity" | "muted" | "active">): { tone: Tone; icon: IconName } {
+export function look({ severity, muted, active }: Pick<CheckRow, "severity" | "muted" | "active">): {
+  tone: Tone;
+  icon: IconName;
+} {
   const icon = severity === "HEALTH_ERR" ? "error" : "warning";
   if (muted || !active) return { tone: "quiet", icon: active ? icon : "clock" };
   return { tone: severity === "HEALTH_ERR" ? "err" : "warn", icon };

@@ -68,7 +68,11 @@ export function useObjectLinks(objects: readonly AffectedRow[]): (object: Affect
           </PageLink>
         );
       case "fs":
-        return <PageLink page="filesystems" id={id}>{t("object.fs", { fs: id })}</PageLink>;
+        return (
+          <PageLink page="filesystems" id={id}>
+            {t("object.fs", { fs: id })}
+          </PageLink>
+        );
       default: {
         const fqdn = hostOf(servers, kind, id);
         const name = kind === "host" ? id : `${kind}.${id}`;

@@ -18,9 +18,16 @@ export const refresh = [RULES, ALERTS, MUTES];
 
 export const rulesQuery = () => read("/api/v2/alert_rule", { key: RULES, every });
 export const mutesQuery = () => read("/api/v2/alert_mute", { key: MUTES, every });
-export const alertsQuery = (fsid: string) => read("/api/v2/cluster/{fsid}/alert", { params: { fsid }, key: [...ALERTS, fsid], every });
+export const alertsQuery = (fsid: string) =>
+  read("/api/v2/cluster/{fsid}/alert", { params: { fsid }, key: [...ALERTS, fsid], every });
 
 /** A measure in the language of the page; one that we do not know by the name that the API gives it. */
-export function measureName({ scope, measure }: Pick<RuleRow, "scope" | "measure">, t: TFunction<"health">, otherwise = measure): string {
-  return (t as (key: string, options: object) => string)(`alerts.measures.${scope}.${measure}`, { defaultValue: otherwise });
+export function measureName(
+  { scope, measure }: Pick<RuleRow, "scope" | "measure">,
+  t: TFunction<"health">,
+  otherwise = measure,
+): string {
+  return (t as (key: string, options: object) => string)(`alerts.measures.${scope}.${measure}`, {
+    defaultValue: otherwise,
+  });
 }

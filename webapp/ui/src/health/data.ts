@@ -10,7 +10,10 @@ export const checksQuery = (fsid: string) =>
 
 /** The server's explanation of any check, active or not. It never changes. */
 export const explanationQuery = (fsid: string, code: string) =>
-  read("/api/v2/cluster/{fsid}/health_check/{id}/explanation", { params: { fsid, id: code }, key: ["explanation", code] });
+  read("/api/v2/cluster/{fsid}/health_check/{id}/explanation", {
+    params: { fsid, id: code },
+    key: ["explanation", code],
+  });
 
 /** Below the checks: a new report of the cluster's health reads it again. */
 export const historyKey = (fsid: string) => [...keys.resource(fsid, "health_check"), "history"];
@@ -27,12 +30,14 @@ export interface Sorted {
 }
 
 /** Data is lost, damaged or not served. */
-const LOSS = /^(PG_AVAILABILITY|PG_DAMAGED|OBJECT_UNFOUND|OSD_SCRUB_ERRORS|OSD_FULL|POOL_FULL|FS_DEGRADED|MDS_DAMAGE|MDS_ALL_DOWN)$/;
+const LOSS =
+  /^(PG_AVAILABILITY|PG_DAMAGED|OBJECT_UNFOUND|OSD_SCRUB_ERRORS|OSD_FULL|POOL_FULL|FS_DEGRADED|MDS_DAMAGE|MDS_ALL_DOWN)$/;
 /** Something has failed, or soon will. */
 const FAILURE =
   /_DOWN$|^(PG_DEGRADED|SLOW_OPS|OSD_BACKFILLFULL|OSD_NEARFULL|POOL_NEAR_FULL|PG_BACKFILL_FULL|PG_RECOVERY_FULL|OSD_TOO_MANY_REPAIRS|DEVICE_HEALTH.*|MON_DISK_.*|MON_CLOCK_SKEW|OSD_SLOW_PING_TIME_.*)$/;
 /** Nothing is wrong; something could be set better. */
-const ADVICE = /^(POOL_PG_NUM_NOT_POWER_OF_TWO|POOL_TOO_(FEW|MANY)_PGS|TOO_(FEW|MANY)_(PGS|OSDS)|POOL_APP_NOT_ENABLED|TELEMETRY_CHANGED|AUTH_INSECURE_.*)$/;
+const ADVICE =
+  /^(POOL_PG_NUM_NOT_POWER_OF_TWO|POOL_TOO_(FEW|MANY)_PGS|TOO_(FEW|MANY)_(PGS|OSDS)|POOL_APP_NOT_ENABLED|TELEMETRY_CHANGED|AUTH_INSECURE_.*)$/;
 
 function danger({ id, severity }: CheckRow): number {
   const kind = LOSS.test(id) ? 0 : FAILURE.test(id) ? 1 : ADVICE.test(id) ? 3 : 2;
@@ -42,13 +47,23 @@ function danger({ id, severity }: CheckRow): number {
 export function sorted(checks: readonly CheckRow[]): Sorted {
   const speaking = checks
     .filter(({ active, muted }) => active && !muted)
-    .toSorted((a, b) => danger(a) - danger(b) || (a.since ?? "").localeCompare(b.since ?? "") || a.id.localeCompare(b.id));
+    .toSorted(
+      (a, b) => danger(a) - danger(b) || (a.since ?? "").localeCompare(b.since ?? "") || a.id.localeCompare(b.id),
+    );
   const level = speaking.length === 0 ? "ok" : speaking[0]!.severity === "HEALTH_ERR" ? "err" : "warn";
   return { level, speaking, muted: checks.filter(({ muted }) => muted) };
 }
 
 /** OSDs that are down, the widest cause first. */
-const CAUSES = ["OSD_ROOT_DOWN", "OSD_DATACENTER_DOWN", "OSD_ROOM_DOWN", "OSD_RACK_DOWN", "OSD_CHASSIS_DOWN", "OSD_HOST_DOWN", "OSD_DOWN"];
+const CAUSES = [
+  "OSD_ROOT_DOWN",
+  "OSD_DATACENTER_DOWN",
+  "OSD_ROOM_DOWN",
+  "OSD_RACK_DOWN",
+  "OSD_CHASSIS_DOWN",
+  "OSD_HOST_DOWN",
+  "OSD_DOWN",
+];
 /** What comes of that. */
 const EFFECTS = new Set([...CAUSES, "PG_DEGRADED", "PG_AVAILABILITY"]);
 

@@ -19,7 +19,9 @@ function useMaintained(check: CheckRow): FlagRow[] {
   const fsid = useFsid();
   const flags = useQuery({ ...hostQueries.flags(fsid), enabled: check.id === "OSD_FLAGS" }).data?.data;
   const parts = flags?.filter(({ scope, state }) => scope !== "cluster" && state !== "unsetting") ?? NONE;
-  return check.id === "OSD_FLAGS" && parts.every(({ scope, flag }) => scope === "host" && flag === "noout") ? parts : NONE;
+  return check.id === "OSD_FLAGS" && parts.every(({ scope, flag }) => scope === "host" && flag === "noout")
+    ? parts
+    : NONE;
 }
 
 /** A check's message; for maintenance a plain description instead of a list of flags. */
@@ -31,7 +33,9 @@ export function Summary({ check }: { check: CheckRow }) {
   if (hosts.length === 0) return check.summary;
   return hosts
     .map(({ target, expires_at: end }) =>
-      end ? t("maintenance.until", { host: target, time: format.moment(end, now) }) : t("maintenance.on", { host: target }),
+      end
+        ? t("maintenance.until", { host: target, time: format.moment(end, now) })
+        : t("maintenance.on", { host: target }),
     )
     .join(" · ");
 }

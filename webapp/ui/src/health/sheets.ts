@@ -41,8 +41,7 @@ export function useMuteSheets(fsid: string) {
   const { t } = useTranslation("health");
   return useMemo(() => {
     const path = "/api/v2/cluster/{fsid}/health_check/{id}";
-    const unmute = (code: string) =>
-      action("patch", path, { params: { fsid, id: code }, body: { muted: false } });
+    const unmute = (code: string) => action("patch", path, { params: { fsid, id: code }, body: { muted: false } });
     return {
       mute: (code: string, summary: string, returnTo: Focus = null) =>
         openForm({

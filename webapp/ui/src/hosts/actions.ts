@@ -45,8 +45,5 @@ export function rejectKey({ id, fingerprint }: KeyRow) {
 }
 
 export function deleteKey({ id }: Pick<KeyRow, "id">) {
-  return action("delete", "/api/v2/key/{id}", {
-    params: { id },
-    refresh: [[...keys.agents()]],
-  });
+  return action("delete", "/api/v2/key/{id}", { params: { id }, refresh: [[...keys.agents()]] });
 }

@@ -24,9 +24,7 @@ export function rounded(load: number): number {
   return Math.round(load * 100) / 100;
 }
 
-export const hostKeys = {
-  flags: (fsid: string) => keys.resource(fsid, "flag"),
-};
+export const hostKeys = { flags: (fsid: string) => keys.resource(fsid, "flag") };
 
 export const hostQueries = {
   servers: () => ({ ...queries.allServers(), refetchInterval: CONTACTS }),
@@ -46,7 +44,11 @@ export const hostQueries = {
     }),
   // These keys start with the monitors' key: the results depend on the quorum.
   mgrs: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/mgr", { params: { fsid }, key: [...keys.resource(fsid, "mon"), "mgr"], every: CONTACTS }),
+    read("/api/v2/cluster/{fsid}/mgr", {
+      params: { fsid },
+      key: [...keys.resource(fsid, "mon"), "mgr"],
+      every: CONTACTS,
+    }),
   monMetadata: (fsid: string) =>
     read("/api/v2/cluster/{fsid}/mon_metadata", {
       params: { fsid },
@@ -115,7 +117,9 @@ export interface Traffic {
 export type HostLoad = ReadonlyMap<string, Pick<HostView, "cpu" | "load" | "memory" | "traffic">>;
 
 /** What `metrics/latest` answers, by FQDN. Percent of the processors become a ratio. */
-export function hostLoad(body: { ids: string[]; measures: Record<string, { values: (number | null)[] }> } | undefined): HostLoad {
+export function hostLoad(
+  body: { ids: string[]; measures: Record<string, { values: (number | null)[] }> } | undefined,
+): HostLoad {
   const of = (name: string, at: number) => body?.measures[name]?.values[at] ?? null;
   return new Map(
     (body?.ids ?? []).map((id, at) => {
@@ -134,7 +138,8 @@ export function osdsOf(row: ServerRow, fsid: string): number[] {
 /** noout of a whole host; Ceph names hosts in its CRUSH map by the short name, mostly. */
 export function maintenanceOf(row: Pick<ServerRow, "fqdn" | "hostname">, flags: readonly FlagRow[] | undefined) {
   return flags?.find(
-    ({ flag, scope, target }) => flag === "noout" && scope === "host" && (target === row.hostname || target === row.fqdn),
+    ({ flag, scope, target }) =>
+      flag === "noout" && scope === "host" && (target === row.hostname || target === row.fqdn),
   );
 }
 

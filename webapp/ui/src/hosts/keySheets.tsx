@@ -33,7 +33,10 @@ export function acceptWaiting(rows: readonly KeyRow[], t: T, returnTo: Focus): v
     actions: [count === 1 ? acceptKey(first!.id, first!.fingerprint) : acceptKeys(rows)],
     title: t("keys.acceptTitle", { host }),
     text: compare(t, count),
-    facts: rows.map(({ id, fingerprint }) => ({ label: t("keys.fingerprintOf", { host: id }), value: fingerprint ?? "" })),
+    facts: rows.map(({ id, fingerprint }) => ({
+      label: t("keys.fingerprintOf", { host: id }),
+      value: fingerprint ?? "",
+    })),
     button: t("keys.acceptButton", { count }),
     headline: t("keys.acceptHeadline", { host }),
     returnTo,
@@ -49,7 +52,16 @@ export function keyActions(row: KeyRow, t: T): RowAction[] {
   const { id, fingerprint, status } = row;
   const facts = [{ label: t("keys.fingerprintOf", { host: id }), value: fingerprint || t("keys.noFingerprint") }];
   return [
-    ...(waits(row) ? [{ key: "accept", label: t("keys.accept"), icon: "ok" as const, run: (from: Focus) => acceptWaiting([row], t, from) }] : []),
+    ...(waits(row)
+      ? [
+          {
+            key: "accept",
+            label: t("keys.accept"),
+            icon: "ok" as const,
+            run: (from: Focus) => acceptWaiting([row], t, from),
+          },
+        ]
+      : []),
     ...(status === "pre"
       ? [
           {

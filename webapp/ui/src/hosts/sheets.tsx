@@ -33,7 +33,10 @@ export function useHostSheets(fsid: string) {
         headline: t("drain.headline", { host }),
         moves: fsid,
         typed: host,
-        undo: { headline: t("undrain.headline", { host }), action: together(osdsOf(row, fsid).map((id) => osdAction(fsid, { id }, "in"))) },
+        undo: {
+          headline: t("undrain.headline", { host }),
+          action: together(osdsOf(row, fsid).map((id) => osdAction(fsid, { id }, "in"))),
+        },
         returnTo: from,
       });
     };
@@ -72,19 +75,33 @@ export function useHostSheets(fsid: string) {
             kind: "select",
             options: TIMES.map((seconds) => ({
               value: String(seconds),
-              label: seconds === 0 ? t("maintenance.forever") : seconds < HOUR ? t("maintenance.minutes", { count: seconds / 60 }) : t("maintenance.hours", { count: seconds / HOUR }),
+              label:
+                seconds === 0
+                  ? t("maintenance.forever")
+                  : seconds < HOUR
+                    ? t("maintenance.minutes", { count: seconds / 60 })
+                    : t("maintenance.hours", { count: seconds / HOUR }),
             })),
           },
-          { name: "reason", label: t("maintenance.reason"), help: t("maintenance.reasonHelp"), placeholder: t("maintenance.reasonExample") },
+          {
+            name: "reason",
+            label: t("maintenance.reason"),
+            help: t("maintenance.reasonHelp"),
+            placeholder: t("maintenance.reasonExample"),
+          },
         ],
         initial: { expires_in: String(2 * HOUR), reason: flag?.reason ?? "" },
-        action: ({ expires_in, reason }) => startMaintenance(fsid, host, String(reason ?? ""), Number(expires_in) || null),
+        action: ({ expires_in, reason }) =>
+          startMaintenance(fsid, host, String(reason ?? ""), Number(expires_in) || null),
         headline: () => t(flag ? "maintenance.changeHeadline" : "maintenance.headline", { host }),
         undo: flag
           ? undefined
           : () => ({
               headline: t("end.headline", { host }),
-              action: endMaintenance(fsid, { id: flagId({ flag: "noout", scope: "host", target: host }), target: host }),
+              action: endMaintenance(fsid, {
+                id: flagId({ flag: "noout", scope: "host", target: host }),
+                target: host,
+              }),
             }),
         checks: maintenanceChecks(fsid, row, t),
         typed: host,
@@ -147,7 +164,14 @@ export function useHostSheets(fsid: string) {
           ]
         : []),
       ...(drained && can("osd", "update")
-        ? [{ key: "undrain", label: t("undrain.action"), icon: "undo" as const, run: (from: Focus) => undrain(row, drained, from) }]
+        ? [
+            {
+              key: "undrain",
+              label: t("undrain.action"),
+              icon: "undo" as const,
+              run: (from: Focus) => undrain(row, drained, from),
+            },
+          ]
         : []),
       ...(!drained && osdsOf(row, fsid).length > 0 && can("osd", "update")
         ? [{ key: "drain", label: t("drain.start"), icon: "recovery" as const, run: (from: Focus) => drain(row, from) }]
@@ -158,7 +182,15 @@ export function useHostSheets(fsid: string) {
       // One that reports comes back at once.
       ...(row.agent.state === "ok" || row.agent.state === "error" || !can("host", "delete")
         ? []
-        : [{ key: "forget", label: t("forget.action"), icon: "trash" as const, danger: true, run: (from: Focus) => forget(row, from, onGone) }]),
+        : [
+            {
+              key: "forget",
+              label: t("forget.action"),
+              icon: "trash" as const,
+              danger: true,
+              run: (from: Focus) => forget(row, from, onGone),
+            },
+          ]),
     ];
 
     return { start, end, undrain, forget, actionsOf };

@@ -109,7 +109,12 @@ export function LoginPage() {
             </Button>
             {/* A link: the Content-Security-Policy lets no form lead to another site. */}
             {oidc && (
-              <Button component="a" href={`${PREFIX}/sso/login?${new URLSearchParams({ next: nextPage(search, origin) })}`} variant="default" fullWidth>
+              <Button
+                component="a"
+                href={`${PREFIX}/sso/login?${new URLSearchParams({ next: nextPage(search, origin) })}`}
+                variant="default"
+                fullWidth
+              >
                 {oidc.label ? t("withProvider", { name: oidc.label }) : t("withSso")}
               </Button>
             )}

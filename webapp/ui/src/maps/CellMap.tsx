@@ -124,15 +124,12 @@ export function CellMap(props: Props) {
     [show],
   );
 
-  const point = useCallback(
-    (x: number, y: number): number => {
-      const here = painter.current;
-      if (!here || !shown.current) return -1;
-      const at = toWorld(here.view, x, y);
-      return shown.current.hit(at.x, at.y);
-    },
-    [],
-  );
+  const point = useCallback((x: number, y: number): number => {
+    const here = painter.current;
+    if (!here || !shown.current) return -1;
+    const at = toWorld(here.view, x, y);
+    return shown.current.hit(at.x, at.y);
+  }, []);
 
   const say = useCallback(
     (cell: number, x: number, y: number) => {

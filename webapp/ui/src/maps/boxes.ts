@@ -40,7 +40,14 @@ export function drawBoxes(picture: Picture, scene: IcicleScene): void {
   });
 }
 
-function strike(context: CanvasRenderingContext2D, x: number, y: number, width: number, height: number, ink: string): void {
+function strike(
+  context: CanvasRenderingContext2D,
+  x: number,
+  y: number,
+  width: number,
+  height: number,
+  ink: string,
+): void {
   const arm = Math.min(width, height) * 0.2;
   context.strokeStyle = ink;
   context.lineWidth = 2;

@@ -28,7 +28,10 @@ export function parseColor(css: string): Rgb {
     const full = hex.length === 3 ? [...hex].map((digit) => digit + digit).join("") : hex;
     return [0, 2, 4].map((at) => Number.parseInt(full.slice(at, at + 2), 16)) as unknown as Rgb;
   }
-  const numbers = /^rgba?\(([^)]*)\)/.exec(css.trim())?.[1]?.split(/[\s,/]+/).map(Number);
+  const numbers = /^rgba?\(([^)]*)\)/
+    .exec(css.trim())?.[1]
+    ?.split(/[\s,/]+/)
+    .map(Number);
   return numbers && numbers.length >= 3 ? [numbers[0]!, numbers[1]!, numbers[2]!] : [128, 128, 128];
 }
 

@@ -92,7 +92,11 @@ export function groupOsds(tree: CrushTree, ids: readonly number[], level: string
       lost.push(id);
       continue;
     }
-    if (!known.has(parent)) known.set(parent, ancestors(tree, id).find((one) => one.bucket_type === level));
+    if (!known.has(parent))
+      known.set(
+        parent,
+        ancestors(tree, id).find((one) => one.bucket_type === level),
+      );
     const bucket = known.get(parent);
     if (!bucket) {
       lost.push(id);

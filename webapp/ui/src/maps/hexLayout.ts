@@ -169,10 +169,7 @@ function pack(groups: readonly CellGroup[], line: number, strip: number): Packin
   for (const { key, label, count } of groups) {
     const columns = columnsOf(count, groups.length === 1 ? line : Math.sqrt(count) * 1.25, line);
     const rows = Math.ceil(count / columns);
-    const size = {
-      width: columns + (rows > 1 ? 0.5 : 0) + 2 * PAD,
-      height: strip + rows * ROW + 0.15 + 2 * PAD,
-    };
+    const size = { width: columns + (rows > 1 ? 0.5 : 0) + 2 * PAD, height: strip + rows * ROW + 0.15 + 2 * PAD };
     if (x > 0 && x + size.width > line) close();
     blocks.push({ key, label, first, count, columns, rows, x, y, ...size });
     first += count;

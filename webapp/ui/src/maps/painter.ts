@@ -103,7 +103,10 @@ export class MapPainter {
     if (!scene || !look || !theme || look.color.length !== scene.count) return;
     if (this.changed === null || this.changed.length) {
       const { dimmed, text } = this;
-      this.drawBase({ context: this.base, size, ratio, view, look, dimmed, theme, text, ground: groundOf(scene, theme) }, scene);
+      this.drawBase(
+        { context: this.base, size, ratio, view, look, dimmed, theme, text, ground: groundOf(scene, theme) },
+        scene,
+      );
     }
     this.changed = [];
     if (this.marksChanged) drawMarks({ context: this.over, ratio, view, theme }, scene, this.marks);

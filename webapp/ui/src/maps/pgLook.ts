@@ -5,9 +5,35 @@ import { type Look, type Shape, shapeIndex } from "./look";
 export const PG_LEVELS = ["clean", "busy", "working", "degraded", "bad", "unknown"] as const;
 export type PgLevel = (typeof PG_LEVELS)[number];
 
-const BAD = new Set(["down", "incomplete", "inconsistent", "stale", "peered", "inactive", "snaptrim_error", "failed_repair", "recovery_unfound", "backfill_unfound", "backfill_toofull", "recovery_toofull"]);
+const BAD = new Set([
+  "down",
+  "incomplete",
+  "inconsistent",
+  "stale",
+  "peered",
+  "inactive",
+  "snaptrim_error",
+  "failed_repair",
+  "recovery_unfound",
+  "backfill_unfound",
+  "backfill_toofull",
+  "recovery_toofull",
+]);
 const DEGRADED = new Set(["degraded", "undersized"]);
-const WORKING = new Set(["recovering", "recovery_wait", "backfilling", "backfill_wait", "remapped", "peering", "activating", "creating", "repair", "wait", "laggy", "premerge"]);
+const WORKING = new Set([
+  "recovering",
+  "recovery_wait",
+  "backfilling",
+  "backfill_wait",
+  "remapped",
+  "peering",
+  "activating",
+  "creating",
+  "repair",
+  "wait",
+  "laggy",
+  "premerge",
+]);
 
 /** The level of a state such as `active+undersized+degraded`. */
 export function pgLevel(state: string): PgLevel {
@@ -15,7 +41,8 @@ export function pgLevel(state: string): PgLevel {
   if (words.includes("unknown") || state === "") return "unknown";
   // Peered and not active is below min_size, except for the moment before a merge.
   if (words.includes("premerge") && words.includes("clean") && !words.includes("stale")) return "working";
-  if (words.some((word) => BAD.has(word)) || !words.some((word) => word === "active" || WORKING.has(word))) return "bad";
+  if (words.some((word) => BAD.has(word)) || !words.some((word) => word === "active" || WORKING.has(word)))
+    return "bad";
   if (words.some((word) => DEGRADED.has(word))) return "degraded";
   if (words.some((word) => WORKING.has(word)) || !words.includes("clean")) return "working";
   // Scrubbing and trimming snapshots are daily work of a healthy PG.

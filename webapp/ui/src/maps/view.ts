@@ -42,11 +42,7 @@ export function zoomAt(view: View, factor: number, x: number, y: number, world: 
 
 /** Move the world by pixels. */
 export function panBy(view: View, dx: number, dy: number, world: Size, screen: Size): View {
-  return confined(
-    { ...view, x: view.x - dx / view.scale, y: view.y - dy / view.scale },
-    world,
-    screen,
-  );
+  return confined({ ...view, x: view.x - dx / view.scale, y: view.y - dy / view.scale }, world, screen);
 }
 
 /** Move as little as needed for a box to be seen whole. */
@@ -85,9 +81,7 @@ export function zoomTo(box: Box, world: Size, screen: Size): View {
 function confined(view: View, world: Size, screen: Size): View {
   const margin = MARGIN / view.scale;
   const along = (at: number, length: number, seen: number) =>
-    length + 2 * margin <= seen
-      ? (length - seen) / 2
-      : Math.min(Math.max(at, -margin), length + margin - seen);
+    length + 2 * margin <= seen ? (length - seen) / 2 : Math.min(Math.max(at, -margin), length + margin - seen);
   return {
     x: along(view.x, world.width, screen.width / view.scale),
     y: along(view.y, world.height, screen.height / view.scale),

@@ -26,8 +26,19 @@ export default function DisksCard({ fsid, host }: Props) {
   const { t } = useTranslation("orchestrator");
   const query = useQuery(orchestrator.disks(fsid));
   return (
-    <Card title={t(host === undefined ? "disk.title" : "disk.titleOfHost")} query={query} lines={6} titleHidden={host === undefined}>
-      {(rows) => <Disks fsid={fsid} rows={host === undefined ? rows : rows.filter((disk) => disk.host === host)} ofOne={host !== undefined} />}
+    <Card
+      title={t(host === undefined ? "disk.title" : "disk.titleOfHost")}
+      query={query}
+      lines={6}
+      titleHidden={host === undefined}
+    >
+      {(rows) => (
+        <Disks
+          fsid={fsid}
+          rows={host === undefined ? rows : rows.filter((disk) => disk.host === host)}
+          ofOne={host !== undefined}
+        />
+      )}
     </Card>
   );
 }
@@ -38,7 +49,8 @@ function Disks({ fsid, rows, ofOne }: { fsid: string; rows: DiskRow[]; ofOne: bo
   const sheets = useDiskSheets(fsid);
   const hosts = useQuery(orchestrator.hosts(fsid)).data?.data;
   const [{ show }, set] = useUrlState(SEARCH);
-  const of = (group: (typeof SHOWN)[number]) => (group === "all" ? rows : rows.filter((disk) => groupOf(disk) === group));
+  const of = (group: (typeof SHOWN)[number]) =>
+    group === "all" ? rows : rows.filter((disk) => groupOf(disk) === group);
   const columns = useMemo(() => {
     const fqdns = new Map(hosts?.map(({ name, fqdn }) => [name, fqdn]));
     return diskColumns(fsid, fqdns, t, format).filter(({ key }) => !ofOne || key !== "host");
@@ -60,10 +72,7 @@ function Disks({ fsid, rows, ofOne }: { fsid: string; rows: DiskRow[]; ofOne: bo
           aria-label={t("disk.show")}
           value={show}
           onChange={(value) => set({ show: value as (typeof SHOWN)[number] })}
-          data={SHOWN.map((value) => ({
-            value,
-            label: t(`disk.group.${value}`, { count: of(value).length }),
-          }))}
+          data={SHOWN.map((value) => ({ value, label: t(`disk.group.${value}`, { count: of(value).length }) }))}
         />
       }
     />
@@ -75,7 +84,12 @@ function groupOf(disk: DiskRow): (typeof SHOWN)[number] {
   return disk.available ? "free" : "unfit";
 }
 
-function diskColumns(fsid: string, fqdns: ReadonlyMap<string, string>, t: TFunction<"orchestrator">, format: ReturnType<typeof useFormat>): Column<DiskRow>[] {
+function diskColumns(
+  fsid: string,
+  fqdns: ReadonlyMap<string, string>,
+  t: TFunction<"orchestrator">,
+  format: ReturnType<typeof useFormat>,
+): Column<DiskRow>[] {
   return [
     {
       key: "host",
@@ -87,12 +101,47 @@ function diskColumns(fsid: string, fqdns: ReadonlyMap<string, string>, t: TFunct
       ),
       sort: ({ host }) => host,
     },
-    { key: "path", title: t("disk.column.path"), cell: ({ path }) => <span className="calamari-code">{path}</span>, sort: ({ path }) => path },
-    { key: "size", title: t("disk.column.size"), cell: ({ size }) => size > 0 && format.bytes(size), sort: ({ size }) => size, end: true, optional: true },
-    { key: "type", title: t("disk.column.type"), cell: ({ type }) => (type === "unknown" ? null : type.toUpperCase()), sort: ({ type }) => type, optional: true },
-    { key: "model", title: t("disk.column.model"), cell: ({ vendor, model }) => `${vendor} ${model}`.trim(), sort: ({ vendor, model }) => `${vendor} ${model}`, optional: true },
-    { key: "holds", title: t("disk.column.holds"), cell: (disk) => <Holds fsid={fsid} disk={disk} />, sort: (disk) => `${groupOf(disk)} ${disk.osd ?? ""} ${disk.holds.map(({ text }) => text).join(" ")}` },
-    { key: "serial", title: t("disk.column.serial"), cell: ({ device_id: id }) => <span className="calamari-code calamari-break">{id}</span>, sort: ({ device_id: id }) => id, extra: true },
+    {
+      key: "path",
+      title: t("disk.column.path"),
+      cell: ({ path }) => <span className="calamari-code">{path}</span>,
+      sort: ({ path }) => path,
+    },
+    {
+      key: "size",
+      title: t("disk.column.size"),
+      cell: ({ size }) => size > 0 && format.bytes(size),
+      sort: ({ size }) => size,
+      end: true,
+      optional: true,
+    },
+    {
+      key: "type",
+      title: t("disk.column.type"),
+      cell: ({ type }) => (type === "unknown" ? null : type.toUpperCase()),
+      sort: ({ type }) => type,
+      optional: true,
+    },
+    {
+      key: "model",
+      title: t("disk.column.model"),
+      cell: ({ vendor, model }) => `${vendor} ${model}`.trim(),
+      sort: ({ vendor, model }) => `${vendor} ${model}`,
+      optional: true,
+    },
+    {
+      key: "holds",
+      title: t("disk.column.holds"),
+      cell: (disk) => <Holds fsid={fsid} disk={disk} />,
+      sort: (disk) => `${groupOf(disk)} ${disk.osd ?? ""} ${disk.holds.map(({ text }) => text).join(" ")}`,
+    },
+    {
+      key: "serial",
+      title: t("disk.column.serial"),
+      cell: ({ device_id: id }) => <span className="calamari-code calamari-break">{id}</span>,
+      sort: ({ device_id: id }) => id,
+      extra: true,
+    },
   ];
 }
 
@@ -102,15 +151,30 @@ function Holds({ fsid, disk }: { fsid: string; disk: DiskRow }) {
   if (disk.holds.length > 0) {
     return disk.holds.map((content) => (
       <div key={`${content.path} ${content.text}`} className="calamari-break">
-        {content.kind === "osd" ? <OsdPart fsid={fsid} part={content} /> : content.kind === "unreadable" ? <StateMark tone="warn" icon="warning">{t("disk.unreadable", { why: content.text })}</StateMark> : content.text}
+        {content.kind === "osd" ? (
+          <OsdPart fsid={fsid} part={content} />
+        ) : content.kind === "unreadable" ? (
+          <StateMark tone="warn" icon="warning">
+            {t("disk.unreadable", { why: content.text })}
+          </StateMark>
+        ) : (
+          content.text
+        )}
       </div>
     ));
   }
   if (disk.osd !== null) {
     const name = `osd.${disk.osd}`;
-    return disk.cluster === fsid ? <PageLink page="osds" id={disk.osd}>{name}</PageLink> : t("disk.ofAnother", { osd: name });
+    return disk.cluster === fsid ? (
+      <PageLink page="osds" id={disk.osd}>
+        {name}
+      </PageLink>
+    ) : (
+      t("disk.ofAnother", { osd: name })
+    );
   }
-  if (!disk.available) return <span className="calamari-quiet">{t("disk.unfit", { reasons: disk.rejected_reasons.join(", ") })}</span>;
+  if (!disk.available)
+    return <span className="calamari-quiet">{t("disk.unfit", { reasons: disk.rejected_reasons.join(", ") })}</span>;
   return (
     <StateMark tone={isFree(disk) ? "ok" : "quiet"} icon={isFree(disk) ? "ok" : "lock"}>
       {t(isFree(disk) ? "disk.free" : "disk.kept")}
@@ -121,12 +185,23 @@ function Holds({ fsid, disk }: { fsid: string; disk: DiskRow }) {
 function OsdPart({ fsid, part }: { fsid: string; part: DiskRow["holds"][number] }) {
   const { t } = useTranslation("orchestrator");
   const osd = typeof part.osd === "number" ? `osd.${part.osd}` : t("disk.unnumbered");
-  const name = part.role === "block" || part.role === "data" ? osd : t("disk.partOf", { role: part.role?.toUpperCase(), osd });
-  const notes = [part.encrypted && t("disk.isEncrypted"), part.in_map === false && t("disk.removed")].filter(Boolean).join(", ");
+  const name =
+    part.role === "block" || part.role === "data" ? osd : t("disk.partOf", { role: part.role?.toUpperCase(), osd });
+  const notes = [part.encrypted && t("disk.isEncrypted"), part.in_map === false && t("disk.removed")]
+    .filter(Boolean)
+    .join(", ");
   const isLinked = part.cluster === fsid && part.in_map && typeof part.osd === "number";
   return (
     <>
-      {isLinked ? <PageLink page="osds" id={part.osd ?? 0}>{name}</PageLink> : part.cluster && part.cluster !== fsid ? t("disk.ofAnother", { osd: name }) : name}
+      {isLinked ? (
+        <PageLink page="osds" id={part.osd ?? 0}>
+          {name}
+        </PageLink>
+      ) : part.cluster && part.cluster !== fsid ? (
+        t("disk.ofAnother", { osd: name })
+      ) : (
+        name
+      )}
       {notes && <span className="calamari-quiet"> ({notes})</span>}
     </>
   );

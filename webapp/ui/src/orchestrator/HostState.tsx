@@ -60,7 +60,10 @@ function Left({ fsid, host }: { fsid: string; host: HostRow }) {
         <li key={row.osd}>
           <PageLink page="osds" id={row.osd} search={{ tab: "replace" }}>{`osd.${row.osd}`}</PageLink>
           {": "}
-          <Waited why={row.pgs ? t("removal.left", { count: row.pgs }) : row.status || t(`removal.phase.${row.phase}`)} since={row.waiting_since} />
+          <Waited
+            why={row.pgs ? t("removal.left", { count: row.pgs }) : row.status || t(`removal.phase.${row.phase}`)}
+            since={row.waiting_since}
+          />
         </li>
       ))}
       {others.length > 0 && <li>{t("host.others", { daemons: others.join(", ") })}</li>}

@@ -39,7 +39,9 @@ export default function NewCluster() {
     <Card title={t("bootstrap.title")} query={disks} lines={2}>
       {(rows) => (
         <div className="calamari-stack">
-          <Text size="sm">{t("bootstrap.lead", { count: servers.length, hosts: servers.map(({ hostname }) => hostname).join(", ") })}</Text>
+          <Text size="sm">
+            {t("bootstrap.lead", { count: servers.length, hosts: servers.map(({ hostname }) => hostname).join(", ") })}
+          </Text>
           {last && (
             <StateMark {...PHASES[last.phase]} wrap>
               {`${last.headline}: ${last.error_message || last.status}`}
@@ -58,7 +60,13 @@ export default function NewCluster() {
   );
 }
 
-function ask(servers: readonly ServerRow[], rows: readonly DiskRow[], t: TFunction<"orchestrator">, format: ReturnType<typeof useFormat>, returnTo: HTMLElement): void {
+function ask(
+  servers: readonly ServerRow[],
+  rows: readonly DiskRow[],
+  t: TFunction<"orchestrator">,
+  format: ReturnType<typeof useFormat>,
+  returnTo: HTMLElement,
+): void {
   const free = rows.filter(({ available }) => available);
   const names = servers.map(({ hostname }) => hostname);
   openForm({
@@ -66,12 +74,21 @@ function ask(servers: readonly ServerRow[], rows: readonly DiskRow[], t: TFuncti
     text: t("bootstrap.text"),
     button: t("bootstrap.button"),
     fields: [
-      { name: "hosts", label: t("bootstrap.hosts"), help: t("bootstrap.hostsHelp"), kind: "checks", options: names.map((value) => ({ value, label: value })) },
+      {
+        name: "hosts",
+        label: t("bootstrap.hosts"),
+        help: t("bootstrap.hostsHelp"),
+        kind: "checks",
+        options: names.map((value) => ({ value, label: value })),
+      },
       {
         name: "which",
         label: t("bootstrap.disks"),
         kind: "select",
-        options: (["all", "some"] as const).map((value) => ({ value, label: t(`bootstrap.which.${value}`, { count: free.length }) })),
+        options: (["all", "some"] as const).map((value) => ({
+          value,
+          label: t(`bootstrap.which.${value}`, { count: free.length }),
+        })),
       },
       {
         name: "disks",
@@ -84,7 +101,13 @@ function ask(servers: readonly ServerRow[], rows: readonly DiskRow[], t: TFuncti
         })),
         when: ({ which }) => which === "some",
       },
-      { name: "replicas", label: t("bootstrap.replicas"), help: t("bootstrap.replicasHelp"), kind: "integer", advanced: true },
+      {
+        name: "replicas",
+        label: t("bootstrap.replicas"),
+        help: t("bootstrap.replicasHelp"),
+        kind: "integer",
+        advanced: true,
+      },
     ],
     initial: { hosts: names.join(" "), which: "all", disks: "", replicas: "" },
     action: (parsed) => action("post", "/api/v2/cluster", { body: newCluster(parsed, free), refresh: [NOW] }),
@@ -95,10 +118,18 @@ function ask(servers: readonly ServerRow[], rows: readonly DiskRow[], t: TFuncti
 }
 
 /** The planned role of each host and disk. */
-function bootstrapPlan({ host, join, services }: ReturnType<typeof newCluster>, free: readonly DiskRow[], t: TFunction<"orchestrator">): Check[] {
+function bootstrapPlan(
+  { host, join, services }: ReturnType<typeof newCluster>,
+  free: readonly DiskRow[],
+  t: TFunction<"orchestrator">,
+): Check[] {
   const hosts = [host, ...join];
-  const paths = new Map(services.map(({ service_id: id, data_devices: data }) => [String(id), (data as { paths?: string[] }).paths]));
-  const taken = free.filter((disk) => hosts.includes(disk.host) && (paths.has("all") || paths.get(disk.host)?.includes(disk.path)));
+  const paths = new Map(
+    services.map(({ service_id: id, data_devices: data }) => [String(id), (data as { paths?: string[] }).paths]),
+  );
+  const taken = free.filter(
+    (disk) => hosts.includes(disk.host) && (paths.has("all") || paths.get(disk.host)?.includes(disk.path)),
+  );
   return [
     { key: "first", tone: "ok", text: t("bootstrap.first", { host }) },
     join.length < 2
@@ -107,7 +138,16 @@ function bootstrapPlan({ host, join, services }: ReturnType<typeof newCluster>, 
     ...hosts.flatMap((name): Check[] => {
       const here = taken.filter((disk) => disk.host === name).map(({ path }) => path);
       const count = here.length;
-      return count > 0 ? [{ key: name, tone: "warn", text: t("plan.osds", { host: name, disks: here.join(", "), count }), detail: t("plan.formats", { count }) }] : [];
+      return count > 0
+        ? [
+            {
+              key: name,
+              tone: "warn",
+              text: t("plan.osds", { host: name, disks: here.join(", "), count }),
+              detail: t("plan.formats", { count }),
+            },
+          ]
+        : [];
     }),
     ...(taken.length === 0 ? [{ key: "none", tone: "warn" as const, text: t("bootstrap.none") }] : []),
   ];

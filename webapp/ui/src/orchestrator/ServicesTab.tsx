@@ -43,20 +43,36 @@ export default function ServicesTab({ fsid }: { fsid: string }) {
   );
 }
 
-function Services({ fsid, rows, managed, paused }: { fsid: string; rows: ServiceRow[]; managed: boolean; paused: boolean }) {
+function Services({
+  fsid,
+  rows,
+  managed,
+  paused,
+}: {
+  fsid: string;
+  rows: ServiceRow[];
+  managed: boolean;
+  paused: boolean;
+}) {
   const { t } = useTranslation("orchestrator");
   const format = useFormat();
   const can = useCan();
   const types = useQuery({ ...orchestrator.types(), enabled: managed }).data?.data;
   const hosts = useQuery({ ...orchestrator.hosts(fsid), enabled: managed }).data?.data;
   const sheets = useMemo(
-    () => (managed && types && hosts ? serviceSheets(fsid, { types, hosts, taken: new Set(rows.filter(hasSpec).map(({ id }) => id)) }, t, can) : undefined),
+    () =>
+      managed && types && hosts
+        ? serviceSheets(fsid, { types, hosts, taken: new Set(rows.filter(hasSpec).map(({ id }) => id)) }, t, can)
+        : undefined,
     [fsid, managed, types, hosts, rows, t, can],
   );
   const mayAdd = sheets !== undefined && can("orchestrator", "create");
   useCommands(
     useMemo<Command[]>(
-      () => (mayAdd ? [{ id: "service.create", label: t("service.add.title"), icon: "plus", run: () => sheets.add(null) }] : []),
+      () =>
+        mayAdd
+          ? [{ id: "service.create", label: t("service.add.title"), icon: "plus", run: () => sheets.add(null) }]
+          : [],
       [mayAdd, sheets, t],
     ),
   );
@@ -69,22 +85,24 @@ function Services({ fsid, rows, managed, paused }: { fsid: string; rows: Service
       rows={rows}
       rowKey={({ id }) => id}
       rowName={({ id }) => id}
-      onOpen={(row) => hasSpec(row) && can("orchestrator", "update") && sheets?.edit(row, document.activeElement as HTMLElement | null)}
+      onOpen={(row) =>
+        hasSpec(row) && can("orchestrator", "update") && sheets?.edit(row, document.activeElement as HTMLElement | null)
+      }
       actions={sheets && ((row) => (hasSpec(row) ? sheets.actionsOf(row) : []))}
       empty={t("service.empty")}
       toolbar={
         <>
           {mayAdd && (
             <>
-              <NewButton run={(from) => sheets.add(from)}>
-                {t("service.add.button")}
-              </NewButton>
+              <NewButton run={(from) => sheets.add(from)}>{t("service.add.button")}</NewButton>
               <Button size="xs" variant="default" onClick={(event) => sheets.addText(event.currentTarget)}>
                 {t("service.addText")}
               </Button>
             </>
           )}
-          {managed && can("orchestrator", "update") && <RowMenu name={t("state.title")} actions={stateActions(fsid, paused, t)} />}
+          {managed && can("orchestrator", "update") && (
+            <RowMenu name={t("state.title")} actions={stateActions(fsid, paused, t)} />
+          )}
         </>
       }
     />
@@ -124,12 +142,19 @@ function Waiting({ fsid, state: { paused, waiting, working } }: { fsid: string; 
   const now = useNow();
   const waits = [
     ...waiting.filter(({ about, queued }) => !queued && !covered.has(about)),
-    ...working.filter(({ since }) => secondsSince(since, now) > SLOW).map(({ request, headline, status, since }) => ({ about: request, why: `${headline}: ${status}`, since })),
+    ...working
+      .filter(({ since }) => secondsSince(since, now) > SLOW)
+      .map(({ request, headline, status, since }) => ({ about: request, why: `${headline}: ${status}`, since })),
   ];
   if (!paused && waits.length === 0) return null;
   const [resume] = stateActions(fsid, true, t);
   return (
-    <Alert color="orange" variant="light" icon={<Icon name="clock" />} title={t(paused ? "state.paused" : "state.waiting")}>
+    <Alert
+      color="orange"
+      variant="light"
+      icon={<Icon name="clock" />}
+      title={t(paused ? "state.paused" : "state.waiting")}
+    >
       <div className={classes.banner}>
         {paused ? (
           <p>{t("state.pausedText")}</p>
@@ -143,9 +168,7 @@ function Waiting({ fsid, state: { paused, waiting, working } }: { fsid: string; 
           </ul>
         )}
         {paused && can("orchestrator", "update") && (
-          <CardButton run={(from) => resume!.run(from)}>
-            {resume!.label}
-          </CardButton>
+          <CardButton run={(from) => resume!.run(from)}>{resume!.label}</CardButton>
         )}
       </div>
     </Alert>
@@ -166,7 +189,11 @@ function serviceColumns(t: TFunction<"orchestrator">, format: ReturnType<typeof 
       title: t("service.column.status"),
       cell: ({ status, why, waiting_since: since, unmanaged }) => (
         <>
-          {unmanaged ? <span className="calamari-quiet">{t("service.unmanaged")}</span> : <ServiceMark status={status} />}
+          {unmanaged ? (
+            <span className="calamari-quiet">{t("service.unmanaged")}</span>
+          ) : (
+            <ServiceMark status={status} />
+          )}
           {why && (
             <div className="calamari-quiet">
               <Waited why={why} since={since} />
@@ -176,8 +203,26 @@ function serviceColumns(t: TFunction<"orchestrator">, format: ReturnType<typeof 
       ),
       sort: ({ status, why }) => `${status} ${why}`,
     },
-    { key: "placement", title: t("service.column.placement"), cell: ({ placement }) => <span className="calamari-code">{placement}</span>, sort: ({ placement }) => placement, optional: true },
-    { key: "daemons", title: t("service.column.daemons"), cell: ({ daemons }) => <Links names={daemons} as={HostLink} />, sort: ({ daemons }) => daemons.join(" "), optional: true },
-    { key: "changed", title: t("service.column.changed"), cell: ({ changed_at: at, changed_by: user }) => at && t("service.changed", { time: format.full(at), user }), sort: ({ changed_at: at }) => at ?? "", extra: true },
+    {
+      key: "placement",
+      title: t("service.column.placement"),
+      cell: ({ placement }) => <span className="calamari-code">{placement}</span>,
+      sort: ({ placement }) => placement,
+      optional: true,
+    },
+    {
+      key: "daemons",
+      title: t("service.column.daemons"),
+      cell: ({ daemons }) => <Links names={daemons} as={HostLink} />,
+      sort: ({ daemons }) => daemons.join(" "),
+      optional: true,
+    },
+    {
+      key: "changed",
+      title: t("service.column.changed"),
+      cell: ({ changed_at: at, changed_by: user }) => at && t("service.changed", { time: format.full(at), user }),
+      sort: ({ changed_at: at }) => at ?? "",
+      extra: true,
+    },
   ];
 }

@@ -33,7 +33,12 @@ function placeOf(words: string[] = []): Record<string, string> {
 
 export type HostVerb = "drain" | "stop_draining" | "enter_maintenance" | "exit_maintenance" | "give_up";
 
-export function hostCommand(fsid: string, { name }: HostRow, verb: HostVerb, body: BodyOf<`/api/v2/host/{id}/${HostVerb}`, "post"> = {}): Action {
+export function hostCommand(
+  fsid: string,
+  { name }: HostRow,
+  verb: HostVerb,
+  body: BodyOf<`/api/v2/host/{id}/${HostVerb}`, "post"> = {},
+): Action {
   const refresh = changed(fsid, "host", "osd_removal", "flag");
   return action("post", `/api/v2/host/{id}/${verb}`, { params: { id: name }, body: body, refresh });
 }
@@ -44,19 +49,36 @@ export function removeHost(fsid: string, { name }: HostRow): Action {
 
 export type DaemonVerb = "start" | "stop" | "restart" | "reconfigure" | "redeploy";
 
-export function daemonCommand(fsid: string, { id }: Pick<DaemonRow, "id">, verb: DaemonVerb, body: BodyOf<`/api/v2/cluster/{fsid}/daemon/{id}/${DaemonVerb}`, "post"> = {}): Action {
+export function daemonCommand(
+  fsid: string,
+  { id }: Pick<DaemonRow, "id">,
+  verb: DaemonVerb,
+  body: BodyOf<`/api/v2/cluster/{fsid}/daemon/{id}/${DaemonVerb}`, "post"> = {},
+): Action {
   return action("post", `/api/v2/cluster/{fsid}/daemon/{id}/${verb}`, { params: { fsid, id }, body: body });
 }
 
 export function keepEmpty(fsid: string, { id }: DiskRow, kept: boolean): Action {
-  return action("patch", "/api/v2/cluster/{fsid}/disk/{id}", { params: { fsid, id }, body: { kept_empty: kept }, refresh: changed(fsid, "disk") });
+  return action("patch", "/api/v2/cluster/{fsid}/disk/{id}", {
+    params: { fsid, id },
+    body: { kept_empty: kept },
+    refresh: changed(fsid, "disk"),
+  });
 }
 
 /** The page may be older than the host's last boot, at which disks get their names. */
 const sameDisk = (identity: string) => (identity ? { identity } : {});
 
-export function createOsd(fsid: string, { id, identity }: DiskRow, { device_class: deviceClass, encrypted }: Parsed = {}): Action {
-  const body = { ...sameDisk(identity), ...(deviceClass ? { device_class: String(deviceClass) } : {}), ...(encrypted ? { encrypted: true } : {}) };
+export function createOsd(
+  fsid: string,
+  { id, identity }: DiskRow,
+  { device_class: deviceClass, encrypted }: Parsed = {},
+): Action {
+  const body = {
+    ...sameDisk(identity),
+    ...(deviceClass ? { device_class: String(deviceClass) } : {}),
+    ...(encrypted ? { encrypted: true } : {}),
+  };
   return action("post", "/api/v2/cluster/{fsid}/disk/{id}/make_osd", { params: { fsid, id }, body });
 }
 
@@ -78,25 +100,48 @@ export function applyService(fsid: string, spec: Spec, id?: string): Action {
 }
 
 export function removeService(fsid: string, id: string): Action {
-  return action("delete", "/api/v2/cluster/{fsid}/service/{id}", { params: { fsid, id }, refresh: changed(fsid, "service") });
+  return action("delete", "/api/v2/cluster/{fsid}/service/{id}", {
+    params: { fsid, id },
+    refresh: changed(fsid, "service"),
+  });
 }
 
 export function removeOsd(fsid: string, osd: number, how: { replace?: boolean; zap?: boolean }): Action {
-  return action("post", "/api/v2/cluster/{fsid}/osd_removal", { params: { fsid, id: osd }, about: "/api/v2/cluster/{fsid}/osd/{id}", body: { osd, ...how }, refresh: changed(fsid, "osd_removal") });
+  return action("post", "/api/v2/cluster/{fsid}/osd_removal", {
+    params: { fsid, id: osd },
+    about: "/api/v2/cluster/{fsid}/osd/{id}",
+    body: { osd, ...how },
+    refresh: changed(fsid, "osd_removal"),
+  });
 }
 
 export function changeRemoval(fsid: string, osd: number, body: { new_disk?: string; force?: boolean }): Action {
-  return action("patch", "/api/v2/cluster/{fsid}/osd_removal/{id}", { params: { fsid, id: osd }, body, refresh: changed(fsid, "osd_removal") });
+  return action("patch", "/api/v2/cluster/{fsid}/osd_removal/{id}", {
+    params: { fsid, id: osd },
+    body,
+    refresh: changed(fsid, "osd_removal"),
+  });
 }
 
 export function keepOsd(fsid: string, osd: number): Action {
-  return action("delete", "/api/v2/cluster/{fsid}/osd_removal/{id}", { params: { fsid, id: osd }, refresh: changed(fsid, "osd_removal") });
+  return action("delete", "/api/v2/cluster/{fsid}/osd_removal/{id}", {
+    params: { fsid, id: osd },
+    refresh: changed(fsid, "osd_removal"),
+  });
 }
 
 export function pause(fsid: string, paused: boolean): Action {
-  return action("patch", "/api/v2/orchestrator/{id}", { params: { id: fsid }, body: { paused }, refresh: changed(fsid, "orchestrator") });
+  return action("patch", "/api/v2/orchestrator/{id}", {
+    params: { id: fsid },
+    body: { paused },
+    refresh: changed(fsid, "orchestrator"),
+  });
 }
 
 export function tryAgain(fsid: string): Action {
-  return action("post", "/api/v2/orchestrator/{id}/retry", { params: { id: fsid }, body: {}, refresh: changed(fsid, "orchestrator", "service") });
+  return action("post", "/api/v2/orchestrator/{id}/retry", {
+    params: { id: fsid },
+    body: {},
+    refresh: changed(fsid, "orchestrator", "service"),
+  });
 }

@@ -11,7 +11,10 @@ type Verdict = { ok_to_stop: boolean; reason: string };
 
 export function daemonAdmission(fsid: string, { id, type, daemon_id: osd }: DaemonRow, t: T) {
   return async (signal: AbortSignal) => {
-    const { data } = await api.GET("/api/v2/cluster/{fsid}/daemon/{id}/ok_to_stop", { params: { path: { fsid, id } }, signal });
+    const { data } = await api.GET("/api/v2/cluster/{fsid}/daemon/{id}/ok_to_stop", {
+      params: { path: { fsid, id } },
+      signal,
+    });
     return checksOf(data!, fsid, type === "osd" ? [Number(osd)] : [], t, signal);
   };
 }

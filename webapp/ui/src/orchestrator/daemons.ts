@@ -29,7 +29,10 @@ export function daemonActions(fsid: string, daemon: DaemonRow, t: TFunction<"orc
         danger: verb === "stop",
         checks: interrupts ? daemonAdmission(fsid, daemon, t) : undefined,
         typed: interrupts ? daemon.id : undefined,
-        undo: verb === "stop" ? { headline: t("daemon.start.headline", values), action: daemonCommand(fsid, daemon, "start") } : undefined,
+        undo:
+          verb === "stop"
+            ? { headline: t("daemon.start.headline", values), action: daemonCommand(fsid, daemon, "start") }
+            : undefined,
         returnTo,
       });
     },

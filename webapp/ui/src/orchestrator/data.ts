@@ -16,10 +16,14 @@ export type Orchestrator = Data<"/api/v2/orchestrator/{id}">;
 export const orchestrator = {
   hosts: (fsid: string) => read("/api/v2/cluster/{fsid}/host", { params: { fsid }, key: keys.resource(fsid, "host") }),
   disks: (fsid: string) => read("/api/v2/cluster/{fsid}/disk", { params: { fsid }, key: keys.resource(fsid, "disk") }),
-  daemons: (fsid: string) => read("/api/v2/cluster/{fsid}/daemon", { params: { fsid }, key: keys.resource(fsid, "daemon") }),
-  services: (fsid: string) => read("/api/v2/cluster/{fsid}/service", { params: { fsid }, key: keys.resource(fsid, "service") }),
-  removals: (fsid: string) => read("/api/v2/cluster/{fsid}/osd_removal", { params: { fsid }, key: keys.resource(fsid, "osd_removal") }),
-  state: (fsid: string) => read("/api/v2/orchestrator/{id}", { params: { id: fsid }, key: keys.resource(fsid, "orchestrator") }),
+  daemons: (fsid: string) =>
+    read("/api/v2/cluster/{fsid}/daemon", { params: { fsid }, key: keys.resource(fsid, "daemon") }),
+  services: (fsid: string) =>
+    read("/api/v2/cluster/{fsid}/service", { params: { fsid }, key: keys.resource(fsid, "service") }),
+  removals: (fsid: string) =>
+    read("/api/v2/cluster/{fsid}/osd_removal", { params: { fsid }, key: keys.resource(fsid, "osd_removal") }),
+  state: (fsid: string) =>
+    read("/api/v2/orchestrator/{id}", { params: { id: fsid }, key: keys.resource(fsid, "orchestrator") }),
   types: () => read("/api/v2/daemon_type", { key: ["daemon_type"] }),
 };
 

@@ -11,7 +11,8 @@ import type { DiskRow } from "./data";
 export const isFree = ({ available, kept_empty: kept }: DiskRow) => available && !kept;
 
 /** It holds only remains of removed OSDs. Nothing else is ever zapped. */
-export const isZappable = ({ holds }: DiskRow) => holds.length > 0 && holds.every(({ kind, in_map: inMap }) => kind === "osd_group" || inMap === false);
+export const isZappable = ({ holds }: DiskRow) =>
+  holds.length > 0 && holds.every(({ kind, in_map: inMap }) => kind === "osd_group" || inMap === false);
 
 /** Actions on the disks of managed hosts. */
 export function useDiskSheets(fsid: string) {
@@ -20,7 +21,10 @@ export function useDiskSheets(fsid: string) {
   const can = useCan();
   return useMemo(() => {
     const facts = (disks: readonly DiskRow[]) =>
-      disks.map((disk) => ({ label: t("disk.on", { host: disk.host }), value: [disk.path, format.bytes(disk.size), disk.model].filter(Boolean).join(" · ") }));
+      disks.map((disk) => ({
+        label: t("disk.on", { host: disk.host }),
+        value: [disk.path, format.bytes(disk.size), disk.model].filter(Boolean).join(" · "),
+      }));
 
     const create = (disk: DiskRow, returnTo: Focus) =>
       openForm({
@@ -28,8 +32,20 @@ export function useDiskSheets(fsid: string) {
         text: t("disk.create.text", { disk: disk.path, size: format.bytes(disk.size), host: disk.host }),
         button: t("disk.create.button", { count: 1 }),
         fields: [
-          { name: "device_class", label: t("disk.class"), help: t("disk.classHelp"), suggestions: ["hdd", "ssd", "nvme"], advanced: true },
-          { name: "encrypted", label: t("disk.encrypted"), help: t("disk.encryptedHelp"), kind: "switch", advanced: true },
+          {
+            name: "device_class",
+            label: t("disk.class"),
+            help: t("disk.classHelp"),
+            suggestions: ["hdd", "ssd", "nvme"],
+            advanced: true,
+          },
+          {
+            name: "encrypted",
+            label: t("disk.encrypted"),
+            help: t("disk.encryptedHelp"),
+            kind: "switch",
+            advanced: true,
+          },
         ],
         initial: { device_class: "", encrypted: false },
         action: (parsed) => createOsd(fsid, disk, parsed),
@@ -66,7 +82,11 @@ export function useDiskSheets(fsid: string) {
         actions: [zapDisk(fsid, disk)],
         title: t("disk.wipe.title", { disk: disk.path, host: disk.host }),
         text: t("disk.wipe.text"),
-        facts: [...facts([disk]), { label: t("disk.column.serial"), value: disk.device_id }, { label: t("disk.column.holds"), value: disk.holds.map(({ text }) => text).join(", ") }].filter(({ value }) => value),
+        facts: [
+          ...facts([disk]),
+          { label: t("disk.column.serial"), value: disk.device_id },
+          { label: t("disk.column.holds"), value: disk.holds.map(({ text }) => text).join(", ") },
+        ].filter(({ value }) => value),
         button: t("disk.wipe.button"),
         headline: t("disk.wipe.headline", { disk: disk.path, host: disk.host }),
         danger: true,
@@ -91,7 +111,8 @@ export function useDiskSheets(fsid: string) {
         ],
         initial: { light: "ident", on: true },
         action: ({ light, on }) => switchLight(fsid, disk.id, Boolean(on), light as "ident" | "fault"),
-        headline: ({ on }) => t(on ? "disk.light.headlineOn" : "disk.light.headlineOff", { disk: disk.path, host: disk.host }),
+        headline: ({ on }) =>
+          t(on ? "disk.light.headlineOn" : "disk.light.headlineOff", { disk: disk.path, host: disk.host }),
         returnTo,
       });
 
@@ -100,7 +121,12 @@ export function useDiskSheets(fsid: string) {
       if (can("orchestrator", "update")) {
         if (disk.available) {
           actions.push(
-            { key: "create", label: t("disk.create.button", { count: 1 }), icon: "osds", run: (from) => create(disk, from) },
+            {
+              key: "create",
+              label: t("disk.create.button", { count: 1 }),
+              icon: "osds",
+              run: (from) => create(disk, from),
+            },
             disk.kept_empty
               ? { key: "allow", label: t("disk.allow.button"), icon: "play", run: (from) => keep(disk, false, from) }
               : { key: "keep", label: t("disk.keep.button"), icon: "lock", run: (from) => keep(disk, true, from) },
@@ -109,7 +135,13 @@ export function useDiskSheets(fsid: string) {
         actions.push({ key: "light", label: t("disk.light.action"), icon: "sun", run: (from) => lights(disk, from) });
       }
       if (can("orchestrator", "delete") && isZappable(disk)) {
-        actions.push({ key: "wipe", label: t("disk.wipe.button"), icon: "trash", danger: true, run: (from) => wipe(disk, from) });
+        actions.push({
+          key: "wipe",
+          label: t("disk.wipe.button"),
+          icon: "trash",
+          danger: true,
+          run: (from) => wipe(disk, from),
+        });
       }
       return actions;
     };
@@ -117,7 +149,14 @@ export function useDiskSheets(fsid: string) {
     /** For several: only what makes sense for each of them. */
     const bulk = (disks: DiskRow[]): RowAction[] =>
       can("orchestrator", "update") && disks.every(({ available }) => available)
-        ? [{ key: "create", label: t("disk.create.button", { count: disks.length }), icon: "osds", run: (from) => createAll(disks, from) }]
+        ? [
+            {
+              key: "create",
+              label: t("disk.create.button", { count: disks.length }),
+              icon: "osds",
+              run: (from) => createAll(disks, from),
+            },
+          ]
         : [];
 
     return { actionsOf, bulk };

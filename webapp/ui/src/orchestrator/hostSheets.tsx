@@ -63,11 +63,14 @@ export function useManagedHostSheets(fsid: string) {
         fields: hostFields(t),
         initial: {
           labels: labels.join(" "),
-          location: Object.entries(host.location).map((one) => one.join("=")).join(" "),
+          location: Object.entries(host.location)
+            .map((one) => one.join("="))
+            .join(" "),
           addr: host.addr,
         },
         changesOnly: true,
-        action: ({ labels: wanted, ...rest }) => editHost(fsid, host, { ...rest, ...(wanted ? { labels: [...(wanted as string[]), ...own] } : {}) }),
+        action: ({ labels: wanted, ...rest }) =>
+          editHost(fsid, host, { ...rest, ...(wanted ? { labels: [...(wanted as string[]), ...own] } : {}) }),
         headline: () => t("host.edit.headline", { host: host.name }),
         returnTo,
       });
@@ -134,21 +137,53 @@ export function useManagedHostSheets(fsid: string) {
       if (can("orchestrator", "update") && status !== "leaving") {
         actions.push({ key: "labels", label: t("host.edit.action"), icon: "edit", run: (from) => edit(host, from) });
         if (status === "maintenance") {
-          actions.push({ key: "exit", label: t("host.exit_maintenance.button"), icon: "play", run: (returnTo) => ask(host, "exit_maintenance", { returnTo }) });
+          actions.push({
+            key: "exit",
+            label: t("host.exit_maintenance.button"),
+            icon: "play",
+            run: (returnTo) => ask(host, "exit_maintenance", { returnTo }),
+          });
         } else if (!silent) {
-          actions.push({ key: "enter", label: t("host.enter_maintenance.button"), icon: "clock", run: (from) => enter(host, server, from) });
+          actions.push({
+            key: "enter",
+            label: t("host.enter_maintenance.button"),
+            icon: "clock",
+            run: (from) => enter(host, server, from),
+          });
         }
         if (status === "draining") {
-          actions.push({ key: "stopDraining", label: t("host.stop_draining.button"), icon: "undo", run: (returnTo) => ask(host, "stop_draining", { returnTo }) });
+          actions.push({
+            key: "stopDraining",
+            label: t("host.stop_draining.button"),
+            icon: "undo",
+            run: (returnTo) => ask(host, "stop_draining", { returnTo }),
+          });
         } else if (!silent) {
-          actions.push({ key: "drain", label: t("host.drain.button"), icon: "recovery", run: (from) => drain(host, server, from) });
+          actions.push({
+            key: "drain",
+            label: t("host.drain.button"),
+            icon: "recovery",
+            run: (from) => drain(host, server, from),
+          });
         }
       }
       if (can("orchestrator", "delete") && status !== "leaving") {
         if (host.daemons.length === 0) {
-          actions.push({ key: "remove", label: t("host.remove.button"), icon: "trash", danger: true, run: (from) => remove(host, from) });
+          actions.push({
+            key: "remove",
+            label: t("host.remove.button"),
+            icon: "trash",
+            danger: true,
+            run: (from) => remove(host, from),
+          });
         } else if (silent) {
-          actions.push({ key: "giveUp", label: t("host.give_up.button"), icon: "trash", danger: true, run: (from) => giveUp(host, server, from) });
+          actions.push({
+            key: "giveUp",
+            label: t("host.give_up.button"),
+            icon: "trash",
+            danger: true,
+            run: (from) => giveUp(host, server, from),
+          });
         }
       }
       return actions;
@@ -157,7 +192,14 @@ export function useManagedHostSheets(fsid: string) {
     /** For several: those that allow it can be added together. */
     const bulk = (servers: ServerRow[]): RowAction[] =>
       can("orchestrator", "create") && servers.every(({ agent }) => agent.manage)
-        ? [{ key: "add", label: t("host.add.buttonOf", { count: servers.length }), icon: "plus", run: (from) => addAll(servers, from) }]
+        ? [
+            {
+              key: "add",
+              label: t("host.add.buttonOf", { count: servers.length }),
+              icon: "plus",
+              run: (from) => addAll(servers, from),
+            },
+          ]
         : [];
 
     return { actionsOf, bulk };
@@ -167,7 +209,13 @@ export function useManagedHostSheets(fsid: string) {
 function hostFields(t: T): FormField[] {
   return [
     { name: "labels", label: t("host.labels"), help: t("host.labelsHelp"), kind: "words" },
-    { name: "location", label: t("host.location"), help: t("host.locationHelp"), kind: "words", placeholder: "rack=r1" },
+    {
+      name: "location",
+      label: t("host.location"),
+      help: t("host.locationHelp"),
+      kind: "words",
+      placeholder: "rack=r1",
+    },
     { name: "addr", label: t("host.addr"), help: t("host.addrHelp"), advanced: true },
   ];
 }

@@ -37,7 +37,9 @@ const DAEMONS: Record<DaemonRow["state"], Look> = {
 export function HostMark({ host, server }: { host: HostRow | undefined; server: ServerRow }) {
   const { t } = useTranslation("orchestrator");
   if (host) return <StateMark {...HOSTS[host.status]}>{t(`host.status.${host.status}`)}</StateMark>;
-  return <span className="calamari-quiet">{t(server.agent.manage ? "host.status.notAdded" : "host.status.reports")}</span>;
+  return (
+    <span className="calamari-quiet">{t(server.agent.manage ? "host.status.notAdded" : "host.status.reports")}</span>
+  );
 }
 
 export function ServiceMark({ status }: Pick<ServiceRow, "status">) {

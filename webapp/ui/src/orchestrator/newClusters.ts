@@ -21,10 +21,20 @@ export function newCluster({ hosts, which, disks, replicas }: Parsed, known: rea
   const chosen = new Set(disks as string[] | undefined);
   const services = which === "all" ? [EVERY_DISK] : disksOf(known.filter(({ id }) => chosen.has(id)));
   const size = Number(replicas ?? Math.min(DEFAULT_SIZE, Math.max(join.length + 1, 2)));
-  return { host, join, services, ...(size === DEFAULT_SIZE ? {} : { settings: { global: { osd_pool_default_size: String(size) } } }) };
+  return {
+    host,
+    join,
+    services,
+    ...(size === DEFAULT_SIZE ? {} : { settings: { global: { osd_pool_default_size: String(size) } } }),
+  };
 }
 
-const EVERY_DISK = { service_type: "osd", service_id: "all", placement: { host_pattern: "*" }, data_devices: { all: true } };
+const EVERY_DISK = {
+  service_type: "osd",
+  service_id: "all",
+  placement: { host_pattern: "*" },
+  data_devices: { all: true },
+};
 
 /** A service for each host: its disks by names that outlast a boot, where they have such. */
 function disksOf(disks: readonly DiskRow[]): Members[] {
@@ -33,6 +43,10 @@ function disksOf(disks: readonly DiskRow[]): Members[] {
     service_type: "osd",
     service_id: host,
     placement: { hosts: [host] },
-    data_devices: { paths: disks.filter((disk) => disk.host === host).map(({ path, names }) => names?.find((name) => name.startsWith("/dev/disk/by-id/")) ?? path) },
+    data_devices: {
+      paths: disks
+        .filter((disk) => disk.host === host)
+        .map(({ path, names }) => names?.find((name) => name.startsWith("/dev/disk/by-id/")) ?? path),
+    },
   }));
 }

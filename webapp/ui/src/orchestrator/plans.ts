@@ -46,7 +46,9 @@ export function planChecks(plans: readonly Plan[]): Check[] {
   ]);
   if (checks.length === 0) return [{ key: "nothing", tone: "ok", text: t("plan.nothing") }];
   const rest = checks.length - MOST_LISTED;
-  return rest > 1 ? [...checks.slice(0, MOST_LISTED), { key: "more", tone: "ok", text: t("plan.more", { count: rest }) }] : checks;
+  return rest > 1
+    ? [...checks.slice(0, MOST_LISTED), { key: "more", tone: "ok", text: t("plan.more", { count: rest }) }]
+    : checks;
 }
 
 function summarize(names: string[], check: (names: string, count: number) => Check): Check[] {

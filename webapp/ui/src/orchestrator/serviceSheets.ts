@@ -11,7 +11,18 @@ import { fitsForm, type Members, specOf, valuesOf } from "./specs";
 
 /** Without these there is no cluster. */
 const ALWAYS = ["mon", "mgr"];
-const NEW = { service_type: "mds", service_id: "", where: "any", label: "", hosts: "", host_pattern: "", count: "", disks: "all", rotational: "", db: "" };
+const NEW = {
+  service_type: "mds",
+  service_id: "",
+  where: "any",
+  label: "",
+  hosts: "",
+  host_pattern: "",
+  count: "",
+  disks: "all",
+  rotational: "",
+  db: "",
+};
 
 export function serviceSheets(fsid: string, choices: Choices, t: TFunction<"orchestrator">, can: Can) {
   const headlineOf = (service: string) => t("service.headline", { service });
@@ -20,7 +31,10 @@ export function serviceSheets(fsid: string, choices: Choices, t: TFunction<"orch
     dryRun(fsid, { specs: actions.map(({ body }) => (body as { spec: Spec }).spec) }, signal);
 
   const form = (service: ServiceRow | undefined, returnTo: Focus) => {
-    const fixed = service && { service_type: service.type, ...(service.service_id ? { service_id: service.service_id } : {}) };
+    const fixed = service && {
+      service_type: service.type,
+      ...(service.service_id ? { service_id: service.service_id } : {}),
+    };
     openForm({
       title: service ? t("service.edit.title", { service: service.id }) : t("service.add.title"),
       text: t("service.text"),
@@ -57,7 +71,9 @@ export function serviceSheets(fsid: string, choices: Choices, t: TFunction<"orch
     openSheet({
       actions: [removeService(fsid, service.id)],
       title: t("service.remove.title", { service: service.id }),
-      text: t(isOsds ? "service.remove.osds" : "service.remove.text", { daemons: service.daemons.join(", ") || t("host.noDaemons") }),
+      text: t(isOsds ? "service.remove.osds" : "service.remove.text", {
+        daemons: service.daemons.join(", ") || t("host.noDaemons"),
+      }),
       button: t("service.remove.button"),
       headline: t("service.remove.headline", { service: service.id }),
       desiredState: true,
@@ -78,16 +94,39 @@ export function serviceSheets(fsid: string, choices: Choices, t: TFunction<"orch
   const actionsOf = (service: ServiceRow): RowAction[] => [
     ...(can("orchestrator", "update")
       ? [
-          { key: "edit", label: t("service.edit.action"), icon: "edit" as const, run: (from: Focus) => edit(service, from) },
-          { key: "text", label: t("service.asText"), icon: "configuration" as const, run: (from: Focus) => text(service, from) },
+          {
+            key: "edit",
+            label: t("service.edit.action"),
+            icon: "edit" as const,
+            run: (from: Focus) => edit(service, from),
+          },
+          {
+            key: "text",
+            label: t("service.asText"),
+            icon: "configuration" as const,
+            run: (from: Focus) => text(service, from),
+          },
         ]
       : []),
     ...(can("orchestrator", "delete") && !ALWAYS.includes(service.id) && service.status !== "leaving"
-      ? [{ key: "remove", label: t("service.remove.button"), icon: "trash" as const, danger: true, run: (from: Focus) => remove(service, from) }]
+      ? [
+          {
+            key: "remove",
+            label: t("service.remove.button"),
+            icon: "trash" as const,
+            danger: true,
+            run: (from: Focus) => remove(service, from),
+          },
+        ]
       : []),
   ];
 
-  return { add: (from: Focus) => form(undefined, from), addText: (from: Focus) => text(undefined, from), edit, actionsOf };
+  return {
+    add: (from: Focus) => form(undefined, from),
+    addText: (from: Focus) => text(undefined, from),
+    edit,
+    actionsOf,
+  };
 }
 
 function nameOf({ service_type: type, service_id: id }: Members): string {

@@ -9,5 +9,9 @@ export function useStopText(stop: DaemonRow["stopped"] | undefined): string | un
   const format = useFormat();
   const now = useNow();
   if (!stop?.at) return undefined;
-  return t(`daemon.stoppedBy.${stop.reason}`, { user: stop.user || t("product", { ns: "common" }), age: format.age(stop.at, now), time: format.full(stop.at) });
+  return t(`daemon.stoppedBy.${stop.reason}`, {
+    user: stop.user || t("product", { ns: "common" }),
+    age: format.age(stop.at, now),
+    time: format.full(stop.at),
+  });
 }

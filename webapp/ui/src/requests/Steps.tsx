@@ -39,13 +39,17 @@ export function Steps({ row }: { row: RequestRow }) {
         const here = index === reached;
         return (
           <li key={step} aria-current={here ? "step" : undefined}>
-            <StateMark {...(here ? PHASES[row.phase] : done ? PHASES.complete : { tone: "quiet", icon: "clock" })}>{t(`step.${step}`)}</StateMark>
+            <StateMark {...(here ? PHASES[row.phase] : done ? PHASES.complete : { tone: "quiet", icon: "clock" })}>
+              {t(`step.${step}`)}
+            </StateMark>
             {times[step] && <span className="calamari-quiet"> {times[step]}</span>}
           </li>
         );
       })}
       <li aria-current={at ? undefined : "step"}>
-        <StateMark {...(at ? { tone: "quiet", icon: "clock" } : PHASES[row.phase])}>{at ? t("step.ended") : t(`phase.${row.phase}`)}</StateMark>
+        <StateMark {...(at ? { tone: "quiet", icon: "clock" } : PHASES[row.phase])}>
+          {at ? t("step.ended") : t(`phase.${row.phase}`)}
+        </StateMark>
         {!at && <span className="calamari-quiet"> {after(row.completed_at)}</span>}
       </li>
     </ol>

@@ -27,12 +27,24 @@ export function RecoveryLine({ recovery: { left, share, seconds } }: { recovery:
   const values = { count: left, left: format.number(left) };
   return (
     <ProgressLine label={t("recovery.title")} share={share} testId="recovery">
-      {seconds === null ? t("recovery.waiting", values) : t("recovery.left", { ...values, time: format.duration(seconds) })}
+      {seconds === null
+        ? t("recovery.waiting", values)
+        : t("recovery.left", { ...values, time: format.duration(seconds) })}
     </ProgressLine>
   );
 }
 
-export function ProgressLine({ label, share, testId, children = label }: { label: string; share: number; testId?: string; children?: string }) {
+export function ProgressLine({
+  label,
+  share,
+  testId,
+  children = label,
+}: {
+  label: string;
+  share: number;
+  testId?: string;
+  children?: string;
+}) {
   const format = useFormat();
   return (
     <div className={classes.recovery} data-testid={testId}>

@@ -13,16 +13,28 @@ export const KEEP_WATCHED = 60_000;
 
 export const s3Queries = {
   bucket: (fsid: string, id: string) => ({
-    ...read("/api/v2/cluster/{fsid}/bucket/{id}", { params: { fsid, id }, key: [...keys.resource(fsid, "bucket"), "one", id], every: KEEP_WATCHED }),
+    ...read("/api/v2/cluster/{fsid}/bucket/{id}", {
+      params: { fsid, id },
+      key: [...keys.resource(fsid, "bucket"), "one", id],
+      every: KEEP_WATCHED,
+    }),
     staleTime: 0,
   }),
   user: (fsid: string, id: string) => ({
-    ...read("/api/v2/cluster/{fsid}/s3_user/{id}", { params: { fsid, id }, key: [...keys.resource(fsid, "s3_user"), "one", id], every: KEEP_WATCHED }),
+    ...read("/api/v2/cluster/{fsid}/s3_user/{id}", {
+      params: { fsid, id },
+      key: [...keys.resource(fsid, "s3_user"), "one", id],
+      every: KEEP_WATCHED,
+    }),
     staleTime: 0,
   }),
   /** With a gateway there is always one user: the agent's own. */
   users: (fsid: string) => ({
-    ...read("/api/v2/cluster/{fsid}/s3_user", { params: { fsid }, query: { fields: "id,protected" }, key: [...keys.resource(fsid, "s3_user"), "ids"] }),
+    ...read("/api/v2/cluster/{fsid}/s3_user", {
+      params: { fsid },
+      query: { fields: "id,protected" },
+      key: [...keys.resource(fsid, "s3_user"), "ids"],
+    }),
     staleTime: 5_000,
   }),
 };

@@ -31,7 +31,18 @@ import { Ago } from "@/components/Ago";
 import { DeclaredNote } from "@/storage/DeclaredNote";
 import { type BucketRow, type Context, KEEP_WATCHED, type Resource, s3Queries } from "./data";
 
-type Measured = Pick<BucketRow, "id" | "used_bytes" | "objects" | "quota_bytes" | "quota_objects" | "measured_at" | "error" | "restrictions" | "disabled_limits">;
+type Measured = Pick<
+  BucketRow,
+  | "id"
+  | "used_bytes"
+  | "objects"
+  | "quota_bytes"
+  | "quota_objects"
+  | "measured_at"
+  | "error"
+  | "restrictions"
+  | "disabled_limits"
+>;
 
 export const PAGES = { bucket: "buckets", s3_user: "s3users" } as const;
 /** Milliseconds. */
@@ -49,13 +60,26 @@ export function NameLink({ resource, id }: { resource: Resource; id: string }) {
 
 /** Size, objects and their age. */
 export function usageColumns<T extends Measured>({ t, format }: Context): [Column<T>, Column<T>, Column<T>] {
-  const usage = (used: number | null | undefined, quota: number | null | undefined, print: (value: number) => string) => {
+  const usage = (
+    used: number | null | undefined,
+    quota: number | null | undefined,
+    print: (value: number) => string,
+  ) => {
     if (used == null) return null;
-    return quota ? <Meter ratio={used / quota} label={t("quota.used", { used: print(used), quota: print(quota) })} /> : print(used);
+    return quota ? (
+      <Meter ratio={used / quota} label={t("quota.used", { used: print(used), quota: print(quota) })} />
+    ) : (
+      print(used)
+    );
   };
   return [
-    serverColumn("used_bytes", t("column.used"), (row) => usage(row.used_bytes, row.quota_bytes, format.bytes), { end: true, optional: false }),
-    serverColumn("objects", t("column.objects"), (row) => usage(row.objects, row.quota_objects, format.number), { end: true }),
+    serverColumn("used_bytes", t("column.used"), (row) => usage(row.used_bytes, row.quota_bytes, format.bytes), {
+      end: true,
+      optional: false,
+    }),
+    serverColumn("objects", t("column.objects"), (row) => usage(row.objects, row.quota_objects, format.number), {
+      end: true,
+    }),
     serverColumn("measured_at", t("column.measured"), ({ error, measured_at: time }) =>
       error ? (
         <StateMark tone="err" icon="error">
@@ -85,7 +109,9 @@ function StaleNote({ context: { t, format }, reply }: { context: Context; reply:
 
 /** What other tools have set up, and what Calamari therefore refuses. */
 function Notes({ context: { t, format }, row }: { context: Context; row: Measured }) {
-  const limits = Object.entries(row.disabled_limits ?? {}).map(([name, value]) => `${name} ${name.endsWith("_bytes") ? format.bytes(value) : format.number(value)}`);
+  const limits = Object.entries(row.disabled_limits ?? {}).map(
+    ([name, value]) => `${name} ${name.endsWith("_bytes") ? format.bytes(value) : format.number(value)}`,
+  );
   // Most buckets with versioning have that restriction, and the form names it when it matters.
   const notes = (row.restrictions ?? []).filter(({ code }) => code !== "versioned").map(({ reason }) => `${reason}.`);
   if (limits.length) notes.push(t("quota.disabled", { limits: limits.join(", ") }));
@@ -109,14 +135,30 @@ interface ListProps<T> {
 }
 
 /** The server sorts, searches and pages it. */
-export function S3List<T extends Measured>({ context, resource, caption, columns, actions, bulk, empty, only }: ListProps<T>) {
+export function S3List<T extends Measured>({
+  context,
+  resource,
+  caption,
+  columns,
+  actions,
+  bulk,
+  empty,
+  only,
+}: ListProps<T>) {
   const { fsid } = context;
   const navigate = useNavigate();
-  const [{ find, sort }] = useUrlState(useMemo(() => ({ find: text(), sort: order(columns.flatMap(({ field }) => field ?? [])) }), [columns]));
+  const [{ find, sort }] = useUrlState(
+    useMemo(() => ({ find: text(), sort: order(columns.flatMap(({ field }) => field ?? [])) }), [columns]),
+  );
   const [search] = useDebouncedValue(find, TYPING);
   const key = [...keys.resource(fsid, resource), "list"];
   const path = `/api/v2/cluster/${fsid}/${resource}`;
-  const { rows, remote, query } = useServerList<T>(key, path, { id__contains: search, sort, ...only }, { every: KEEP_WATCHED });
+  const { rows, remote, query } = useServerList<T>(
+    key,
+    path,
+    { id__contains: search, sort, ...only },
+    { every: KEEP_WATCHED },
+  );
   const isEmpty = remote.total === 0 && !search && !only;
   const users = useQuery({ ...s3Queries.users(fsid), enabled: isEmpty });
   if (isEmpty && users.data?.data.length === 0) return <NoGateway context={context} />;
@@ -133,8 +175,8 @@ export function S3List<T extends Measured>({ context, resource, caption, columns
             rowKey={({ id }) => id}
             onOpen={({ id }) => void navigate({ to: pageHref(pageNamed(PAGES[resource])!, fsid, id) })}
             actions={actions}
-bulk={ifOffered(bulk)}
-remote={remote}
+            bulk={ifOffered(bulk)}
+            remote={remote}
             empty={empty}
             toolbar={<FreshRead path={path} queryKey={key} details={query.data?.details} />}
             maxHeight="max(20rem, calc(100dvh - 16rem))"
@@ -161,11 +203,7 @@ function NoGateway({ context: { t } }: { context: Context }) {
 /** Also a command of the palette; `run` must be memoized. */
 export function CreateButton({ label, run }: { label: string; run: (returnTo: Focus) => void }) {
   useCommands(useMemo<Command[]>(() => [{ id: "s3.create", label, icon: "plus", run: () => run(null) }], [label, run]));
-  return (
-    <NewButton run={(from) => run(from)}>
-      {label}
-    </NewButton>
-  );
+  return <NewButton run={(from) => run(from)}>{label}</NewButton>;
 }
 
 interface ObjectProps<T> {
@@ -193,7 +231,7 @@ export function S3Object<T extends Measured>({ context, resource, query, actions
             <StaleNote context={context} reply={query.data} />
             <Missing parts={[{ what: context.t("notReloaded"), query }]} />
             <Notes context={context} row={found} />
-<DeclaredNote kind={`${resource}s`} id={found.id} />
+            <DeclaredNote kind={`${resource}s`} id={found.id} />
             {children(found)}
           </div>
         )}

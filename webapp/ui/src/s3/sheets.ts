@@ -14,9 +14,18 @@ type Retention = { mode: (typeof MODES)[number]; days: number };
 const EXAMPLES: Record<Document, (name: string) => object> = {
   policy: (name) => ({
     Version: "2012-10-17",
-    Statement: [{ Effect: "Allow", Principal: { AWS: ["arn:aws:iam:::user/ann"] }, Action: ["s3:GetObject"], Resource: [`arn:aws:s3:::${name}/*`] }],
+    Statement: [
+      {
+        Effect: "Allow",
+        Principal: { AWS: ["arn:aws:iam:::user/ann"] },
+        Action: ["s3:GetObject"],
+        Resource: [`arn:aws:s3:::${name}/*`],
+      },
+    ],
   }),
-  lifecycle: () => ({ Rules: [{ ID: "old-logs", Status: "Enabled", Filter: { Prefix: "logs/" }, Expiration: { Days: 30 } }] }),
+  lifecycle: () => ({
+    Rules: [{ ID: "old-logs", Status: "Enabled", Filter: { Prefix: "logs/" }, Expiration: { Days: 30 } }],
+  }),
 };
 
 async function ownerField({ t, fsid, client }: Context): Promise<FormField<{ owner: string }>> {
@@ -34,7 +43,13 @@ export async function createBucket(context: Context, returnTo: Focus, owner = ""
       { name: "name", label: t("column.name"), help: t("field.nameHelp"), required: true },
       await ownerField(context),
       ...quotaFields(context, ""),
-      { name: "versioning", label: t("column.versioning"), help: t("field.versioningHelp"), kind: "switch", when: (values) => !values["object_lock"] },
+      {
+        name: "versioning",
+        label: t("column.versioning"),
+        help: t("field.versioningHelp"),
+        kind: "switch",
+        when: (values) => !values["object_lock"],
+      },
       { name: "object_lock", label: t("column.lock"), help: t("field.lockHelp"), kind: "switch" },
     ],
     initial: { owner, versioning: false, object_lock: false },
@@ -53,9 +68,19 @@ async function edit(context: Context, bucket: BucketRow, returnTo: Focus): Promi
     fields: [
       ...quotaFields(context, ""),
       { ...(await ownerField(context)), help: t("field.newOwnerHelp") },
-{ name: "versioning", label: t("column.versioning"), help: t("field.versioningHelp"), kind: "switch", when: () => !bucket.object_lock },
+      {
+        name: "versioning",
+        label: t("column.versioning"),
+        help: t("field.versioningHelp"),
+        kind: "switch",
+        when: () => !bucket.object_lock,
+      },
     ],
-    initial: { owner: bucket.owner ?? "", versioning: bucket.versioning === true, ...quotaValues(bucket.quota_bytes, bucket.quota_objects) },
+    initial: {
+      owner: bucket.owner ?? "",
+      versioning: bucket.versioning === true,
+      ...quotaValues(bucket.quota_bytes, bucket.quota_objects),
+    },
     changesOnly: true,
     action: (body) => update(context.fsid, "bucket", name, body),
     headline: () => t("edit.headline", { name }),
@@ -66,20 +91,42 @@ async function edit(context: Context, bucket: BucketRow, returnTo: Focus): Promi
 function editRetention(context: Context, { id: name, retention }: BucketRow, returnTo: Focus): void {
   const { t } = context;
   const [title, button, headline] = [t("retention.title", { name }), t("edit.button"), t("edit.headline", { name })];
-  const set = ({ mode, days }: Retention) => update(context.fsid, "bucket", name, { retention: mode === "none" ? null : { mode, days } });
+  const set = ({ mode, days }: Retention) =>
+    update(context.fsid, "bucket", name, { retention: mode === "none" ? null : { mode, days } });
   openForm<Retention>({
     title,
     text: t("retention.text"),
     button,
     fields: [
-      { name: "mode", label: t("retention.mode"), kind: "select", options: MODES.map((value) => ({ value, label: t(`retention.${value}`) })) },
-      { name: "days", label: t("retention.days"), kind: "integer", required: true, when: ({ mode }) => mode !== "none" },
+      {
+        name: "mode",
+        label: t("retention.mode"),
+        kind: "select",
+        options: MODES.map((value) => ({ value, label: t(`retention.${value}`) })),
+      },
+      {
+        name: "days",
+        label: t("retention.days"),
+        kind: "integer",
+        required: true,
+        when: ({ mode }) => mode !== "none",
+      },
     ],
     initial: { mode: retention?.mode ?? "none", days: String(retention?.days ?? "") },
     action: set,
     confirm: (parsed) =>
       parsed["mode"] === "compliance"
-        ? { title, text: t("retention.final", { count: Number(parsed["days"]) }), button, headline, danger: true, typed: name, always: true, actions: [set(parsed)], returnTo }
+        ? {
+            title,
+            text: t("retention.final", { count: Number(parsed["days"]) }),
+            button,
+            headline,
+            danger: true,
+            typed: name,
+            always: true,
+            actions: [set(parsed)],
+            returnTo,
+          }
         : undefined,
     headline: () => headline,
     returnTo,
@@ -106,10 +153,25 @@ export function editDocument(context: Context, bucket: BucketRow, kind: Document
     text: t(`${kind}.text`),
     button: t("edit.button"),
     danger: kind === "lifecycle",
-    fields: [{ name: kind, label: t(`${kind}.title`), help: t("field.documentHelp"), kind: "code", whenEmpty: "", placeholder: JSON.stringify(EXAMPLES[kind](bucket.name)) }],
+    fields: [
+      {
+        name: kind,
+        label: t(`${kind}.title`),
+        help: t("field.documentHelp"),
+        kind: "code",
+        whenEmpty: "",
+        placeholder: JSON.stringify(EXAMPLES[kind](bucket.name)),
+      },
+    ],
     initial: { [kind]: documentText(bucket, kind) },
     changesOnly: true,
-    action: (_parsed, values) => update(context.fsid, "bucket", name, kind === "policy" ? { policy: documentOf(values) } : { lifecycle: documentOf(values) }),
+    action: (_parsed, values) =>
+      update(
+        context.fsid,
+        "bucket",
+        name,
+        kind === "policy" ? { policy: documentOf(values) } : { lifecycle: documentOf(values) },
+      ),
     headline: () => t("edit.headline", { name }),
     returnTo,
   });
@@ -117,7 +179,8 @@ export function editDocument(context: Context, bucket: BucketRow, kind: Document
 
 function deletionOf(fsid: string, id: string): Deletable {
   return {
-    read: async () => (await api.GET("/api/v2/cluster/{fsid}/bucket/{id}/deletion", { params: { path: { fsid, id } } })).data!,
+    read: async () =>
+      (await api.GET("/api/v2/cluster/{fsid}/bucket/{id}/deletion", { params: { path: { fsid, id } } })).data!,
     remove: (body) => command(fsid, "bucket", id, "remove", body),
   };
 }
@@ -127,7 +190,7 @@ function removeBucket({ t, fsid }: Context, id: string, returnTo: Focus, onSent?
     title: t("remove.title", { name: id }),
     text: t("remove.text"),
     button: t("remove.button"),
-...deletionOf(fsid, id),
+    ...deletionOf(fsid, id),
     returnTo,
     onSent,
   });
@@ -137,17 +200,45 @@ export function bucketActions(context: Context, bucket: BucketRow, leave?: () =>
   const { t, can } = context;
   const changeable = can("s3", "update") && !!bucket.measured_at;
   return offered(context, [
-    { key: "edit", label: t("edit.menu"), icon: "edit", when: changeable, run: (from) => void edit(context, bucket, from) },
-    { key: "retention", label: t("retention.menu"), icon: "lock", when: changeable && !!bucket.object_lock, run: (from) => editRetention(context, bucket, from) },
-    { key: "remove", label: t("remove.button"), icon: "trash", danger: true, needs: "delete", run: (from) => void removeBucket(context, bucket.id, from, leave) },
+    {
+      key: "edit",
+      label: t("edit.menu"),
+      icon: "edit",
+      when: changeable,
+      run: (from) => void edit(context, bucket, from),
+    },
+    {
+      key: "retention",
+      label: t("retention.menu"),
+      icon: "lock",
+      when: changeable && !!bucket.object_lock,
+      run: (from) => editRetention(context, bucket, from),
+    },
+    {
+      key: "remove",
+      label: t("remove.button"),
+      icon: "trash",
+      danger: true,
+      needs: "delete",
+      run: (from) => void removeBucket(context, bucket.id, from, leave),
+    },
   ]);
 }
 
-export function quotaFields<P extends "" | "bucket_">({ t }: Context, prefix: P): (FormField & { name: `${P}quota_${"bytes" | "objects"}`; kind: "bytes" | "integer" })[] {
+export function quotaFields<P extends "" | "bucket_">(
+  { t }: Context,
+  prefix: P,
+): (FormField & { name: `${P}quota_${"bytes" | "objects"}`; kind: "bytes" | "integer" })[] {
   const common = { whenEmpty: 0, placeholder: t("quota.none"), advanced: prefix !== "" };
   return [
     { name: `${prefix}quota_bytes`, label: t(prefix ? "quota.bytesOfEach" : "quota.bytes"), kind: "bytes", ...common },
-    { name: `${prefix}quota_objects`, label: t(prefix ? "quota.objectsOfEach" : "quota.objects"), kind: "integer", min: 0, ...common },
+    {
+      name: `${prefix}quota_objects`,
+      label: t(prefix ? "quota.objectsOfEach" : "quota.objects"),
+      kind: "integer",
+      min: 0,
+      ...common,
+    },
   ];
 }
 

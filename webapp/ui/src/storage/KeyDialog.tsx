@@ -30,7 +30,8 @@ export function KeyDialog({ fsid, user, onClose, returnTo, children }: Props) {
   const { t: common } = useTranslation();
   const [shown, setShown] = useState<Key | null>(null);
   const { mutate, isPending, error } = useMutation({
-    mutationFn: async (then: (key: Key) => void) => then((await create(fsid, "cephx_key", { user: user.id }).run()).data as Key),
+    mutationFn: async (then: (key: Key) => void) =>
+      then((await create(fsid, "cephx_key", { user: user.id }).run()).data as Key),
     gcTime: 0,
   });
   return (
@@ -56,7 +57,11 @@ export function KeyDialog({ fsid, user, onClose, returnTo, children }: Props) {
               {t("key.show")}
             </Button>
           )}
-          <Button loading={isPending} leftSection={<Icon name="download" size={14} />} onClick={() => (shown ? download(shown) : mutate(download))}>
+          <Button
+            loading={isPending}
+            leftSection={<Icon name="download" size={14} />}
+            onClick={() => (shown ? download(shown) : mutate(download))}
+          >
             {t("key.download")}
           </Button>
         </Group>

@@ -18,7 +18,8 @@ export function useStorageContext<P extends PageName & FlatNamespace>(page: P, s
   return useMemo(() => {
     const may = (permission: Permission) => can(scope, permission);
     /** Goes to an object's page, or to the list. */
-    const go = (id?: string, search: Record<string, string> = {}) => void navigate({ to: pageHref(pageNamed(page)!, fsid, id)!, search: () => search });
+    const go = (id?: string, search: Record<string, string> = {}) =>
+      void navigate({ to: pageHref(pageNamed(page)!, fsid, id)!, search: () => search });
     return { t, fsid, format, can, client, may, go };
   }, [t, fsid, format, can, client, navigate, page, scope]);
 }

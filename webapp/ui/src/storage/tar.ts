@@ -25,7 +25,11 @@ export function tar(members: readonly Member[]): Blob {
     put(156, "0");
     put(257, "ustar");
     put(263, "00");
-    octal(148, 7, header.reduce((sum, byte) => sum + byte));
+    octal(
+      148,
+      7,
+      header.reduce((sum, byte) => sum + byte),
+    );
     return [header, data, new Uint8Array((BLOCK - (data.length % BLOCK)) % BLOCK)];
   });
   return new Blob([...parts, new Uint8Array(2 * BLOCK)], { type: "application/x-tar" });

@@ -40,9 +40,7 @@ export function patchOsds(rows: OsdRow[], changed: MapSummary["changed"]): OsdRo
   const byId = new Map(changed.map((osd) => [osd.id, osd]));
   return rows.map((row) => {
     const osd = byId.get(row.id);
-    return osd && (osd.up !== row.up || osd.in !== row.in)
-      ? { ...row, up: osd.up, in: osd.in }
-      : row;
+    return osd && (osd.up !== row.up || osd.in !== row.in) ? { ...row, up: osd.up, in: osd.in } : row;
   });
 }
 
@@ -158,7 +156,9 @@ export class StreamApplier {
     }
     const health = data.map === "health" && data.summary?.status;
     if (health) {
-      patch<ClusterRow[]>(this.client, keys.clusters(), (rows) => rows.map((row) => (row.id === fsid ? { ...row, health } : row)));
+      patch<ClusterRow[]>(this.client, keys.clusters(), (rows) =>
+        rows.map((row) => (row.id === fsid ? { ...row, health } : row)),
+      );
     }
     // A cluster becomes `orchestrated` with its first managed host.
     if (data.map === "orchestrator") {
@@ -194,7 +194,9 @@ export class StreamApplier {
       }
       if (JSON.stringify(old.agent) !== JSON.stringify(row.agent)) this.stale.add(keys.agents());
       // Rows below a cluster have fields more than the one that came.
-      patch<ServerRow[]>(this.client, query.queryKey, (rows) => rows.map((server) => (server === old ? { ...old, ...row } : server)));
+      patch<ServerRow[]>(this.client, query.queryKey, (rows) =>
+        rows.map((server) => (server === old ? { ...old, ...row } : server)),
+      );
     }
   }
 
@@ -216,7 +218,8 @@ export class StreamApplier {
     }
     const gap = said.next > next;
     this.said.set(said.id, gap ? waiting : []);
-    if (next > known.next) patch<ProgramOutput>(this.client, key, (data) => ({ ...data, text, next, total: said.total }));
+    if (next > known.next)
+      patch<ProgramOutput>(this.client, key, (data) => ({ ...data, text, next, total: said.total }));
     if (said.finished || (gap && state.fetchStatus !== "fetching")) this.stale.add(key);
   }
 
@@ -228,7 +231,9 @@ export class StreamApplier {
     const since = before?.what === what ? before.since : now;
     this.counted.set(fsid, { what, since });
     for (const resource of OF_SPACE) {
-      for (const { queryKey, state } of this.client.getQueryCache().findAll({ queryKey: keys.resource(fsid, resource), type: "active" })) {
+      for (const { queryKey, state } of this.client
+        .getQueryCache()
+        .findAll({ queryKey: keys.resource(fsid, resource), type: "active" })) {
         const known = state.data as Reply<unknown[] | Partial<Page<unknown>>> | undefined;
         if (!known || state.fetchStatus !== "idle") continue;
         const rows = Array.isArray(known.data) ? known.data.length : (known.data.count ?? 0);

@@ -11,11 +11,7 @@ export interface StreamHandle {
  * none (Android), with a connection of its own. `after` is the id of the last message that what the
  * page reads has seen; empty when that is not known.
  */
-export function connectStream(
-  url: string,
-  after: string,
-  onSignal: (signal: StreamSignal) => void,
-): StreamHandle {
+export function connectStream(url: string, after: string, onSignal: (signal: StreamSignal) => void): StreamHandle {
   if (typeof SharedWorker === "undefined") {
     const source = new StreamSource({ url, after, onSignal });
     source.start();
@@ -29,10 +25,7 @@ export function connectStream(
     };
   }
 
-  const worker = new SharedWorker(new URL("./worker.ts", import.meta.url), {
-    type: "module",
-    name: "calamari-stream",
-  });
+  const worker = new SharedWorker(new URL("./worker.ts", import.meta.url), { type: "module", name: "calamari-stream" });
   const send = (message: FromTab) => worker.port.postMessage(message);
   let seen = after;
   const open = () => send({ kind: "open", url, after: seen });

@@ -52,6 +52,4 @@ export type StreamMessage =
   | Base<"service", { up: boolean; error: string | null }>;
 
 /** What a stream source sends to its tabs. */
-export type StreamSignal =
-  | { kind: "status"; status: LinkStatus }
-  | { kind: "message"; message: StreamMessage };
+export type StreamSignal = { kind: "status"; status: LinkStatus } | { kind: "message"; message: StreamMessage };

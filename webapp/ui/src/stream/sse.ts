@@ -36,9 +36,7 @@ export class SseParser {
 
   private line(line: string): SseEvent | null {
     if (line === "") {
-      const event = this.data.length
-        ? { id: this.id, type: this.type || "message", data: this.data.join("\n") }
-        : null;
+      const event = this.data.length ? { id: this.id, type: this.type || "message", data: this.data.join("\n") } : null;
       this.type = "";
       this.data = [];
       return event;

@@ -6,8 +6,7 @@ export const PREFERENCES_KEY = "calamari-preferences";
  */
 export function applySchemeEarly(): void {
   const stored = localStorage.getItem("calamari-color-scheme") ?? "auto";
-  const dark =
-    stored === "dark" || (stored !== "light" && matchMedia("(prefers-color-scheme: dark)").matches);
+  const dark = stored === "dark" || (stored !== "light" && matchMedia("(prefers-color-scheme: dark)").matches);
   document.documentElement.dataset.mantineColorScheme = dark ? "dark" : "light";
 }
 

@@ -57,6 +57,15 @@ export const theme = createTheme({
 /** Mantine's own colours of small print are too pale to be read by everybody. */
 export const variables: CSSVariablesResolver = () => ({
   variables: {},
-  light: { "--mantine-color-placeholder": "#6b7680", "--mantine-color-error": "#b3201f", "--mantine-color-dimmed": "#56606a" },
-  dark: { "--mantine-color-body": "#1e2023", "--mantine-color-placeholder": "#8d969f", "--mantine-color-error": "#ff8787", "--mantine-color-dimmed": "#a9b1ba" },
+  light: {
+    "--mantine-color-placeholder": "#6b7680",
+    "--mantine-color-error": "#b3201f",
+    "--mantine-color-dimmed": "#56606a",
+  },
+  dark: {
+    "--mantine-color-body": "#1e2023",
+    "--mantine-color-placeholder": "#8d969f",
+    "--mantine-color-error": "#ff8787",
+    "--mantine-color-dimmed": "#a9b1ba",
+  },
 });

@@ -17,11 +17,13 @@ export function RequestTray({ fsid }: { fsid: string }) {
 
   function turn(open: boolean) {
     setOpened(open);
-    const last = everyFailure.map(({ completed_at: ended }) => ended!).toSorted().at(-1);
+    const last = everyFailure
+      .map(({ completed_at: ended }) => ended!)
+      .toSorted()
+      .at(-1);
     if (open || !last) return;
     // What was shown has been seen.
     rememberSeen(fsid, last);
-    
   }
 
   useShortcuts(
@@ -35,9 +37,24 @@ export function RequestTray({ fsid }: { fsid: string }) {
   const label = rows ? parts.filter(Boolean).join(", ") : t("tray.label");
   return (
     <div className={classes.anchor}>
-      <Popover opened={opened} onChange={turn} width="min(27rem, calc(100vw - 1.5rem))" position="bottom-end" shadow="md" trapFocus returnFocus>
+      <Popover
+        opened={opened}
+        onChange={turn}
+        width="min(27rem, calc(100vw - 1.5rem))"
+        position="bottom-end"
+        shadow="md"
+        trapFocus
+        returnFocus
+      >
         <Popover.Target>
-          <ActionIcon ref={button} variant="default" size={30} aria-label={label} title={label} onClick={() => turn(!opened)}>
+          <ActionIcon
+            ref={button}
+            variant="default"
+            size={30}
+            aria-label={label}
+            title={label}
+            onClick={() => turn(!opened)}
+          >
             <Icon name="requests" />
           </ActionIcon>
         </Popover.Target>

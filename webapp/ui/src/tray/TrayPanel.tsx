@@ -91,7 +91,12 @@ export default function TrayPanel({ fsid, seen, returnTo, onClose }: Props) {
           const unseen = new Set(failed.map(({ id }) => id));
           const others = results.filter(({ id, state }) => state === "complete" && !unseen.has(id));
           const rows = [...failed, ...others.toSorted(lastEnded).slice(0, ENDED)];
-          if (rows.length === 0) return <Text size="sm" className="calamari-quiet">{t("empty")}</Text>;
+          if (rows.length === 0)
+            return (
+              <Text size="sm" className="calamari-quiet">
+                {t("empty")}
+              </Text>
+            );
           return (
             <ul className="calamari-plain">
               {rows.map((row) => (

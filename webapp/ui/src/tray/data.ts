@@ -48,7 +48,9 @@ export function sorted(rows: readonly RequestRow[], seen: string): { running: Re
   const newest = rows.toSorted((a, b) => Date.parse(b.requested_at ?? "") - Date.parse(a.requested_at ?? ""));
   return {
     running: newest.filter(({ state }) => state !== "complete"),
-    failed: newest.filter(({ phase, completed_at: ended }) => phase === "failed" && ended && Date.parse(ended) > Date.parse(seen)),
+    failed: newest.filter(
+      ({ phase, completed_at: ended }) => phase === "failed" && ended && Date.parse(ended) > Date.parse(seen),
+    ),
   };
 }
 

@@ -90,7 +90,9 @@ function graphData(seed: number): GraphData {
   const noise = random(seed);
   const values = (level: number) => {
     let at = level;
-    return Array.from({ length: POINTS }, () => (noise() < 0.002 ? null : (at = Math.max(0, at + (noise() - 0.5) * level * 0.1))));
+    return Array.from({ length: POINTS }, () =>
+      noise() < 0.002 ? null : (at = Math.max(0, at + (noise() - 0.5) * level * 0.1)),
+    );
   };
   const start = END - POINTS * 60;
   return {
@@ -185,7 +187,14 @@ function wheel(deltaY: number, x = 450, y = 210) {
   const target = document.querySelector("[role=application]")!;
   const at = target.getBoundingClientRect();
   target.dispatchEvent(
-    new WheelEvent("wheel", { deltaY, ctrlKey: true, clientX: at.left + x, clientY: at.top + y, bubbles: true, cancelable: true }),
+    new WheelEvent("wheel", {
+      deltaY,
+      ctrlKey: true,
+      clientX: at.left + x,
+      clientY: at.top + y,
+      bubbles: true,
+      cancelable: true,
+    }),
   );
 }
 
@@ -229,7 +238,11 @@ const bench = {
     return frames((at) => {
       const box = over.getBoundingClientRect();
       over.dispatchEvent(
-        new MouseEvent("mousemove", { clientX: box.left + ((at * 3) % box.width), clientY: box.top + 40, bubbles: true }),
+        new MouseEvent("mousemove", {
+          clientX: box.left + ((at * 3) % box.width),
+          clientY: box.top + 40,
+          bubbles: true,
+        }),
       );
     });
   },

@@ -29,7 +29,11 @@ export function AuditCard() {
       { key: "when", title: t("audit.when"), cell: (row) => <time dateTime={row.when}>{format.full(row.when)}</time> },
       { key: "user", title: t("audit.user"), cell: (row) => row.user || t("audit.nobody") },
       { key: "method", title: t("audit.method"), cell: (row) => <span className="calamari-code">{row.method}</span> },
-      { key: "path", title: t("audit.path"), cell: (row) => <span className="calamari-code calamari-break">{row.path}</span> },
+      {
+        key: "path",
+        title: t("audit.path"),
+        cell: (row) => <span className="calamari-code calamari-break">{row.path}</span>,
+      },
       {
         key: "status",
         title: t("audit.status"),
@@ -45,7 +49,12 @@ export function AuditCard() {
       },
       { key: "outcome", title: t("audit.outcome"), cell: (row) => row.outcome?.status ?? row.summary, optional: true },
       { key: "from", title: t("audit.from"), cell: (row) => row.remote_address, optional: true },
-      { key: "body", title: t("audit.body"), cell: (row) => <span className="calamari-code calamari-break">{row.body}</span>, extra: true },
+      {
+        key: "body",
+        title: t("audit.body"),
+        cell: (row) => <span className="calamari-code calamari-break">{row.body}</span>,
+        extra: true,
+      },
     ],
     [t, format],
   );

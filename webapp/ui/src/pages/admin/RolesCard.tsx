@@ -26,15 +26,30 @@ export function RolesCard({ superuser }: { superuser: boolean }) {
   const chooser = useClusterChooser();
   const columns = useMemo<Column<RoleRow>[]>(
     () => [
-      { key: "name", title: t("roles.name"), cell: (row) => roleName(row.name, t), sort: (row) => roleName(row.name, t) },
+      {
+        key: "name",
+        title: t("roles.name"),
+        cell: (row) => roleName(row.name, t),
+        sort: (row) => roleName(row.name, t),
+      },
       {
         key: "description",
         title: t("roles.description"),
         cell: (row) => (isBuiltIn(row.name) ? t(`roleHelp.${row.name}`) : row.description),
         sort: (row) => row.description,
       },
-      { key: "kind", title: t("roles.kind"), cell: (row) => t(row.built_in ? "roles.builtIn" : "roles.made"), sort: (row) => Number(row.built_in) },
-      { key: "clusters", title: t("limit.clusters"), cell: (row) => chooser.label(row.clusters), sort: (row) => chooser.label(row.clusters) },
+      {
+        key: "kind",
+        title: t("roles.kind"),
+        cell: (row) => t(row.built_in ? "roles.builtIn" : "roles.made"),
+        sort: (row) => Number(row.built_in),
+      },
+      {
+        key: "clusters",
+        title: t("limit.clusters"),
+        cell: (row) => chooser.label(row.clusters),
+        sort: (row) => chooser.label(row.clusters),
+      },
       { key: "users", title: t("roles.users"), cell: (row) => row.users, sort: (row) => row.users, end: true },
     ],
     [t, chooser],
@@ -117,13 +132,20 @@ function grantsOf(chosen: string[]) {
   return grants;
 }
 
-function create(roles: RoleRow[], { grants, clusters }: Pick<RoleRow, "grants" | "clusters">, chooser: Chooser, t: T, returnTo: Focus): void {
+function create(
+  roles: RoleRow[],
+  { grants, clusters }: Pick<RoleRow, "grants" | "clusters">,
+  chooser: Chooser,
+  t: T,
+  returnTo: Focus,
+): void {
   openForm<RoleValues>({
     title: t("roles.createTitle"),
     button: t("roles.createButton"),
     fields: fields(roles, chooser.fields(clusters), t),
     initial: { name: "", description: "", grants: written(grants), ...limitValues(clusters) },
-    action: (parsed) => action("post", "/api/v2/role", { body: { ...withClusters(parsed), grants: grantsOf(parsed.grants) }, refresh }),
+    action: (parsed) =>
+      action("post", "/api/v2/role", { body: { ...withClusters(parsed), grants: grantsOf(parsed.grants) }, refresh }),
     headline: ({ name }) => t("roles.createHeadline", { name: String(name) }),
     returnTo,
   });
@@ -151,7 +173,12 @@ function roleActions(row: RoleRow, roles: RoleRow[], chooser: Chooser, t: T): Ro
           fields: fields(roles, chooser.fields(row.clusters), t),
           initial: { name, description: row.description, grants: written(row.grants), ...limitValues(row.clusters) },
           changesOnly: true,
-          action: (parsed) => action("patch", "/api/v2/role/{id}", { params: { id: name }, body: { ...withClusters(parsed), grants: parsed.grants && grantsOf(parsed.grants) }, refresh }),
+          action: (parsed) =>
+            action("patch", "/api/v2/role/{id}", {
+              params: { id: name },
+              body: { ...withClusters(parsed), grants: parsed.grants && grantsOf(parsed.grants) },
+              refresh,
+            }),
           headline: () => t("roles.editHeadline", { name }),
           returnTo,
         }),

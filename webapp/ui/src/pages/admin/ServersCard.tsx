@@ -17,7 +17,10 @@ const EVERY = 5_000;
 export function ServersCard() {
   const { t } = useTranslation("admin");
   const format = useFormat();
-  const query = useQuery({ ...read("/api/v2/management_server", { key: ["management_server"], every: EVERY }), staleTime: 0 });
+  const query = useQuery({
+    ...read("/api/v2/management_server", { key: ["management_server"], every: EVERY }),
+    staleTime: 0,
+  });
   const columns = useMemo<Column<ServerRow>[]>(() => {
     const time = (when: string | null) => when && <time dateTime={when}>{format.full(when)}</time>;
     return [

@@ -26,7 +26,12 @@ export function TargetsCard({ superuser }: { superuser: boolean }) {
         cell: (row) => <span className="calamari-break">{goesTo(row)}</span>,
         sort: goesTo,
       },
-      { key: "severity", title: t("targets.severity"), cell: (row) => t(`targets.severities.${row.severity}`), optional: true },
+      {
+        key: "severity",
+        title: t("targets.severity"),
+        cell: (row) => t(`targets.severities.${row.severity}`),
+        optional: true,
+      },
       { key: "state", title: t("targets.state"), cell: (row) => <State row={row} /> },
     ],
     [t],

@@ -42,9 +42,20 @@ export function TokensCard({ superuser }: { superuser: boolean }) {
         cell: (row) => (row.clusters ? chooser.label(row.clusters) : t("tokens.readWrite")),
         sort: (row) => chooser.label(row.clusters),
       },
-      { key: "used", title: t("tokens.used"), cell: (row) => moment(row.last_used), sort: (row) => row.last_used ?? "" },
+      {
+        key: "used",
+        title: t("tokens.used"),
+        cell: (row) => moment(row.last_used),
+        sort: (row) => row.last_used ?? "",
+      },
       { key: "expiry", title: t("tokens.expiry"), cell: (row) => moment(row.expiry), sort: (row) => row.expiry ?? "~" },
-      { key: "created", title: t("tokens.created"), cell: (row) => moment(row.created), sort: (row) => row.created, optional: true },
+      {
+        key: "created",
+        title: t("tokens.created"),
+        cell: (row) => moment(row.created),
+        sort: (row) => row.created,
+        optional: true,
+      },
     ];
   }, [t, format, chooser]);
 
@@ -55,13 +66,23 @@ export function TokensCard({ superuser }: { superuser: boolean }) {
       fields: [
         { name: "name", label: t("tokens.name"), help: t("tokens.nameHelp"), required: true },
         { name: "expiry_hours", label: t("tokens.hours"), kind: "integer", required: true },
-        { name: "password", label: t("tokens.password"), help: t("tokens.passwordHelp"), kind: "password", required: true, when: () => local },
+        {
+          name: "password",
+          label: t("tokens.password"),
+          help: t("tokens.passwordHelp"),
+          kind: "password",
+          required: true,
+          when: () => local,
+        },
         { name: "read_only", label: t("tokens.readOnly"), kind: "switch" },
         ...chooser.fields(null),
       ],
       initial: { name: "", expiry_hours: "720", password: "", read_only: true, ...limitValues(null) },
       action: (parsed) =>
-        action("post", "/api/v2/auth/token", { body: { username: me?.username ?? "", ...withClusters(parsed) }, refresh }),
+        action("post", "/api/v2/auth/token", {
+          body: { username: me?.username ?? "", ...withClusters(parsed) },
+          refresh,
+        }),
       headline: () => t("tokens.createHeadline"),
       onSent: ([outcome]) => setFresh((outcome?.data as { token?: string } | undefined)?.token ?? null),
       returnTo,
@@ -75,7 +96,12 @@ export function TokensCard({ superuser }: { superuser: boolean }) {
       summary={<Text size="sm">{t("tokens.lead")}</Text>}
       titleHidden
       actions={
-        <Button size="xs" disabled={!me} leftSection={<Icon name="plus" size={14} />} onClick={(event) => create(event.currentTarget)}>
+        <Button
+          size="xs"
+          disabled={!me}
+          leftSection={<Icon name="plus" size={14} />}
+          onClick={(event) => create(event.currentTarget)}
+        >
           {t("tokens.create")}
         </Button>
       }

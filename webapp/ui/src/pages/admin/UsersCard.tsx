@@ -38,7 +38,13 @@ export function UsersCard({ superuser }: { superuser: boolean }) {
         ),
         sort: (row) => Number(row.active),
       },
-      { key: "email", title: t("users.email"), cell: (row) => row.email, sort: (row) => row.email ?? "", optional: true },
+      {
+        key: "email",
+        title: t("users.email"),
+        cell: (row) => row.email,
+        sort: (row) => row.email ?? "",
+        optional: true,
+      },
     ],
     [t],
   );
@@ -54,11 +60,7 @@ export function UsersCard({ superuser }: { superuser: boolean }) {
               {t("users.own")}
             </Button>
           )}
-          {superuser && roles && (
-            <NewButton run={(from) => create(roles, t, from)}>
-              {t("users.create")}
-            </NewButton>
-          )}
+          {superuser && roles && <NewButton run={(from) => create(roles, t, from)}>{t("users.create")}</NewButton>}
         </>
       }
     >
@@ -125,7 +127,8 @@ function ownPassword(t: T, returnTo: Focus): void {
 
 function userActions(row: UserRow, roles: RoleRow[], t: T, own: boolean): RowAction[] {
   const name = row.username;
-  const change = (body: UserChange) => action("patch", "/api/v2/user/{id}", { params: { id: row.id }, body: body, refresh });
+  const change = (body: UserChange) =>
+    action("patch", "/api/v2/user/{id}", { params: { id: row.id }, body: body, refresh });
   const edit: RowAction = {
     key: "edit",
     label: t("users.edit"),

@@ -35,7 +35,10 @@ export function useClusterChooser(): Chooser {
           label: t("limit.clusters"),
           help: t("limit.help"),
           kind: "checks",
-          options: [...new Set([...names.keys(), ...(current ?? [])])].map((fsid) => ({ value: fsid, label: name(fsid) })),
+          options: [...new Set([...names.keys(), ...(current ?? [])])].map((fsid) => ({
+            value: fsid,
+            label: name(fsid),
+          })),
           when: (values) => values.limited === true,
         },
       ],

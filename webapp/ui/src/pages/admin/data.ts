@@ -22,11 +22,14 @@ export const adminQueries = {
   users: () => ({ ...read("/api/v2/user", { key: adminKeys.users, every: EVERY }), ...always }),
   roles: () => ({ ...read("/api/v2/role", { key: adminKeys.roles, every: EVERY }), ...always }),
   tokens: (all: boolean) => ({
-    ...read("/api/v2/auth/token", { query: { user: all ? "all" : undefined }, key: [...adminKeys.tokens, all], every: EVERY }),
+    ...read("/api/v2/auth/token", {
+      query: { user: all ? "all" : undefined },
+      key: [...adminKeys.tokens, all],
+      every: EVERY,
+    }),
     ...always,
   }),
   targets: () => ({ ...read("/api/v2/notification_target", { key: adminKeys.targets, every: EVERY }), ...always }),
-  
 };
 
 const BUILT_IN = ["readonly", "read/write", "superuser", "none"] as const;

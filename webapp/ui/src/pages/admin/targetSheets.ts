@@ -28,8 +28,7 @@ export function createTarget(kind: Kind, clusters: ClusterRow[], t: T, returnTo:
     button: t("targets.createButton"),
     fields: fields(kind, clusters, t, false),
     initial: initial(kind),
-    action: (parsed) =>
-      action("post", "/api/v2/notification_target", { body: { ...bodyOf(parsed), kind }, refresh }),
+    action: (parsed) => action("post", "/api/v2/notification_target", { body: { ...bodyOf(parsed), kind }, refresh }),
     headline: ({ name }) => t("targets.createHeadline", { name: String(name) }),
     returnTo,
   });
@@ -46,7 +45,13 @@ function fields(kind: Kind, clusters: ClusterRow[], t: T, known: boolean): FormF
   const own: FormField<Values>[] =
     kind === "email"
       ? [
-          { name: "recipients", label: t("targets.recipients"), help: t("targets.recipientsHelp"), kind: "words", required: true },
+          {
+            name: "recipients",
+            label: t("targets.recipients"),
+            help: t("targets.recipientsHelp"),
+            kind: "words",
+            required: true,
+          },
           { name: "sender", label: t("targets.sender"), required: true },
           { name: "host", label: t("targets.host"), required: true },
           {
@@ -55,8 +60,19 @@ function fields(kind: Kind, clusters: ClusterRow[], t: T, known: boolean): FormF
             kind: "select",
             options: SECURITIES.map((value) => ({ value, label: t(`targets.securities.${value}`) })),
           },
-          { name: "username", label: t("targets.username"), whenEmpty: "", when: ({ security }) => security !== "none" },
-          { name: "password", label: t("targets.password"), help: keep, kind: "password", when: ({ security }) => security !== "none" },
+          {
+            name: "username",
+            label: t("targets.username"),
+            whenEmpty: "",
+            when: ({ security }) => security !== "none",
+          },
+          {
+            name: "password",
+            label: t("targets.password"),
+            help: keep,
+            kind: "password",
+            when: ({ security }) => security !== "none",
+          },
           { name: "port", label: t("targets.port"), help: t("targets.portHelp"), kind: "integer", advanced: true },
         ]
       : [
@@ -72,9 +88,18 @@ function fields(kind: Kind, clusters: ClusterRow[], t: T, known: boolean): FormF
             label: t("targets.format"),
             help: t("targets.formatHelp"),
             kind: "select",
-            options: [...(known ? [] : [BY_ADDRESS] as const), ...FORMATS].map((value) => ({ value, label: t(`targets.formats.${value}`) })),
+            options: [...(known ? [] : ([BY_ADDRESS] as const)), ...FORMATS].map((value) => ({
+              value,
+              label: t(`targets.formats.${value}`),
+            })),
           },
-          { name: "webhook_secret", label: t("targets.secret"), help: keep ?? t("targets.secretHelp"), kind: "password", advanced: true },
+          {
+            name: "webhook_secret",
+            label: t("targets.secret"),
+            help: keep ?? t("targets.secretHelp"),
+            kind: "password",
+            advanced: true,
+          },
         ];
   return [
     { name: "name", label: t("targets.name"), required: true },
@@ -86,7 +111,14 @@ function fields(kind: Kind, clusters: ClusterRow[], t: T, known: boolean): FormF
       kind: "select",
       options: SEVERITIES.map((value) => ({ value, label: t(`targets.severities.${value}`) })),
     },
-    { name: "lasting", label: t("targets.lasting"), help: t("targets.lastingHelp"), kind: "integer", min: 0, required: true },
+    {
+      name: "lasting",
+      label: t("targets.lasting"),
+      help: t("targets.lastingHelp"),
+      kind: "integer",
+      min: 0,
+      required: true,
+    },
     {
       name: "clusters",
       label: t("targets.clusters"),

@@ -39,7 +39,10 @@ export function CallForm({ operation }: { operation: Operation }) {
     if (!reads) return;
     setBusy(true);
     try {
-      const response = await fetch(PREFIX + path, { credentials: "same-origin", headers: { Accept: "application/json" } });
+      const response = await fetch(PREFIX + path, {
+        credentials: "same-origin",
+        headers: { Accept: "application/json" },
+      });
       const text = await response.text();
       setAnswer({ status: response.status, text: pretty(text), size: text.length });
     } catch (error) {
@@ -70,7 +73,15 @@ export function CallForm({ operation }: { operation: Operation }) {
         ))}
         {!reads && (
           <>
-            <Textarea label={t("explorer.body")} value={body} onChange={(event) => setBody(event.currentTarget.value)} autosize minRows={3} maxRows={12} spellCheck={false} />
+            <Textarea
+              label={t("explorer.body")}
+              value={body}
+              onChange={(event) => setBody(event.currentTarget.value)}
+              autosize
+              minRows={3}
+              maxRows={12}
+              spellCheck={false}
+            />
             {operation.fields.length > 0 && (
               <ul className="calamari-plain">
                 {operation.fields.map((one) => (
@@ -117,9 +128,13 @@ export function CallForm({ operation }: { operation: Operation }) {
 }
 
 function fill(operation: Operation, value: (name: string) => string): string {
-  const path = operation.path.replaceAll(/\{(\w+)\}/g, (whole, name: string) => (value(name) ? encodeURIComponent(value(name)) : whole));
+  const path = operation.path.replaceAll(/\{(\w+)\}/g, (whole, name: string) =>
+    value(name) ? encodeURIComponent(value(name)) : whole,
+  );
   const query = new URLSearchParams(
-    operation.parameters.filter((one) => one.in === "query" && value(one.name)).map((one) => [one.name, value(one.name)]),
+    operation.parameters
+      .filter((one) => one.in === "query" && value(one.name))
+      .map((one) => [one.name, value(one.name)]),
   );
   return query.size ? `${path}?${query}` : path;
 }

@@ -21,14 +21,29 @@ export function Explorer() {
         key: "path",
         title: t("explorer.path"),
         cell: (row) => (
-          <button type="button" className="calamari-linkbutton calamari-code calamari-break" onClick={() => set({ call: row.key }, { push: true })}>
+          <button
+            type="button"
+            className="calamari-linkbutton calamari-code calamari-break"
+            onClick={() => set({ call: row.key }, { push: true })}
+          >
             {row.path.replace("/api/v2/", "")}
           </button>
         ),
         sort: (row) => row.path,
       },
-      { key: "method", title: t("explorer.method"), cell: (row) => <span className="calamari-code">{row.method}</span>, sort: (row) => row.method },
-      { key: "summary", title: t("explorer.summary"), cell: (row) => row.summary, sort: (row) => row.summary, optional: true },
+      {
+        key: "method",
+        title: t("explorer.method"),
+        cell: (row) => <span className="calamari-code">{row.method}</span>,
+        sort: (row) => row.method,
+      },
+      {
+        key: "summary",
+        title: t("explorer.summary"),
+        cell: (row) => row.summary,
+        sort: (row) => row.summary,
+        optional: true,
+      },
     ],
     [t, set],
   );

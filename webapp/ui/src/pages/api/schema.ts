@@ -82,12 +82,21 @@ export function operations(schema: Schema): Operation[] {
         description: raw.description ?? "",
         parameters: (raw.parameters ?? []).flatMap((one) =>
           one.in === "path" || one.in === "query"
-            ? [{ name: one.name, in: one.in, required: one.required ?? one.in === "path", description: one.description ?? "" }]
+            ? [
+                {
+                  name: one.name,
+                  in: one.in,
+                  required: one.required ?? one.in === "path",
+                  description: one.description ?? "",
+                },
+              ]
             : [],
         ),
         fields: Object.entries(body.properties ?? {}).flatMap(([name, field]) => {
           const known = resolve(field);
-          return known.readOnly ? [] : [{ name, type: known.type ?? "", required: required.has(name), description: known.description ?? "" }];
+          return known.readOnly
+            ? []
+            : [{ name, type: known.type ?? "", required: required.has(name), description: known.description ?? "" }];
         }),
       };
     }),

@@ -16,11 +16,24 @@ export default function BucketPage() {
   const context = useS3Context();
   const query = useQuery(s3Queries.bucket(context.fsid, useObjectId()));
   return (
-    <S3Object context={context} resource="bucket" query={query} actions={(bucket, leave) => bucketActions(context, bucket, leave)}>
+    <S3Object
+      context={context}
+      resource="bucket"
+      query={query}
+      actions={(bucket, leave) => bucketActions(context, bucket, leave)}
+    >
       {(bucket) => (
         <>
           <Card title={context.t("summary")}>
-            <Facts facts={[...factsOf(bucketColumns(context).filter(({ key }) => key !== "rules"), bucket), ...accessFacts(context, bucket)]} />
+            <Facts
+              facts={[
+                ...factsOf(
+                  bucketColumns(context).filter(({ key }) => key !== "rules"),
+                  bucket,
+                ),
+                ...accessFacts(context, bucket),
+              ]}
+            />
           </Card>
           {bucket.measured_at && <DocumentCard context={context} bucket={bucket} kind="policy" />}
           {bucket.measured_at && <DocumentCard context={context} bucket={bucket} kind="lifecycle" />}
@@ -57,7 +70,9 @@ function DocumentCard({ context, bucket, kind }: { context: Context; bucket: Buc
             <CodeBlock text={text} label={t(`${kind}.title`)} />
           </details>
         </>
-      ) : <Text size="sm">{t(`${kind}.none`)}</Text>}
+      ) : (
+        <Text size="sm">{t(`${kind}.none`)}</Text>
+      )}
     </Card>
   );
 }

@@ -11,7 +11,11 @@ export default function BucketsPage() {
   const { t, can } = context;
   const create = useCallback((returnTo: Focus) => void createBucket(context, returnTo), [context]);
   return (
-    <Page page="buckets" lead={t("lead")} actions={can("s3", "create") && <CreateButton label={t("create.title")} run={create} />}>
+    <Page
+      page="buckets"
+      lead={t("lead")}
+      actions={can("s3", "create") && <CreateButton label={t("create.title")} run={create} />}
+    >
       <BucketList context={context} />
     </Page>
   );

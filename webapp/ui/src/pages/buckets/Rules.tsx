@@ -15,7 +15,9 @@ export function inWords(value: unknown): string {
   if (Array.isArray(value)) return value.map(inWords).join(", ");
   if (typeof value !== "object" || value === null) return String(value ?? "");
   const nested = (one: unknown) => (typeof one === "object" ? `(${inWords(one)})` : inWords(one));
-  return Object.entries(value).map(([name, one]) => `${name}: ${nested(one)}`).join(", ");
+  return Object.entries(value)
+    .map(([name, one]) => `${name}: ${nested(one)}`)
+    .join(", ");
 }
 
 export function rulesOf(text: string): Rule[] {
@@ -41,5 +43,13 @@ export function Rules({ context: { t }, kind, text }: { context: Context; kind: 
       return <span className={words.length > 12 ? "calamari-break" : undefined}>{words}</span>;
     },
   }));
-  return <DataTable caption={t(`rules.${kind}`)} columns={columns} rows={rules} rowKey={(rule) => rules.indexOf(rule)} empty={t("rules.unreadable")} />;
+  return (
+    <DataTable
+      caption={t(`rules.${kind}`)}
+      columns={columns}
+      rows={rules}
+      rowKey={(rule) => rules.indexOf(rule)}
+      empty={t("rules.unreadable")}
+    />
+  );
 }

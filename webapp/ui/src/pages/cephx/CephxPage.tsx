@@ -36,12 +36,7 @@ export default function CephxPage() {
       page="cephx"
       lead={t("lead")}
       actions={
-        canCreate &&
-        !missing && (
-          <NewButton run={(from) => void sheets.create(from)}>
-            {t("create.open")}
-          </NewButton>
-        )
+        canCreate && !missing && <NewButton run={(from) => void sheets.create(from)}>{t("create.open")}</NewButton>
       }
     >
       {missing ? (
@@ -79,7 +74,13 @@ function Users({ fsid, rows }: { fsid: string; rows: UserRow[] }) {
   const columns = useColumns();
   const [{ daemons }, set] = useUrlState(SEARCH);
   const [opened, setOpened] = useState<Opened | null>(null);
-  const shown = useMemo(() => rows.filter((user) => daemons || (user.protected !== "daemon" && user.protected !== "bootstrap")).toSorted((a, b) => Number(!!a.protected) - Number(!!b.protected)), [rows, daemons]);
+  const shown = useMemo(
+    () =>
+      rows
+        .filter((user) => daemons || (user.protected !== "daemon" && user.protected !== "bootstrap"))
+        .toSorted((a, b) => Number(!!a.protected) - Number(!!b.protected)),
+    [rows, daemons],
+  );
 
   function actions(user: UserRow): RowAction[] {
     const open = (kind: Opened["kind"]) => (returnTo: HTMLElement | null) => setOpened({ kind, user, returnTo });
@@ -89,11 +90,40 @@ function Users({ fsid, rows }: { fsid: string; rows: UserRow[] }) {
       { key: "sessions", label: t("sessions.menu"), icon: "user", run: open("sessions") },
       { key: "key", label: t("key.menu"), icon: "download", when: may("cephx_key", "update"), run: open("key") },
       { key: "edit", label: t("edit.menu"), icon: "edit", when: update, run: (from) => sheets.edit(user, from) },
-      { key: "rotate", label: t("rotate.button"), when: update && user.supports_pending_key && !pending, run: (from) => sheets.plain("rotate", "rotate", user, from) },
-      { key: "discard", label: t("discard.button"), when: update && pending, run: (from) => sheets.plain("discard", "discard_key", user, from) },
-      { key: "commit", label: t("commit.button"), danger: true, when: update && pending, run: (from) => sheets.guarded("commit", "commit_key", user, from) },
-      { key: "replace", label: t("replace.button"), danger: true, when: update, run: (from) => sheets.guarded("replace", "rotate", user, from) },
-      { key: "remove", label: t("remove.button"), icon: "trash", danger: true, when: may("cephx", "delete"), run: (from) => sheets.guarded("remove", "remove", user, from) },
+      {
+        key: "rotate",
+        label: t("rotate.button"),
+        when: update && user.supports_pending_key && !pending,
+        run: (from) => sheets.plain("rotate", "rotate", user, from),
+      },
+      {
+        key: "discard",
+        label: t("discard.button"),
+        when: update && pending,
+        run: (from) => sheets.plain("discard", "discard_key", user, from),
+      },
+      {
+        key: "commit",
+        label: t("commit.button"),
+        danger: true,
+        when: update && pending,
+        run: (from) => sheets.guarded("commit", "commit_key", user, from),
+      },
+      {
+        key: "replace",
+        label: t("replace.button"),
+        danger: true,
+        when: update,
+        run: (from) => sheets.guarded("replace", "rotate", user, from),
+      },
+      {
+        key: "remove",
+        label: t("remove.button"),
+        icon: "trash",
+        danger: true,
+        when: may("cephx", "delete"),
+        run: (from) => sheets.guarded("remove", "remove", user, from),
+      },
     ]);
   }
 
@@ -109,18 +139,47 @@ function Users({ fsid, rows }: { fsid: string; rows: UserRow[] }) {
         rowName={(user) => user.id}
         onOpen={(user) => setOpened({ kind: "sessions", user, returnTo: null })}
         actions={actions}
-bulk={ifOffered((users: UserRow[]) => offered(context, [{ key: "remove", label: t("remove.button"), icon: "trash", needs: "delete", run: (from) => sheets.removeAll(users, from) }]))}
-        toolbar={<Switch size="xs" label={t("showDaemons")} checked={daemons} onChange={(event) => set({ daemons: event.currentTarget.checked })} />}
+        bulk={ifOffered((users: UserRow[]) =>
+          offered(context, [
+            {
+              key: "remove",
+              label: t("remove.button"),
+              icon: "trash",
+              needs: "delete",
+              run: (from) => sheets.removeAll(users, from),
+            },
+          ]),
+        )}
+        toolbar={
+          <Switch
+            size="xs"
+            label={t("showDaemons")}
+            checked={daemons}
+            onChange={(event) => set({ daemons: event.currentTarget.checked })}
+          />
+        }
         empty={t("empty")}
       />
-      {opened?.kind === "key" && <KeyDialog fsid={fsid} user={opened.user} onClose={close} returnTo={opened.returnTo} />}
+      {opened?.kind === "key" && (
+        <KeyDialog fsid={fsid} user={opened.user} onClose={close} returnTo={opened.returnTo} />
+      )}
       {opened?.kind === "sessions" && (
         <Dialog opened onClose={close} title={t("sessions.title", { name: opened.user.id })} returnTo={opened.returnTo}>
           <DataTable
             caption={t("sessions.menu")}
             columns={[
-              { key: "address", title: t("sessions.address"), cell: ({ address }) => <span className="calamari-code">{address}</span>, sort: ({ address }) => address },
-              { key: "host", title: t("sessions.host"), cell: ({ host }) => <HostLink name={host} />, sort: ({ host }) => host },
+              {
+                key: "address",
+                title: t("sessions.address"),
+                cell: ({ address }) => <span className="calamari-code">{address}</span>,
+                sort: ({ address }) => address,
+              },
+              {
+                key: "host",
+                title: t("sessions.host"),
+                cell: ({ host }) => <HostLink name={host} />,
+                sort: ({ host }) => host,
+              },
             ]}
             rows={opened.user.sessions}
             rowKey={({ address }) => address}
@@ -134,7 +193,7 @@ bulk={ifOffered((users: UserRow[]) => offered(context, [{ key: "remove", label: 
 
 function useColumns(): Column<UserRow>[] {
   const { t } = useTranslation("cephx");
-  
+
   return useMemo(
     () => [
       { key: "name", title: t("column.name"), cell: ({ id }) => <Cut title={id} />, sort: ({ id }) => id },
@@ -153,7 +212,14 @@ function useColumns(): Column<UserRow>[] {
       {
         key: "sessions",
         title: t("column.sessions"),
-        cell: ({ in_use: used, sessions }) => (used === null ? <StateMark tone="quiet" icon="question">{t("unknown")}</StateMark> : sessions.length),
+        cell: ({ in_use: used, sessions }) =>
+          used === null ? (
+            <StateMark tone="quiet" icon="question">
+              {t("unknown")}
+            </StateMark>
+          ) : (
+            sessions.length
+          ),
         sort: ({ sessions }) => sessions.length,
         end: true,
       },
@@ -161,14 +227,25 @@ function useColumns(): Column<UserRow>[] {
         key: "key",
         title: t("column.key"),
         cell: ({ key_created: created, pending_key_created: pending }) =>
-          pending ? <StateMark tone="warn" icon="clock">{t("pending")}</StateMark> : created && <Ago time={created} never="" />,
+          pending ? (
+            <StateMark tone="warn" icon="clock">
+              {t("pending")}
+            </StateMark>
+          ) : (
+            created && <Ago time={created} never="" />
+          ),
         sort: ({ key_created: created }) => created ?? "",
         optional: true,
       },
       {
         key: "protected",
         title: t("column.protected"),
-        cell: (user) => user.protected && <StateMark tone="quiet" icon="lock">{t(`protected.${user.protected}` as "protected.daemon")}</StateMark>,
+        cell: (user) =>
+          user.protected && (
+            <StateMark tone="quiet" icon="lock">
+              {t(`protected.${user.protected}` as "protected.daemon")}
+            </StateMark>
+          ),
         sort: (user) => user.protected ?? "",
         optional: true,
       },

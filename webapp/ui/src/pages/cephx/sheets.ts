@@ -3,7 +3,16 @@ import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { queries } from "@/api/queries";
 import { command, create, update } from "@/api/resources";
-import { type Check, type Focus, type FormField, type FormValues, openBulk, openForm, openSheet, type Parsed } from "@/components/sheets";
+import {
+  type Check,
+  type Focus,
+  type FormField,
+  type FormValues,
+  openBulk,
+  openForm,
+  openSheet,
+  type Parsed,
+} from "@/components/sheets";
 import { type Caps, difference, SERVICES } from "./caps";
 import { cephxQueries, type UserRow } from "./data";
 
@@ -26,7 +35,15 @@ const TEMPLATES = {
 } satisfies Record<string, string[]>;
 type Template = keyof typeof TEMPLATES;
 
-const capsOf = (parsed: Parsed): Caps => Object.fromEntries(SERVICES.map((service) => [service, String(parsed[`caps.${service}`] ?? "").replaceAll(/\s*\n\s*/g, " ").trim()]));
+const capsOf = (parsed: Parsed): Caps =>
+  Object.fromEntries(
+    SERVICES.map((service) => [
+      service,
+      String(parsed[`caps.${service}`] ?? "")
+        .replaceAll(/\s*\n\s*/g, " ")
+        .trim(),
+    ]),
+  );
 const isCustom = ({ template }: FormValues) => template === "custom";
 
 export function useCephxSheets(fsid: string) {
@@ -35,7 +52,12 @@ export function useCephxSheets(fsid: string) {
   return useMemo(() => {
     // Only OSD caps tend to be long; more areas would push the difference out of sight.
     const capFields = (when?: FormField["when"]): FormField[] =>
-      SERVICES.map((service) => ({ name: `caps.${service}`, label: t("field.cap", { service }), kind: service === "osd" ? "area" : "text", when }));
+      SERVICES.map((service) => ({
+        name: `caps.${service}`,
+        label: t("field.cap", { service }),
+        kind: service === "osd" ? "area" : "text",
+        when,
+      }));
 
     const createUser = async (returnTo?: Focus) => {
       // Only suggestions: a role may lack the right to read pools.
@@ -64,7 +86,11 @@ export function useCephxSheets(fsid: string) {
           ...capFields(isCustom),
         ],
         initial: { name: "client.", template: "rbd" },
-        action: (parsed, values) => create(fsid, "cephx_user", { ...(isCustom(values) ? { caps: capsOf(parsed) } : parsed), name: String(parsed["name"]) }),
+        action: (parsed, values) =>
+          create(fsid, "cephx_user", {
+            ...(isCustom(values) ? { caps: capsOf(parsed) } : parsed),
+            name: String(parsed["name"]),
+          }),
         headline: ({ name }) => t("create.headline", { name }),
         returnTo,
       });
@@ -96,13 +122,24 @@ export function useCephxSheets(fsid: string) {
       const user = data.find(({ id }) => id === name);
       if (user?.in_use === false) return [{ key: "use", tone: "ok", text: t("check.unused") }];
       if (!user?.in_use) return [{ key: "use", tone: "unknown", text: t("check.unknown") }];
-      const detail = user.sessions.slice(0, 10).map(({ host, address }) => host || address).join(", ");
+      const detail = user.sessions
+        .slice(0, 10)
+        .map(({ host, address }) => host || address)
+        .join(", ");
       return [{ key: "use", tone: "err", text: t("check.used", { count: user.sessions.length }), detail }];
     };
 
     /** A change after which clients with the present key cannot connect. */
-    const guarded = (kind: "replace" | "commit" | "remove", verb: "rotate" | "commit_key" | "remove", { id: name, supports_pending_key: pending }: UserRow, returnTo: Focus) => {
-      const call = (more: { force?: true }) => (verb === "rotate" ? command(fsid, "cephx_user", name, verb, { immediately: true, ...more }) : command(fsid, "cephx_user", name, verb, more));
+    const guarded = (
+      kind: "replace" | "commit" | "remove",
+      verb: "rotate" | "commit_key" | "remove",
+      { id: name, supports_pending_key: pending }: UserRow,
+      returnTo: Focus,
+    ) => {
+      const call = (more: { force?: true }) =>
+        verb === "rotate"
+          ? command(fsid, "cephx_user", name, verb, { immediately: true, ...more })
+          : command(fsid, "cephx_user", name, verb, more);
       openSheet({
         actions: [call({})],
         forced: [call({ force: true })],
@@ -117,7 +154,12 @@ export function useCephxSheets(fsid: string) {
       });
     };
 
-    const plain = (kind: "rotate" | "discard", verb: "rotate" | "discard_key", { id: name }: UserRow, returnTo: Focus) =>
+    const plain = (
+      kind: "rotate" | "discard",
+      verb: "rotate" | "discard_key",
+      { id: name }: UserRow,
+      returnTo: Focus,
+    ) =>
       openSheet({
         actions: [command(fsid, "cephx_user", name, verb)],
         title: t(`${kind}.title`, { name }),
@@ -133,7 +175,12 @@ export function useCephxSheets(fsid: string) {
         button: t("remove.button"),
         danger: true,
         final: true,
-        items: users.map(({ id, protected: reason }) => ({ name: id, refusal: reason && t("remove.protected"), checks: () => usage(id), action: () => command(fsid, "cephx_user", id, "remove") })),
+        items: users.map(({ id, protected: reason }) => ({
+          name: id,
+          refusal: reason && t("remove.protected"),
+          checks: () => usage(id),
+          action: () => command(fsid, "cephx_user", id, "remove"),
+        })),
         returnTo,
       });
 

@@ -93,7 +93,9 @@ function Clusters({ clusters }: { clusters: ClusterRow[] }) {
       {
         key: "health",
         title: t("column.health"),
-        cell: ({ cluster, stale }) => <HealthMark level={cluster.health} blocked={cluster.client_io === "blocked"} stale={stale} />,
+        cell: ({ cluster, stale }) => (
+          <HealthMark level={cluster.health} blocked={cluster.client_io === "blocked"} stale={stale} />
+        ),
         sort: ({ cluster }) => (cluster.client_io === "blocked" ? "BLOCKED" : (cluster.health ?? "")),
       },
       {
@@ -102,7 +104,11 @@ function Clusters({ clusters }: { clusters: ClusterRow[] }) {
         cell: ({ cluster, status, error, stale }) => {
           if (!status) return <NotYet error={error} />;
           const label = t("capacity", { used: format.bytes(status.used), total: format.bytes(status.total) });
-          return stale || cluster.pg_summary_stale ? <Last>{label}</Last> : <Meter ratio={status.ratio} label={label} />;
+          return stale || cluster.pg_summary_stale ? (
+            <Last>{label}</Last>
+          ) : (
+            <Meter ratio={status.ratio} label={label} />
+          );
         },
         sort: ({ status }) => status?.ratio ?? -1,
       },
@@ -130,7 +136,11 @@ function Clusters({ clusters }: { clusters: ClusterRow[] }) {
         title: t("column.activity"),
         cell: ({ cluster, status, stale }) => {
           if (stale) return <span className="calamari-quiet">{common("unknown")}</span>;
-          return cluster.pg_summary_stale ? <LostManagerMark fsid={cluster.id} /> : status && <Activity status={status} />;
+          return cluster.pg_summary_stale ? (
+            <LostManagerMark fsid={cluster.id} />
+          ) : (
+            status && <Activity status={status} />
+          );
         },
         optional: true,
       },

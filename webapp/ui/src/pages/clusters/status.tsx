@@ -24,9 +24,13 @@ type Section = Record<string, unknown>;
 
 function worstOf(states: readonly string[][]): Status["pgs"] {
   const some = (...words: string[]) => states.some((state) => words.some((one) => state.includes(one)));
-  if (states.some((state) => pgLevel(state.join("+")) === "bad" && (!state.includes("active") || state.includes("stale")))) return "inactive";
+  if (
+    states.some((state) => pgLevel(state.join("+")) === "bad" && (!state.includes("active") || state.includes("stale")))
+  )
+    return "inactive";
   if (some("unknown")) return "unknown";
-  if (some("recovering", "backfilling", "recovery_wait", "backfill_wait", "peering", "activating", "creating")) return "recovering";
+  if (some("recovering", "backfilling", "recovery_wait", "backfill_wait", "peering", "activating", "creating"))
+    return "recovering";
   return some("degraded", "undersized") ? "degraded" : "clean";
 }
 
@@ -35,7 +39,9 @@ export function readStatus(reply: { osdmap?: unknown; pgmap?: unknown; monmap?: 
   const number = (value: unknown) => (typeof value === "number" ? value : 0);
   const used = number(pgmap!.bytes_used);
   const total = number(pgmap!.bytes_total);
-  const states = ((pgmap!.pgs_by_state as { state_name: string }[] | undefined) ?? []).map(({ state_name: name }) => name.split("+"));
+  const states = ((pgmap!.pgs_by_state as { state_name: string }[] | undefined) ?? []).map(({ state_name: name }) =>
+    name.split("+"),
+  );
   return {
     used,
     total,

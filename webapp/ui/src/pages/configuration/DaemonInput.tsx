@@ -8,7 +8,15 @@ const NAME = /^[a-z]{3,6}\.[A-Za-z0-9_.-]{1,128}$/;
 const MOST = 500;
 
 /** Selects the daemon whose configuration is shown, as soon as the name is valid. */
-export function DaemonInput({ fsid, daemon, onDaemon }: { fsid: string; daemon: string; onDaemon: (name: string) => void }) {
+export function DaemonInput({
+  fsid,
+  daemon,
+  onDaemon,
+}: {
+  fsid: string;
+  daemon: string;
+  onDaemon: (name: string) => void;
+}) {
   const { t } = useTranslation("configuration");
   const id = useId();
   const [typed, setTyped] = useState(daemon);

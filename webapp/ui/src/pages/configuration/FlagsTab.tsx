@@ -29,7 +29,10 @@ export function FlagsTab({ fsid }: { fsid: string }) {
   const query = useQuery(configurationQueries.flags(fsid));
   useCommands(
     useMemo(
-      () => (canWrite ? [{ id: "flag.part", label: t("flag.partTitle"), icon: "plus", run: () => void sheets.part() }] : NO_COMMANDS),
+      () =>
+        canWrite
+          ? [{ id: "flag.part", label: t("flag.partTitle"), icon: "plus", run: () => void sheets.part() }]
+          : NO_COMMANDS,
       [canWrite, sheets, t],
     ),
   );
@@ -62,19 +65,60 @@ function FlagsSet({ fsid, rows }: { fsid: string; rows: FlagRow[] }) {
   const sheets = useFlagSheets(fsid);
   const columns = useMemo<Column<FlagRow>[]>(
     () => [
-      { key: "flag", title: t("flag.column.flag"), cell: (row) => <span className="calamari-code">{row.flag}</span>, sort: (row) => row.flag },
-      { key: "of", title: t("flag.of"), cell: (row) => <Of row={row} />, sort: (row) => `${row.scope} ${row.target ?? ""}` },
-      { key: "state", title: t("flag.column.state"), cell: (row) => <State state={row.state} />, sort: (row) => row.state },
-      { key: "left", title: t("flag.column.left"), cell: (row) => <Left row={row} />, sort: (row) => row.expires_at ?? "~" },
+      {
+        key: "flag",
+        title: t("flag.column.flag"),
+        cell: (row) => <span className="calamari-code">{row.flag}</span>,
+        sort: (row) => row.flag,
+      },
+      {
+        key: "of",
+        title: t("flag.of"),
+        cell: (row) => <Of row={row} />,
+        sort: (row) => `${row.scope} ${row.target ?? ""}`,
+      },
+      {
+        key: "state",
+        title: t("flag.column.state"),
+        cell: (row) => <State state={row.state} />,
+        sort: (row) => row.state,
+      },
+      {
+        key: "left",
+        title: t("flag.column.left"),
+        cell: (row) => <Left row={row} />,
+        sort: (row) => row.expires_at ?? "~",
+      },
       { key: "reason", title: t("flag.column.reason"), cell: (row) => row.reason, sort: (row) => row.reason ?? "" },
-      { key: "by", title: t("flag.column.by"), cell: (row) => row.set_by ?? <span className="calamari-quiet">{t("flag.byUnknown")}</span>, sort: (row) => row.set_by ?? "", optional: true },
-      { key: "since", title: t("flag.column.since"), cell: (row) => <Since row={row} />, sort: (row) => row.since ?? "", optional: true },
+      {
+        key: "by",
+        title: t("flag.column.by"),
+        cell: (row) => row.set_by ?? <span className="calamari-quiet">{t("flag.byUnknown")}</span>,
+        sort: (row) => row.set_by ?? "",
+        optional: true,
+      },
+      {
+        key: "since",
+        title: t("flag.column.since"),
+        cell: (row) => <Since row={row} />,
+        sort: (row) => row.since ?? "",
+        optional: true,
+      },
     ],
     [t],
   );
   const actions = (row: FlagRow): RowAction[] => [
     { key: "change", label: t("flag.change"), icon: "edit", run: (from) => sheets.change(row, from) },
-    ...(row.state === "unsetting" ? [] : [{ key: "unset", label: t("flag.unset"), icon: "cancel" as const, run: (from: HTMLElement | null) => sheets.unset(row, from) }]),
+    ...(row.state === "unsetting"
+      ? []
+      : [
+          {
+            key: "unset",
+            label: t("flag.unset"),
+            icon: "cancel" as const,
+            run: (from: HTMLElement | null) => sheets.unset(row, from),
+          },
+        ]),
   ];
   return (
     <DataTable
@@ -94,12 +138,19 @@ function ClusterFlags({ fsid, rows }: { fsid: string; rows: FlagRow[] }) {
   const { t } = useTranslation("configuration");
   const canWrite = useCanWrite("config");
   const sheets = useFlagSheets(fsid);
-  const known = useMemo(() => new Map(rows.filter(({ scope }) => scope === "cluster").map((row) => [row.flag, row])), [rows]);
+  const known = useMemo(
+    () => new Map(rows.filter(({ scope }) => scope === "cluster").map((row) => [row.flag, row])),
+    [rows],
+  );
   const columns = useMemo<Column<Flag>[]>(
     () => [
       { key: "flag", title: t("flag.column.flag"), cell: (flag) => <span className="calamari-code">{flag}</span> },
       { key: "state", title: t("flag.column.state"), cell: (flag) => <State state={known.get(flag)?.state} /> },
-      { key: "meaning", title: t("flag.column.meaning"), cell: (flag) => <div className={classes.meaning}>{t(`flag.help.${flag}`)}</div> },
+      {
+        key: "meaning",
+        title: t("flag.column.meaning"),
+        cell: (flag) => <div className={classes.meaning}>{t(`flag.help.${flag}`)}</div>,
+      },
       ...(canWrite
         ? [
             {
@@ -114,7 +165,11 @@ function ClusterFlags({ fsid, rows }: { fsid: string; rows: FlagRow[] }) {
                     size="compact-xs"
                     variant="default"
                     aria-label={t(row ? "flag.unsetOne" : "flag.setOne", { flag })}
-                    onClick={(event) => (row ? sheets.unset(row, event.currentTarget) : sheets.cluster(flag, undefined, event.currentTarget))}
+                    onClick={(event) =>
+                      row
+                        ? sheets.unset(row, event.currentTarget)
+                        : sheets.cluster(flag, undefined, event.currentTarget)
+                    }
                   >
                     {t(row ? "flag.unset" : "flag.set")}
                   </Button>
@@ -126,14 +181,32 @@ function ClusterFlags({ fsid, rows }: { fsid: string; rows: FlagRow[] }) {
     ],
     [t, known, canWrite, sheets],
   );
-  return <DataTable caption={t("flag.ofCluster")} columns={columns} rows={CLUSTER_FLAGS} rowKey={(flag) => flag} empty={null} maxHeight="none" />;
+  return (
+    <DataTable
+      caption={t("flag.ofCluster")}
+      columns={columns}
+      rows={CLUSTER_FLAGS}
+      rowKey={(flag) => flag}
+      empty={null}
+      maxHeight="none"
+    />
+  );
 }
 
 function State({ state }: { state: FlagRow["state"] | undefined }) {
   const { t } = useTranslation("configuration");
   if (state === undefined) return <span className="calamari-quiet">{t("flag.notSet")}</span>;
-  if (state === "set") return <StateMark tone="warn" icon="lock">{t("flag.state.set")}</StateMark>;
-  return <StateMark tone="info" icon="running">{t(`flag.state.${state}`)}</StateMark>;
+  if (state === "set")
+    return (
+      <StateMark tone="warn" icon="lock">
+        {t("flag.state.set")}
+      </StateMark>
+    );
+  return (
+    <StateMark tone="info" icon="running">
+      {t(`flag.state.${state}`)}
+    </StateMark>
+  );
 }
 
 function Of({ row: { scope, target } }: { row: FlagRow }) {

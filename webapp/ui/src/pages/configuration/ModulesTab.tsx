@@ -18,8 +18,18 @@ export function ModulesTab({ fsid }: { fsid: string }) {
   const query = useQuery(configurationQueries.modules(fsid));
   const columns = useMemo<Column<ModuleRow>[]>(
     () => [
-      { key: "name", title: t("module.column.name"), cell: (row) => <span className="calamari-code">{row.id}</span>, sort: (row) => row.id },
-      { key: "state", title: t("module.column.state"), cell: (row) => <State row={row} />, sort: (row) => `${row.enabled} ${row.always_on}` },
+      {
+        key: "name",
+        title: t("module.column.name"),
+        cell: (row) => <span className="calamari-code">{row.id}</span>,
+        sort: (row) => row.id,
+      },
+      {
+        key: "state",
+        title: t("module.column.state"),
+        cell: (row) => <State row={row} />,
+        sort: (row) => `${row.enabled} ${row.always_on}`,
+      },
       {
         key: "purpose",
         title: t("module.column.purpose"),
@@ -27,7 +37,13 @@ export function ModulesTab({ fsid }: { fsid: string }) {
         sort: (row) => purposeOf(row.id),
         optional: true,
       },
-      { key: "options", title: t("module.column.options"), cell: (row) => <Options row={row} />, sort: (row) => row.options.length, end: true },
+      {
+        key: "options",
+        title: t("module.column.options"),
+        cell: (row) => <Options row={row} />,
+        sort: (row) => row.options.length,
+        end: true,
+      },
     ],
     [t, purposeOf],
   );
@@ -51,10 +67,29 @@ export function ModulesTab({ fsid }: { fsid: string }) {
 
 function State({ row: { enabled, always_on: always, can_run: can } }: { row: ModuleRow }) {
   const { t } = useTranslation("configuration");
-  if (can === false) return <StateMark tone={enabled ? "err" : "quiet"} icon={enabled ? "error" : "cancel"}>{t("module.state.broken")}</StateMark>;
-  if (always) return <StateMark tone="ok" icon="lock">{t("module.state.always")}</StateMark>;
-  if (enabled) return <StateMark tone="ok" icon="ok">{t("module.state.enabled")}</StateMark>;
-  return <StateMark tone="quiet" icon="cancel">{t("module.state.disabled")}</StateMark>;
+  if (can === false)
+    return (
+      <StateMark tone={enabled ? "err" : "quiet"} icon={enabled ? "error" : "cancel"}>
+        {t("module.state.broken")}
+      </StateMark>
+    );
+  if (always)
+    return (
+      <StateMark tone="ok" icon="lock">
+        {t("module.state.always")}
+      </StateMark>
+    );
+  if (enabled)
+    return (
+      <StateMark tone="ok" icon="ok">
+        {t("module.state.enabled")}
+      </StateMark>
+    );
+  return (
+    <StateMark tone="quiet" icon="cancel">
+      {t("module.state.disabled")}
+    </StateMark>
+  );
 }
 
 /** They are options like all others: the first tab shows and sets them. */
@@ -63,8 +98,14 @@ function Options({ row: { id, options } }: { row: ModuleRow }) {
   if (options.length === 0) return null;
   const set = options.filter((option) => option.is_set).length;
   return (
-    <PageLink page="configuration" search={{ find: `mgr/${id}/`, level: "dev" }} className={`calamari-link ${classes.line}`}>
-      {set > 0 ? t("module.optionsSet", { count: options.length, set }) : t("module.options", { count: options.length })}
+    <PageLink
+      page="configuration"
+      search={{ find: `mgr/${id}/`, level: "dev" }}
+      className={`calamari-link ${classes.line}`}
+    >
+      {set > 0
+        ? t("module.optionsSet", { count: options.length, set })
+        : t("module.options", { count: options.length })}
       <span className="calamari-hidden">{t("module.ofModule", { name: id })}</span>
     </PageLink>
   );

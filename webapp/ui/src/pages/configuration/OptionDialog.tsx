@@ -48,7 +48,10 @@ function Option({ fsid, rows, onClose }: { fsid: string; rows: OptionRow[]; onCl
         facts={[
           { label: t("option.column.default"), value: row.secret ? null : <Code>{row.default}</Code> },
           { label: t("option.values"), value: row.enum_values.length ? row.enum_values.join(", ") : range },
-          { label: t("option.column.effect"), value: row.needs_restart === null ? null : t(row.needs_restart ? "option.restart" : "option.atOnce") },
+          {
+            label: t("option.column.effect"),
+            value: row.needs_restart === null ? null : t(row.needs_restart ? "option.restart" : "option.atOnce"),
+          },
           { label: t("option.column.level"), value: levelText(row, t) },
           { label: t("option.column.services"), value: row.services.join(", ") },
           {
@@ -56,7 +59,12 @@ function Option({ fsid, rows, onClose }: { fsid: string; rows: OptionRow[]; onCl
             value: row.see_also.length > 0 && (
               <Group gap="xs">
                 {row.see_also.map((other) => (
-                  <button key={other} type="button" className="calamari-linkbutton" onClick={() => setUrl({ option: other })}>
+                  <button
+                    key={other}
+                    type="button"
+                    className="calamari-linkbutton"
+                    onClick={() => setUrl({ option: other })}
+                  >
                     {other}
                   </button>
                 ))}
@@ -72,7 +80,12 @@ function Option({ fsid, rows, onClose }: { fsid: string; rows: OptionRow[]; onCl
           columns={[
             { key: "who", title: t("option.column.who"), cell: whoOf },
             { key: "value", title: t("option.column.value"), cell: (one) => <Value row={one} t={t} /> },
-            { key: "source", title: t("option.column.source"), cell: (one) => <Source row={one} t={t} />, optional: true },
+            {
+              key: "source",
+              title: t("option.column.source"),
+              cell: (one) => <Source row={one} t={t} />,
+              optional: true,
+            },
           ]}
           rows={stored}
           rowKey={(one) => one.id}

@@ -80,16 +80,24 @@ export function OptionsTab({ fsid }: { fsid: string }) {
                   aria-label={t("option.show")}
                   value={show}
                   onChange={(value) => set({ show: value as typeof show })}
-                  data={(["all", "set", "daemon"] as const).map((value) => ({ value, label: t(`option.showing.${value}`) }))}
+                  data={(["all", "set", "daemon"] as const).map((value) => ({
+                    value,
+                    label: t(`option.showing.${value}`),
+                  }))}
                 />
-                {show === "daemon" && <DaemonInput fsid={fsid} daemon={daemon} onDaemon={(name) => set({ daemon: name })} />}
+                {show === "daemon" && (
+                  <DaemonInput fsid={fsid} daemon={daemon} onDaemon={(name) => set({ daemon: name })} />
+                )}
                 {show === "all" && (
                   <NativeSelect
                     size="xs"
                     aria-label={t("option.level")}
                     value={level}
                     onChange={(event) => set({ level: event.currentTarget.value as typeof level })}
-                    data={(["basic", "advanced", "dev"] as const).map((value) => ({ value, label: t(`option.upTo.${value}`) }))}
+                    data={(["basic", "advanced", "dev"] as const).map((value) => ({
+                      value,
+                      label: t(`option.upTo.${value}`),
+                    }))}
                   />
                 )}
                 <NativeSelect
@@ -97,7 +105,10 @@ export function OptionsTab({ fsid }: { fsid: string }) {
                   aria-label={t("option.service")}
                   value={service}
                   onChange={(event) => set({ service: event.currentTarget.value })}
-                  data={[{ value: "", label: t("option.anyService") }, ...SERVICES.map((value) => ({ value, label: value }))]}
+                  data={[
+                    { value: "", label: t("option.anyService") },
+                    ...SERVICES.map((value) => ({ value, label: value })),
+                  ]}
                 />
               </>
             }

@@ -13,7 +13,12 @@ export function optionColumns(t: T, onOpen: (row: OptionRow) => void): Column<Op
       key: "name",
       title: t("option.column.name"),
       cell: (row) => (
-        <button type="button" className={`calamari-linkbutton ${classes.name}`} title={row.description || undefined} onClick={() => onOpen(row)}>
+        <button
+          type="button"
+          className={`calamari-linkbutton ${classes.name}`}
+          title={row.description || undefined}
+          onClick={() => onOpen(row)}
+        >
           {row.name}
         </button>
       ),
@@ -22,12 +27,19 @@ export function optionColumns(t: T, onOpen: (row: OptionRow) => void): Column<Op
     { key: "value", title: t("option.column.value"), cell: (row) => <Value row={row} t={t} /> },
     { key: "source", title: t("option.column.source"), cell: (row) => <Source row={row} t={t} />, field: "source" },
     { key: "who", title: t("option.column.who"), cell: whoOf, optional: true },
-    { key: "default", title: t("option.column.default"), cell: (row) => <Code>{row.secret ? null : row.default}</Code>, optional: true },
+    {
+      key: "default",
+      title: t("option.column.default"),
+      cell: (row) => <Code>{row.secret ? null : row.default}</Code>,
+      optional: true,
+    },
     {
       key: "effect",
       title: t("option.column.effect"),
       cell: (row) =>
-        row.needs_restart === null ? null : <span className={classes.line}>{t(row.needs_restart ? "option.restart" : "option.atOnce")}</span>,
+        row.needs_restart === null ? null : (
+          <span className={classes.line}>{t(row.needs_restart ? "option.restart" : "option.atOnce")}</span>
+        ),
       optional: true,
     },
     { key: "services", title: t("option.column.services"), cell: (row) => row.services.join(", "), extra: true },

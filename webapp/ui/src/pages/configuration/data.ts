@@ -19,8 +19,7 @@ export const configurationQueries = {
       query: { all: true, name },
       key: [...keys.resource(fsid, "config_option"), "one", name],
     }),
-  flags: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/flag", { params: { fsid }, key: keys.resource(fsid, "flag") }),
+  flags: (fsid: string) => read("/api/v2/cluster/{fsid}/flag", { params: { fsid }, key: keys.resource(fsid, "flag") }),
   classes: (fsid: string) =>
     read("/api/v2/cluster/{fsid}/device_class", { params: { fsid }, key: keys.resource(fsid, "device_class") }),
   nodes: (fsid: string) =>

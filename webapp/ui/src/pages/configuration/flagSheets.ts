@@ -5,7 +5,16 @@ import { useTranslation } from "react-i18next";
 import { api } from "@/api/client";
 import { queries } from "@/api/queries";
 import type { FlagRow } from "@/api/types";
-import { type Check, closeSheet, type Focus, type FormField, type FormValues, openForm, openSheet, type Parsed } from "@/components/sheets";
+import {
+  type Check,
+  closeSheet,
+  type Focus,
+  type FormField,
+  type FormValues,
+  openForm,
+  openSheet,
+  type Parsed,
+} from "@/components/sheets";
 import { useFormat } from "@/format/useFormat";
 import { flagId, type Place, SAME_END, setFlag, termsAgain, termsOf, unsetFlag } from "@/api/configuration";
 import { configurationQueries } from "./data";
@@ -49,7 +58,12 @@ export function useFlagSheets(fsid: string) {
         action: (parsed) => setFlag(fsid, place, termsOf(parsed, known)),
         headline: () => t("flag.setHeadline", { flag: wordsOf(place, t) }),
         undo: () =>
-          known ? asItWas(known) : { headline: t("flag.unsetHeadline", { flag: wordsOf(place, t) }), action: unsetFlag(fsid, { ...place, id: flag }) },
+          known
+            ? asItWas(known)
+            : {
+                headline: t("flag.unsetHeadline", { flag: wordsOf(place, t) }),
+                action: unsetFlag(fsid, { ...place, id: flag }),
+              },
         alternatives:
           forPart && !known
             ? [
@@ -84,23 +98,38 @@ export function useFlagSheets(fsid: string) {
             name: "flag",
             label: t("flag.column.flag"),
             kind: "select",
-            options: PART_FLAGS.map((flag) => ({ value: flag, label: t("flag.option", { flag, short: t(`flag.short.${flag}`) }) })),
+            options: PART_FLAGS.map((flag) => ({
+              value: flag,
+              label: t("flag.option", { flag, short: t(`flag.short.${flag}`) }),
+            })),
           },
           {
             name: "scope",
             label: t("flag.of"),
             kind: "select",
-            options: (["host", "osd", "class", "bucket"] as const).map((scope) => ({ value: scope, label: t(`flag.scope.${scope}`) })),
+            options: (["host", "osd", "class", "bucket"] as const).map((scope) => ({
+              value: scope,
+              label: t(`flag.scope.${scope}`),
+            })),
           },
           ...(["host", "osd", "class", "bucket"] as const).map((scope) => targetField(scope, targets[scope], t)),
           ...terms().fields,
         ],
-        initial: { flag: given.flag ?? "noout", scope: given.scope ?? "host", target: given.target ?? "", reason: "", expires_in: "" },
+        initial: {
+          flag: given.flag ?? "noout",
+          scope: given.scope ?? "host",
+          target: given.target ?? "",
+          reason: "",
+          expires_in: "",
+        },
         action: (parsed) => setFlag(fsid, placeOf(parsed), termsOf(parsed)),
         headline: (parsed) => t("flag.setHeadline", { flag: words(parsed) }),
         undo: (parsed) => {
           const place = placeOf(parsed);
-          return { headline: t("flag.unsetHeadline", { flag: words(parsed) }), action: unsetFlag(fsid, { ...place, id: flagId(place) }) };
+          return {
+            headline: t("flag.unsetHeadline", { flag: words(parsed) }),
+            action: unsetFlag(fsid, { ...place, id: flagId(place) }),
+          };
         },
         returnTo,
       });
@@ -154,7 +183,11 @@ function termFields(t: T, same: NonNullable<FormField["options"]>): FormField[] 
       label: t("flag.expires"),
       help: t("flag.expiresHelp"),
       kind: "select",
-      options: [...same, { value: "", label: t("flag.never") }, ...TIMES.map((seconds) => ({ value: String(seconds), label: timeText(seconds, t) }))],
+      options: [
+        ...same,
+        { value: "", label: t("flag.never") },
+        ...TIMES.map((seconds) => ({ value: String(seconds), label: timeText(seconds, t) })),
+      ],
     },
   ];
 }
@@ -197,11 +230,13 @@ async function targetsOf(client: QueryClient, fsid: string): Promise<Record<Excl
 
 /** Safety checks for a flag, given the cluster's current state. */
 function checksOf(fsid: string, flag: Flag, t: T) {
-  if (flag === "pause") return async (): Promise<Check[]> => [{ key: "pause", tone: "err", text: t("flag.check.pause") }];
+  if (flag === "pause")
+    return async (): Promise<Check[]> => [{ key: "pause", tone: "err", text: t("flag.check.pause") }];
   if (!HOLDING.has(flag)) return undefined;
   return async (signal: AbortSignal): Promise<Check[]> => {
     const { data } = await api.GET("/api/v2/cluster/{fsid}/status", { params: { path: { fsid } }, signal });
-    const states = (data?.pgmap as { pgs_by_state?: { state_name: string; count: number }[] } | undefined)?.pgs_by_state;
+    const states = (data?.pgmap as { pgs_by_state?: { state_name: string; count: number }[] } | undefined)
+      ?.pgs_by_state;
     if (!states) return [{ key: "pgs", tone: "warn", text: t("flag.check.unknown") }];
     const unwell = states
       .filter(({ state_name: name }) => /degraded|undersized|backfill|recover|misplaced|down|incomplete/.test(name))

@@ -1,7 +1,17 @@
 /** What an operator may set for the whole cluster, the gravest first. */
 export const CLUSTER_FLAGS = [
-  "pause", "noup", "nodown", "noin", "noout", "nobackfill", "norebalance", "norecover",
-  "noscrub", "nodeep-scrub", "nosnaptrim", "notieragent",
+  "pause",
+  "noup",
+  "nodown",
+  "noin",
+  "noout",
+  "nobackfill",
+  "norebalance",
+  "norecover",
+  "noscrub",
+  "nodeep-scrub",
+  "nosnaptrim",
+  "notieragent",
 ] as const;
 export type Flag = (typeof CLUSTER_FLAGS)[number];
 
@@ -9,7 +19,14 @@ export type Flag = (typeof CLUSTER_FLAGS)[number];
 export const PART_FLAGS = ["noout", "noin", "noup", "nodown"] as const;
 
 /** Flags that block recovery or backfill. */
-export const HOLDING: ReadonlySet<string> = new Set(["noout", "noin", "noup", "nobackfill", "norebalance", "norecover"]);
+export const HOLDING: ReadonlySet<string> = new Set([
+  "noout",
+  "noin",
+  "noup",
+  "nobackfill",
+  "norebalance",
+  "norecover",
+]);
 
 export function isFlag(name: string): name is Flag {
   return (CLUSTER_FLAGS as readonly string[]).includes(name);

@@ -21,7 +21,11 @@ export function useModuleSheets(fsid: string) {
     const lossOf = (name: string): Check => {
       if (ORCHESTRATORS.has(name)) return { key: "loss", tone: "err", text: t("module.check.keeper", { name }) };
       const purpose = purposeOf(name);
-      return { key: "loss", tone: "warn", text: purpose ? t("module.check.loss", { purpose }) : t("module.check.unknown") };
+      return {
+        key: "loss",
+        tone: "warn",
+        text: purpose ? t("module.check.loss", { purpose }) : t("module.check.unknown"),
+      };
     };
 
     const ask = ({ id: name, enabled }: ModuleRow, returnTo: Focus) => {

@@ -42,7 +42,13 @@ export function useOptionSheets(fsid: string) {
         undo: ({ who: whom }) => {
           // The previous value is unknown, so there is no undo.
           if (!places) return undefined;
-          return undoOf(fsid, name, String(whom), places.find((one) => whoOf(one) === whom), t);
+          return undoOf(
+            fsid,
+            name,
+            String(whom),
+            places.find((one) => whoOf(one) === whom),
+            t,
+          );
         },
         returnTo,
       });
@@ -61,7 +67,10 @@ export function useOptionSheets(fsid: string) {
         undo:
           row.value === null
             ? undefined
-            : { headline: t("option.setHeadline", { name, who }), action: setOption(fsid, { who, name, value: row.value }) },
+            : {
+                headline: t("option.setHeadline", { name, who }),
+                action: setOption(fsid, { who, name, value: row.value }),
+              },
         returnTo,
       });
     };
@@ -79,8 +88,19 @@ export function useOptionSheets(fsid: string) {
         },
         ...(stored
           ? [
-              { key: "other", label: t("option.setElsewhere"), icon: "plus" as const, run: (from: Focus) => void set(row, "", from) },
-              { key: "remove", label: t("option.remove"), icon: "trash" as const, danger: true, run: (from: Focus) => remove(row, from) },
+              {
+                key: "other",
+                label: t("option.setElsewhere"),
+                icon: "plus" as const,
+                run: (from: Focus) => void set(row, "", from),
+              },
+              {
+                key: "remove",
+                label: t("option.remove"),
+                icon: "trash" as const,
+                danger: true,
+                run: (from: Focus) => remove(row, from),
+              },
             ]
           : []),
       ];
@@ -110,10 +130,14 @@ async function classesOf(client: QueryClient, fsid: string): Promise<string[]> {
 }
 
 function undoOf(fsid: string, name: string, who: string, before: OptionRow | undefined, t: T) {
-  if (!before) return { headline: t("option.removeHeadline", { name, who }), action: removeOption(fsid, { who, name }) };
+  if (!before)
+    return { headline: t("option.removeHeadline", { name, who }), action: removeOption(fsid, { who, name }) };
   // A secret is never shown to us, so it cannot be put back.
   if (before.value === null) return undefined;
-  return { headline: t("option.setHeadline", { name, who }), action: setOption(fsid, { who, name, value: before.value }) };
+  return {
+    headline: t("option.setHeadline", { name, who }),
+    action: setOption(fsid, { who, name, value: before.value }),
+  };
 }
 
 /** Options of one kind of daemon are mostly set for all of that kind. */
@@ -131,9 +155,14 @@ function shownValue({ value, type }: OptionRow): string {
 }
 
 function valueField(row: OptionRow, t: T): FormField {
-  const common = { name: "value", label: t("option.value"), help: [rangeText(row, t), defaultText(row, t)].filter(Boolean).join(" ") };
+  const common = {
+    name: "value",
+    label: t("option.value"),
+    help: [rangeText(row, t), defaultText(row, t)].filter(Boolean).join(" "),
+  };
   const choices = row.type === "bool" ? ["true", "false"] : row.enum_values;
-  if (choices.length > 0) return { ...common, kind: "select", options: choices.map((value) => ({ value, label: value })) };
+  if (choices.length > 0)
+    return { ...common, kind: "select", options: choices.map((value) => ({ value, label: value })) };
   // An empty text is a value, too.
   return { ...common, whenEmpty: "" };
 }

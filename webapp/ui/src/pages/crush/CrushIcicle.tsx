@@ -33,7 +33,10 @@ export function CrushIcicle({ tree, rows, top, onTop }: Props) {
   const theme = useMapTheme();
   const [size, setSize] = useState<Size | null>(null);
   const known = useMemo(() => new Map(rows.map((row) => [String(row.id), row])), [rows]);
-  const layout = useMemo(() => size && icicleLayout(weightTree(tree, top), size.width - 16, size.height - 16), [tree, top, size]);
+  const layout = useMemo(
+    () => size && icicleLayout(weightTree(tree, top), size.width - 16, size.height - 16),
+    [tree, top, size],
+  );
 
   const look = useMemo<Look | null>(() => {
     if (!layout) return null;

@@ -56,8 +56,19 @@ function Rules({ fsid }: { fsid: string }) {
       { key: "id", title: t("column.id"), cell: (rule) => rule.id, sort: (rule) => rule.id, end: true },
       { key: "name", title: t("column.name"), cell: (rule) => rule.name, sort: (rule) => rule.name },
       { key: "type", title: t("column.type"), cell: (rule) => rule.type, sort: (rule) => rule.type },
-      { key: "osds", title: t("column.osds"), cell: (rule) => rule.osd_count, sort: (rule) => rule.osd_count, end: true },
-      { key: "steps", title: t("column.steps"), cell: (rule) => <span className="calamari-code">{steps(rule)}</span>, sort: steps },
+      {
+        key: "osds",
+        title: t("column.osds"),
+        cell: (rule) => rule.osd_count,
+        sort: (rule) => rule.osd_count,
+        end: true,
+      },
+      {
+        key: "steps",
+        title: t("column.steps"),
+        cell: (rule) => <span className="calamari-code">{steps(rule)}</span>,
+        sort: steps,
+      },
     ];
   }, [t]);
   const actions = (rule: RuleRow): RowAction[] => [
@@ -106,12 +117,8 @@ function Tunables({ fsid }: { fsid: string }) {
           canWrite &&
           now && (
             <>
-              <CardButton run={(from) => sheets.profile(from)}>
-                {t("tunable.profile")}
-              </CardButton>
-              <CardButton run={(from) => sheets.values(now, from)}>
-                {t("tunable.values")}
-              </CardButton>
+              <CardButton run={(from) => sheets.profile(from)}>{t("tunable.profile")}</CardButton>
+              <CardButton run={(from) => sheets.values(now, from)}>{t("tunable.values")}</CardButton>
             </>
           )
         }

@@ -48,17 +48,48 @@ function CrushTable({ fsid, nodes }: { fsid: string; nodes: CrushBucket[] }) {
       {
         key: "name",
         title: t("column.name"),
-        cell: (row) => (row.id < 0 ? row.name : <PageLink page="osds" id={row.id}>{row.name}</PageLink>),
+        cell: (row) =>
+          row.id < 0 ? (
+            row.name
+          ) : (
+            <PageLink page="osds" id={row.id}>
+              {row.name}
+            </PageLink>
+          ),
         sort: (row) => row.name,
       },
       { key: "type", title: t("column.type"), cell: (row) => row.type, sort: (row) => row.type },
-      { key: "weight", title: t("column.weight"), cell: (row) => format.number(row.weight), sort: (row) => row.weight, end: true },
-      { key: "osds", title: t("column.osds"), cell: (row) => format.number(row.osds), sort: (row) => row.osds, end: true, optional: true },
-      { key: "size", title: t("column.size"), cell: (row) => row.size !== null && format.bytes(row.size), sort: (row) => row.size ?? -1, end: true, optional: true },
+      {
+        key: "weight",
+        title: t("column.weight"),
+        cell: (row) => format.number(row.weight),
+        sort: (row) => row.weight,
+        end: true,
+      },
+      {
+        key: "osds",
+        title: t("column.osds"),
+        cell: (row) => format.number(row.osds),
+        sort: (row) => row.osds,
+        end: true,
+        optional: true,
+      },
+      {
+        key: "size",
+        title: t("column.size"),
+        cell: (row) => row.size !== null && format.bytes(row.size),
+        sort: (row) => row.size ?? -1,
+        end: true,
+        optional: true,
+      },
       {
         key: "used",
         title: t("column.used"),
-        cell: (row) => row.size !== null && row.size > 0 && <Meter ratio={(row.used ?? 0) / row.size} label={format.percent((row.used ?? 0) / row.size)} />,
+        cell: (row) =>
+          row.size !== null &&
+          row.size > 0 && (
+            <Meter ratio={(row.used ?? 0) / row.size} label={format.percent((row.used ?? 0) / row.size)} />
+          ),
         sort: (row) => (row.size ? (row.used ?? 0) / row.size : -1),
         optional: true,
       },
@@ -75,7 +106,10 @@ function CrushTable({ fsid, nodes }: { fsid: string; nodes: CrushBucket[] }) {
     [fold, set],
   );
   /** Those right above the OSDs: what is left is short also in a big cluster. */
-  const hosts = useMemo(() => rows.filter((row, at) => row.id < 0 && (rows[at + 1]?.id ?? -1) >= 0).map(({ id }) => String(id)), [rows]);
+  const hosts = useMemo(
+    () => rows.filter((row, at) => row.id < 0 && (rows[at + 1]?.id ?? -1) >= 0).map(({ id }) => String(id)),
+    [rows],
+  );
   const names = types?.filter(({ id }) => id > 0).map(({ name }) => name) ?? [];
   return (
     <div className="calamari-stack">
@@ -108,10 +142,31 @@ function CrushTable({ fsid, nodes }: { fsid: string; nodes: CrushBucket[] }) {
                   ? [{ key: "move", label: t("move.button"), run: (from) => sheets.moveOsd(row, tree, from) }]
                   : [
                       { key: "move", label: t("move.button"), run: (from) => sheets.move(row, tree, from) },
-                      ...(row.osds ? [{ key: "reweight", label: t("reweight.button"), run: (from: HTMLElement | null) => sheets.reweight(row, tree, from) }] : []),
-                      { key: "rename", label: t("rename.button"), icon: "edit" as const, run: (from: HTMLElement | null) => sheets.rename(row, from) },
+                      ...(row.osds
+                        ? [
+                            {
+                              key: "reweight",
+                              label: t("reweight.button"),
+                              run: (from: HTMLElement | null) => sheets.reweight(row, tree, from),
+                            },
+                          ]
+                        : []),
+                      {
+                        key: "rename",
+                        label: t("rename.button"),
+                        icon: "edit" as const,
+                        run: (from: HTMLElement | null) => sheets.rename(row, from),
+                      },
                       ...(tree.buckets.get(row.id)?.items.length === 0
-                        ? [{ key: "remove", label: t("remove.button"), icon: "trash" as const, danger: true, run: (from: HTMLElement | null) => sheets.remove(row, from) }]
+                        ? [
+                            {
+                              key: "remove",
+                              label: t("remove.button"),
+                              icon: "trash" as const,
+                              danger: true,
+                              run: (from: HTMLElement | null) => sheets.remove(row, from),
+                            },
+                          ]
                         : []),
                     ]
             : undefined

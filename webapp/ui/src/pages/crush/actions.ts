@@ -8,7 +8,11 @@ export function moveOsd(fsid: string, osd: number, target: CrushBucket): Action 
 }
 
 /** An empty bucket, in another or as a root of its own. */
-export function createBucket(fsid: string, { name, type }: { name: string; type: string }, parent: CrushBucket | undefined): Action {
+export function createBucket(
+  fsid: string,
+  { name, type }: { name: string; type: string },
+  parent: CrushBucket | undefined,
+): Action {
   return action("post", "/api/v2/cluster/{fsid}/crush_node", {
     params: { fsid },
     body: { name, bucket_type: type, items: [], ...(parent ? { parent: parent.id } : {}) },

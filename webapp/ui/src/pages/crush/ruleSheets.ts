@@ -32,8 +32,8 @@ export function readSteps(text: string): Step[] {
     .map((line) => line.trim().split(/\s+/))
     .filter(([op]) => op)
     .map(([word, ...rest]) => {
-// The server refuses a word that is no operation, and says which ones are.
-const op = word as Step["op"];
+      // The server refuses a word that is no operation, and says which ones are.
+      const op = word as Step["op"];
       if (op === "take") return { op, item_name: rest.join(" ") };
       const [num, type] = rest;
       return { op, ...(num === undefined ? {} : { num: Number(num) }), ...(type === undefined ? {} : { type }) };
@@ -55,10 +55,7 @@ export function useRuleSheets(fsid: string) {
     const edit = (rule: RuleRow, { name, steps }: Parsed): Action => {
       const renamed = name === undefined ? {} : { name: String(name) };
       const stepped = steps === undefined ? {} : { steps: readSteps(String(steps)) };
-      return action("patch", path, {
-        params: { fsid, id: rule.id },
-        body: { ...renamed, ...stepped },
-      });
+      return action("patch", path, { params: { fsid, id: rule.id }, body: { ...renamed, ...stepped } });
     };
     return {
       create: ({ roots, types, classes }: Choices, returnTo: Focus) =>
@@ -76,9 +73,14 @@ export function useRuleSheets(fsid: string) {
               options: [{ value: "", label: t("rule.anyClass") }, ...same(classes)],
             },
           ],
-          initial: { name: "", root: roots[0] ?? "", failure_domain: types.includes("host") ? "host" : (types[0] ?? ""), device_class: "" },
+          initial: {
+            name: "",
+            root: roots[0] ?? "",
+            failure_domain: types.includes("host") ? "host" : (types[0] ?? ""),
+            device_class: "",
+          },
           action: (body) => create(fsid, "crush_rule", body),
-headline: ({ name }) => t("rule.createHeadline", { name: String(name) }),
+          headline: ({ name }) => t("rule.createHeadline", { name: String(name) }),
           returnTo,
         }),
       edit: (rule: RuleRow, returnTo: Focus) =>
@@ -113,13 +115,23 @@ headline: ({ name }) => t("rule.createHeadline", { name: String(name) }),
 type Tunables = BodyOf<"/api/v2/cluster/{fsid}/crush_tunables", "patch">;
 
 const PROFILES = ["optimal", "default", "jewel", "hammer", "firefly", "bobtail", "argonaut", "legacy"];
-const VALUES = ["choose_local_tries", "choose_local_fallback_tries", "choose_total_tries", "chooseleaf_descend_once", "chooseleaf_vary_r", "chooseleaf_stable", "straw_calc_version", "allowed_bucket_algs"] as const;
+const VALUES = [
+  "choose_local_tries",
+  "choose_local_fallback_tries",
+  "choose_total_tries",
+  "chooseleaf_descend_once",
+  "chooseleaf_vary_r",
+  "chooseleaf_stable",
+  "straw_calc_version",
+  "allowed_bucket_algs",
+] as const;
 
 /** Every change of the tunables moves data. */
 export function useTunableSheets(fsid: string) {
   const { t } = useTranslation("crush");
   return useMemo(() => {
-    const change = (body: Tunables) => action("patch", "/api/v2/cluster/{fsid}/crush_tunables", { params: { fsid }, body: body });
+    const change = (body: Tunables) =>
+      action("patch", "/api/v2/cluster/{fsid}/crush_tunables", { params: { fsid }, body: body });
     return {
       profile: (returnTo: Focus) =>
         openForm<Tunables>({

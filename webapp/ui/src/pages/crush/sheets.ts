@@ -10,9 +10,10 @@ import { commonWeight, type TreeRow } from "./data";
 export function useCrushSheets(fsid: string) {
   const { t } = useTranslation("crush");
   return useMemo(() => {
-    
     const moveInto = (row: TreeRow, target: CrushBucket | undefined) =>
-      command(fsid, "crush_node", row.id, "move", { to: { type: target?.bucket_type ?? "", name: target?.name ?? "" } });
+      command(fsid, "crush_node", row.id, "move", {
+        to: { type: target?.bucket_type ?? "", name: target?.name ?? "" },
+      });
     const reweighted = (row: TreeRow, weight: number) => command(fsid, "crush_node", row.id, "reweight", { weight });
     const renamed = (row: TreeRow, name: string) => command(fsid, "crush_node", row.id, "rename", { name });
     /** The form field for a row's new parent; it starts with the current one. */
@@ -22,7 +23,10 @@ export function useCrushSheets(fsid: string) {
           name: "to",
           label: t("move.to"),
           kind: "select" as const,
-          options: targets.map(({ id, name, bucket_type: type }) => ({ value: String(id), label: t("typed", { type, name }) })),
+          options: targets.map(({ id, name, bucket_type: type }) => ({
+            value: String(id),
+            label: t("typed", { type, name }),
+          })),
         },
       ],
       initial: { to: String(tree.parents.get(row.id) ?? targets[0]?.id ?? "") },
@@ -59,7 +63,9 @@ export function useCrushSheets(fsid: string) {
           headline: () => t("move.headline", { name: row.name }),
           undo: () => {
             const former = tree.buckets.get(tree.parents.get(row.id) ?? 0);
-            return former && { headline: t("move.undoHeadline", { name: row.name }), action: moveOsd(fsid, row.id, former) };
+            return (
+              former && { headline: t("move.undoHeadline", { name: row.name }), action: moveOsd(fsid, row.id, former) }
+            );
           },
           moves: fsid,
           typed: row.name,
@@ -71,13 +77,17 @@ export function useCrushSheets(fsid: string) {
           title: t("reweight.title", { name: row.name }),
           text: t("reweight.text"),
           button: t("reweight.button"),
-          fields: [{ name: "weight", label: t("reweight.weight"), help: t("reweight.help"), kind: "number", required: true }],
+          fields: [
+            { name: "weight", label: t("reweight.weight"), help: t("reweight.help"), kind: "number", required: true },
+          ],
           initial: { weight: row.osds ? String(Number((row.weight / row.osds).toFixed(5))) : "" },
           action: ({ weight }) => reweighted(row, weight),
           headline: () => t("reweight.headline", { name: row.name }),
           undo: () => {
             const former = commonWeight(tree, row.id);
-            return former === null ? undefined : { headline: t("reweight.undoHeadline", { name: row.name }), action: reweighted(row, former) };
+            return former === null
+              ? undefined
+              : { headline: t("reweight.undoHeadline", { name: row.name }), action: reweighted(row, former) };
           },
           moves: fsid,
           typed: row.name,
@@ -92,7 +102,10 @@ export function useCrushSheets(fsid: string) {
           edits: true,
           action: ({ name }) => renamed(row, String(name)),
           headline: () => t("rename.headline", { name: row.name }),
-          undo: ({ name }) => ({ headline: t("rename.headline", { name: String(name) }), action: renamed(row, row.name) }),
+          undo: ({ name }) => ({
+            headline: t("rename.headline", { name: String(name) }),
+            action: renamed(row, row.name),
+          }),
           returnTo,
         }),
       create: (tree: CrushTree, types: string[], returnTo: Focus) =>
@@ -101,12 +114,20 @@ export function useCrushSheets(fsid: string) {
           button: t("create.button"),
           fields: [
             { name: "name", label: t("column.name"), required: true },
-            { name: "bucket_type", label: t("column.type"), kind: "select", options: types.map((value) => ({ value, label: value })) },
+            {
+              name: "bucket_type",
+              label: t("column.type"),
+              kind: "select",
+              options: types.map((value) => ({ value, label: value })),
+            },
             {
               name: "parent",
               label: t("create.parent"),
               kind: "select",
-              options: [{ value: "", label: t("create.root") }, ...[...tree.buckets.values()].map(({ id, name }) => ({ value: String(id), label: name }))],
+              options: [
+                { value: "", label: t("create.root") },
+                ...[...tree.buckets.values()].map(({ id, name }) => ({ value: String(id), label: name })),
+              ],
             },
           ],
           initial: { name: "", bucket_type: types[0] ?? "", parent: "" },

@@ -22,11 +22,38 @@ export default function DeclaredPage() {
   const mayWrite = useCanWrite("orchestrator", "create");
   const columns = useMemo<Column<Declared>[]>(
     () => [
-      { key: "name", title: t("name"), cell: ({ id }) => <PageLink page="declared" id={id}>{id}</PageLink>, sort: ({ id }) => id },
-      { key: "state", title: t("state"), cell: ({ state }) => <DeclaredMark state={state} />, sort: ({ state }) => state },
-      { key: "plan", title: t("plan.title"), cell: ({ plan }) => (plan.length ? t("plan.done", { done: plan.filter(({ done }) => done).length, all: plan.length }) : t("plan.empty")) },
+      {
+        key: "name",
+        title: t("name"),
+        cell: ({ id }) => (
+          <PageLink page="declared" id={id}>
+            {id}
+          </PageLink>
+        ),
+        sort: ({ id }) => id,
+      },
+      {
+        key: "state",
+        title: t("state"),
+        cell: ({ state }) => <DeclaredMark state={state} />,
+        sort: ({ state }) => state,
+      },
+      {
+        key: "plan",
+        title: t("plan.title"),
+        cell: ({ plan }) =>
+          plan.length
+            ? t("plan.done", { done: plan.filter(({ done }) => done).length, all: plan.length })
+            : t("plan.empty"),
+      },
       { key: "drift", title: t("drift"), cell: ({ drift }) => drift.length, optional: true },
-      { key: "changed", title: t("document"), cell: (row) => t("history.line", { version: row.version, user: row.changed_by, time: format.full(row.changed_at) }), optional: true },
+      {
+        key: "changed",
+        title: t("document"),
+        cell: (row) =>
+          t("history.line", { version: row.version, user: row.changed_by, time: format.full(row.changed_at) }),
+        optional: true,
+      },
     ],
     [t, format],
   );
@@ -43,7 +70,17 @@ export default function DeclaredPage() {
   return (
     <Page page="declared" lead={t("lead")} actions={actions}>
       <Card title={t("title")} titleHidden query={query} lines={3}>
-        {(rows) => <DataTable main="declared" caption={t("title")} columns={columns} rows={rows} rowKey={({ id }) => id} rowName={({ id }) => id} empty={t("empty")} />}
+        {(rows) => (
+          <DataTable
+            main="declared"
+            caption={t("title")}
+            columns={columns}
+            rows={rows}
+            rowKey={({ id }) => id}
+            rowName={({ id }) => id}
+            empty={t("empty")}
+          />
+        )}
       </Card>
     </Page>
   );

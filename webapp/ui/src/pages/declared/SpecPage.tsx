@@ -23,9 +23,19 @@ export default function SpecPage() {
   const query = useQuery(declared.all());
   const found = query.data?.data.find(({ id }) => id === name);
   const mayWrite = useCanWrite("orchestrator", "update") && found?.state !== "Deleting";
-  const lead = found && holds(found, "Connected") && <PageLink page="overview" fsid={found.fsid}>{t("open")}</PageLink>;
+  const lead = found && holds(found, "Connected") && (
+    <PageLink page="overview" fsid={found.fsid}>
+      {t("open")}
+    </PageLink>
+  );
   return (
-    <Page page="declared" object={name} lead={lead} summary={found && <DeclaredMark state={found.state} />} actions={found && mayWrite && <Actions row={found} />}>
+    <Page
+      page="declared"
+      object={name}
+      lead={lead}
+      summary={found && <DeclaredMark state={found.state} />}
+      actions={found && mayWrite && <Actions row={found} />}
+    >
       <ObjectGate page="declared" name={name} query={query} found={found}>
         {(row) => (
           <div className="calamari-stack">
@@ -60,9 +70,21 @@ function Actions({ row }: { row: Declared }) {
   const { t } = useTranslation("declared");
   const mayDelete = useCanWrite("orchestrator", "delete") && !row.document.external;
   const verbs = holds(row, "Upgrading") ? (["pause", "resume", "stop"] as const) : [];
-  const more = verbs.map((verb): RowAction => ({ key: verb, label: t(`upgrade.${verb}`), icon: verb === "resume" ? "play" : "cancel", run: (to) => steer(row, verb, t, to) }));
+  const more = verbs.map((verb): RowAction => ({
+    key: verb,
+    label: t(`upgrade.${verb}`),
+    icon: verb === "resume" ? "play" : "cancel",
+    run: (to) => steer(row, verb, t, to),
+  }));
   more.push({ key: "release", label: t("release.button"), icon: "undo", run: (to) => end(row, "release", t, to) });
-  if (mayDelete) more.push({ key: "destroy", label: t("destroy.button"), icon: "trash", danger: true, run: (to) => end(row, "destroy", t, to) });
+  if (mayDelete)
+    more.push({
+      key: "destroy",
+      label: t("destroy.button"),
+      icon: "trash",
+      danger: true,
+      run: (to) => end(row, "destroy", t, to),
+    });
   return (
     <>
       <Button onClick={(event) => edit(row, t, event.currentTarget)}>{t("edit.button")}</Button>
@@ -80,7 +102,8 @@ function Conditions({ row }: { row: Declared }) {
       <ul className="calamari-plain">
         {shown.map((each) => (
           <li key={each.type}>
-            <ConditionMark type={each.type} holds={each.holds} /> {each.since && <span className="calamari-quiet">{t("since", { time: format.full(each.since) })}</span>}
+            <ConditionMark type={each.type} holds={each.holds} />{" "}
+            {each.since && <span className="calamari-quiet">{t("since", { time: format.full(each.since) })}</span>}
             {each.reason && <div>{each.reason}</div>}
           </li>
         ))}
@@ -94,7 +117,11 @@ function Plan({ steps }: { steps: Planned[] }) {
   const distinct = [...new Map(steps.map((step) => [step.headline, step])).values()];
   return (
     <Card title={t("plan.title")}>
-      <p className="calamari-quiet">{steps.length ? t("plan.done", { done: steps.filter(({ done }) => done).length, all: steps.length }) : t("plan.empty")}</p>
+      <p className="calamari-quiet">
+        {steps.length
+          ? t("plan.done", { done: steps.filter(({ done }) => done).length, all: steps.length })
+          : t("plan.empty")}
+      </p>
       <ol className="calamari-plain">
         {distinct.map((step) => (
           <li key={step.headline}>
@@ -127,7 +154,12 @@ function History({ row, mayWrite }: { row: Declared; mayWrite: boolean }) {
             <summary>{t("history.line", { version, user, time: format.full(at) })}</summary>
             <CodeBlock label={t("history.difference", { version })} text={difference} />
             {mayWrite && version !== row.version && (
-              <Button size="xs" my="xs" variant="default" onClick={(event) => revert(row, version, t, event.currentTarget)}>
+              <Button
+                size="xs"
+                my="xs"
+                variant="default"
+                onClick={(event) => revert(row, version, t, event.currentTarget)}
+              >
                 {t("history.back", { version })}
               </Button>
             )}

@@ -49,10 +49,15 @@ function Offers({ offered: { versions, available, hosts } }: { offered: Offered 
       {newer.length === 0 && unknown.length === 0 && <li>{t("versions.none")}</li>}
       {newer.map(({ version, offered, missing_on: missing, why }) => (
         <li key={version}>
-          <StateMark tone={available.includes(version) ? "ok" : "warn"} icon={available.includes(version) ? "ok" : "cancel"}>
+          <StateMark
+            tone={available.includes(version) ? "ok" : "warn"}
+            icon={available.includes(version) ? "ok" : "cancel"}
+          >
             {version}
           </StateMark>{" "}
-          {offered === false ? t("versions.missing", { hosts: missing.join(", ") }) : t(offered ? "versions.everywhere" : "versions.perhaps")}
+          {offered === false
+            ? t("versions.missing", { hosts: missing.join(", ") })
+            : t(offered ? "versions.everywhere" : "versions.perhaps")}
           {why && <div>{why}</div>}
         </li>
       ))}

@@ -9,6 +9,7 @@ export type Offered = Data<"/api/v2/orchestrator/{id}/versions">;
 export const declared = {
   all: () => read("/api/v2/cluster_spec", { key: keys.declared() }),
   /** It changes only with the version. */
-  history: ({ id, fsid, version }: Declared) => read("/api/v2/cluster_spec/{id}/history", { params: { id }, key: ["history", fsid, version] }),
+  history: ({ id, fsid, version }: Declared) =>
+    read("/api/v2/cluster_spec/{id}/history", { params: { id }, key: ["history", fsid, version] }),
   versions: (id: string) => read("/api/v2/orchestrator/{id}/versions", { params: { id }, key: ["ceph versions", id] }),
 };

@@ -27,5 +27,9 @@ export function ConditionMark({ type, holds }: { type: Type; holds: boolean | nu
 }
 
 export function DeclaredMark({ state }: { state: string }) {
-  return state === "NotReady" ? <ConditionMark type="Ready" holds={false} /> : <ConditionMark type={state as Type} holds />;
+  return state === "NotReady" ? (
+    <ConditionMark type="Ready" holds={false} />
+  ) : (
+    <ConditionMark type={state as Type} holds />
+  );
 }

@@ -42,15 +42,27 @@ export function draftChecks({ plan, removes, notes }: Pick<Draft, "plan" | "remo
   const risky = plan.filter(({ risks }) => risks.length > 0);
   const others = plan.filter(({ risks }) => risks.length === 0);
   const checks: Omit<Check, "key">[] = [
-    ...risky.map((step) => ({ tone: "err" as const, text: t("plan.risky", { risks: risksOf(step, t), headline: step.headline }), detail: step.effect })),
-    ...(removes.length > 0 ? [{ tone: "warn" as const, text: t("plan.removes", { objects: removes.join(", ") }) }] : []),
+    ...risky.map((step) => ({
+      tone: "err" as const,
+      text: t("plan.risky", { risks: risksOf(step, t), headline: step.headline }),
+      detail: step.effect,
+    })),
+    ...(removes.length > 0
+      ? [{ tone: "warn" as const, text: t("plan.removes", { objects: removes.join(", ") }) }]
+      : []),
     ...notes.map((text) => ({ tone: "warn" as const, text })),
-    ...others.map(({ headline, impact, effect }) => ({ tone: impact === "none" ? ("ok" as const) : ("warn" as const), text: headline, detail: effect })),
+    ...others.map(({ headline, impact, effect }) => ({
+      tone: impact === "none" ? ("ok" as const) : ("warn" as const),
+      text: headline,
+      detail: effect,
+    })),
   ];
   if (checks.length === 0) checks.push({ tone: "ok", text: t("plan.empty") });
   return checks.map((check, at) => ({ key: String(at), ...check }));
 }
 
 export function risksOf({ risks, opens_to: to }: Planned, t: T): string {
-  return risks.map((risk) => t(risk === "opens_access" && to.includes("everybody") ? "risk.opens_to_everybody" : `risk.${risk}`)).join(" · ");
+  return risks
+    .map((risk) => t(risk === "opens_access" && to.includes("everybody") ? "risk.opens_to_everybody" : `risk.${risk}`))
+    .join(" · ");
 }

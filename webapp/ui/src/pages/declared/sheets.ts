@@ -29,12 +29,20 @@ export function edit(row: Declared | undefined, t: T, returnTo: Focus): void {
     action: ({ name, document }) => {
       id = row?.id ?? String(name);
       const params = { id };
-      return review.action((more) => action("put", "/api/v2/cluster_spec/{id}", { params, body: { document, version: row?.version ?? 0, ...more }, refresh }));
+      return review.action((more) =>
+        action("put", "/api/v2/cluster_spec/{id}", {
+          params,
+          body: { document, version: row?.version ?? 0, ...more },
+          refresh,
+        }),
+      );
     },
     headline: () => t("edit.headline", { name: id }),
     dryRun: ([first], signal) => {
       const { document } = first!.body as { document: string };
-      return review.show(api.POST("/api/v2/cluster_spec/{id}/plan", { params: { path: { id } }, body: { document }, signal }));
+      return review.show(
+        api.POST("/api/v2/cluster_spec/{id}/plan", { params: { path: { id } }, body: { document }, signal }),
+      );
     },
     typed: row?.id ?? "create",
     desiredState: true,
@@ -48,9 +56,18 @@ export function adopt(clusters: ClusterRow[], t: T, returnTo: Focus): void {
     title: t("adopt.title"),
     text: t("adopt.text"),
     button: t("adopt.button"),
-    fields: [nameField(t), { name: "fsid", label: t("adopt.cluster"), kind: "select", options, required: true }, { name: "storage", label: t("adopt.storage"), help: t("adopt.storageHelp"), kind: "switch" }],
+    fields: [
+      nameField(t),
+      { name: "fsid", label: t("adopt.cluster"), kind: "select", options, required: true },
+      { name: "storage", label: t("adopt.storage"), help: t("adopt.storageHelp"), kind: "switch" },
+    ],
     initial: { name: "", fsid: clusters[0]?.id ?? "", storage: false },
-    action: ({ name, fsid, storage }) => action("post", "/api/v2/cluster_spec/{id}/adopt", { params: { id: String(name) }, body: { fsid: String(fsid), ...(storage === true && { storage }) }, refresh }),
+    action: ({ name, fsid, storage }) =>
+      action("post", "/api/v2/cluster_spec/{id}/adopt", {
+        params: { id: String(name) },
+        body: { fsid: String(fsid), ...(storage === true && { storage }) },
+        refresh,
+      }),
     headline: ({ name }) => t("edit.headline", { name }),
     returnTo,
   });
@@ -59,10 +76,17 @@ export function adopt(clusters: ClusterRow[], t: T, returnTo: Focus): void {
 export function revert({ id }: Declared, version: number, t: T, returnTo: Focus): void {
   const review = new Review(t);
   openSheet({
-    actions: [review.action((more) => action("post", "/api/v2/cluster_spec/{id}/revert", { params: { id }, body: { version, ...more }, refresh }))],
+    actions: [
+      review.action((more) =>
+        action("post", "/api/v2/cluster_spec/{id}/revert", { params: { id }, body: { version, ...more }, refresh }),
+      ),
+    ],
     title: t("history.back", { version }),
     button: t("edit.apply"),
-    checks: (signal) => review.show(api.POST("/api/v2/cluster_spec/{id}/plan_revert", { params: { path: { id } }, body: { version }, signal })),
+    checks: (signal) =>
+      review.show(
+        api.POST("/api/v2/cluster_spec/{id}/plan_revert", { params: { path: { id } }, body: { version }, signal }),
+      ),
     typed: id,
     desiredState: true,
     returnTo,
@@ -72,7 +96,11 @@ export function revert({ id }: Declared, version: number, t: T, returnTo: Focus)
 export function end({ id }: Declared, how: "release" | "destroy", t: T, returnTo: Focus): void {
   const destroys = how === "destroy";
   openSheet({
-    actions: [destroys ? action("post", "/api/v2/cluster_spec/{id}/purge", { params: { id }, body: { confirm: id }, refresh }) : action("post", "/api/v2/cluster_spec/{id}/release", { params: { id }, body: {}, refresh })],
+    actions: [
+      destroys
+        ? action("post", "/api/v2/cluster_spec/{id}/purge", { params: { id }, body: { confirm: id }, refresh })
+        : action("post", "/api/v2/cluster_spec/{id}/release", { params: { id }, body: {}, refresh }),
+    ],
     title: t(`${how}.title`, { name: id }),
     text: t(`${how}.text`),
     button: t(`${how}.button`),

@@ -104,7 +104,11 @@ function useColumns(): Column<EventRow>[] {
         title: t("column.severity"),
         cell: ({ severity }) => <StateMark {...LOOK[severity]}>{t(`severity.${severity}`)}</StateMark>,
       },
-      { key: "message", title: t("column.message"), cell: ({ message }) => <span className="calamari-break">{message}</span> },
+      {
+        key: "message",
+        title: t("column.message"),
+        cell: ({ message }) => <span className="calamari-break">{message}</span>,
+      },
       { key: "object", title: t("column.object"), cell: (event) => <Thing event={event} />, optional: true },
       {
         key: "host",
@@ -148,9 +152,25 @@ function useActions({ set }: EventState): (event: EventRow) => RowAction[] {
   const navigate = useNavigate();
   return ({ when, service_type: type, service_id: id, fqdn }) => [
     ...(type && id
-      ? [{ key: "object", label: t("filter.only", { name: `${type}.${id}` }), icon: "filter" as const, run: () => set({ object: `${type}.${id}`, kind: "all" }) }]
+      ? [
+          {
+            key: "object",
+            label: t("filter.only", { name: `${type}.${id}` }),
+            icon: "filter" as const,
+            run: () => set({ object: `${type}.${id}`, kind: "all" }),
+          },
+        ]
       : []),
-    ...(fqdn ? [{ key: "host", label: t("filter.only", { name: fqdn }), icon: "filter" as const, run: () => set({ host: fqdn }) }] : []),
+    ...(fqdn
+      ? [
+          {
+            key: "host",
+            label: t("filter.only", { name: fqdn }),
+            icon: "filter" as const,
+            run: () => set({ host: fqdn }),
+          },
+        ]
+      : []),
     ...(when && pageNamed("graphs")
       ? [
           {

@@ -42,7 +42,14 @@ function Moment({ label, moment, onMoment }: { label: string; moment: string; on
   return (
     <label className={classes.moment}>
       {label}
-      <TextInput ref={field} size="xs" type="datetime-local" max={LAST} defaultValue={local(moment)} onChange={changed} />
+      <TextInput
+        ref={field}
+        size="xs"
+        type="datetime-local"
+        max={LAST}
+        defaultValue={local(moment)}
+        onChange={changed}
+      />
     </label>
   );
 }

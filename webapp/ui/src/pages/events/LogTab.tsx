@@ -12,7 +12,13 @@ import { asText, CHANNELS, download, found, LEVELS, type LogRow, logQuery, MOST_
 import { LogRange } from "./LogRange";
 import { LogView } from "./LogView";
 
-const SEARCH = { channel: choice(CHANNELS, "cluster"), level: choice(LEVELS, "info"), text: text(), since: text(), until: text() };
+const SEARCH = {
+  channel: choice(CHANNELS, "cluster"),
+  level: choice(LEVELS, "info"),
+  text: text(),
+  since: text(),
+  until: text(),
+};
 
 /** The end of Ceph's own log, and every new line as it is written. */
 export function LogTab() {
@@ -21,7 +27,13 @@ export function LogTab() {
   const query = useQuery(logQuery(useFsid(), channel, level, since, until));
   return (
     // The range stays while other lines are fetched: somebody may be typing it.
-    <Card title={t("log.title")} titleHidden query={query} lines={10} actions={<LogRange since={since} until={until} choose={set} />}>
+    <Card
+      title={t("log.title")}
+      titleHidden
+      query={query}
+      lines={10}
+      actions={<LogRange since={since} until={until} choose={set} />}
+    >
       {(rows) => <Log key={`${channel} ${level} ${since} ${until}`} rows={rows} refetch={() => void query.refetch()} />}
     </Card>
   );
@@ -45,12 +57,22 @@ function Log({ rows, refetch }: { rows: LogRow[]; refetch: () => void }) {
     <>
       <div className={classes.tools}>
         <Filters />
-        <Button size="xs" variant="default" leftSection={<Icon name={held ? "play" : "clock"} size={14} />} onClick={() => (held ? run() : setHeld(rows))}>
+        <Button
+          size="xs"
+          variant="default"
+          leftSection={<Icon name={held ? "play" : "clock"} size={14} />}
+          onClick={() => (held ? run() : setHeld(rows))}
+        >
           {t(held ? "log.resume" : "log.pause")}
         </Button>
         <CopyButton value={asText(shown)}>
           {({ copied, copy }) => (
-            <Button size="xs" variant="default" leftSection={<Icon name={copied ? "ok" : "copy"} size={14} />} onClick={copy}>
+            <Button
+              size="xs"
+              variant="default"
+              leftSection={<Icon name={copied ? "ok" : "copy"} size={14} />}
+              onClick={copy}
+            >
               {t(copied ? "log.copied" : "log.copy")}
             </Button>
           )}
@@ -68,7 +90,9 @@ function Log({ rows, refetch }: { rows: LogRow[]; refetch: () => void }) {
           {held ? t("log.waiting", { count: waiting }) : t("log.lines", { count: shown.length })}
         </span>
       </div>
-      {(since || until) && rows.length >= MOST_LINES && <p className={classes.note}>{t("log.cut", { count: rows.length })}</p>}
+      {(since || until) && rows.length >= MOST_LINES && (
+        <p className={classes.note}>{t("log.cut", { count: rows.length })}</p>
+      )}
       {level === "debug" && (
         <p className={classes.note}>
           {t("log.debugNote")}
@@ -86,7 +110,9 @@ function Log({ rows, refetch }: { rows: LogRow[]; refetch: () => void }) {
         </p>
       )}
       {shown.length === 0 ? (
-        <p className={classes.note}>{t(rows.length > 0 ? "log.noMatch" : since || until ? "log.noneThen" : "log.empty")}</p>
+        <p className={classes.note}>
+          {t(rows.length > 0 ? "log.noMatch" : since || until ? "log.noneThen" : "log.empty")}
+        </p>
       ) : (
         <LogView rows={shown} follow={follow && !held} onFollow={onFollow} withChannel={channel === "*"} />
       )}

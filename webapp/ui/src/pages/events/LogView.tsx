@@ -38,7 +38,11 @@ export function LogView({ rows, follow, onFollow, withChannel }: Props) {
   // A person who scrolls back wants to read; one who comes to the end wants what follows.
   const moved = () => {
     requestAnimationFrame(() => {
-      const { scrollTop, scrollHeight, clientHeight } = box.current ?? { scrollTop: 0, scrollHeight: 0, clientHeight: 0 };
+      const { scrollTop, scrollHeight, clientHeight } = box.current ?? {
+        scrollTop: 0,
+        scrollHeight: 0,
+        clientHeight: 0,
+      };
       onFollow(scrollHeight - scrollTop - clientHeight < NEAR);
     });
   };
@@ -62,17 +66,28 @@ export function LogView({ rows, follow, onFollow, withChannel }: Props) {
       >
         <ol style={{ height: virtualizer.getTotalSize() }}>
           {virtualizer.getVirtualItems().map(({ index, key, start }) => (
-            <li key={key} ref={virtualizer.measureElement} data-index={index} style={{ transform: `translateY(${start}px)` }}>
+            <li
+              key={key}
+              ref={virtualizer.measureElement}
+              data-index={index}
+              style={{ transform: `translateY(${start}px)` }}
+            >
               <Line row={rows[index]!} withChannel={withChannel} />
             </li>
           ))}
         </ol>
       </div>
       {!follow && (
-        <Button className={classes.toEnd} size="compact-sm" variant="default" leftSection={<Icon name="down" size={14} />} onClick={() => {
-          virtualizer.scrollToIndex(rows.length - 1, { align: "end" });
-          onFollow(true);
-        }}>
+        <Button
+          className={classes.toEnd}
+          size="compact-sm"
+          variant="default"
+          leftSection={<Icon name="down" size={14} />}
+          onClick={() => {
+            virtualizer.scrollToIndex(rows.length - 1, { align: "end" });
+            onFollow(true);
+          }}
+        >
           {t("log.toEnd")}
         </Button>
       )}

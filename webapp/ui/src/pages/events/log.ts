@@ -18,7 +18,13 @@ export const MOST_LINES = 1000;
 export const logQuery = (fsid: string, channel: Channel, level: Level, since: string, until: string) =>
   read("/api/v2/cluster/{fsid}/log_entry", {
     params: { fsid },
-    query: { channel, level, lines: since || until ? MOST_LINES : 500, since: since || undefined, until: until || undefined },
+    query: {
+      channel,
+      level,
+      lines: since || until ? MOST_LINES : 500,
+      since: since || undefined,
+      until: until || undefined,
+    },
     key: [...keys.resource(fsid, until ? "log_range" : "log_entry"), channel, level, since, until],
   });
 
@@ -44,5 +50,7 @@ export function download(rows: readonly LogRow[], channel: Channel): void {
 
 /** As Ceph's log file has it. */
 export function asText(rows: readonly LogRow[]): string {
-  return rows.map(({ stamp, who, channel, level, message }) => `${stamp} ${who} ${channel} [${level.toUpperCase()}] ${message}`).join("\n");
+  return rows
+    .map(({ stamp, who, channel, level, message }) => `${stamp} ${who} ${channel} [${level.toUpperCase()}] ${message}`)
+    .join("\n");
 }

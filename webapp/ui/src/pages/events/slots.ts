@@ -4,7 +4,9 @@ import { resolve, type TimeRange } from "@/graphs/range";
 import { SEVERITIES, type Severity } from "@/components/eventLook";
 
 /** Seconds that a person reads easily: minutes, hours, days and halves of them. */
-const WIDTHS = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200, 86_400, 172_800, 604_800];
+const WIDTHS = [
+  1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200, 86_400, 172_800, 604_800,
+];
 const SLOTS = 60;
 
 /** The range to query: seconds since 1970, in whole slots of `width` seconds. */
@@ -24,7 +26,11 @@ export function boundsOf(range: TimeRange, now: number): Bounds | null {
   const known = resolve(range, now);
   if (!known) return null;
   const width = widthOf(known.until - known.from);
-  return { from: Math.floor(known.from / width) * width, until: Math.ceil((known.until + (range.until === "now" ? 1 : 0)) / width) * width, width };
+  return {
+    from: Math.floor(known.from / width) * width,
+    until: Math.ceil((known.until + (range.until === "now" ? 1 : 0)) / width) * width,
+    width,
+  };
 }
 
 export type Counts = Partial<Record<Severity, number>>;

@@ -21,13 +21,30 @@ function actionsOf(context: Context, row: DirectoryRow) {
   const { t } = context;
   const target = { filesystem: row.filesystem, path: row.path, subvolume: row.subvolume ?? undefined };
   return offered(context, [
-    { key: "quota", label: t("quota.label"), icon: "edit", needs: "update", run: (from) => editQuotas(context, row, from) },
-    { key: "schedule", label: t("schedule.create"), icon: "camera", needs: "create", run: (from) => createSchedule(context, [row.filesystem], target, from) },
+    {
+      key: "quota",
+      label: t("quota.label"),
+      icon: "edit",
+      needs: "update",
+      run: (from) => editQuotas(context, row, from),
+    },
+    {
+      key: "schedule",
+      label: t("schedule.create"),
+      icon: "camera",
+      needs: "create",
+      run: (from) => createSchedule(context, [row.filesystem], target, from),
+    },
   ]);
 }
 
 function quotaOf({ t, format }: Context, { used_bytes: used, quota_bytes: quota }: DirectoryRow) {
-  return quota > 0 ? <Meter ratio={used / quota} label={t("quota.share", { share: format.percent(used / quota), quota: format.bytes(quota) })} /> : null;
+  return quota > 0 ? (
+    <Meter
+      ratio={used / quota}
+      label={t("quota.share", { share: format.percent(used / quota), quota: format.bytes(quota) })}
+    />
+  ) : null;
 }
 
 /** One directory at a time, with its subdirectories. */
@@ -41,24 +58,63 @@ export function DirectoriesCard({ filesystem }: { filesystem: string }) {
   const query = useQuery(fsQueries.subdirectories(fsid, id));
   const columns = useMemo<Column<DirectoryRow>[]>(
     () => [
-      { key: "name", title: t("column.name"), cell: (row) => <DirectoryLink filesystem={row.filesystem} path={row.path}>{nameOf(row)}</DirectoryLink>, sort: nameOf },
-      { key: "size", title: t("column.size"), end: true, cell: (row) => format.bytes(row.used_bytes), sort: (row) => row.used_bytes },
-      { key: "files", title: t("column.files"), end: true, optional: true, cell: (row) => format.number(row.files), sort: (row) => row.files },
+      {
+        key: "name",
+        title: t("column.name"),
+        cell: (row) => (
+          <DirectoryLink filesystem={row.filesystem} path={row.path}>
+            {nameOf(row)}
+          </DirectoryLink>
+        ),
+        sort: nameOf,
+      },
+      {
+        key: "size",
+        title: t("column.size"),
+        end: true,
+        cell: (row) => format.bytes(row.used_bytes),
+        sort: (row) => row.used_bytes,
+      },
+      {
+        key: "files",
+        title: t("column.files"),
+        end: true,
+        optional: true,
+        cell: (row) => format.number(row.files),
+        sort: (row) => row.files,
+      },
       { key: "quota", title: t("column.quota"), cell: (row) => quotaOf(context, row), sort: (row) => row.quota_bytes },
-      { key: "fileQuota", title: t("column.fileQuota"), end: true, optional: true, cell: (row) => row.quota_files > 0 && format.number(row.quota_files), sort: (row) => row.quota_files },
-      { key: "changed", title: t("column.changed"), optional: true, cell: (row) => <Ago time={row.changed_at} never="" />, sort: (row) => row.changed_at },
+      {
+        key: "fileQuota",
+        title: t("column.fileQuota"),
+        end: true,
+        optional: true,
+        cell: (row) => row.quota_files > 0 && format.number(row.quota_files),
+        sort: (row) => row.quota_files,
+      },
+      {
+        key: "changed",
+        title: t("column.changed"),
+        optional: true,
+        cell: (row) => <Ago time={row.changed_at} never="" />,
+        sort: (row) => row.changed_at,
+      },
     ],
     [context, t, format],
   );
   const trail = (
     <nav aria-label={t("trail")} className="calamari-break">
-      <DirectoryLink filesystem={filesystem} path="/">{filesystem}</DirectoryLink>
+      <DirectoryLink filesystem={filesystem} path="/">
+        {filesystem}
+      </DirectoryLink>
       {parts.map((part, at) => {
         const to = `/${parts.slice(0, at + 1).join("/")}`;
         return (
           <Fragment key={to}>
             {" / "}
-            <DirectoryLink filesystem={filesystem} path={to}>{part}</DirectoryLink>
+            <DirectoryLink filesystem={filesystem} path={to}>
+              {part}
+            </DirectoryLink>
           </Fragment>
         );
       })}
@@ -66,7 +122,11 @@ export function DirectoriesCard({ filesystem }: { filesystem: string }) {
   );
   const buttons = own && (
     <Group gap="xs">
-      {actionsOf(context, own).map(({ key, icon, run, label }) => <CardButton key={key} icon={icon} run={run}>{label}</CardButton>)}
+      {actionsOf(context, own).map(({ key, icon, run, label }) => (
+        <CardButton key={key} icon={icon} run={run}>
+          {label}
+        </CardButton>
+      ))}
     </Group>
   );
   return (
@@ -80,12 +140,17 @@ export function DirectoriesCard({ filesystem }: { filesystem: string }) {
                 { label: t("column.files"), value: format.number(own.files) },
                 { label: t("column.quota"), value: quotaOf(context, own) },
                 { label: t("column.fileQuota"), value: own.quota_files > 0 ? format.number(own.quota_files) : null },
-                { label: t("column.subvolume"), value: own.subvolume && <ObjectLink kind="subvolume" id={own.subvolume} /> },
+                {
+                  label: t("column.subvolume"),
+                  value: own.subvolume && <ObjectLink kind="subvolume" id={own.subvolume} />,
+                },
               ]}
             />
           )}
           {own && own.subdirectories > rows.length && (
-            <Text size="sm" role="note">{t("cutOff", { shown: format.number(rows.length), all: format.number(own.subdirectories) })}</Text>
+            <Text size="sm" role="note">
+              {t("cutOff", { shown: format.number(rows.length), all: format.number(own.subdirectories) })}
+            </Text>
           )}
           <DataTable
             main="filesystems-directories"

@@ -27,9 +27,7 @@ export default function FilesystemPage() {
   const id = useObjectId();
   const query = useQuery(fsQueries.filesystems(fsid));
   const found = query.data?.data.find((row) => row.id === id);
-  const buttons = found && (
-    <ActionButtons actions={filesystemActions(context, found)} />
-  );
+  const buttons = found && <ActionButtons actions={filesystemActions(context, found)} />;
   return (
     <Page page="filesystems" object={id} summary={found && <State row={found} />} actions={buttons}>
       <ObjectGate page="filesystems" name={id} query={query} found={found}>
@@ -37,12 +35,29 @@ export default function FilesystemPage() {
           <TabbedView
             label={id}
             tabs={[
-              { key: "summary", label: t("tab.summary"), content: () => <Card title={t("tab.summary")} titleHidden query={query}>{() => <Summary context={context} row={row} />}</Card> },
+              {
+                key: "summary",
+                label: t("tab.summary"),
+                content: () => (
+                  <Card title={t("tab.summary")} titleHidden query={query}>
+                    {() => <Summary context={context} row={row} />}
+                  </Card>
+                ),
+              },
               { key: "directories", label: t("tab.directories"), content: () => <DirectoriesCard filesystem={id} /> },
-              { key: "clients", label: t("tab.clients"), hint: row.clients || null, content: () => <ClientsCard filesystem={id} /> },
-              { key: "used", label: t("tab.usedBy"), content: () => <UsedByCard fsid={fsid} kind="filesystem" id={id} /> },
+              {
+                key: "clients",
+                label: t("tab.clients"),
+                hint: row.clients || null,
+                content: () => <ClientsCard filesystem={id} />,
+              },
+              {
+                key: "used",
+                label: t("tab.usedBy"),
+                content: () => <UsedByCard fsid={fsid} kind="filesystem" id={id} />,
+              },
               { key: "schedules", label: t("tab.schedules"), content: () => <SchedulesCard filesystem={id} /> },
-{ key: "graphs", label: t("tab.graphs"), content: () => <Graphs context={context} row={row} /> },
+              { key: "graphs", label: t("tab.graphs"), content: () => <Graphs context={context} row={row} /> },
             ]}
           />
         )}
@@ -66,10 +81,32 @@ function Summary({ context: { t, format }, row }: { context: Context; row: Files
           { label: t("column.available"), value: bytes(row.available_bytes) },
           { label: t("field.metadataPool"), value: <PoolLink name={row.metadata_pool} /> },
           { label: t("field.dataPools"), value: <Links names={row.data_pools} as={PoolLink} /> },
-          { label: t("related.subvolumes"), value: <PageLink page="subvolumes" search={{ filesystem: row.id }}>{t("related.showSubvolumes")}</PageLink> },
-{ label: t("related.exports"), value: <PageLink page="nfs" search={{ filesystem: row.id }}>{t("related.showExports")}</PageLink> },
-{ label: t("field.maxMds"), value: row.max_mds },
-          { label: t("column.standbys"), value: row.standbys.length > 0 ? <Links names={row.standbys.map((name) => `mds.${name}`)} as={HostLink} /> : t("none") },
+          {
+            label: t("related.subvolumes"),
+            value: (
+              <PageLink page="subvolumes" search={{ filesystem: row.id }}>
+                {t("related.showSubvolumes")}
+              </PageLink>
+            ),
+          },
+          {
+            label: t("related.exports"),
+            value: (
+              <PageLink page="nfs" search={{ filesystem: row.id }}>
+                {t("related.showExports")}
+              </PageLink>
+            ),
+          },
+          { label: t("field.maxMds"), value: row.max_mds },
+          {
+            label: t("column.standbys"),
+            value:
+              row.standbys.length > 0 ? (
+                <Links names={row.standbys.map((name) => `mds.${name}`)} as={HostLink} />
+              ) : (
+                t("none")
+              ),
+          },
           { label: t("field.replay"), value: t(row.standby_replay ? "on" : "off") },
         ]}
       />
@@ -80,10 +117,28 @@ function Summary({ context: { t, format }, row }: { context: Context; row: Files
           {
             key: "state",
             title: t("column.state"),
-            cell: ({ state }) => (state === "active" ? <StateMark tone="ok" icon="ok">{state}</StateMark> : <StateMark tone="warn" icon="warning">{state}</StateMark>),
+            cell: ({ state }) =>
+              state === "active" ? (
+                <StateMark tone="ok" icon="ok">
+                  {state}
+                </StateMark>
+              ) : (
+                <StateMark tone="warn" icon="warning">
+                  {state}
+                </StateMark>
+              ),
           },
-          { key: "daemon", title: t("column.daemon"), cell: ({ daemon }) => daemon && <HostLink name={`mds.${daemon}`} /> },
-          { key: "replay", title: t("field.replay"), optional: true, cell: ({ standby_replay: follower }) => follower && <HostLink name={`mds.${follower}`} /> },
+          {
+            key: "daemon",
+            title: t("column.daemon"),
+            cell: ({ daemon }) => daemon && <HostLink name={`mds.${daemon}`} />,
+          },
+          {
+            key: "replay",
+            title: t("field.replay"),
+            optional: true,
+            cell: ({ standby_replay: follower }) => follower && <HostLink name={`mds.${follower}`} />,
+          },
         ]}
         rows={row.ranks}
         rowKey={({ rank }) => rank}
@@ -101,7 +156,13 @@ function Graphs({ context: { t, fsid }, row }: { context: Context; row: Filesyst
   return (
     <div className="calamari-stack">
       <div className="calamari-quiet">{t("graphsOf", { pool: row.data_pools[0] })}</div>
-      <ObjectGraphs fsid={fsid} {...(pool ? { scope: "pool", object: String(pool.id), more } : (more ?? { scope: "mds", object: null, only: [] }))} title={t("tab.graphs")} />
+      <ObjectGraphs
+        fsid={fsid}
+        {...(pool
+          ? { scope: "pool", object: String(pool.id), more }
+          : (more ?? { scope: "mds", object: null, only: [] }))}
+        title={t("tab.graphs")}
+      />
     </div>
   );
 }

@@ -24,26 +24,27 @@ export default function FilesystemsPage() {
   const mayCreate = may("create");
   useCommands(
     useMemo<Command[]>(
-      () => (mayCreate ? [{ id: "filesystem.create", label: t("create.title"), icon: "plus", run: () => createFilesystem(context) }] : []),
+      () =>
+        mayCreate
+          ? [{ id: "filesystem.create", label: t("create.title"), icon: "plus", run: () => createFilesystem(context) }]
+          : [],
       [mayCreate, context, t],
     ),
   );
   const tabs: Tab[] = [
     { key: "filesystems", label: t("tab.filesystems"), content: () => <Filesystems context={context} /> },
     { key: "clients", label: t("tab.clients"), content: () => <ClientsCard /> },
-    { key: "schedules", label: t("tab.schedules"), content: () => <SchedulesCard subvolume={subvolume || undefined} /> },
+    {
+      key: "schedules",
+      label: t("tab.schedules"),
+      content: () => <SchedulesCard subvolume={subvolume || undefined} />,
+    },
   ];
   return (
     <Page
       page="filesystems"
       lead={t("lead")}
-      actions={
-        mayCreate && (
-          <NewButton run={(from) => createFilesystem(context, from)}>
-            {t("create.label")}
-          </NewButton>
-        )
-      }
+      actions={mayCreate && <NewButton run={(from) => createFilesystem(context, from)}>{t("create.label")}</NewButton>}
     >
       <TabbedView label={t("tab.filesystems")} tabs={tabs} />
     </Page>
@@ -52,19 +53,61 @@ export default function FilesystemsPage() {
 
 function Filesystems({ context }: { context: Context }) {
   const { t, fsid, format } = context;
-  
+
   const query = useQuery(fsQueries.filesystems(fsid));
   const columns = useMemo<Column<FilesystemRow>[]>(() => {
     const active = ({ ranks }: FilesystemRow) => ranks.filter(({ state }) => state === "active").length;
     const bytes = (size: number | null | undefined) => (size == null ? <Unknown /> : format.bytes(size));
     return [
-      { key: "name", title: t("column.name"), cell: ({ id }) => <PageLink page="filesystems" id={id}>{id}</PageLink>, sort: ({ id }) => id },
+      {
+        key: "name",
+        title: t("column.name"),
+        cell: ({ id }) => (
+          <PageLink page="filesystems" id={id}>
+            {id}
+          </PageLink>
+        ),
+        sort: ({ id }) => id,
+      },
       { key: "state", title: t("column.state"), cell: (row) => <State row={row} />, sort: ({ state }) => state },
-      { key: "ranks", title: t("column.ranks"), end: true, optional: true, cell: (row) => t("activeOf", { active: active(row), wanted: row.max_mds }), sort: active },
-      { key: "standbys", title: t("column.standbys"), end: true, optional: true, cell: ({ standbys }) => standbys.length, sort: ({ standbys }) => standbys.length },
-      { key: "clients", title: t("tab.clients"), end: true, cell: ({ clients }) => clients ?? <Unknown />, sort: ({ clients }) => clients ?? -1 },
-      { key: "used", title: t("column.used"), end: true, cell: (row) => bytes(row.used_bytes), sort: (row) => row.used_bytes ?? -1 },
-      { key: "available", title: t("column.available"), end: true, optional: true, cell: (row) => bytes(row.available_bytes), sort: (row) => row.available_bytes ?? -1 },
+      {
+        key: "ranks",
+        title: t("column.ranks"),
+        end: true,
+        optional: true,
+        cell: (row) => t("activeOf", { active: active(row), wanted: row.max_mds }),
+        sort: active,
+      },
+      {
+        key: "standbys",
+        title: t("column.standbys"),
+        end: true,
+        optional: true,
+        cell: ({ standbys }) => standbys.length,
+        sort: ({ standbys }) => standbys.length,
+      },
+      {
+        key: "clients",
+        title: t("tab.clients"),
+        end: true,
+        cell: ({ clients }) => clients ?? <Unknown />,
+        sort: ({ clients }) => clients ?? -1,
+      },
+      {
+        key: "used",
+        title: t("column.used"),
+        end: true,
+        cell: (row) => bytes(row.used_bytes),
+        sort: (row) => row.used_bytes ?? -1,
+      },
+      {
+        key: "available",
+        title: t("column.available"),
+        end: true,
+        optional: true,
+        cell: (row) => bytes(row.available_bytes),
+        sort: (row) => row.available_bytes ?? -1,
+      },
     ];
   }, [t, format]);
   return (

@@ -36,26 +36,70 @@ export function SchedulesCard({ filesystem, subvolume }: { filesystem?: string; 
       if (problem) {
         return (
           <>
-            {word === "stopped" ? <StateMark tone="err" icon="error">{t("schedule.stopped")}</StateMark> : <StateMark tone="warn" icon="warning">{t("schedule.willStop")}</StateMark>}
-            <Text size="xs" maw={360} className="calamari-quiet" style={{ whiteSpace: "normal" }}>{problem.message}</Text>
+            {word === "stopped" ? (
+              <StateMark tone="err" icon="error">
+                {t("schedule.stopped")}
+              </StateMark>
+            ) : (
+              <StateMark tone="warn" icon="warning">
+                {t("schedule.willStop")}
+              </StateMark>
+            )}
+            <Text size="xs" maw={360} className="calamari-quiet" style={{ whiteSpace: "normal" }}>
+              {problem.message}
+            </Text>
           </>
         );
       }
       if (active === null) return <Unknown />;
-      return active ? <StateMark tone="ok" icon="ok">{t("schedule.active")}</StateMark> : <StateMark tone="warn" icon="warning">{t("schedule.paused")}</StateMark>;
+      return active ? (
+        <StateMark tone="ok" icon="ok">
+          {t("schedule.active")}
+        </StateMark>
+      ) : (
+        <StateMark tone="warn" icon="warning">
+          {t("schedule.paused")}
+        </StateMark>
+      );
     };
     return [
-      { key: "target", title: t("schedule.target"), cell: (row) => (row.subvolume ? <ObjectLink kind="subvolume" id={row.subvolume} /> : <DirectoryLink filesystem={row.filesystem} path={row.path} />), sort: targetOf },
+      {
+        key: "target",
+        title: t("schedule.target"),
+        cell: (row) =>
+          row.subvolume ? (
+            <ObjectLink kind="subvolume" id={row.subvolume} />
+          ) : (
+            <DirectoryLink filesystem={row.filesystem} path={row.path} />
+          ),
+        sort: targetOf,
+      },
       { key: "every", title: t("schedule.interval"), cell: every, sort: every },
       { key: "kept", title: t("schedule.keeps"), optional: true, cell: kept, sort: kept },
-      { key: "last", title: t("schedule.last"), optional: true, cell: (row) => row.active !== null && <Ago time={row.last_run} never={t("schedule.never")} />, sort: (row) => row.last_run ?? "" },
+      {
+        key: "last",
+        title: t("schedule.last"),
+        optional: true,
+        cell: (row) => row.active !== null && <Ago time={row.last_run} never={t("schedule.never")} />,
+        sort: (row) => row.last_run ?? "",
+      },
       { key: "state", title: t("column.state"), cell: state, sort: (row) => row.state },
     ];
   }, [t]);
-  const shown = (row: ScheduleRow) => (!filesystem || row.filesystem === filesystem) && (!subvolume || row.subvolume === subvolume);
-  const button = <CardButton icon="plus" run={(from) => createSchedule(context, names, { filesystem, subvolume }, from)}>{t("schedule.create")}</CardButton>;
+  const shown = (row: ScheduleRow) =>
+    (!filesystem || row.filesystem === filesystem) && (!subvolume || row.subvolume === subvolume);
+  const button = (
+    <CardButton icon="plus" run={(from) => createSchedule(context, names, { filesystem, subvolume }, from)}>
+      {t("schedule.create")}
+    </CardButton>
+  );
   return (
-    <Card title={t("schedule.title")} summary={<ObjectLink kind="subvolume" id={subvolume} />} query={query} actions={may("create") && names.length > 0 && button}>
+    <Card
+      title={t("schedule.title")}
+      summary={<ObjectLink kind="subvolume" id={subvolume} />}
+      query={query}
+      actions={may("create") && names.length > 0 && button}
+    >
       {(rows) => (
         <DataTable
           main={subvolume ? undefined : "filesystems-schedules"}

@@ -12,18 +12,41 @@ export type ScheduleRow = Row<"/api/v2/cluster/{fsid}/fs_schedule">;
 const EVERY = 60_000;
 
 export const fsQueries = {
-  filesystems: (fsid: string) => read("/api/v2/cluster/{fsid}/filesystem", { params: { fsid }, key: keys.resource(fsid, "filesystem"), every: EVERY }),
+  filesystems: (fsid: string) =>
+    read("/api/v2/cluster/{fsid}/filesystem", {
+      params: { fsid },
+      key: keys.resource(fsid, "filesystem"),
+      every: EVERY,
+    }),
   clients: (fsid: string, filesystem?: string) =>
-    read("/api/v2/cluster/{fsid}/fs_client", { params: { fsid }, query: { filesystem }, key: [...keys.resource(fsid, "fs_client"), "of", filesystem], every: EVERY }),
-  schedules: (fsid: string) => read("/api/v2/cluster/{fsid}/fs_schedule", { params: { fsid }, key: keys.resource(fsid, "fs_schedule"), every: EVERY }),
+    read("/api/v2/cluster/{fsid}/fs_client", {
+      params: { fsid },
+      query: { filesystem },
+      key: [...keys.resource(fsid, "fs_client"), "of", filesystem],
+      every: EVERY,
+    }),
+  schedules: (fsid: string) =>
+    read("/api/v2/cluster/{fsid}/fs_schedule", {
+      params: { fsid },
+      key: keys.resource(fsid, "fs_schedule"),
+      every: EVERY,
+    }),
   directory: (fsid: string, id: string) =>
-    read("/api/v2/cluster/{fsid}/fs_directory/{id}", { params: { fsid, id }, key: [...keys.resource(fsid, "fs_directory"), "one", id] }),
+    read("/api/v2/cluster/{fsid}/fs_directory/{id}", {
+      params: { fsid, id },
+      key: [...keys.resource(fsid, "fs_directory"), "one", id],
+    }),
   subdirectories: (fsid: string, parent: string) =>
-    read("/api/v2/cluster/{fsid}/fs_directory", { params: { fsid }, query: { parent }, key: [...keys.resource(fsid, "fs_directory"), "below", parent] }),
+    read("/api/v2/cluster/{fsid}/fs_directory", {
+      params: { fsid },
+      query: { parent },
+      key: [...keys.resource(fsid, "fs_directory"), "below", parent],
+    }),
 };
 
 export async function readDeletion(fsid: string, id: string) {
-  return (await reply(api.GET("/api/v2/cluster/{fsid}/filesystem/{id}/deletion", { params: { path: { fsid, id } } }))).data;
+  return (await reply(api.GET("/api/v2/cluster/{fsid}/filesystem/{id}/deletion", { params: { path: { fsid, id } } })))
+    .data;
 }
 
 export type Context = StorageContext<"filesystems">;

@@ -19,7 +19,12 @@ type Timing = Omit<Update<"fs_schedule">, "allow_deletion">;
 function timingFields({ t }: Context): FormField<Timing>[] {
   return [
     { name: "every", label: t("schedule.everyLabel"), kind: "integer", required: true },
-    { name: "unit", label: t("schedule.unitLabel"), kind: "select", options: UNITS.map((value) => ({ value, label: t(`schedule.unit.${value}`) })) },
+    {
+      name: "unit",
+      label: t("schedule.unitLabel"),
+      kind: "select",
+      options: UNITS.map((value) => ({ value, label: t(`schedule.unit.${value}`) })),
+    },
     ...PERIODS.map<FormField<Timing>>((period) => ({
       name: `keep_${period}`,
       label: t(`schedule.keep.${period}`),
@@ -45,9 +50,21 @@ export function createSchedule(context: Context, filesystems: string[], target: 
     button: t("button.create"),
     fields: [
       { name: "of", label: t("schedule.target"), kind: "select", options: kinds },
-      { name: "filesystem", label: t("column.filesystem"), kind: "select", options: filesystems.map((value) => ({ value, label: value })), when: ({ of }) => of === "path" },
+      {
+        name: "filesystem",
+        label: t("column.filesystem"),
+        kind: "select",
+        options: filesystems.map((value) => ({ value, label: value })),
+        when: ({ of }) => of === "path",
+      },
       { name: "path", label: t("schedule.path"), required: true, when: ({ of }) => of === "path" },
-      { name: "subvolume", label: t("column.subvolume"), help: t("schedule.subvolumeHelp"), required: true, when: ({ of }) => of === "subvolume" },
+      {
+        name: "subvolume",
+        label: t("column.subvolume"),
+        help: t("schedule.subvolumeHelp"),
+        required: true,
+        when: ({ of }) => of === "subvolume",
+      },
       ...timingFields(context),
     ],
     initial: {
@@ -89,7 +106,13 @@ export function scheduleActions(context: Context, schedule: ScheduleRow): RowAct
       returnTo,
     });
   return offered(context, [
-    { key: "edit", label: t("button.edit"), icon: "edit", needs: "update", run: (from) => edit(context, schedule, from) },
+    {
+      key: "edit",
+      label: t("button.edit"),
+      icon: "edit",
+      needs: "update",
+      run: (from) => edit(context, schedule, from),
+    },
     { key: verb, label: t(`schedule.${verb}.label`), needs: "update", run: toggle },
     { key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "delete", run: removeIt },
   ]);

@@ -7,8 +7,22 @@ import { type ClientRow, type Context, type DirectoryRow, type FilesystemRow, re
 
 function settings({ t }: Context, advanced: boolean): FormField<Update<"filesystem">>[] {
   return [
-    { name: "max_mds", label: t("field.maxMds"), help: t("field.maxMdsHelp"), kind: "integer", required: true, advanced },
-    { name: "standby_count_wanted", label: t("field.standbys"), help: t("field.standbysHelp"), kind: "integer", min: 0, advanced },
+    {
+      name: "max_mds",
+      label: t("field.maxMds"),
+      help: t("field.maxMdsHelp"),
+      kind: "integer",
+      required: true,
+      advanced,
+    },
+    {
+      name: "standby_count_wanted",
+      label: t("field.standbys"),
+      help: t("field.standbysHelp"),
+      kind: "integer",
+      min: 0,
+      advanced,
+    },
     { name: "standby_replay", label: t("field.replay"), help: t("field.replayHelp"), kind: "switch", advanced },
   ];
 }
@@ -40,7 +54,11 @@ export function filesystemActions(context: Context, row: FilesystemRow): RowActi
       title: t("edit.title", { name: row.id }),
       button: t("button.save"),
       fields: settings(context, false),
-      initial: { max_mds: String(row.max_mds), standby_count_wanted: String(row.standby_count_wanted), standby_replay: row.standby_replay },
+      initial: {
+        max_mds: String(row.max_mds),
+        standby_count_wanted: String(row.standby_count_wanted),
+        standby_replay: row.standby_replay,
+      },
       changesOnly: true,
       action: (parsed) => update(fsid, "filesystem", row.id, parsed),
       headline: () => t("edit.title", { name: row.id }),
@@ -48,7 +66,14 @@ export function filesystemActions(context: Context, row: FilesystemRow): RowActi
     });
   return offered(context, [
     { key: "edit", label: t("button.edit"), icon: "edit", needs: "update", run: edit },
-    { key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "delete", run: (from) => removeFilesystem(context, row.id, from) },
+    {
+      key: "remove",
+      label: t("button.delete"),
+      icon: "trash",
+      danger: true,
+      needs: "delete",
+      run: (from) => removeFilesystem(context, row.id, from),
+    },
   ]);
 }
 
@@ -108,7 +133,14 @@ export function editQuotas({ t, fsid }: Context, directory: DirectoryRow, return
     button: t("button.save"),
     fields: [
       { name: "quota_bytes", label: t("column.quota"), help: t("quota.bytesHelp"), kind: "bytes", whenEmpty: 0 },
-      { name: "quota_files", label: t("column.fileQuota"), help: t("quota.filesHelp"), kind: "integer", min: 0, whenEmpty: 0 },
+      {
+        name: "quota_files",
+        label: t("column.fileQuota"),
+        help: t("quota.filesHelp"),
+        kind: "integer",
+        min: 0,
+        whenEmpty: 0,
+      },
     ],
     initial: { quota_bytes: writeBytes(directory.quota_bytes), quota_files: String(directory.quota_files || "") },
     changesOnly: true,

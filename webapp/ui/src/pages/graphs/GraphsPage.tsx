@@ -79,7 +79,9 @@ function BoardView({ fsid, catalogue, boards, saved }: Props) {
   const shown = useMemo(() => {
     if (!saved) {
       const scope = SCOPES.find((one) => one === board) ?? "cluster";
-      return catalogue.graphs.filter((graph) => graph.scope === scope).map((graph) => ({ graph, object: null as string | null }));
+      return catalogue.graphs
+        .filter((graph) => graph.scope === scope)
+        .map((graph) => ({ graph, object: null as string | null }));
     }
     return saved.graphs.flatMap(({ graph: id, object }) => {
       const graph = catalogue.graphs.find((one) => one.id === id);
@@ -87,12 +89,16 @@ function BoardView({ fsid, catalogue, boards, saved }: Props) {
     });
   }, [saved, board, catalogue]);
 
-  const scopes = useMemo(() => scopesOf(shown.filter(({ object }) => object === null).map(({ graph }) => graph)), [shown]);
+  const scopes = useMemo(
+    () => scopesOf(shown.filter(({ object }) => object === null).map(({ graph }) => graph)),
+    [shown],
+  );
   const choices = useMemo(
     () => Object.fromEntries(SCOPES.map((scope) => [scope, objectsOf(catalogue, scope)])),
     [catalogue],
   );
-  const objectOf = (scope: string) => chosen(choices[scope] ?? [], variables[scope as "osd"] || saved?.variables[scope]);
+  const objectOf = (scope: string) =>
+    chosen(choices[scope] ?? [], variables[scope as "osd"] || saved?.variables[scope]);
 
   const graphs = shown.map(({ graph, object }) => ({ graph: graph.id, object }));
   // A range goes along from one to the next, unless one of them has its own.
@@ -102,7 +108,9 @@ function BoardView({ fsid, catalogue, boards, saved }: Props) {
     from: range.range.from,
     until: range.range.until,
     compare: range.compare,
-    variables: Object.fromEntries(scopes.flatMap((scope) => objectOf(scope)?.value ? [[scope, objectOf(scope)!.value]] : [])),
+    variables: Object.fromEntries(
+      scopes.flatMap((scope) => (objectOf(scope)?.value ? [[scope, objectOf(scope)!.value]] : [])),
+    ),
   };
   const boardActions: RowAction[] = saved?.mine
     ? [
@@ -148,7 +156,11 @@ function BoardView({ fsid, catalogue, boards, saved }: Props) {
           />
         ))}
         {canWrite && (
-          <Button size="xs" variant="default" onClick={(event) => sheets.save(graphs, now, catalogue, event.currentTarget, select)}>
+          <Button
+            size="xs"
+            variant="default"
+            onClick={(event) => sheets.save(graphs, now, catalogue, event.currentTarget, select)}
+          >
             {t("board.save")}
           </Button>
         )}

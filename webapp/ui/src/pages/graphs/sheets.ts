@@ -28,7 +28,13 @@ export function useBoardSheets() {
       { name: "fixed", label: t("board.fixed"), help: t("board.fixedHelp"), kind: "area", advanced: true },
     ];
     return {
-      save: (graphs: BoardInput["graphs"], shown: Shown, catalogue: Catalogue, returnTo: Focus, onSaved: (id: string) => void) =>
+      save: (
+        graphs: BoardInput["graphs"],
+        shown: Shown,
+        catalogue: Catalogue,
+        returnTo: Focus,
+        onSaved: (id: string) => void,
+      ) =>
         openForm({
           title: t("board.saveTitle"),
           text: t("board.saveText"),
@@ -62,7 +68,10 @@ export function useBoardSheets() {
           initial: { name: board.name, shared: board.shared, ...writeGraphs(board.graphs) },
           changesOnly: true,
           action: ({ graphs, fixed, ...rest }, values) =>
-            changeBoard(board.id, { ...rest, ...(graphs || fixed !== undefined ? { graphs: readGraphs(values) } : {}) }),
+            changeBoard(board.id, {
+              ...rest,
+              ...(graphs || fixed !== undefined ? { graphs: readGraphs(values) } : {}),
+            }),
           headline: () => t("board.changeHeadline", { name: board.name }),
           returnTo,
         }),
@@ -90,9 +99,14 @@ export function writeGraphs(graphs: readonly BoardGraph[]): { graphs: string; fi
 }
 
 export function readGraphs({ graphs = "", fixed = "" }: FormValues): BoardInput["graphs"] {
-  const lines = String(fixed).split("\n").map((line) => line.trim().split(/\s+/, 2));
+  const lines = String(fixed)
+    .split("\n")
+    .map((line) => line.trim().split(/\s+/, 2));
   return [
-    ...String(graphs).split(" ").filter(Boolean).map((graph) => ({ graph, object: null })),
+    ...String(graphs)
+      .split(" ")
+      .filter(Boolean)
+      .map((graph) => ({ graph, object: null })),
     ...lines.flatMap(([graph, object]) => (graph ? [{ graph, object: object ?? null }] : [])),
   ];
 }

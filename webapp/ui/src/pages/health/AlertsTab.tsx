@@ -37,7 +37,16 @@ function FiringCard() {
   const canWrite = useCanWrite("health");
   const query = useQuery(alertsQuery(useFsid()));
   const columns: Column<AlertRow>[] = [
-    { key: "object", title: t("alerts.object"), cell: (row) => <ObjectLink kind={row.scope} id={row.object}>{row.object_name}</ObjectLink>, sort: (row) => row.object_name },
+    {
+      key: "object",
+      title: t("alerts.object"),
+      cell: (row) => (
+        <ObjectLink kind={row.scope} id={row.object}>
+          {row.object_name}
+        </ObjectLink>
+      ),
+      sort: (row) => row.object_name,
+    },
     {
       key: "rule",
       title: t("alerts.rule"),
@@ -58,10 +67,18 @@ function FiringCard() {
       cell: ({ value, unit, age, scope }) => {
         const formatted = formatValue(value, unit, i18n.language);
         if (age < OLD) return formatted;
-        return t(QUOTA_SCOPES.some((it) => it === scope) ? "alerts.sampled" : "alerts.old", { value: formatted, age: format.duration(age) });
+        return t(QUOTA_SCOPES.some((it) => it === scope) ? "alerts.sampled" : "alerts.old", {
+          value: formatted,
+          age: format.duration(age),
+        });
       },
     },
-    { key: "since", title: t("alerts.since"), cell: ({ since }) => t("alerts.for", { age: format.age(since, now) }), sort: (row) => row.since },
+    {
+      key: "since",
+      title: t("alerts.since"),
+      cell: ({ since }) => t("alerts.for", { age: format.age(since, now) }),
+      sort: (row) => row.since,
+    },
   ];
   return (
     <Card title={t("alerts.firing")} query={query}>

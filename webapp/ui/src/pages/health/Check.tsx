@@ -38,7 +38,12 @@ export function Check({ check, consequences, open, onOpen }: Props) {
     if (opened.current) place.current?.scrollIntoView({ block: "nearest" });
   }, []);
   return (
-    <li ref={place} className={classes.check} data-testid="check" data-severity={severity === "HEALTH_ERR" ? "err" : "warn"}>
+    <li
+      ref={place}
+      className={classes.check}
+      data-testid="check"
+      data-severity={severity === "HEALTH_ERR" ? "err" : "warn"}
+    >
       <div className={classes.head}>
         <StateMark {...look(check)} wrap>
           <span className="calamari-hidden">{t(`severity.${severity === "HEALTH_ERR" ? "err" : "warn"}`)}</span>
@@ -74,7 +79,11 @@ export function Check({ check, consequences, open, onOpen }: Props) {
         <Consequences checks={consequences} />
         <Objects code={code} objects={objects} most={OBJECTS} />
         {detail.length > 0 && (
-          <details className={classes.more} open={open} onToggle={(event) => event.currentTarget.open !== open && onOpen(event.currentTarget.open)}>
+          <details
+            className={classes.more}
+            open={open}
+            onToggle={(event) => event.currentTarget.open !== open && onOpen(event.currentTarget.open)}
+          >
             <summary>{t("details", { count: Math.max(detail.length, count) })}</summary>
             <ul>
               {detail.slice(0, DETAILS).map((line) => (

@@ -39,7 +39,9 @@ export default function CheckPage() {
                 <li key={line}>{line}</li>
               ))}
             </ul>
-            {check.count > check.detail.length && <p className={classes.plain}>{t("check.cut", { count: check.detail.length })}</p>}
+            {check.count > check.detail.length && (
+              <p className={classes.plain}>{t("check.cut", { count: check.detail.length })}</p>
+            )}
           </Card>
         )}
         <HistoryCard code={code} />

@@ -71,7 +71,8 @@ function Now() {
       <Card title={t("checks.title")} query={query} lines={5}>
         {(rows) => {
           const { speaking } = sorted(rows);
-          if (speaking.length === 0) return <p className={classes.plain}>{t(muted.length > 0 ? "onlyMuted" : "allWell")}</p>;
+          if (speaking.length === 0)
+            return <p className={classes.plain}>{t(muted.length > 0 ? "onlyMuted" : "allWell")}</p>;
           return (
             <ul className={classes.list} aria-label={t("checks.label", { count: speaking.length })}>
               {incidents(speaking).map(({ check, consequences }) => (

@@ -117,5 +117,9 @@ function Lasted({ row }: { row: HistoryRow }) {
   const format = useFormat();
   const now = useNow();
   if (!row.from) return null;
-  return <span className={classes.since}>{format.duration(((row.to ? Date.parse(row.to) : now) - Date.parse(row.from)) / 1000)}</span>;
+  return (
+    <span className={classes.since}>
+      {format.duration(((row.to ? Date.parse(row.to) : now) - Date.parse(row.from)) / 1000)}
+    </span>
+  );
 }

@@ -53,7 +53,12 @@ export function RulesCard() {
             time: format.duration(row.lasting),
           }),
       },
-      { key: "severity", title: t("alerts.severity"), cell: (row) => t(`alerts.severities.${row.severity}`), optional: true },
+      {
+        key: "severity",
+        title: t("alerts.severity"),
+        cell: (row) => t(`alerts.severities.${row.severity}`),
+        optional: true,
+      },
       {
         key: "state",
         title: t("alerts.state"),
@@ -76,11 +81,7 @@ export function RulesCard() {
       query={query}
       actions={
         canCreate &&
-        measures && (
-          <NewButton run={(from) => createRule(measures, clusters, t, from)}>
-            {t("alerts.create")}
-          </NewButton>
-        )
+        measures && <NewButton run={(from) => createRule(measures, clusters, t, from)}>{t("alerts.create")}</NewButton>
       }
     >
       {(rows) => (

@@ -14,7 +14,8 @@ export function muted({ name, object_name: object }: Pick<MuteRow, "name" | "obj
 
 /** Muting a rule or an alert (`id`), or ending the mute that it has. */
 export function muteAction(id: string, what: string, mute: MuteRow | null, t: T): RowAction {
-  if (mute) return { key: "unmute", label: t("unmute.short"), icon: "clock", run: (returnTo) => unmute(mute, t, returnTo) };
+  if (mute)
+    return { key: "unmute", label: t("unmute.short"), icon: "clock", run: (returnTo) => unmute(mute, t, returnTo) };
   return {
     key: "mute",
     label: t("mute.short"),

@@ -12,5 +12,7 @@ export const page = definePage({
   load: () => import("./HealthPage"),
   below: { $id: () => import("./CheckPage") },
   catalogues: ["healthCodes", "healthAdvice"],
-  objects: objectsOf(checksQuery, (checks: CheckRow[]) => checks.map(({ id, summary }) => ({ id, label: id, hint: summary }))),
+  objects: objectsOf(checksQuery, (checks: CheckRow[]) =>
+    checks.map(({ id, summary }) => ({ id, label: id, hint: summary })),
+  ),
 });

@@ -66,10 +66,23 @@ export function createRule(ofMetrics: Catalogue["measures"], clusters: Choices, 
         when: ({ measure }: Record<string, unknown>) => typedIn(chosen(measure).unit).name === name,
       })),
     ]),
-    initial: { name: "", measure: "osd fill", condition: "above", threshold: "", lasting: "5", severity: "WARNING", fsid: clusters.only ?? ALL },
+    initial: {
+      name: "",
+      measure: "osd fill",
+      condition: "above",
+      threshold: "",
+      lasting: "5",
+      severity: "WARNING",
+      fsid: clusters.only ?? ALL,
+    },
     action: ({ measure, ...others }) => {
       const { scope, name, unit } = chosen(measure);
-      const body = { ...bodyOf(others, unit), threshold: readTyped(others.threshold, unit), scope: SCOPES.find((one) => one === scope)!, measure: name };
+      const body = {
+        ...bodyOf(others, unit),
+        threshold: readTyped(others.threshold, unit),
+        scope: SCOPES.find((one) => one === scope)!,
+        measure: name,
+      };
       return action("post", "/api/v2/alert_rule", { body: body, refresh });
     },
     headline: ({ name }) => t("alerts.createHeadline", { name: String(name) }),
@@ -92,7 +105,10 @@ function fields({ rows, only }: Choices, t: T, when: FormField<Values>[]): FormF
       name: "fsid",
       label: t("alerts.clusters"),
       kind: "select",
-      options: [...(only ? [] : [{ value: ALL, label: t("alerts.allClusters") }]), ...rows.map((one) => ({ value: one.id, label: clusterLabel(one, rows) }))],
+      options: [
+        ...(only ? [] : [{ value: ALL, label: t("alerts.allClusters") }]),
+        ...rows.map((one) => ({ value: one.id, label: clusterLabel(one, rows) })),
+      ],
       advanced: true,
     },
   ];
@@ -120,13 +136,19 @@ function threshold(unit: string, t: T): FormField<Values> {
 
 /** What the fields mean to the API. */
 function bodyOf<V extends Partial<Values>>({ threshold: limit, lasting, fsid, ...others }: V, unit: string) {
-  return { ...others, threshold: limit === undefined ? undefined : readTyped(limit, unit), lasting: lasting && lasting * 60, fsid: fsid === ALL ? null : fsid };
+  return {
+    ...others,
+    threshold: limit === undefined ? undefined : readTyped(limit, unit),
+    lasting: lasting && lasting * 60,
+    fsid: fsid === ALL ? null : fsid,
+  };
 }
 
 export function ruleActions(row: RuleRow, clusters: Choices, t: T): RowAction[] {
   if (clusters.only && row.fsid === null) return [];
   const { id, name, enabled, unit } = row;
-  const change = (body: Partial<Body>) => action("patch", "/api/v2/alert_rule/{id}", { params: { id }, body: body, refresh });
+  const change = (body: Partial<Body>) =>
+    action("patch", "/api/v2/alert_rule/{id}", { params: { id }, body: body, refresh });
   const verb = enabled ? "switchOff" : "switchOn";
   return [
     {

@@ -35,7 +35,9 @@ import { AgentMark, DrainMark, KeyMark, MaintenanceMark } from "./marks";
 import { useHostSheets } from "@/hosts/sheets";
 
 // uPlot is for those who look at graphs.
-const ObjectGraphs = lazy(() => import("@/graphs/ObjectGraphs").then(({ ObjectGraphs: component }) => ({ default: component })));
+const ObjectGraphs = lazy(() =>
+  import("@/graphs/ObjectGraphs").then(({ ObjectGraphs: component }) => ({ default: component })),
+);
 const DisksCard = lazy(() => import("@/orchestrator/DisksCard"));
 
 /** A host by its FQDN; or, as long as it has never reported, by the id of its key. */
@@ -56,7 +58,10 @@ export default function HostPage() {
   // Only who has seen the list of servers can say that it is none.
   const found = server ?? (servers.data ? key : undefined);
   const flag = server && managed?.status !== "maintenance" ? maintenanceOf(server, flags) : undefined;
-  const host = useMemo(() => server && { row: server, maintenance: flag, drain, managed }, [server, flag, drain, managed]);
+  const host = useMemo(
+    () => server && { row: server, maintenance: flag, drain, managed },
+    [server, flag, drain, managed],
+  );
   return (
     <Page
       page="hosts"
@@ -167,7 +172,11 @@ function Maintenance({ fsid, row, flag }: { fsid: string; row: ServerRow; flag: 
     <Alert color="orange" variant="light" icon={<Icon name="clock" />} title={t("maintenance.bannerTitle")}>
       <div className={classes.banner}>
         <div>
-          <p>{flag.expires_at ? t("maintenance.banner", { time: format.moment(flag.expires_at, now) }) : t("maintenance.bannerForever")}</p>
+          <p>
+            {flag.expires_at
+              ? t("maintenance.banner", { time: format.moment(flag.expires_at, now) })
+              : t("maintenance.bannerForever")}
+          </p>
           {(flag.reason || flag.set_by) && (
             <p className="calamari-quiet">
               {flag.reason
@@ -176,11 +185,7 @@ function Maintenance({ fsid, row, flag }: { fsid: string; row: ServerRow; flag: 
             </p>
           )}
         </div>
-        {canWrite && (
-          <CardButton run={(from) => sheets.end(row, flag, from)}>
-            {t("end.action")}
-          </CardButton>
-        )}
+        {canWrite && <CardButton run={(from) => sheets.end(row, flag, from)}>{t("end.action")}</CardButton>}
       </div>
     </Alert>
   );
@@ -195,11 +200,7 @@ function Draining({ fsid, row, drain }: { fsid: string; row: ServerRow; drain: D
     <Alert color="orange" variant="light" icon={<Icon name="recovery" />} title={t("drain.bannerTitle")}>
       <div className={classes.banner}>
         <p>{drain.pgs === 0 ? t("drain.bannerDone") : t("drain.banner")}</p>
-        {canWrite && (
-          <CardButton run={(from) => sheets.undrain(row, drain, from)}>
-            {t("undrain.action")}
-          </CardButton>
-        )}
+        {canWrite && <CardButton run={(from) => sheets.undrain(row, drain, from)}>{t("undrain.action")}</CardButton>}
       </div>
     </Alert>
   );
@@ -221,7 +222,11 @@ interface PartsProps {
 function Parts({ fsid, row, managed, fetchedAt }: PartsProps) {
   const { t } = useTranslation("hosts");
   const tabs = [
-    { key: "summary", label: t("tab.summary"), content: () => <HostSummary fsid={fsid} row={row} managed={managed} fetchedAt={fetchedAt} /> },
+    {
+      key: "summary",
+      label: t("tab.summary"),
+      content: () => <HostSummary fsid={fsid} row={row} managed={managed} fetchedAt={fetchedAt} />,
+    },
     {
       key: "devices",
       label: t("tab.devices"),
@@ -246,7 +251,10 @@ function Parts({ fsid, row, managed, fetchedAt }: PartsProps) {
         </Suspense>
       ),
     },
-    { key: "events", label: t("tab.events"), content: () => (
+    {
+      key: "events",
+      label: t("tab.events"),
+      content: () => (
         <ObjectHistory
           title={t("tab.events")}
           caption={t("event.caption")}
@@ -254,7 +262,8 @@ function Parts({ fsid, row, managed, fetchedAt }: PartsProps) {
           path={`/api/v2/server/${encodeURIComponent(row.fqdn)}/event`}
           queryKey={[...keys.events(), "list", "host", row.fqdn]}
         />
-      ) },
+      ),
+    },
   ];
   return <TabbedView label={row.fqdn} tabs={tabs} />;
 }
@@ -283,14 +292,17 @@ function OnlyKey({ row }: { row: KeyRow }) {
         <Facts
           facts={[
             { label: t("column.key"), value: <KeyMark status={row.status} /> },
-            { label: t("column.fingerprint"), value: <span className="calamari-code">{row.fingerprint || t("keys.noFingerprint")}</span> },
+            {
+              label: t("column.fingerprint"),
+              value: <span className="calamari-code">{row.fingerprint || t("keys.noFingerprint")}</span>,
+            },
           ]}
         />
       </Card>
       <Card title={t("title", { ns: "doctor" })}>
         <Text size="sm" mb="xs" className="calamari-quiet">
-        {t("lead", { ns: "doctor" })}
-      </Text>
+          {t("lead", { ns: "doctor" })}
+        </Text>
         <Doctor query={query} host={row.id} />
       </Card>
     </div>

@@ -97,7 +97,8 @@ function DaemonTable({ fsid, row, managed }: Omit<Props, "fetchedAt">) {
           const osd = mine ? osds?.find(({ id }) => String(id) === service.id) : undefined;
           return {
             service,
-            reported: service.fsid === fsid ? reported?.find(({ id }) => id === `${service.type}.${service.id}`) : undefined,
+            reported:
+              service.fsid === fsid ? reported?.find(({ id }) => id === `${service.type}.${service.id}`) : undefined,
             inside: osd?.in ?? null,
             deviceClass: osd?.device_class ?? null,
             use: mine ? df?.find(({ id }) => String(id) === service.id) : undefined,
@@ -107,7 +108,12 @@ function DaemonTable({ fsid, row, managed }: Omit<Props, "fetchedAt">) {
   );
   const columns = useMemo<Column<DaemonView>[]>(
     () => [
-      { key: "name", title: t("daemon.name"), cell: ({ service }) => <DaemonLink service={service} />, sort: ({ service }) => `${service.type}.${service.id}` },
+      {
+        key: "name",
+        title: t("daemon.name"),
+        cell: ({ service }) => <DaemonLink service={service} />,
+        sort: ({ service }) => `${service.type}.${service.id}`,
+      },
       {
         key: "state",
         title: t("daemon.state"),
@@ -123,16 +129,37 @@ function DaemonTable({ fsid, row, managed }: Omit<Props, "fetchedAt">) {
           ),
         sort: ({ service }) => Number(service.running),
       },
-      { key: "class", title: t("daemon.class"), cell: ({ deviceClass }) => deviceClass, sort: ({ deviceClass }) => deviceClass ?? "", optional: true },
+      {
+        key: "class",
+        title: t("daemon.class"),
+        cell: ({ deviceClass }) => deviceClass,
+        sort: ({ deviceClass }) => deviceClass ?? "",
+        optional: true,
+      },
       {
         key: "fill",
         title: t("column.fill"),
-        cell: ({ use }) => use && use.size > 0 && <Meter ratio={use.utilization / 100} label={format.percent(use.utilization / 100)} />,
+        cell: ({ use }) =>
+          use && use.size > 0 && <Meter ratio={use.utilization / 100} label={format.percent(use.utilization / 100)} />,
         sort: ({ use }) => use?.utilization ?? -1,
         optional: true,
       },
-      { key: "size", title: t("daemon.size"), cell: ({ use }) => use && use.size > 0 && format.bytes(use.size), sort: ({ use }) => use?.size ?? -1, end: true, optional: true },
-      { key: "pgs", title: t("daemon.pgs"), cell: ({ use }) => use && format.number(use.pgs), sort: ({ use }) => use?.pgs ?? -1, end: true, optional: true },
+      {
+        key: "size",
+        title: t("daemon.size"),
+        cell: ({ use }) => use && use.size > 0 && format.bytes(use.size),
+        sort: ({ use }) => use?.size ?? -1,
+        end: true,
+        optional: true,
+      },
+      {
+        key: "pgs",
+        title: t("daemon.pgs"),
+        cell: ({ use }) => use && format.number(use.pgs),
+        sort: ({ use }) => use?.pgs ?? -1,
+        end: true,
+        optional: true,
+      },
     ],
     [t, format],
   );
@@ -143,7 +170,11 @@ function DaemonTable({ fsid, row, managed }: Omit<Props, "fetchedAt">) {
       rows={views}
       rowKey={({ service }) => `${service.fsid} ${service.type}.${service.id}`}
       rowName={({ service }) => `${service.type}.${service.id}`}
-      actions={managed && canWrite ? ({ reported: daemon }) => (daemon ? daemonActions(fsid, daemon, ofManaged) : []) : undefined}
+      actions={
+        managed && canWrite
+          ? ({ reported: daemon }) => (daemon ? daemonActions(fsid, daemon, ofManaged) : [])
+          : undefined
+      }
       empty={t("daemon.empty")}
     />
   );
@@ -188,11 +219,21 @@ function Host({ fsid, row, managed, fetchedAt }: Props) {
           { label: t("column.agentVersion"), value: row.agent.version },
           { label: t("fact.minion"), value: row.agent.minion_id === row.fqdn ? null : row.agent.minion_id },
           { label: t("column.version"), value: row.ceph_version },
-          { label: t("fact.up"), value: row.boot_time && <span title={format.full(row.boot_time)}>{format.age(row.boot_time, now)}</span> },
+          {
+            label: t("fact.up"),
+            value: row.boot_time && <span title={format.full(row.boot_time)}>{format.age(row.boot_time, now)}</span>,
+          },
           { label: t("fact.public"), value: address(here?.frontend_addr, here?.frontend_iface) },
           { label: t("fact.cluster"), value: address(here?.backend_addr, here?.backend_iface) },
           { label: t("fact.labels"), value: managed && labelsOf(managed).join(", ") },
-          { label: t("fact.crush"), value: <PageLink page="crush" search={{ find: row.hostname }}>{row.hostname}</PageLink> },
+          {
+            label: t("fact.crush"),
+            value: (
+              <PageLink page="crush" search={{ find: row.hostname }}>
+                {row.hostname}
+              </PageLink>
+            ),
+          },
         ]}
       />
     </Card>
@@ -211,8 +252,16 @@ function Use({ fsid, fqdn }: { fsid: string; fqdn: string }) {
         return (
           <Facts
             facts={[
-              { label: t("column.cpu"), value: known.cpu !== null && <Meter ratio={known.cpu} label={format.percent(known.cpu)} {...BUSY} /> },
-              { label: t("column.memory"), value: known.memory !== null && <Meter ratio={known.memory} label={format.percent(known.memory)} {...BUSY} /> },
+              {
+                label: t("column.cpu"),
+                value: known.cpu !== null && <Meter ratio={known.cpu} label={format.percent(known.cpu)} {...BUSY} />,
+              },
+              {
+                label: t("column.memory"),
+                value: known.memory !== null && (
+                  <Meter ratio={known.memory} label={format.percent(known.memory)} {...BUSY} />
+                ),
+              },
               { label: t("column.load"), value: known.load !== null && format.number(rounded(known.load)) },
               { label: t("column.network"), value: known.traffic && trafficText(known.traffic, t, format) },
             ]}
@@ -234,7 +283,9 @@ function grain(grains: Grains, name: string): string {
 function lists(grains: Grains, name: string): [string, string[]][] {
   const value = (grains as Record<string, unknown>)[name];
   if (typeof value !== "object" || value === null) return [];
-  return Object.entries(value).flatMap(([key, one]) => (Array.isArray(one) ? [[key, one.map(String)] as [string, string[]]] : []));
+  return Object.entries(value).flatMap(([key, one]) =>
+    Array.isArray(one) ? [[key, one.map(String)] as [string, string[]]] : [],
+  );
 }
 
 function words(grains: Grains, name: string): string[] {
@@ -256,12 +307,28 @@ function Machine({ fqdn }: { fqdn: string }) {
         return (
           <Facts
             facts={[
-              { label: t("fact.os"), value: [grain(grains, "osfullname"), grain(grains, "osrelease")].filter(Boolean).join(" ") },
+              {
+                label: t("fact.os"),
+                value: [grain(grains, "osfullname"), grain(grains, "osrelease")].filter(Boolean).join(" "),
+              },
               { label: t("fact.kernel"), value: grain(grains, "kernelrelease") },
-              { label: t("fact.cpu"), value: grain(grains, "num_cpus") && t("fact.cpus", { number: grain(grains, "num_cpus"), model: grain(grains, "cpu_model") }) },
+              {
+                label: t("fact.cpu"),
+                value:
+                  grain(grains, "num_cpus") &&
+                  t("fact.cpus", { number: grain(grains, "num_cpus"), model: grain(grains, "cpu_model") }),
+              },
               { label: t("fact.memory"), value: memory ? format.bytes(memory * 1024 * 1024) : null },
-              { label: t("fact.model"), value: [grain(grains, "manufacturer"), grain(grains, "productname")].filter(Boolean).join(" ") },
-              { label: t("fact.disks"), value: [...words(grains, "disks"), ...fast].map((disk) => (fast.has(disk) ? t("fact.ssd", { disk }) : disk)).join(", ") },
+              {
+                label: t("fact.model"),
+                value: [grain(grains, "manufacturer"), grain(grains, "productname")].filter(Boolean).join(" "),
+              },
+              {
+                label: t("fact.disks"),
+                value: [...words(grains, "disks"), ...fast]
+                  .map((disk) => (fast.has(disk) ? t("fact.ssd", { disk }) : disk))
+                  .join(", "),
+              },
               ...lists(grains, "ip_interfaces")
                 .filter(([name, addresses]) => name !== "lo" && addresses.length > 0)
                 .map(([name, addresses]) => ({

@@ -24,10 +24,26 @@ export default function HostsPage() {
   const waiting = useQuery(queries.agents()).data?.data.filter(({ status }) => status === "pre").length ?? 0;
   const canAdd = useCanWrite("key");
   const navigate = useNavigate();
-  const disks = { key: "disks", label: t("tab.devices"), content: () => <Suspense fallback={null}><DisksCard fsid={fsid} /></Suspense> };
+  const disks = {
+    key: "disks",
+    label: t("tab.devices"),
+    content: () => (
+      <Suspense fallback={null}>
+        <DisksCard fsid={fsid} />
+      </Suspense>
+    ),
+  };
   const tabs = [
     { key: "hosts", label: t("tab.hosts"), content: () => <HostsTab /> },
-    { key: "services", label: t("tab.services"), content: () => <Suspense fallback={null}><ServicesTab fsid={fsid} /></Suspense> },
+    {
+      key: "services",
+      label: t("tab.services"),
+      content: () => (
+        <Suspense fallback={null}>
+          <ServicesTab fsid={fsid} />
+        </Suspense>
+      ),
+    },
     ...(useOrchestrated(fsid) ? [disks] : []),
     {
       key: "keys",

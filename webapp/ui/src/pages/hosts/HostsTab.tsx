@@ -16,7 +16,16 @@ import { orchestrator } from "@/orchestrator/data";
 import { useManagedHostSheets } from "@/orchestrator/hostSheets";
 import { useOrchestrated } from "@/orchestrator/useOrchestrated";
 import { hostColumns, managedColumns } from "./columns";
-import { hostLoad, hostQueries, hostsOf, hostView, type HostView, needsAttention, type Known, osdsById } from "@/hosts/data";
+import {
+  hostLoad,
+  hostQueries,
+  hostsOf,
+  hostView,
+  type HostView,
+  needsAttention,
+  type Known,
+  osdsById,
+} from "@/hosts/data";
 import { useHostActions } from "./hostActions";
 
 const SEARCH = { show: choice(["all", "trouble"], "all") };
@@ -35,7 +44,10 @@ export function HostsTab() {
   const osdRows = useQuery(queries.osds(fsid)).data?.data;
   const osds = useMemo(() => osdsById(osdRows), [osdRows]);
   const managedHosts = useQuery({ ...orchestrator.hosts(fsid), enabled: useOrchestrated(fsid) });
-  const managed = useMemo(() => managedHosts.data && new Map(managedHosts.data.data.map((one) => [one.fqdn, one])), [managedHosts.data]);
+  const managed = useMemo(
+    () => managedHosts.data && new Map(managedHosts.data.data.map((one) => [one.fqdn, one])),
+    [managedHosts.data],
+  );
   const known = useMemo(() => ({ df, load, flags, osds, managed }), [df, load, flags, osds, managed]);
   return (
     <Card title={t("tab.hosts")} query={query} lines={8} titleHidden>
@@ -78,7 +90,9 @@ function Hosts({ fsid, rows, fetchedAt, known }: Props) {
   const columns = useMemo(() => {
     const [name, agent, contact, ...rest] = hostColumns(t, format, fetchedAt);
     // One more, and the menu would be off a laptop's screen.
-    return isManaged ? [name!, agent!, ...managedColumns(ofManaged), { ...contact!, extra: true }, ...rest] : [name!, agent!, contact!, ...rest];
+    return isManaged
+      ? [name!, agent!, ...managedColumns(ofManaged), { ...contact!, extra: true }, ...rest]
+      : [name!, agent!, contact!, ...rest];
   }, [t, ofManaged, format, fetchedAt, isManaged]);
   const open = (row: ServerRow, tab?: string) =>
     void navigate({ to: `/cluster/${fsid}/hosts/${encodeURIComponent(row.fqdn)}`, search: () => (tab ? { tab } : {}) });
@@ -97,7 +111,11 @@ function Hosts({ fsid, rows, fetchedAt, known }: Props) {
       rowName={({ row }) => row.fqdn}
       onOpen={({ row }) => open(row)}
       actions={actions}
-      bulk={addable ? (chosen) => (chosen.some(({ managed }) => managed) ? [] : bulk(chosen.map(({ row }) => row))) : undefined}
+      bulk={
+        addable
+          ? (chosen) => (chosen.some(({ managed }) => managed) ? [] : bulk(chosen.map(({ row }) => row)))
+          : undefined
+      }
       empty={t(show === "all" ? "empty" : "noProblems")}
       toolbar={
         <SegmentedControl

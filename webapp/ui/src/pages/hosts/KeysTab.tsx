@@ -57,7 +57,9 @@ function Keys({ rows }: { rows: KeyRow[] }) {
         key: "fingerprint",
         title: t("column.fingerprint"),
         cell: ({ fingerprint }) => (
-          <span className={`calamari-code calamari-break ${classes.fingerprint}`}>{fingerprint || t("keys.noFingerprint")}</span>
+          <span className={`calamari-code calamari-break ${classes.fingerprint}`}>
+            {fingerprint || t("keys.noFingerprint")}
+          </span>
         ),
         sort: ({ fingerprint }) => fingerprint ?? "",
       },
@@ -72,7 +74,10 @@ function Keys({ rows }: { rows: KeyRow[] }) {
     [t],
   );
   const open = ({ id, agent }: KeyRow, tab?: string) =>
-    void navigate({ to: `/cluster/${fsid}/hosts/${encodeURIComponent(agent.server ?? id)}`, search: () => (tab ? { tab } : {}) });
+    void navigate({
+      to: `/cluster/${fsid}/hosts/${encodeURIComponent(agent.server ?? id)}`,
+      search: () => (tab ? { tab } : {}),
+    });
   const actions = (row: KeyRow): RowAction[] => [
     ...(canWrite ? keyActions(row, t).slice(0, -1) : []),
     { key: "doctor", label: t("examine"), icon: "health", run: () => open(row, "doctor") },

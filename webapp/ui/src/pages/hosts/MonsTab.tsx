@@ -113,8 +113,20 @@ function monColumns(t: TFunction<"hosts">, format: Format): Column<MonView>[] {
       ),
       sort: ({ row }) => (row.leader ? 0 : row.in_quorum ? 1 : 2),
     },
-    { key: "rank", title: t("mons.rank"), cell: ({ row }) => row.rank, sort: ({ row }) => row.rank, end: true, optional: true },
-    { key: "host", title: t("column.host"), cell: ({ row, metadata }) => <HostLink server={row.server} name={metadata?.hostname} />, sort: ({ row, metadata }) => row.server ?? metadata?.hostname ?? "" },
+    {
+      key: "rank",
+      title: t("mons.rank"),
+      cell: ({ row }) => row.rank,
+      sort: ({ row }) => row.rank,
+      end: true,
+      optional: true,
+    },
+    {
+      key: "host",
+      title: t("column.host"),
+      cell: ({ row, metadata }) => <HostLink server={row.server} name={metadata?.hostname} />,
+      sort: ({ row, metadata }) => row.server ?? metadata?.hostname ?? "",
+    },
     {
       key: "clock",
       title: t("mons.clock"),
@@ -125,7 +137,10 @@ function monColumns(t: TFunction<"hosts">, format: Format): Column<MonView>[] {
     {
       key: "latency",
       title: t("mons.latency"),
-      cell: ({ metadata }) => metadata && metadata.latency !== null && t("mons.milliseconds", { number: format.number(metadata.latency * 1000) }),
+      cell: ({ metadata }) =>
+        metadata &&
+        metadata.latency !== null &&
+        t("mons.milliseconds", { number: format.number(metadata.latency * 1000) }),
       sort: ({ metadata }) => metadata?.latency ?? -1,
       end: true,
       optional: true,
@@ -138,7 +153,13 @@ function monColumns(t: TFunction<"hosts">, format: Format): Column<MonView>[] {
       end: true,
       optional: true,
     },
-    { key: "version", title: t("column.version"), cell: ({ metadata }) => metadata?.version, sort: ({ metadata }) => metadata?.version ?? "", optional: true },
+    {
+      key: "version",
+      title: t("column.version"),
+      cell: ({ metadata }) => metadata?.version,
+      sort: ({ metadata }) => metadata?.version ?? "",
+      optional: true,
+    },
     {
       key: "addresses",
       title: t("mons.addresses"),
@@ -146,8 +167,20 @@ function monColumns(t: TFunction<"hosts">, format: Format): Column<MonView>[] {
       sort: ({ row }) => row.addr,
       optional: true,
     },
-    { key: "os", title: t("fact.os"), cell: ({ metadata }) => metadata?.os, sort: ({ metadata }) => metadata?.os ?? "", extra: true },
-    { key: "kernel", title: t("fact.kernel"), cell: ({ metadata }) => metadata?.kernel, sort: ({ metadata }) => metadata?.kernel ?? "", extra: true },
+    {
+      key: "os",
+      title: t("fact.os"),
+      cell: ({ metadata }) => metadata?.os,
+      sort: ({ metadata }) => metadata?.os ?? "",
+      extra: true,
+    },
+    {
+      key: "kernel",
+      title: t("fact.kernel"),
+      cell: ({ metadata }) => metadata?.kernel,
+      sort: ({ metadata }) => metadata?.kernel ?? "",
+      extra: true,
+    },
     {
       key: "memory",
       title: t("fact.memory"),
@@ -189,9 +222,18 @@ function Mgrs({ rows, actions }: { rows: MgrRow[] } & Menus) {
     () => [
       { key: "name", title: t("mgrs.name"), cell: ({ name }) => `mgr.${name}` },
       { key: "state", title: t("mons.state"), cell: (row) => <MgrMark row={row} /> },
-      { key: "host", title: t("column.host"), cell: ({ server, hostname }) => <HostLink server={server} name={hostname} /> },
+      {
+        key: "host",
+        title: t("column.host"),
+        cell: ({ server, hostname }) => <HostLink server={server} name={hostname} />,
+      },
       { key: "version", title: t("column.version"), cell: ({ version }) => version, optional: true },
-      { key: "address", title: t("mons.addresses"), cell: ({ addr }) => <span className="calamari-code">{addr}</span>, optional: true },
+      {
+        key: "address",
+        title: t("mons.addresses"),
+        cell: ({ addr }) => <span className="calamari-code">{addr}</span>,
+        optional: true,
+      },
     ],
     [t],
   );
@@ -206,7 +248,11 @@ function Mgrs({ rows, actions }: { rows: MgrRow[] } & Menus) {
         actions={actions && (({ name }) => actions(`mgr.${name}`))}
         empty={t("mgrs.empty")}
       />
-      {rows.length === 1 && <Text size="sm" mt="xs" className="calamari-quiet">{t("mgrs.alone")}</Text>}
+      {rows.length === 1 && (
+        <Text size="sm" mt="xs" className="calamari-quiet">
+          {t("mgrs.alone")}
+        </Text>
+      )}
     </>
   );
 }

@@ -59,7 +59,10 @@ export function hostColumns(t: TFunction<"hosts">, format: Format, fetchedAt: nu
           {drain && <DrainMark drain={drain} />}
         </span>
       ),
-      sort: ({ row }) => t(row.agent.state === "error" ? "agent.problems" : `agent.${row.agent.state}`, { count: row.agent.problems.length }),
+      sort: ({ row }) =>
+        t(row.agent.state === "error" ? "agent.problems" : `agent.${row.agent.state}`, {
+          count: row.agent.problems.length,
+        }),
     },
     {
       key: "contact",
@@ -115,7 +118,8 @@ export function hostColumns(t: TFunction<"hosts">, format: Format, fetchedAt: nu
     {
       key: "network",
       title: t("column.network"),
-      cell: ({ traffic }) => traffic && <span title={trafficText(traffic, t, format)}>{format.rate(traffic.received + traffic.sent)}</span>,
+      cell: ({ traffic }) =>
+        traffic && <span title={trafficText(traffic, t, format)}>{format.rate(traffic.received + traffic.sent)}</span>,
       sort: ({ traffic }) => (traffic ? traffic.received + traffic.sent : -1),
       end: true,
       optional: true,

@@ -71,7 +71,9 @@ export function Contact({ row, fetchedAt }: { row: ServerRow; fetchedAt: number 
   const time = row.last_contact;
   if (time === null) return <span className="calamari-quiet">{t("never")}</span>;
   const well = row.agent.state === "ok" || row.agent.state === "error";
-  return <span title={format.full(time)}>{t("ago", { ns: "common", age: format.age(time, well ? fetchedAt : now) })}</span>;
+  return (
+    <span title={format.full(time)}>{t("ago", { ns: "common", age: format.age(time, well ? fetchedAt : now) })}</span>
+  );
 }
 
 /** Seconds; reports may take as long to come. */
@@ -103,7 +105,12 @@ export function MaintenanceMark({ flag }: { flag: FlagRow }) {
 /** How far it is: what its OSDs still hold. */
 export function DrainMark({ drain: { pgs } }: { drain: Drain }) {
   const { t } = useTranslation("hosts");
-  if (pgs === 0) return <StateMark tone="info" icon="ok">{t("drain.done")}</StateMark>;
+  if (pgs === 0)
+    return (
+      <StateMark tone="info" icon="ok">
+        {t("drain.done")}
+      </StateMark>
+    );
   return (
     <StateMark tone="warn" icon="recovery">
       {pgs === null ? t("drain.on") : t("drain.left", { count: pgs })}
@@ -115,8 +122,18 @@ export function DrainMark({ drain: { pgs } }: { drain: Drain }) {
 export function DaemonLink({ service }: { service: Service }) {
   const { type, id } = service;
   const name = `${type}.${id}`;
-  if (type === "osd") return <PageLink page="osds" id={id}>{name}</PageLink>;
-  if (type === "mon" || type === "mgr") return <PageLink page="hosts" search={{ tab: "mons" }}>{name}</PageLink>;
+  if (type === "osd")
+    return (
+      <PageLink page="osds" id={id}>
+        {name}
+      </PageLink>
+    );
+  if (type === "mon" || type === "mgr")
+    return (
+      <PageLink page="hosts" search={{ tab: "mons" }}>
+        {name}
+      </PageLink>
+    );
   return name;
 }
 
@@ -128,7 +145,12 @@ export function Daemons({ services }: { services: readonly Service[] }) {
   const stopped = services.filter(({ running }) => !running);
   return (
     <span className={classes.daemons}>
-      <span>{[...counts].toSorted().map(([type, count]) => `${count} ${type}`).join(", ")}</span>
+      <span>
+        {[...counts]
+          .toSorted()
+          .map(([type, count]) => `${count} ${type}`)
+          .join(", ")}
+      </span>
       {stopped.length > 0 && (
         <StateMark tone="err" icon="error">
           {stopped.length === 1

@@ -13,7 +13,11 @@ export function BusiestTab({ context }: { context: Context }) {
   const { t, fsid, format } = context;
   const query = useQuery(imageQueries.load(fsid));
   const columns = useMemo<Column<LoadRow>[]>(() => {
-    const column = (key: Exclude<keyof LoadRow, "id" | "pool" | "namespace" | "name">, write: (value: number) => string, optional = true): Column<LoadRow> => ({
+    const column = (
+      key: Exclude<keyof LoadRow, "id" | "pool" | "namespace" | "name">,
+      write: (value: number) => string,
+      optional = true,
+    ): Column<LoadRow> => ({
       key,
       title: t(`busiest.${key}`),
       end: true,
@@ -38,7 +42,13 @@ export function BusiestTab({ context }: { context: Context }) {
       <StaleNote reply={query.data} />
       <Card title={t("busiest.title")} query={query}>
         {({ state, images }) => (
-          <DataTable caption={t("caption.busiest")} columns={columns} rows={images} rowKey={({ id }) => id} empty={state !== "busy" && t(`busiest.${state}`)} />
+          <DataTable
+            caption={t("caption.busiest")}
+            columns={columns}
+            rows={images}
+            rowKey={({ id }) => id}
+            empty={state !== "busy" && t(`busiest.${state}`)}
+          />
         )}
       </Card>
       <ObjectGraphs fsid={fsid} scope="cluster" object={null} only={GRAPHS} title={t("tab.graphs")} />

@@ -27,9 +27,29 @@ const SHOW = {
 } as const;
 const SHOWN = Object.keys(SHOW) as (keyof typeof SHOW)[];
 const OWNERS = ["any", ...OWNER_KINDS, "null"] as const;
-const SORTED = ["id", "locked", "size", "used_bytes", "owner.name", "parent.name", "snapshots", "clones", "last_opened", "mirroring.primary", "data_pool", "created_at", "image_id"];
+const SORTED = [
+  "id",
+  "locked",
+  "size",
+  "used_bytes",
+  "owner.name",
+  "parent.name",
+  "snapshots",
+  "clones",
+  "last_opened",
+  "mirroring.primary",
+  "data_pool",
+  "created_at",
+  "image_id",
+];
 /** `place` is the id of a namespace; that of a default one stands for its whole pool. */
-const SEARCH = { find: text(), sort: order(SORTED), place: text(), show: choice(SHOWN, "all"), owner: choice(OWNERS, "any") };
+const SEARCH = {
+  find: text(),
+  sort: order(SORTED),
+  place: text(),
+  show: choice(SHOWN, "all"),
+  owner: choice(OWNERS, "any"),
+};
 /** Milliseconds. */
 const TYPING = 150;
 
@@ -43,14 +63,34 @@ function imageColumns(context: Context, troubled: boolean): Column<ImageRow>[] {
     { ...shared.size, optional: troubled },
     { ...shared.used, optional: true },
     shared.owner,
-    own("parent.name", t("column.parent"), ({ parent }) => parent && <Cut title={parentText(context, parent)}>{parentLink(context, parent)}</Cut>),
+    own(
+      "parent.name",
+      t("column.parent"),
+      ({ parent }) => parent && <Cut title={parentText(context, parent)}>{parentLink(context, parent)}</Cut>,
+    ),
     shared.snapshots,
-    own("clones", t("column.clones"), ({ clones }) => (clones ? format.number(clones) : null), { end: true, extra: true }),
+    own("clones", t("column.clones"), ({ clones }) => (clones ? format.number(clones) : null), {
+      end: true,
+      extra: true,
+    }),
     shared.opened,
-    own("mirroring.primary", t("column.mirroring"), ({ mirroring }) => <Cut title={mirroringText(context, mirroring)} />, { extra: true }),
-    own("features", t("column.features"), ({ features }) => <Cut title={features.join(", ")} />, { field: undefined, extra: true }),
+    own(
+      "mirroring.primary",
+      t("column.mirroring"),
+      ({ mirroring }) => <Cut title={mirroringText(context, mirroring)} />,
+      { extra: true },
+    ),
+    own("features", t("column.features"), ({ features }) => <Cut title={features.join(", ")} />, {
+      field: undefined,
+      extra: true,
+    }),
     own("data_pool", t("column.dataPool"), (image) => <Cut title={image.data_pool ?? ""} />, { extra: true }),
-    own("created_at", t("column.created"), (image) => image.created_at && <Cut title={format.full(image.created_at)} />, { extra: true }),
+    own(
+      "created_at",
+      t("column.created"),
+      (image) => image.created_at && <Cut title={format.full(image.created_at)} />,
+      { extra: true },
+    ),
     own("image_id", t("column.imageId"), (image) => image.image_id, { extra: true }),
   ];
 }
@@ -58,12 +98,20 @@ function imageColumns(context: Context, troubled: boolean): Column<ImageRow>[] {
 /** The server sorts, filters and pages it. With `parent`, the clones of that image. */
 export function ImageList({ context, parent }: { context: Context; parent?: string }) {
   const { t, fsid, namespaces } = context;
-  
+
   const [{ find, sort, place, show, owner }, set] = useUrlState(SEARCH);
   const [search] = useDebouncedValue(find, TYPING);
   const chosen = namespaces.find(({ id }) => id === place);
   const [pool, namespace] = chosen ? [chosen.pool, chosen.name] : place.split("/");
-  const words = { search, sort, pool, namespace, "parent.id": parent, "owner.kind": owner === "any" ? undefined : owner, ...SHOW[show] };
+  const words = {
+    search,
+    sort,
+    pool,
+    namespace,
+    "parent.id": parent,
+    "owner.kind": owner === "any" ? undefined : owner,
+    ...SHOW[show],
+  };
   const { rows, remote, query } = useServerList<ImageRow>(
     [...keys.resource(fsid, "rbd_image"), "list"],
     `/api/v2/cluster/${fsid}/rbd_image`,
@@ -81,7 +129,11 @@ export function ImageList({ context, parent }: { context: Context; parent?: stri
         aria-label={t("field.place")}
         value={place}
         onChange={(event) => set({ place: event.currentTarget.value })}
-        data={[{ value: "", label: t("filter.anyPool") }, ...namespaces.map(({ id }) => ({ value: id, label: id })), ...(place && !chosen ? [place] : [])]}
+        data={[
+          { value: "", label: t("filter.anyPool") },
+          ...namespaces.map(({ id }) => ({ value: id, label: id })),
+          ...(place && !chosen ? [place] : []),
+        ]}
       />
       <NativeSelect
         size="xs"
@@ -102,22 +154,21 @@ export function ImageList({ context, parent }: { context: Context; parent?: stri
   return (
     <Card title={t(parent ? "column.clones" : "tab.images")} titleHidden query={query} lines={8}>
       {() => (
-        
-          <DataTable
-            main="images"
-            caption={t("caption.images")}
-            columns={columns}
-            rows={rows}
-            rowKey={({ id }) => id}
-            onOpen={({ id }) => context.go(id)}
-            actions={(image) => imageActions(context, image)}
-            bulk={ifOffered((images: ImageRow[]) => bulkActions(context, images))}
-remote={remote}
-            empty={t(filtered ? "empty.filtered" : parent ? "empty.clones" : "empty.images")}
-            toolbar={filters}
-            maxHeight="max(20rem, calc(100dvh - 18rem))"
-          />
-)}
-</Card>
+        <DataTable
+          main="images"
+          caption={t("caption.images")}
+          columns={columns}
+          rows={rows}
+          rowKey={({ id }) => id}
+          onOpen={({ id }) => context.go(id)}
+          actions={(image) => imageActions(context, image)}
+          bulk={ifOffered((images: ImageRow[]) => bulkActions(context, images))}
+          remote={remote}
+          empty={t(filtered ? "empty.filtered" : parent ? "empty.clones" : "empty.images")}
+          toolbar={filters}
+          maxHeight="max(20rem, calc(100dvh - 18rem))"
+        />
+      )}
+    </Card>
   );
 }

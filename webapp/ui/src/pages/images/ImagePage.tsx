@@ -39,7 +39,12 @@ export default function ImagePage() {
   const image = gone ? undefined : query.data?.data;
   useFollowRename(fsid, gone ? query.data?.data : undefined);
   return (
-    <Page page="images" object={id} summary={image && !image.error && <ImageMarks image={image} />} actions={image && <Actions context={context} image={image} />}>
+    <Page
+      page="images"
+      object={id}
+      summary={image && !image.error && <ImageMarks image={image} />}
+      actions={image && <Actions context={context} image={image} />}
+    >
       <div className={`calamari-stack ${classes.notes}`}>
         {image && <Trouble context={context} image={image} />}
         {image && <Restrictions context={context} image={image} />}
@@ -59,7 +64,11 @@ export default function ImagePage() {
 function useFollowRename(fsid: string, lost: ImageRow | undefined): void {
   const navigate = useNavigate();
   const { pool = "", namespace = "", image_id: imageId = "" } = lost ?? {};
-  const found = useQuery({ ...imageQueries.ids(fsid, { pool, namespace, image_id: imageId }), enabled: imageId !== "", gcTime: 0 }).data?.data[0]?.id;
+  const found = useQuery({
+    ...imageQueries.ids(fsid, { pool, namespace, image_id: imageId }),
+    enabled: imageId !== "",
+    gcTime: 0,
+  }).data?.data[0]?.id;
   useEffect(() => {
     if (found) void navigate({ to: pageHref(page, fsid, found), search: true, replace: true });
   }, [found, fsid, navigate]);
@@ -68,7 +77,12 @@ function useFollowRename(fsid: string, lost: ImageRow | undefined): void {
 function Trouble({ context: { t }, image: { error, unfinished } }: { context: Context; image: ImageRow }) {
   if (!error && !unfinished) return null;
   return (
-    <Alert role="note" color={error || unfinished === "rollback" ? "red" : "orange"} variant="light" icon={<Icon name="error" />}>
+    <Alert
+      role="note"
+      color={error || unfinished === "rollback" ? "red" : "orange"}
+      variant="light"
+      icon={<Icon name="error" />}
+    >
       {error && <p>{t("state.damaged", { reason: error })}</p>}
       {unfinished && <p>{t(`note.${unfinished}`)}</p>}
     </Alert>
@@ -77,7 +91,9 @@ function Trouble({ context: { t }, image: { error, unfinished } }: { context: Co
 
 /** Why actions are missing. `Trouble` explains errors, and a schedule says which images it skips. */
 function Restrictions({ context: { t }, image: { restrictions, error } }: { context: Context; image: ImageRow }) {
-  const shown = restrictions.filter(({ reason, refuses }) => reason !== error && refuses.some((one) => one !== "schedule"));
+  const shown = restrictions.filter(
+    ({ reason, refuses }) => reason !== error && refuses.some((one) => one !== "schedule"),
+  );
   const labels: Record<string, string> = {
     shrink: t("restriction.shrink"),
     flatten: t("flatten.label"),
@@ -86,7 +102,11 @@ function Restrictions({ context: { t }, image: { restrictions, error } }: { cont
   };
   return shown.map(({ code, reason, refuses }) => (
     <Alert key={code} role="note" variant="light" color="orange" icon={<Icon name="info" />}>
-      <p>{refuses.includes("change") ? t("restriction.all") : t("restriction.some", { actions: refuses.flatMap((one) => labels[one] ?? []).join(", ") })}</p>
+      <p>
+        {refuses.includes("change")
+          ? t("restriction.all")
+          : t("restriction.some", { actions: refuses.flatMap((one) => labels[one] ?? []).join(", ") })}
+      </p>
       <p>{reason}</p>
     </Alert>
   ));
@@ -97,15 +117,21 @@ function Actions({ context, image }: { context: Context; image: ImageRow }) {
   const actions = useMemo(() => imageActions(context, image, () => context.go()), [context, image]);
   useCommands(
     useMemo<Command[]>(
-      () => actions.map(({ key, label, icon, run }) => ({ id: `image.${key}`, label: t("command", { action: label, image: image.name }), icon, run: () => run(null) })),
+      () =>
+        actions.map(({ key, label, icon, run }) => ({
+          id: `image.${key}`,
+          label: t("command", { action: label, image: image.name }),
+          icon,
+          run: () => run(null),
+        })),
       [actions, image.name, t],
     ),
   );
   const others = actions.filter(({ key }) => !BUTTONS.has(key));
   return (
     <ActionButtons actions={actions.filter(({ key }) => BUTTONS.has(key))}>
-{others.length > 0 && <RowMenu name={image.id} actions={others} />}
-</ActionButtons>
+      {others.length > 0 && <RowMenu name={image.id} actions={others} />}
+    </ActionButtons>
   );
 }
 
@@ -134,7 +160,12 @@ function Parts({ context, image }: { context: Context; image: ImageRow }) {
         </div>
       ),
     },
-    { key: "clones", label: t("column.clones"), hint: count(image.clones), content: () => <ImageList context={context} parent={image.id} /> },
+    {
+      key: "clones",
+      label: t("column.clones"),
+      hint: count(image.clones),
+      content: () => <ImageList context={context} parent={image.id} />,
+    },
     {
       key: "graphs",
       label: t("tab.graphs"),

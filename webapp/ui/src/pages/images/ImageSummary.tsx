@@ -23,11 +23,14 @@ interface Props {
 export function ImageSummary({ context, image }: Props) {
   const { t, format } = context;
   const bytes = (value: number | null) => (value === null ? null : format.bytes(value));
-  
+
   const limits = QOS.flatMap((name) => {
     const value = image.qos[name];
     if (value === undefined) return [];
-    return { label: t(`qos.name.${name}`), value: value === 0 ? t("qos.none") : name.includes("bps") ? format.rate(value) : format.number(value) };
+    return {
+      label: t(`qos.name.${name}`),
+      value: value === 0 ? t("qos.none") : name.includes("bps") ? format.rate(value) : format.number(value),
+    };
   });
   return (
     <div className="calamari-stack">
@@ -49,7 +52,14 @@ export function ImageSummary({ context, image }: Props) {
           <Facts
             facts={[
               { label: t("column.pool"), value: <PoolLink name={image.pool} /> },
-              { label: t("column.namespace"), value: image.namespace && <PageLink page="images" search={{ place: namespaceOf(image.id) }}>{image.namespace}</PageLink> },
+              {
+                label: t("column.namespace"),
+                value: image.namespace && (
+                  <PageLink page="images" search={{ place: namespaceOf(image.id) }}>
+                    {image.namespace}
+                  </PageLink>
+                ),
+              },
               { label: t("column.dataPool"), value: image.data_pool && <PoolLink name={image.data_pool} /> },
               { label: t("column.objectSize"), value: bytes(image.object_size) },
               { label: t("column.features"), value: image.features.join(", ") },
@@ -76,7 +86,15 @@ function Mirroring({ context, image }: Props) {
     const mode = namespaces.find(({ id }) => id === namespaceOf(image.id))?.mirroring;
     return (
       <Card title={t("column.mirroring")}>
-        <p className={classes.text}>{t(mode === "pool" ? "mirroring.needsJournaling" : mode === "disabled" ? "mirroring.needsNamespace" : "mirroring.off")}</p>
+        <p className={classes.text}>
+          {t(
+            mode === "pool"
+              ? "mirroring.needsJournaling"
+              : mode === "disabled"
+                ? "mirroring.needsNamespace"
+                : "mirroring.off",
+          )}
+        </p>
       </Card>
     );
   }
@@ -101,8 +119,21 @@ function Clients({ context, image }: Props) {
   const { t, fsid } = context;
   const query = useQuery(imageQueries.clients(fsid, image.id));
   const columns: Column<ClientRow>[] = [
-    { key: "address", title: t("clients.address"), cell: (row) => <span className="calamari-code calamari-break">{row.address}</span> },
-    { key: "user", title: t("clients.user"), cell: (row) => row.user ? <ObjectLink kind="cephx_user" id={row.user} /> : <span className="calamari-quiet">{t("unknown")}</span> },
+    {
+      key: "address",
+      title: t("clients.address"),
+      cell: (row) => <span className="calamari-code calamari-break">{row.address}</span>,
+    },
+    {
+      key: "user",
+      title: t("clients.user"),
+      cell: (row) =>
+        row.user ? (
+          <ObjectLink kind="cephx_user" id={row.user} />
+        ) : (
+          <span className="calamari-quiet">{t("unknown")}</span>
+        ),
+    },
     { key: "client", title: t("clients.instance"), optional: true, cell: (row) => row.client },
     {
       key: "state",
@@ -123,7 +154,16 @@ function Clients({ context, image }: Props) {
           rows={rows}
           rowKey={({ address }) => address}
           actions={(row) =>
-            offered(context, [{ key: "blocklist", label: t("blocklist.label"), icon: "cancel", danger: true, needs: "update", run: (from) => blocklist(context, image, row, from) }])
+            offered(context, [
+              {
+                key: "blocklist",
+                label: t("blocklist.label"),
+                icon: "cancel",
+                danger: true,
+                needs: "update",
+                run: (from) => blocklist(context, image, row, from),
+              },
+            ])
           }
           empty={t("check.unused")}
         />
@@ -135,11 +175,24 @@ function Clients({ context, image }: Props) {
 function Metadata({ context, image }: Props) {
   const { t, may } = context;
   const columns: Column<[string, string]>[] = [
-    { key: "key", title: t("metadata.key"), cell: ([key]) => <span className="calamari-code calamari-break">{key}</span> },
+    {
+      key: "key",
+      title: t("metadata.key"),
+      cell: ([key]) => <span className="calamari-code calamari-break">{key}</span>,
+    },
     { key: "value", title: t("metadata.value"), cell: ([, value]) => <span className="calamari-break">{value}</span> },
   ];
   return (
-    <Card title={t("metadata.title")} actions={may("update") && <CardButton icon="plus" run={(from) => setMetadata(context, image, null, from)}>{t("metadata.add")}</CardButton>}>
+    <Card
+      title={t("metadata.title")}
+      actions={
+        may("update") && (
+          <CardButton icon="plus" run={(from) => setMetadata(context, image, null, from)}>
+            {t("metadata.add")}
+          </CardButton>
+        )
+      }
+    >
       <DataTable
         caption={t("caption.metadata")}
         columns={columns}
@@ -147,8 +200,21 @@ function Metadata({ context, image }: Props) {
         rowKey={([key]) => key}
         actions={([key]) =>
           offered(context, [
-            { key: "edit", label: t("button.edit"), icon: "edit", needs: "update", run: (from) => setMetadata(context, image, key, from) },
-            { key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "update", run: (from) => removeMetadata(context, image, key, from) },
+            {
+              key: "edit",
+              label: t("button.edit"),
+              icon: "edit",
+              needs: "update",
+              run: (from) => setMetadata(context, image, key, from),
+            },
+            {
+              key: "remove",
+              label: t("button.delete"),
+              icon: "trash",
+              danger: true,
+              needs: "update",
+              run: (from) => removeMetadata(context, image, key, from),
+            },
           ])
         }
         empty={t("empty.metadata")}

@@ -34,14 +34,26 @@ export default function ImagesPage() {
   const mayCreate = may("create") && namespaces.length > 0;
   useCommands(
     useMemo<Command[]>(
-      () => (mayCreate ? [{ id: "image.create", label: t("create.title"), icon: "plus", run: () => createImage(context) }] : []),
+      () =>
+        mayCreate
+          ? [{ id: "image.create", label: t("create.title"), icon: "plus", run: () => createImage(context) }]
+          : [],
       [mayCreate, context, t],
     ),
   );
   const tabs: Tab[] = [
-    { key: "images", label: t("tab.images"), content: () => (noPool ? <NoPool context={context} /> : <ImageList context={context} />) },
+    {
+      key: "images",
+      label: t("tab.images"),
+      content: () => (noPool ? <NoPool context={context} /> : <ImageList context={context} />),
+    },
     { key: "busiest", label: t("tab.busiest"), content: () => <BusiestTab context={context} /> },
-    { key: "trash", label: t("tab.trash"), hint: inTrash > 0 && format.number(inTrash), content: () => <TrashTab context={context} /> },
+    {
+      key: "trash",
+      label: t("tab.trash"),
+      hint: inTrash > 0 && format.number(inTrash),
+      content: () => <TrashTab context={context} />,
+    },
     { key: "space", label: t("tab.space"), content: () => <SpaceTab context={context} /> },
     { key: "schedules", label: t("tab.schedules"), content: () => <SchedulesCard context={context} /> },
     { key: "namespaces", label: t("tab.namespaces"), content: () => <NamespacesTab context={context} /> },
@@ -51,11 +63,7 @@ export default function ImagesPage() {
       page="images"
       lead={t("lead")}
       actions={
-        mayCreate && (
-          <NewButton run={(from) => createImage(context, from, place)}>
-            {t("create.label")}
-          </NewButton>
-        )
+        mayCreate && <NewButton run={(from) => createImage(context, from, place)}>{t("create.label")}</NewButton>
       }
     >
       <div className={`calamari-stack ${classes.notes}`}>
@@ -83,7 +91,13 @@ function Rollbacks({ context: { t, fsid } }: { context: Context }) {
   const rows = useQuery(imageQueries.ids(fsid, ROLLING_BACK)).data?.data ?? [];
   if (rows.length === 0) return null;
   return (
-    <Alert role="note" color="red" variant="light" icon={<Icon name="error" />} title={t("note.rollbacks", { count: rows.length })}>
+    <Alert
+      role="note"
+      color="red"
+      variant="light"
+      icon={<Icon name="error" />}
+      title={t("note.rollbacks", { count: rows.length })}
+    >
       <p>{t("note.rollback")}</p>
       <ul className="calamari-plain calamari-break">
         {rows.slice(0, NAMED).map(({ id }) => (

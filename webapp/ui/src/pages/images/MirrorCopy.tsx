@@ -30,9 +30,11 @@ export function MirrorMark({ mirroring }: Props) {
   const { primary, problem } = mirroring;
   return (
     <StateMark tone={problem ? "warn" : "info"} icon="copy" wrap>
-<span>
-      {t(problem ? `mirroring.problem.${problem}` : primary === false ? "state.secondary" : "state.mirrored")} · <Age mirroring={mirroring} /></span>
-</StateMark>
+      <span>
+        {t(problem ? `mirroring.problem.${problem}` : primary === false ? "state.secondary" : "state.mirrored")} ·{" "}
+        <Age mirroring={mirroring} />
+      </span>
+    </StateMark>
   );
 }
 

@@ -17,7 +17,11 @@ export function NamespacesTab({ context }: { context: Context }) {
   const query = useQuery(imageQueries.namespaces(fsid));
   const columns = useMemo<Column<NamespaceRow>[]>(() => {
     // The totals of a namespace that cannot be listed are not zero.
-    const total = (key: "images" | "size" | "used_bytes" | "trash_images" | "trash_bytes", title: string, write: (value: number) => string) => ({
+    const total = (
+      key: "images" | "size" | "used_bytes" | "trash_images" | "trash_bytes",
+      title: string,
+      write: (value: number) => string,
+    ) => ({
       key,
       title,
       end: true,
@@ -30,7 +34,16 @@ export function NamespacesTab({ context }: { context: Context }) {
       return found ? t(`namespace.mode.${found}`) : (mirroring ?? t("unknown"));
     };
     return [
-      { key: "id", title: t("field.place"), cell: ({ id }) => <PageLink page="images" search={{ place: id }}>{id}</PageLink>, sort: ({ id }) => id },
+      {
+        key: "id",
+        title: t("field.place"),
+        cell: ({ id }) => (
+          <PageLink page="images" search={{ place: id }}>
+            {id}
+          </PageLink>
+        ),
+        sort: ({ id }) => id,
+      },
       total("images", t("tab.images"), format.number),
       total("size", t("column.size"), format.bytes),
       total("used_bytes", t("column.used"), format.bytes),
@@ -53,7 +66,14 @@ export function NamespacesTab({ context }: { context: Context }) {
     <Card
       title={t("tab.namespaces")}
       query={query}
-      actions={may("create") && namespaces.length > 0 && <CardButton icon="plus" run={(from) => createNamespace(context, from)}>{t("namespace.create")}</CardButton>}
+      actions={
+        may("create") &&
+        namespaces.length > 0 && (
+          <CardButton icon="plus" run={(from) => createNamespace(context, from)}>
+            {t("namespace.create")}
+          </CardButton>
+        )
+      }
     >
       {(rows) => (
         <DataTable
@@ -73,8 +93,23 @@ export function NamespacesTab({ context }: { context: Context }) {
 function namespaceActions(context: Context, row: NamespaceRow): RowAction[] {
   const { t } = context;
   return offered(context, [
-    { key: "mirroring", label: t("namespace.mirroring"), icon: "edit", needs: "update", when: row.mirroring !== null, run: (from) => setMirroring(context, row, from) },
-    { key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "delete", when: row.name !== "", run: (from) => removeNamespace(context, row, from) },
+    {
+      key: "mirroring",
+      label: t("namespace.mirroring"),
+      icon: "edit",
+      needs: "update",
+      when: row.mirroring !== null,
+      run: (from) => setMirroring(context, row, from),
+    },
+    {
+      key: "remove",
+      label: t("button.delete"),
+      icon: "trash",
+      danger: true,
+      needs: "delete",
+      when: row.name !== "",
+      run: (from) => removeNamespace(context, row, from),
+    },
   ]);
 }
 
@@ -86,7 +121,12 @@ function createNamespace({ fsid, t, namespaces }: Context, returnTo: Focus): voi
     button: t("button.create"),
     fields: [
       { name: "name", label: t("field.name"), required: true },
-      { name: "pool", label: t("column.pool"), kind: "select", options: pools.map((value) => ({ value, label: value })) },
+      {
+        name: "pool",
+        label: t("column.pool"),
+        kind: "select",
+        options: pools.map((value) => ({ value, label: value })),
+      },
     ],
     initial: { pool: pools[0] ?? "" },
     action: (parsed) => create(fsid, "rbd_namespace", parsed),
@@ -101,7 +141,14 @@ function setMirroring({ fsid, t, may }: Context, { id, mirroring: present }: Nam
     title: t("namespace.mirroringTitle", { namespace: id }),
     text: t("namespace.mirroringText"),
     button: t("button.save"),
-    fields: [{ name: "mirroring", label: t("mirroring.mode"), kind: "select", options: MODES.map((value) => ({ value, label: t(`namespace.mode.${value}`) })) }],
+    fields: [
+      {
+        name: "mirroring",
+        label: t("mirroring.mode"),
+        kind: "select",
+        options: MODES.map((value) => ({ value, label: t(`namespace.mode.${value}`) })),
+      },
+    ],
     initial: { mirroring: present ?? "" },
     changesOnly: true,
     action: (parsed) => update(fsid, "rbd_namespace", id, parsed),

@@ -38,7 +38,9 @@ export function AccessNotes({ namespaces }: { namespaces: readonly NamespaceRow[
   return [...new Set(namespaces.map(causeOf))].filter(Boolean).map((cause) => {
     const rows = namespaces.filter((row) => causeOf(row) === cause);
     const { code, message, fix } = rows[0]!.problem!;
-    const title = t(code === "no_change_caps" ? "note.noChange" : "note.noList", { pools: rows.map(({ id }) => id).join(", ") });
+    const title = t(code === "no_change_caps" ? "note.noChange" : "note.noList", {
+      pools: rows.map(({ id }) => id).join(", "),
+    });
     return (
       <Alert key={cause} role="note" color="orange" variant="light" icon={<Icon name="warning" />} title={title}>
         <p>{message}</p>

@@ -27,12 +27,41 @@ export function SchedulesCard({ context, image = null }: { context: Context; ima
       return t(`schedule.every.${unit}`, { count });
     };
     return [
-      { key: "target", title: t("schedule.target"), cell: (row) => (row.image ? <ImageLink id={row.image} /> : targetText(context, row)), sort: (row) => targetText(context, row) },
+      {
+        key: "target",
+        title: t("schedule.target"),
+        cell: (row) => (row.image ? <ImageLink id={row.image} /> : targetText(context, row)),
+        sort: (row) => targetText(context, row),
+      },
       { key: "interval", title: t("schedule.interval"), cell: every, sort: (row) => row.interval },
-      { key: "keep", title: t("schedule.keep"), end: true, optional: true, cell: (row) => format.number(row.keep), sort: (row) => row.keep },
-      { key: "next", title: t("schedule.next"), optional: true, cell: (row) => row.next_run && format.full(row.next_run), sort: (row) => row.next_run ?? "" },
-      { key: "last", title: t("schedule.last"), optional: true, cell: (row) => <Ago time={row.last_run} never={t("schedule.never")} />, sort: (row) => row.last_run ?? "" },
-      { key: "state", title: t("column.state"), cell: (row) => <Outcome context={context} row={row} />, sort: (row) => row.state },
+      {
+        key: "keep",
+        title: t("schedule.keep"),
+        end: true,
+        optional: true,
+        cell: (row) => format.number(row.keep),
+        sort: (row) => row.keep,
+      },
+      {
+        key: "next",
+        title: t("schedule.next"),
+        optional: true,
+        cell: (row) => row.next_run && format.full(row.next_run),
+        sort: (row) => row.next_run ?? "",
+      },
+      {
+        key: "last",
+        title: t("schedule.last"),
+        optional: true,
+        cell: (row) => <Ago time={row.last_run} never={t("schedule.never")} />,
+        sort: (row) => row.last_run ?? "",
+      },
+      {
+        key: "state",
+        title: t("column.state"),
+        cell: (row) => <Outcome context={context} row={row} />,
+        sort: (row) => row.state,
+      },
     ];
   }, [context, t, format]);
   const mayCreate = may("create") && namespaces.length > 0 && !image?.error;
@@ -40,14 +69,24 @@ export function SchedulesCard({ context, image = null }: { context: Context; ima
     <Card
       title={t("schedule.title")}
       query={query}
-      actions={mayCreate && <CardButton icon="plus" run={(from) => createSchedule(context, image, from)}>{t("schedule.create")}</CardButton>}
+      actions={
+        mayCreate && (
+          <CardButton icon="plus" run={(from) => createSchedule(context, image, from)}>
+            {t("schedule.create")}
+          </CardButton>
+        )
+      }
     >
       {(rows) => (
         <DataTable
           main={image ? undefined : "images-schedules"}
           caption={t("caption.schedules")}
           columns={columns}
-          rows={image ? rows.filter((row) => covers(row, image) && (row.include_owned || row.image !== null || !isOwned(image))) : rows}
+          rows={
+            image
+              ? rows.filter((row) => covers(row, image) && (row.include_owned || row.image !== null || !isOwned(image)))
+              : rows
+          }
           rowKey={({ id }) => id}
           rowName={(row) => targetText(context, row)}
           actions={(row) => scheduleActions(context, row)}
@@ -63,7 +102,9 @@ function Outcome({ context: { t }, row }: { context: Context; row: ScheduleRow }
     <>
       {!row.enabled && (
         <div>
-          <StateMark tone="warn" icon="warning">{t("schedule.paused")}</StateMark>
+          <StateMark tone="warn" icon="warning">
+            {t("schedule.paused")}
+          </StateMark>
         </div>
       )}
       <StateMark {...LOOK[row.state]} wrap>
@@ -71,7 +112,9 @@ function Outcome({ context: { t }, row }: { context: Context; row: ScheduleRow }
       </StateMark>
       {row.warning && (
         <div>
-          <StateMark tone="warn" icon="warning" wrap>{t(row.include_owned ? "schedule.ownedIncluded" : "schedule.ownedSkipped")}</StateMark>
+          <StateMark tone="warn" icon="warning" wrap>
+            {t(row.include_owned ? "schedule.ownedIncluded" : "schedule.ownedSkipped")}
+          </StateMark>
         </div>
       )}
       {row.problem_count > 0 && (

@@ -34,25 +34,54 @@ export function SnapshotsCard({ context, image }: { context: Context; image: Ima
         title: t("column.state"),
         cell: ({ kind, protected: isProtected }) => (
           <span className={classes.marks}>
-            {kind !== "user" && <StateMark tone={kind === "trash" ? "warn" : "quiet"} icon={kind === "trash" ? "trash" : "info"}>{t(`snapshot.kind.${kind}`)}</StateMark>}
-            {isProtected && <StateMark tone="info" icon="lock">{t("snapshot.protected")}</StateMark>}
+            {kind !== "user" && (
+              <StateMark tone={kind === "trash" ? "warn" : "quiet"} icon={kind === "trash" ? "trash" : "info"}>
+                {t(`snapshot.kind.${kind}`)}
+              </StateMark>
+            )}
+            {isProtected && (
+              <StateMark tone="info" icon="lock">
+                {t("snapshot.protected")}
+              </StateMark>
+            )}
           </span>
         ),
       },
-      { key: "created", title: t("column.created"), optional: true, cell: (row) => row.created_at && format.full(row.created_at), sort: (row) => row.snapshot_id },
+      {
+        key: "created",
+        title: t("column.created"),
+        optional: true,
+        cell: (row) => row.created_at && format.full(row.created_at),
+        sort: (row) => row.snapshot_id,
+      },
       { ...sharedColumns(context).size, optional: true },
       ...(lines ? [writtenColumn] : []),
-      { key: "clones", title: t("column.clones"), end: true, optional: true, cell: (row) => (row.clones ? format.number(row.clones) : null), sort: (row) => row.clones },
+      {
+        key: "clones",
+        title: t("column.clones"),
+        end: true,
+        optional: true,
+        cell: (row) => (row.clones ? format.number(row.clones) : null),
+        sort: (row) => row.clones,
+      },
     ];
   }, [context, t, format, lines]);
   return (
     <Card
       title={t("column.snapshots")}
       query={query}
-      summary={lines && t("usage.total", { bytes: format.bytes(lines.reduce((sum, line) => sum + (line.used_size ?? 0), 0)) })}
+      summary={
+        lines && t("usage.total", { bytes: format.bytes(lines.reduce((sum, line) => sum + (line.used_size ?? 0), 0)) })
+      }
       actions={
         !image.error && (
-          <Button size="compact-sm" variant="default" title={t("usage.help")} loading={usage.isFetching} onClick={() => void usage.refetch()}>
+          <Button
+            size="compact-sm"
+            variant="default"
+            title={t("usage.help")}
+            loading={usage.isFetching}
+            onClick={() => void usage.refetch()}
+          >
             {t("usage.measure")}
           </Button>
         )

@@ -39,7 +39,11 @@ function CloneTrees({ context }: { context: Context }) {
   const query = useQuery(imageQueries.trees(fsid));
   const trees = query.data?.data;
   const nodes = useMemo(
-    () => (trees ?? []).filter((tree) => all || keepsDeleted(tree)).toSorted((a, b) => b.trash_bytes - a.trash_bytes).flatMap((tree) => tree.nodes),
+    () =>
+      (trees ?? [])
+        .filter((tree) => all || keepsDeleted(tree))
+        .toSorted((a, b) => b.trash_bytes - a.trash_bytes)
+        .flatMap((tree) => tree.nodes),
     [trees, all],
   );
   const tree = useMemo<Tree<Node>>(
@@ -67,12 +71,25 @@ function CloneTrees({ context }: { context: Context }) {
         title: t("column.state"),
         cell: (node) => (
           <span className={classes.marks}>
-            {node.in_trash && <StateMark tone="warn" icon="trash">{t("trees.inTrash")}</StateMark>}
-            {node.snapshot_deleted && <StateMark tone="warn" icon="camera">{t("trees.keepsSnapshot")}</StateMark>}
+            {node.in_trash && (
+              <StateMark tone="warn" icon="trash">
+                {t("trees.inTrash")}
+              </StateMark>
+            )}
+            {node.snapshot_deleted && (
+              <StateMark tone="warn" icon="camera">
+                {t("trees.keepsSnapshot")}
+              </StateMark>
+            )}
           </span>
         ),
       },
-      { key: "snapshot", title: t("trees.snapshot"), optional: true, cell: (node) => <Cut title={node.snapshot ?? ""} /> },
+      {
+        key: "snapshot",
+        title: t("trees.snapshot"),
+        optional: true,
+        cell: (node) => <Cut title={node.snapshot ?? ""} />,
+      },
       { ...used, sort: undefined },
       { ...owner, sort: undefined },
     ];
@@ -82,8 +99,21 @@ function CloneTrees({ context }: { context: Context }) {
     <Card
       title={t("trees.title")}
       query={query}
-      summary={trees?.some(keepsDeleted) && t("trees.total", { bytes: format.bytes(total((row) => row.trash_bytes)), count: total((row) => row.deleted_snapshots) })}
-      actions={<Switch size="xs" label={t("trees.all")} checked={all} onChange={(event) => set({ all: event.currentTarget.checked })} />}
+      summary={
+        trees?.some(keepsDeleted) &&
+        t("trees.total", {
+          bytes: format.bytes(total((row) => row.trash_bytes)),
+          count: total((row) => row.deleted_snapshots),
+        })
+      }
+      actions={
+        <Switch
+          size="xs"
+          label={t("trees.all")}
+          checked={all}
+          onChange={(event) => set({ all: event.currentTarget.checked })}
+        />
+      }
     >
       {() => (
         <>
@@ -96,7 +126,15 @@ function CloneTrees({ context }: { context: Context }) {
             rowName={nameOf}
             tree={tree}
             actions={({ id, depth, in_trash: inTrash }) =>
-              offered(context, [{ key: "flatten", label: t("flatten.label"), needs: "update", when: depth > 0 && !inTrash, run: (from) => flatten(context, id, from) }])
+              offered(context, [
+                {
+                  key: "flatten",
+                  label: t("flatten.label"),
+                  needs: "update",
+                  when: depth > 0 && !inTrash,
+                  run: (from) => flatten(context, id, from),
+                },
+              ])
             }
             empty={t(all ? "empty.trees" : "empty.keeping")}
           />
@@ -109,7 +147,10 @@ function CloneTrees({ context }: { context: Context }) {
 function Unused({ context }: { context: Context }) {
   const { t, fsid, format } = context;
   const [{ months }, set] = useUrlState(SEARCH);
-  const query = useQuery({ ...imageQueries.unused(fsid, Math.round((Number(months) * 365) / 12)), placeholderData: keepPreviousData });
+  const query = useQuery({
+    ...imageQueries.unused(fsid, Math.round((Number(months) * 365) / 12)),
+    placeholderData: keepPreviousData,
+  });
   const rows: UnusedRow[] | undefined = query.data?.data;
   const columns = useMemo<Column<UnusedRow>[]>(() => {
     const { image, opened, size, used, owner, snapshots } = sharedColumns(context);
@@ -121,7 +162,9 @@ function Unused({ context }: { context: Context }) {
     <Card
       title={t("unused.title")}
       query={query}
-      summary={rows && rows.length > 0 && t(unmeasured > 0 ? "unused.atLeast" : "unused.total", { count: rows.length, bytes })}
+      summary={
+        rows && rows.length > 0 && t(unmeasured > 0 ? "unused.atLeast" : "unused.total", { count: rows.length, bytes })
+      }
       actions={
         <NativeSelect
           size="xs"
@@ -141,7 +184,16 @@ function Unused({ context }: { context: Context }) {
             rows={rows ?? []}
             rowKey={({ id }) => id}
             actions={(row) =>
-              offered(context, [{ key: "remove", label: t("remove.label"), icon: "trash", danger: true, needs: "delete", run: (from) => moveToTrash(context, row, from) }])
+              offered(context, [
+                {
+                  key: "remove",
+                  label: t("remove.label"),
+                  icon: "trash",
+                  danger: true,
+                  needs: "delete",
+                  run: (from) => moveToTrash(context, row, from),
+                },
+              ])
             }
             empty={t("empty.unused")}
           />

@@ -31,7 +31,13 @@ export function TrashTab({ context }: { context: Context }) {
       used,
       owner,
       snapshots,
-      { key: "deleted", title: t("trash.deleted"), optional: true, cell: (row) => <Ago time={row.deleted_at} never={t("unknown")} />, sort: (row) => row.deleted_at ?? "" },
+      {
+        key: "deleted",
+        title: t("trash.deleted"),
+        optional: true,
+        cell: (row) => <Ago time={row.deleted_at} never={t("unknown")} />,
+        sort: (row) => row.deleted_at ?? "",
+      },
       { key: "id", title: t("column.imageId"), extra: true, cell: (row) => row.image_id, sort: (row) => row.id },
     ];
   }, [context, t]);
@@ -39,7 +45,11 @@ export function TrashTab({ context }: { context: Context }) {
     <Card title={t("tab.trash")} titleHidden query={query} lines={6}>
       {(rows) => (
         <>
-          {rows.length > 0 && <p className={classes.text}>{t("trash.total", { bytes: format.bytes(rows.reduce((sum, row) => sum + (row.used_bytes ?? 0), 0)) })}</p>}
+          {rows.length > 0 && (
+            <p className={classes.text}>
+              {t("trash.total", { bytes: format.bytes(rows.reduce((sum, row) => sum + (row.used_bytes ?? 0), 0)) })}
+            </p>
+          )}
           <DataTable
             main="images-trash"
             caption={t("caption.trash")}
@@ -49,7 +59,7 @@ export function TrashTab({ context }: { context: Context }) {
             rowName={nameOf}
             actions={(row) => trashActions(context, row)}
             bulk={ifOffered((chosen: TrashRow[]) => bulkActions(context, chosen))}
-empty={t("empty.trash")}
+            empty={t("empty.trash")}
           />
         </>
       )}
@@ -95,8 +105,23 @@ function trashActions(context: Context, row: TrashRow): RowAction[] {
   const { t } = context;
   if (row.source === "migration") return [];
   return offered(context, [
-    { key: "restore", label: t("restore.label"), icon: "undo", needs: "update", when: row.source !== "removing", run: (from) => restore(context, row, from) },
-    { key: "purge", label: t("purge.label"), icon: "trash", danger: true, needs: "delete", when: refusals(row, "purge").length === 0, run: (from) => purge(context, row, from) },
+    {
+      key: "restore",
+      label: t("restore.label"),
+      icon: "undo",
+      needs: "update",
+      when: row.source !== "removing",
+      run: (from) => restore(context, row, from),
+    },
+    {
+      key: "purge",
+      label: t("purge.label"),
+      icon: "trash",
+      danger: true,
+      needs: "delete",
+      when: refusals(row, "purge").length === 0,
+      run: (from) => purge(context, row, from),
+    },
   ]);
 }
 
@@ -111,13 +136,27 @@ function bulkActions(context: Context, rows: TrashRow[]): RowAction[] {
     const until = keptUntil(row);
     return {
       name,
-      refusal: busy || refusals(row, verb)[0] || (clones > 0 && t("purge.clones", { count: clones })) || (until && t("trash.kept", { time: format.full(until) })),
-      checks: known(snapshots > 0 && { key: "snapshots", tone: "warn", text: t("purge.snapshots", { count: snapshots }) }),
+      refusal:
+        busy ||
+        refusals(row, verb)[0] ||
+        (clones > 0 && t("purge.clones", { count: clones })) ||
+        (until && t("trash.kept", { time: format.full(until) })),
+      checks: known(
+        snapshots > 0 && { key: "snapshots", tone: "warn", text: t("purge.snapshots", { count: snapshots }) },
+      ),
       action: () => command(fsid, "rbd_trash", id, verb, snapshots > 0 ? { snapshots: true } : {}),
     };
   };
   const ask = (verb: "restore" | "purge", returnTo: Focus) =>
-    openBulk({ title: t(`${verb}.many`, { count: rows.length }), text: t(`${verb}.manyText`), button: t(`${verb}.label`), danger: verb === "purge", final: verb === "purge", items: rows.map((row) => item(verb, row)), returnTo });
+    openBulk({
+      title: t(`${verb}.many`, { count: rows.length }),
+      text: t(`${verb}.manyText`),
+      button: t(`${verb}.label`),
+      danger: verb === "purge",
+      final: verb === "purge",
+      items: rows.map((row) => item(verb, row)),
+      returnTo,
+    });
   return offered(context, [
     { key: "restore", label: t("restore.label"), icon: "undo", needs: "update", run: (from) => ask("restore", from) },
     { key: "purge", label: t("purge.label"), icon: "trash", needs: "delete", run: (from) => ask("purge", from) },

@@ -20,7 +20,11 @@ export function ImageLink({ id, name = id, inTrash }: { id: string; name?: strin
 }
 
 /** What is unusual about an image; nothing for most. */
-export function ImageMarks({ image: { error, unfinished, migration, locked, mirroring, group, restrictions } }: { image: ImageRow }) {
+export function ImageMarks({
+  image: { error, unfinished, migration, locked, mirroring, group, restrictions },
+}: {
+  image: ImageRow;
+}) {
   const { t } = useTranslation("images");
   return (
     <span className={classes.marks}>
@@ -97,7 +101,14 @@ export function sharedColumns({ t, format }: Context) {
       ),
       sort: ({ id }) => id,
     } as Column<{ id: string }>,
-    size: { key: "size", field: "size", title: t("column.size"), end: true, cell: (row) => bytes(row.size), sort: (row) => row.size ?? -1 } as Column<Pick<Sized, "size">>,
+    size: {
+      key: "size",
+      field: "size",
+      title: t("column.size"),
+      end: true,
+      cell: (row) => bytes(row.size),
+      sort: (row) => row.size ?? -1,
+    } as Column<Pick<Sized, "size">>,
     used: {
       key: "used_bytes",
       field: "used_bytes",

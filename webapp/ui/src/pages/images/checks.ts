@@ -10,9 +10,17 @@ function names(clients: ClientRow[]): string {
 }
 
 /** Who has the image open now, followed by `more`. */
-export function notInUse({ fsid, t }: Context, id: string, more: Check[] = [], withoutMirror = false): (signal: AbortSignal) => Promise<Check[]> {
+export function notInUse(
+  { fsid, t }: Context,
+  id: string,
+  more: Check[] = [],
+  withoutMirror = false,
+): (signal: AbortSignal) => Promise<Check[]> {
   return async (signal) => {
-    const { data } = await api.GET("/api/v2/cluster/{fsid}/rbd_image/{id}/clients", { params: { path: { fsid, id } }, signal });
+    const { data } = await api.GET("/api/v2/cluster/{fsid}/rbd_image/{id}/clients", {
+      params: { path: { fsid, id } },
+      signal,
+    });
     const open = data!.filter((client) => client.watching && !(withoutMirror && client.rbd_mirror));
     const locking = data!.filter(({ watching }) => !watching);
     const checks: Check[] = [
@@ -20,7 +28,8 @@ export function notInUse({ fsid, t }: Context, id: string, more: Check[] = [], w
         ? { key: FORCE, tone: "err", text: t("check.inUse", { count: open.length }), detail: names(open) }
         : { key: "unused", tone: "ok", text: t("check.unused") },
     ];
-    if (locking.length > 0) checks.push({ key: "locked", tone: "warn", text: t("check.locked"), detail: names(locking) });
+    if (locking.length > 0)
+      checks.push({ key: "locked", tone: "warn", text: t("check.locked"), detail: names(locking) });
     return [...checks, ...more];
   };
 }

@@ -35,11 +35,23 @@ function rbd<P extends Readable>(
   return { ...read(path, { params: { fsid, id }, query, key, every }), staleTime: REUSED };
 }
 
-const UNUSED_FIELDS = ["id", "name", "image_id", "size", "used_bytes", "last_opened", "owner", "snapshots", "clones", "mirroring"] as const;
+const UNUSED_FIELDS = [
+  "id",
+  "name",
+  "image_id",
+  "size",
+  "used_bytes",
+  "last_opened",
+  "owner",
+  "snapshots",
+  "clones",
+  "mirroring",
+] as const;
 export type UnusedRow = Pick<ImageRow, (typeof UNUSED_FIELDS)[number]>;
 
 export const imageQueries = {
-  namespaces: (fsid: string, every?: number) => rbd(fsid, "rbd_namespace", "/api/v2/cluster/{fsid}/rbd_namespace", { every }),
+  namespaces: (fsid: string, every?: number) =>
+    rbd(fsid, "rbd_namespace", "/api/v2/cluster/{fsid}/rbd_namespace", { every }),
   trash: (fsid: string) => rbd(fsid, "rbd_trash", "/api/v2/cluster/{fsid}/rbd_trash"),
   trees: (fsid: string) => rbd(fsid, "rbd_clone_tree", "/api/v2/cluster/{fsid}/rbd_clone_tree"),
   schedules: (fsid: string) => rbd(fsid, "rbd_schedule", "/api/v2/cluster/{fsid}/rbd_schedule"),
@@ -48,13 +60,18 @@ export const imageQueries = {
   ids: (fsid: string, filters: Record<string, string>) =>
     rbd(fsid, "rbd_image", "/api/v2/cluster/{fsid}/rbd_image", { query: { ...filters, fields: "id" } }),
   unused: (fsid: string, days: number) =>
-    rbd(fsid, "rbd_image", "/api/v2/cluster/{fsid}/rbd_image", { query: { unused_days: days, sort: "-used_bytes", fields: UNUSED_FIELDS.join() } }),
-  image: (fsid: string, id: string) => rbd(fsid, "rbd_image", "/api/v2/cluster/{fsid}/rbd_image/{id}", { id, every: KEEP_WATCHED }),
+    rbd(fsid, "rbd_image", "/api/v2/cluster/{fsid}/rbd_image", {
+      query: { unused_days: days, sort: "-used_bytes", fields: UNUSED_FIELDS.join() },
+    }),
+  image: (fsid: string, id: string) =>
+    rbd(fsid, "rbd_image", "/api/v2/cluster/{fsid}/rbd_image/{id}", { id, every: KEEP_WATCHED }),
   snapshots: (fsid: string, image: string) =>
     rbd(fsid, "rbd_snapshot", "/api/v2/cluster/{fsid}/rbd_snapshot", { query: { image, sort: "-snapshot_id" } }),
   /** A client that only reads changes no row, so nothing announces it. */
-  clients: (fsid: string, id: string) => rbd(fsid, "rbd_image", "/api/v2/cluster/{fsid}/rbd_image/{id}/clients", { id, every: KEEP_WATCHED }),
-  mirrorStatus: (fsid: string, id: string) => rbd(fsid, "rbd_image", "/api/v2/cluster/{fsid}/rbd_image/{id}/mirror_status", { id }),
+  clients: (fsid: string, id: string) =>
+    rbd(fsid, "rbd_image", "/api/v2/cluster/{fsid}/rbd_image/{id}/clients", { id, every: KEEP_WATCHED }),
+  mirrorStatus: (fsid: string, id: string) =>
+    rbd(fsid, "rbd_image", "/api/v2/cluster/{fsid}/rbd_image/{id}/mirror_status", { id }),
   /** It may look at every object of the image: read only on request. */
   usage: (fsid: string, id: string) => ({
     ...rbd(fsid, "rbd_usage", "/api/v2/cluster/{fsid}/rbd_image/{id}/usage", { id }),
@@ -70,5 +87,8 @@ export function useImageContext() {
   const context = useStorageContext("images", "rbd");
   const namespaces = useQuery(imageQueries.namespaces(context.fsid)).data?.data;
   const pools = useQuery(queries.pools(context.fsid)).data?.data;
-  return useMemo(() => ({ ...context, namespaces: namespaces ?? [], pools: pools ?? [] }), [context, namespaces, pools]);
+  return useMemo(
+    () => ({ ...context, namespaces: namespaces ?? [], pools: pools ?? [] }),
+    [context, namespaces, pools],
+  );
 }

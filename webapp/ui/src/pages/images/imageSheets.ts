@@ -1,6 +1,15 @@
 import { type Arguments, command, create, type Creation, type Update, update } from "@/api/resources";
 import { offered, type RowAction } from "@/components/RowMenu";
-import { type Check, type Focus, type FormField, openBulk, openForm, openSheet, type Parsed, type Sheet } from "@/components/sheets";
+import {
+  type Check,
+  type Focus,
+  type FormField,
+  openBulk,
+  openForm,
+  openSheet,
+  type Parsed,
+  type Sheet,
+} from "@/components/sheets";
 import { writeBytes } from "@/format/bytes";
 import { FORCE, known, notInUse } from "./checks";
 import type { ClientRow, Context, ImageRow, UnusedRow } from "./data";
@@ -21,18 +30,56 @@ const options = (values: readonly string[]) => values.map((value) => ({ value, l
 /** Without those that the server refuses; its page says why. `onRemoved` is for its own page. */
 export function imageActions(context: Context, image: ImageRow, onRemoved?: () => void): RowAction[] {
   const { t } = context;
-  const allowed = ({ key }: RowAction) => refusals(image, ["copy", "flatten", "remove"].includes(key) ? key : "change").length === 0;
+  const allowed = ({ key }: RowAction) =>
+    refusals(image, ["copy", "flatten", "remove"].includes(key) ? key : "change").length === 0;
   return offered(context, [
-    { key: "resize", label: t("resize.label"), icon: "edit", needs: "update", run: (from) => resize(context, image, from) },
-    { key: "snapshot", label: t("snapshot.label"), icon: "camera", needs: "create", run: (from) => createSnapshot(context, image, from) },
-    { key: "schedule", label: t("schedule.label"), icon: "clock", needs: "create", run: (from) => createSchedule(context, image, from) },
-    { key: "copy", label: t("copy.label"), icon: "copy", needs: "create", run: (from) => createFrom(context, "copy", image.id, image, from) },
+    {
+      key: "resize",
+      label: t("resize.label"),
+      icon: "edit",
+      needs: "update",
+      run: (from) => resize(context, image, from),
+    },
+    {
+      key: "snapshot",
+      label: t("snapshot.label"),
+      icon: "camera",
+      needs: "create",
+      run: (from) => createSnapshot(context, image, from),
+    },
+    {
+      key: "schedule",
+      label: t("schedule.label"),
+      icon: "clock",
+      needs: "create",
+      run: (from) => createSchedule(context, image, from),
+    },
+    {
+      key: "copy",
+      label: t("copy.label"),
+      icon: "copy",
+      needs: "create",
+      run: (from) => createFrom(context, "copy", image.id, image, from),
+    },
     { key: "rename", label: t("rename.label"), needs: "update", run: (from) => rename(context, image, from) },
-    { key: "flatten", label: t("flatten.label"), needs: "update", when: image.parent !== null, run: (from) => flatten(context, image.id, from) },
+    {
+      key: "flatten",
+      label: t("flatten.label"),
+      needs: "update",
+      when: image.parent !== null,
+      run: (from) => flatten(context, image.id, from),
+    },
     { key: "features", label: t("features.label"), needs: "update", run: (from) => features(context, image, from) },
     { key: "qos", label: t("qos.label"), needs: "update", run: (from) => qos(context, image, from) },
     ...mirroringOffers(context, image),
-    { key: "remove", label: t("remove.label"), icon: "trash", danger: true, needs: "delete", run: (from) => moveToTrash(context, image, from, onRemoved) },
+    {
+      key: "remove",
+      label: t("remove.label"),
+      icon: "trash",
+      danger: true,
+      needs: "delete",
+      run: (from) => moveToTrash(context, image, from, onRemoved),
+    },
   ]).filter(allowed);
 }
 
@@ -44,7 +91,13 @@ function newImageFields({ t, namespaces, pools }: Context, ...more: FormField<Ne
   );
   return [
     { name: "name", label: t("field.name"), required: true },
-    { name: "pool", label: t("field.place"), kind: "select", required: true, options: options(namespaces.map(({ id }) => id)) },
+    {
+      name: "pool",
+      label: t("field.place"),
+      kind: "select",
+      required: true,
+      options: options(namespaces.map(({ id }) => id)),
+    },
     ...more,
     {
       name: "data_pool",
@@ -54,8 +107,21 @@ function newImageFields({ t, namespaces, pools }: Context, ...more: FormField<Ne
       advanced: true,
       options: [{ value: "", label: t("field.samePool") }, ...options(dataPools.map(({ name }) => name ?? ""))],
     },
-    { name: "object_size", label: t("column.objectSize"), help: t("field.objectSizeHelp"), kind: "bytes", advanced: true },
-    { name: "features", label: t("column.features"), help: t("field.featuresHelp"), kind: "checks", advanced: true, options: options(FEATURES) },
+    {
+      name: "object_size",
+      label: t("column.objectSize"),
+      help: t("field.objectSizeHelp"),
+      kind: "bytes",
+      advanced: true,
+    },
+    {
+      name: "features",
+      label: t("column.features"),
+      help: t("field.featuresHelp"),
+      kind: "checks",
+      advanced: true,
+      options: options(FEATURES),
+    },
   ];
 }
 
@@ -74,7 +140,13 @@ export function createImage(context: Context, returnTo: Focus = null, place?: st
   openForm<NewImage>({
     title: t("create.title"),
     button: t("button.create"),
-    fields: newImageFields(context, { name: "size", label: t("column.size"), help: t("field.sizeHelp"), kind: "bytes", required: true }),
+    fields: newImageFields(context, {
+      name: "size",
+      label: t("column.size"),
+      help: t("field.sizeHelp"),
+      kind: "bytes",
+      required: true,
+    }),
     initial: { pool: (namespaces.find(({ id }) => id === place) ?? namespaces[0])?.id ?? "" },
     action: (parsed) => newImage(context, parsed),
     headline: ({ pool, name }) => t("create.headline", { image: `${pool}/${name}` }),
@@ -83,16 +155,30 @@ export function createImage(context: Context, returnTo: Focus = null, place?: st
 }
 
 /** `source` is the id of `image`, or of one of its snapshots. */
-export function createFrom(context: Context, how: "copy" | "clone", source: string, image: ImageRow, returnTo: Focus): void {
+export function createFrom(
+  context: Context,
+  how: "copy" | "clone",
+  source: string,
+  image: ImageRow,
+  returnTo: Focus,
+): void {
   const { t } = context;
   openForm<NewImage>({
     title: t(`${how}.title`, { source }),
     text: t(`${how}.text`),
     button: t(`${how}.label`),
-    fields: newImageFields(context).map((field) => (field.name === "data_pool" ? { ...field, advanced: !image.data_pool } : field)),
+    fields: newImageFields(context).map((field) =>
+      field.name === "data_pool" ? { ...field, advanced: !image.data_pool } : field,
+    ),
     initial: { pool: namespaceOf(image.id), data_pool: (how === "copy" && image.data_pool) || "" },
-    checks: source === image.id ? known(image.locked && { key: "locked", tone: "warn", text: t("copy.locked") }) : undefined,
-    action: (parsed) => newImage(context, { ...parsed, data_pool: parsed.data_pool || (image.data_pool ? null : undefined), ...(how === "copy" ? { copy_of: source } : { clone_of: source }) }),
+    checks:
+      source === image.id ? known(image.locked && { key: "locked", tone: "warn", text: t("copy.locked") }) : undefined,
+    action: (parsed) =>
+      newImage(context, {
+        ...parsed,
+        data_pool: parsed.data_pool || (image.data_pool ? null : undefined),
+        ...(how === "copy" ? { copy_of: source } : { clone_of: source }),
+      }),
     headline: ({ pool, name }) => t(`${how}.headline`, { source, image: `${pool}/${name}` }),
     returnTo,
   });
@@ -137,7 +223,10 @@ function resize(context: Context, image: ImageRow, returnTo: Focus): void {
     initial: { size: writeBytes(present) },
     changesOnly: true,
     action: (parsed) => update(fsid, "rbd_image", id, parsed),
-    confirm: ({ size }) => (Number(size) < present && may("delete") && refusals(image, "shrink").length === 0 ? shrink(Number(size)) : undefined),
+    confirm: ({ size }) =>
+      Number(size) < present && may("delete") && refusals(image, "shrink").length === 0
+        ? shrink(Number(size))
+        : undefined,
     headline: () => t("resize.headline", { image: id }),
     returnTo,
   });
@@ -150,7 +239,9 @@ function rename({ fsid, t }: Context, { id, name, owner }: ImageRow, returnTo: F
     fields: [{ name: "name", label: t("field.name"), required: true }],
     initial: { name },
     changesOnly: true,
-    checks: known(owner !== null && { key: "owner", tone: "warn", text: t("check.owner", { owner: ownerText(owner) }) }),
+    checks: known(
+      owner !== null && { key: "owner", tone: "warn", text: t("check.owner", { owner: ownerText(owner) }) },
+    ),
     action: (parsed) => update(fsid, "rbd_image", id, parsed),
     headline: () => t("rename.headline", { name: id }),
     returnTo,
@@ -174,7 +265,15 @@ function features({ fsid, t }: Context, { id, features: present }: ImageRow, ret
   openForm<Update<"rbd_image">>({
     title: t("features.title", { image: id }),
     button: t("button.save"),
-    fields: [{ name: "features", label: t("column.features"), help: t("features.help"), kind: "checks", options: options(free) }],
+    fields: [
+      {
+        name: "features",
+        label: t("column.features"),
+        help: t("features.help"),
+        kind: "checks",
+        options: options(free),
+      },
+    ],
     initial: { features: present.filter((one) => FEATURES.includes(one)).join(" ") },
     changesOnly: true,
     action: (parsed) => update(fsid, "rbd_image", id, parsed),
@@ -203,13 +302,21 @@ function qos({ fsid, t }: Context, { id, qos: present }: ImageRow, returnTo: Foc
     changesOnly: true,
     action: (parsed) => limits(parsed, (name) => (parsed[name] === "" ? null : Number(parsed[name]))),
     headline: () => t("qos.headline", { image: id }),
-    undo: (parsed) => ({ headline: t("qos.undo", { image: id }), action: limits(parsed, (name) => present[name] ?? null) }),
+    undo: (parsed) => ({
+      headline: t("qos.undo", { image: id }),
+      action: limits(parsed, (name) => present[name] ?? null),
+    }),
     returnTo,
   });
 }
 
 /** Without `key`, it adds one. */
-export function setMetadata({ fsid, t }: Context, { id, metadata }: ImageRow, key: string | null, returnTo: Focus): void {
+export function setMetadata(
+  { fsid, t }: Context,
+  { id, metadata }: ImageRow,
+  key: string | null,
+  returnTo: Focus,
+): void {
   openForm<{ key?: string; value: string }>({
     title: key === null ? t("metadata.addTitle", { image: id }) : t("metadata.editTitle", { key }),
     button: t("button.save"),
@@ -252,7 +359,11 @@ export function bulkActions(context: Context, images: ImageRow[]): RowAction[] {
       text: t("snapshot.manyText"),
       button: t("button.create"),
       input: t("field.name"),
-      items: images.map((image) => ({ name: image.id, refusal: refusals(image, "change")[0], action: (name) => create(fsid, "rbd_snapshot", { image: image.id, name }) })),
+      items: images.map((image) => ({
+        name: image.id,
+        refusal: refusals(image, "change")[0],
+        action: (name) => create(fsid, "rbd_snapshot", { image: image.id, name }),
+      })),
       returnTo,
     });
   const trash = (returnTo: Focus) =>
@@ -264,7 +375,10 @@ export function bulkActions(context: Context, images: ImageRow[]): RowAction[] {
       items: images.map((image) => ({
         name: image.id,
         refusal: refusals(image, "remove")[0],
-        checks: async (signal) => (await notInUse(context, image.id, trashWarnings(context, image))(signal)).map((check) => (check.key === FORCE ? { ...check, text: t("check.open") } : check)),
+        checks: async (signal) =>
+          (await notInUse(context, image.id, trashWarnings(context, image))(signal)).map((check) =>
+            check.key === FORCE ? { ...check, text: t("check.open") } : check,
+          ),
         action: () => command(fsid, "rbd_image", image.id, "remove"),
       })),
       returnTo,
@@ -284,7 +398,9 @@ export function moveToTrash(context: Context, image: UnusedRow, returnTo: Focus,
     text: t("remove.text"),
     button: t("remove.label"),
     danger: true,
-    fields: [{ name: "keep_days", label: t("remove.keepDays"), help: t("remove.keepDaysHelp"), kind: "integer", min: 0 }],
+    fields: [
+      { name: "keep_days", label: t("remove.keepDays"), help: t("remove.keepDaysHelp"), kind: "integer", min: 0 },
+    ],
     initial: {},
     checks: notInUse(context, id, trashWarnings(context, image)),
     typed: image.name,
@@ -305,7 +421,11 @@ export function blocklist(context: Context, image: ImageRow, { address, watching
     text: t("blocklist.text"),
     button: t("blocklist.label"),
     danger: true,
-    checks: known(watching ? { key: FORCE, tone: "err", text: t("blocklist.alive") } : { key: "silent", tone: "ok", text: t("blocklist.silent") }),
+    checks: known(
+      watching
+        ? { key: FORCE, tone: "err", text: t("blocklist.alive") }
+        : { key: "silent", tone: "ok", text: t("blocklist.silent") },
+    ),
     typed: image.name,
     actions: [command(fsid, "rbd_image", image.id, "blocklist", { address })],
     forced: [command(fsid, "rbd_image", image.id, "blocklist", { address, force: true })],

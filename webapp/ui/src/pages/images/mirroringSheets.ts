@@ -14,7 +14,8 @@ type Key = Verb | "mirror_schedule";
 export function mirroringOffers(context: Context, { id, name, mirroring }: ImageRow): Offer[] {
   const { fsid, t, format, namespaces } = context;
   const mode = namespaces.find((namespace) => namespace.id === namespaceOf(id))?.mirroring;
-  const call = <V extends Verb>(verb: V, body?: Arguments<"rbd_image", V>) => command(fsid, "rbd_image", id, verb, body);
+  const call = <V extends Verb>(verb: V, body?: Arguments<"rbd_image", V>) =>
+    command(fsid, "rbd_image", id, verb, body);
   const sheet = (verb: Key, returnTo: Focus) =>
     ({
       title: t(`${verb}.title`, { image: id }),
@@ -23,9 +24,19 @@ export function mirroringOffers(context: Context, { id, name, mirroring }: Image
       headline: t(`${verb}.headline`, { image: id }),
       returnTo,
     }) satisfies Partial<Sheet>;
-  const forceable = (verb: "disable_mirroring" | "demote") => ({ actions: [call(verb)], forced: [call(verb, { force: true })], forcedBy: FORCE, typed: name, danger: true });
+  const forceable = (verb: "disable_mirroring" | "demote") => ({
+    actions: [call(verb)],
+    forced: [call(verb, { force: true })],
+    forcedBy: FORCE,
+    typed: name,
+    danger: true,
+  });
 
-  const minutes: FormField<{ interval: number }> = { name: "interval", label: t("mirroring.interval"), kind: "integer" };
+  const minutes: FormField<{ interval: number }> = {
+    name: "interval",
+    label: t("mirroring.interval"),
+    kind: "integer",
+  };
   const seconds = (count: unknown) => (count === undefined ? undefined : Number(count) * 60);
 
   function enable(from: Focus) {
@@ -60,10 +71,19 @@ export function mirroringOffers(context: Context, { id, name, mirroring }: Image
   }
 
   async function loss(signal: AbortSignal): Promise<Check[]> {
-    const { data } = await api.GET("/api/v2/cluster/{fsid}/rbd_image/{id}/mirror_loss", { params: { path: { fsid, id } }, signal });
+    const { data } = await api.GET("/api/v2/cluster/{fsid}/rbd_image/{id}/mirror_loss", {
+      params: { path: { fsid, id } },
+      signal,
+    });
     const { copy_time: time, seconds: age } = data!;
     if (time === null || age === null) return [{ key: "loss", tone: "unknown", text: t("promote.lossUnknown") }];
-    return [{ key: "loss", tone: "err", text: t("promote.loss", { time: format.full(time), age: format.duration(roundedUp(age)) }) }];
+    return [
+      {
+        key: "loss",
+        tone: "err",
+        text: t("promote.loss", { time: format.full(time), age: format.duration(roundedUp(age)) }),
+      },
+    ];
   }
 
   function disable(from: Focus) {
@@ -74,7 +94,15 @@ export function mirroringOffers(context: Context, { id, name, mirroring }: Image
   // Only the other cluster knows whether it has demoted the image, so the user chooses force.
   function promote(from: Focus) {
     const texts = sheet("promote", from);
-    const forced: Sheet = { ...texts, text: t("promote.forcedText"), checks: loss, actions: [call("promote", { force: true })], danger: true, typed: name, always: true };
+    const forced: Sheet = {
+      ...texts,
+      text: t("promote.forcedText"),
+      checks: loss,
+      actions: [call("promote", { force: true })],
+      danger: true,
+      typed: name,
+      always: true,
+    };
     openForm({
       ...texts,
       fields: [{ name: "force", label: t("promote.force"), help: t("promote.forceHelp"), kind: "switch" }],
@@ -85,16 +113,29 @@ export function mirroringOffers(context: Context, { id, name, mirroring }: Image
     });
   }
 
-  const demote = (from: Focus) => openSheet({ ...sheet("demote", from), ...forceable("demote"), checks: notInUse(context, id, [], true) });
-  const resync = (from: Focus) => openSheet({ ...sheet("resync", from), actions: [call("resync")], danger: true, typed: name, always: true });
+  const demote = (from: Focus) =>
+    openSheet({ ...sheet("demote", from), ...forceable("demote"), checks: notInUse(context, id, [], true) });
+  const resync = (from: Focus) =>
+    openSheet({ ...sheet("resync", from), actions: [call("resync")], danger: true, typed: name, always: true });
 
   const offers: (Omit<Offer, "label"> & { key: Key })[] = [
     { key: "enable_mirroring", needs: "update", when: !mirroring && mode === "image", run: enable },
-    { key: "mirror_schedule", needs: "update", when: mirroring?.mode === "snapshot" && mirroring.primary === true, run: schedule },
+    {
+      key: "mirror_schedule",
+      needs: "update",
+      when: mirroring?.mode === "snapshot" && mirroring.primary === true,
+      run: schedule,
+    },
     { key: "promote", needs: "update", when: mirroring !== null && !mirroring.primary, run: promote },
     { key: "demote", needs: "update", when: mirroring !== null && mirroring.primary !== false, run: demote },
     { key: "resync", needs: "delete", when: mirroring?.primary === false, danger: true, run: resync },
-    { key: "disable_mirroring", needs: "delete", when: mirroring !== null && mode !== "pool", danger: true, run: disable },
+    {
+      key: "disable_mirroring",
+      needs: "delete",
+      when: mirroring !== null && mode !== "pool",
+      danger: true,
+      run: disable,
+    },
   ];
   return offers.map((offer) => ({ ...offer, label: t(`${offer.key}.label`) }));
 }

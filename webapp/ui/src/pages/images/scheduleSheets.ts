@@ -8,35 +8,62 @@ import { inUnits, isOwned, type Unit, UNITS } from "./words";
 type Values = { pool: string; interval: number; unit: Unit; keep: number; start?: string; include_owned?: boolean };
 
 /** Which images a schedule is for, in words. */
-export function targetText({ t }: Context, { image, pool, namespace }: Pick<ScheduleRow, "image" | "pool" | "namespace">): string {
+export function targetText(
+  { t }: Context,
+  { image, pool, namespace }: Pick<ScheduleRow, "image" | "pool" | "namespace">,
+): string {
   if (image !== null) return image;
   if (namespace === null) return t("schedule.ofPool", { pool });
-  return namespace ? t("schedule.ofNamespace", { namespace: `${pool}/${namespace}` }) : t("schedule.ofDefault", { pool });
+  return namespace
+    ? t("schedule.ofNamespace", { namespace: `${pool}/${namespace}` })
+    : t("schedule.ofDefault", { pool });
 }
 
 function timingFields({ t }: Context, present: Unit): FormField<Values>[] {
   const units = (Object.keys(UNITS) as Unit[]).filter((unit) => unit !== "seconds" || unit === present).toReversed();
   return [
     { name: "interval", label: t("schedule.interval"), kind: "integer", required: true },
-    { name: "unit", label: t("schedule.unitLabel"), kind: "select", options: units.map((value) => ({ value, label: t(`schedule.unit.${value}`) })) },
+    {
+      name: "unit",
+      label: t("schedule.unitLabel"),
+      kind: "select",
+      options: units.map((value) => ({ value, label: t(`schedule.unit.${value}`) })),
+    },
     { name: "keep", label: t("schedule.keep"), help: t("schedule.keepHelp"), kind: "integer", required: true },
     { name: "start", label: t("schedule.start"), help: t("schedule.startHelp") },
   ];
 }
 
 function ownedField({ t }: Context, shown = true): FormField<Values> {
-  return { name: "include_owned", label: t("schedule.includeOwned"), help: t("schedule.includeOwnedHelp"), kind: "switch", when: () => shown };
+  return {
+    name: "include_owned",
+    label: t("schedule.includeOwned"),
+    help: t("schedule.includeOwnedHelp"),
+    kind: "switch",
+    when: () => shown,
+  };
 }
 
 function timing({ keep, start, include_owned }: Partial<Values>, { interval, unit }: FormValues) {
-  return { interval: Number(interval) * UNITS[unit as Unit], keep, include_owned, start: start === undefined ? undefined : readStart(String(start)) };
+  return {
+    interval: Number(interval) * UNITS[unit as Unit],
+    keep,
+    include_owned,
+    start: start === undefined ? undefined : readStart(String(start)),
+  };
 }
 
 /** Without an image, the user chooses a pool or a namespace. */
 export function createSchedule(context: Context, image: ImageRow | null, returnTo: Focus): void {
   const { fsid, t, namespaces } = context;
-  const targets = namespaces.flatMap(({ pool, name }) => [...(name ? [] : [{ pool, namespace: null }]), { pool, namespace: name }]);
-  const options = targets.map((target, at) => ({ value: String(at), label: targetText(context, { ...target, image: null }) }));
+  const targets = namespaces.flatMap(({ pool, name }) => [
+    ...(name ? [] : [{ pool, namespace: null }]),
+    { pool, namespace: name },
+  ]);
+  const options = targets.map((target, at) => ({
+    value: String(at),
+    label: targetText(context, { ...target, image: null }),
+  }));
   const targetOf = (at: unknown) => {
     const { pool, namespace } = targets[Number(at)] ?? {};
     return image ? { image: image.id } : { pool, namespace: namespace ?? undefined };
@@ -45,9 +72,14 @@ export function createSchedule(context: Context, image: ImageRow | null, returnT
     title: image ? t("schedule.imageTitle", { image: image.id }) : t("schedule.create"),
     text: t(image ? "schedule.text" : "schedule.manyText"),
     button: t("button.create"),
-    fields: [...timingFields(context, "days"), { name: "pool", label: t("schedule.target"), kind: "select", options, when: () => !image }, ownedField(context, !image || isOwned(image))],
+    fields: [
+      ...timingFields(context, "days"),
+      { name: "pool", label: t("schedule.target"), kind: "select", options, when: () => !image },
+      ownedField(context, !image || isOwned(image)),
+    ],
     initial: { pool: "0", interval: "1", unit: "days", keep: "7", include_owned: false },
-    action: (parsed, values) => create(fsid, "rbd_schedule", { ...targetOf(parsed.pool), ...timing(parsed, values), keep: parsed.keep }),
+    action: (parsed, values) =>
+      create(fsid, "rbd_schedule", { ...targetOf(parsed.pool), ...timing(parsed, values), keep: parsed.keep }),
     headline: () => t("schedule.createHeadline"),
     returnTo,
   });
@@ -79,7 +111,13 @@ export function scheduleActions(context: Context, schedule: ScheduleRow): RowAct
       returnTo,
     });
   return offered(context, [
-    { key: "edit", label: t("button.edit"), icon: "edit", needs: "update", run: (from) => edit(context, schedule, from) },
+    {
+      key: "edit",
+      label: t("button.edit"),
+      icon: "edit",
+      needs: "update",
+      run: (from) => edit(context, schedule, from),
+    },
     { key: verb, label: t(`schedule.${verb}.label`), needs: "update", run: toggle },
     { key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "delete", run: removeSchedule },
   ]);
@@ -94,13 +132,20 @@ function edit(context: Context, schedule: ScheduleRow, returnTo: Focus): void {
     text: targetText(context, schedule),
     button: t("button.save"),
     fields: [...timingFields(context, unit), ownedField(context, !schedule.image || schedule.warning !== null)],
-    initial: { interval: String(count), unit, keep: String(schedule.keep), include_owned: schedule.include_owned, start: schedule.start ? writeStart(new Date(schedule.start)) : "" },
+    initial: {
+      interval: String(count),
+      unit,
+      keep: String(schedule.keep),
+      include_owned: schedule.include_owned,
+      start: schedule.start ? writeStart(new Date(schedule.start)) : "",
+    },
     changesOnly: true,
     action: (parsed, values) => change(timing(parsed, values)),
     confirm: (parsed, values) => {
       const body = timing(parsed, values);
       // A longer interval can bring the next run forward too.
-      const sooner = body.interval !== schedule.interval || Number(body.keep) < schedule.keep || body.start !== undefined;
+      const sooner =
+        body.interval !== schedule.interval || Number(body.keep) < schedule.keep || body.start !== undefined;
       if (!sooner || !may("delete")) return undefined;
       return {
         title: t("schedule.soonerTitle"),

@@ -12,10 +12,36 @@ export function snapshotActions(context: Context, image: ImageRow, snapshot: Sna
   const layered = image.features.includes("layering");
   const protection = snapshot.protected ? "unprotect" : "protect";
   return offered(context, [
-    { key: "clone", label: t("clone.label"), icon: "plus", needs: "create", when: layered, run: (from) => createFrom(context, "clone", snapshot.id, image, from) },
-    { key: "copy", label: t("copy.label"), icon: "copy", needs: "create", run: (from) => createFrom(context, "copy", snapshot.id, image, from) },
-    { key: "rename", label: t("rename.label"), icon: "edit", needs: "update", run: (from) => rename(context, snapshot, from) },
-    { key: protection, label: t(`${protection}.label`), icon: "lock", needs: "update", when: layered, run: (from) => protect(context, snapshot, from) },
+    {
+      key: "clone",
+      label: t("clone.label"),
+      icon: "plus",
+      needs: "create",
+      when: layered,
+      run: (from) => createFrom(context, "clone", snapshot.id, image, from),
+    },
+    {
+      key: "copy",
+      label: t("copy.label"),
+      icon: "copy",
+      needs: "create",
+      run: (from) => createFrom(context, "copy", snapshot.id, image, from),
+    },
+    {
+      key: "rename",
+      label: t("rename.label"),
+      icon: "edit",
+      needs: "update",
+      run: (from) => rename(context, snapshot, from),
+    },
+    {
+      key: protection,
+      label: t(`${protection}.label`),
+      icon: "lock",
+      needs: "update",
+      when: layered,
+      run: (from) => protect(context, snapshot, from),
+    },
     {
       key: "rollback",
       label: t("rollback.label"),
@@ -25,7 +51,15 @@ export function snapshotActions(context: Context, image: ImageRow, snapshot: Sna
       when: image.mirroring?.primary !== false,
       run: (from) => rollback(context, image, snapshot, from),
     },
-    { key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "delete", when: !snapshot.protected, run: (from) => removeSnapshot(context, snapshot, from) },
+    {
+      key: "remove",
+      label: t("button.delete"),
+      icon: "trash",
+      danger: true,
+      needs: "delete",
+      when: !snapshot.protected,
+      run: (from) => removeSnapshot(context, snapshot, from),
+    },
   ]);
 }
 
@@ -64,11 +98,23 @@ function rollback(context: Context, image: ImageRow, snapshot: SnapshotRow, retu
     facts: snapshot.created_at ? [{ label: t("rollback.created"), value: format.full(snapshot.created_at) }] : [],
     button: t("rollback.label"),
     danger: true,
-    checks: notInUse(context, image.id, snapshot.size === image.size ? [] : [{ key: "size", tone: "warn", text: resized }]),
+    checks: notInUse(
+      context,
+      image.id,
+      snapshot.size === image.size ? [] : [{ key: "size", tone: "warn", text: resized }],
+    ),
     alternatives: may("create")
       ? [
-          { label: t("copy.label"), help: t("rollback.copyInstead"), run: () => createFrom(context, "copy", snapshot.id, image, returnTo) },
-          { label: t("snapshot.label"), help: t("rollback.snapshotFirst"), run: () => createSnapshot(context, image, returnTo) },
+          {
+            label: t("copy.label"),
+            help: t("rollback.copyInstead"),
+            run: () => createFrom(context, "copy", snapshot.id, image, returnTo),
+          },
+          {
+            label: t("snapshot.label"),
+            help: t("rollback.snapshotFirst"),
+            run: () => createSnapshot(context, image, returnTo),
+          },
         ]
       : [],
     typed: image.name,

@@ -2,7 +2,13 @@
 
 import type { ImageRow, ScheduleRow } from "./data";
 
-const PLATFORMS = { kubernetes: "Kubernetes", proxmox: "Proxmox VM", cinder: "Cinder", nova: "Nova", glance: "Glance" } as const;
+const PLATFORMS = {
+  kubernetes: "Kubernetes",
+  proxmox: "Proxmox VM",
+  cinder: "Cinder",
+  nova: "Nova",
+  glance: "Glance",
+} as const;
 export const OWNER_KINDS = Object.keys(PLATFORMS) as (keyof typeof PLATFORMS)[];
 
 export function ownerText(owner: ImageRow["owner"]): string {

@@ -32,15 +32,37 @@ export function LoadTab() {
       key,
       title: t(`load.${key}`),
       end: true,
-      cell: ({ [key]: value }) => (value === null ? null : key.endsWith("bytes") ? format.rate(value) : format.number(Math.ceil(value))),
+      cell: ({ [key]: value }) =>
+        value === null ? null : key.endsWith("bytes") ? format.rate(value) : format.number(Math.ceil(value)),
       sort: (row) => row[key] ?? -1,
       ...more,
     });
     const client = ({ user, host, path }: ConsumerRow) => [user, host, path].filter(Boolean).join(" · ");
     return [
-      { key: "object", title: t("load.who"), cell: (row) => <Cut title={row.object}><ObjectLink kind={row.source} id={row.object} /></Cut>, sort: (row) => row.object },
-      { key: "source", title: t("kind"), cell: (row) => t(`one.${row.source}`), sort: (row) => t(`one.${row.source}`), optional: true },
-      { key: "client", title: t("load.client"), cell: (row) => <Cut title={client(row)} />, sort: client, optional: true },
+      {
+        key: "object",
+        title: t("load.who"),
+        cell: (row) => (
+          <Cut title={row.object}>
+            <ObjectLink kind={row.source} id={row.object} />
+          </Cut>
+        ),
+        sort: (row) => row.object,
+      },
+      {
+        key: "source",
+        title: t("kind"),
+        cell: (row) => t(`one.${row.source}`),
+        sort: (row) => t(`one.${row.source}`),
+        optional: true,
+      },
+      {
+        key: "client",
+        title: t("load.client"),
+        cell: (row) => <Cut title={client(row)} />,
+        sort: client,
+        optional: true,
+      },
       figure("ops"),
       figure("bytes"),
       figure("read_ops", { extra: true }),
@@ -69,7 +91,10 @@ export function LoadTab() {
                 aria-label={t("kind")}
                 value={source}
                 onChange={(event) => set({ source: event.currentTarget.value as typeof source })}
-                data={(["all", ...sources.map(({ id }) => id)] as const).map((value) => ({ value, label: t(`many.${value}`) }))}
+                data={(["all", ...sources.map(({ id }) => id)] as const).map((value) => ({
+                  value,
+                  label: t(`many.${value}`),
+                }))}
               />
             }
           />

@@ -33,8 +33,17 @@ export function QuotasTab() {
   const fsid = useFsid();
   const [{ find, sort, kind }, set] = useUrlState(SEARCH);
   const [search] = useDebouncedValue(find, TYPING);
-  const words = { object__contains: search, sort: sort || "days_until_full,-fill", kind: kind === "all" ? undefined : kind };
-  const { rows, remote, query } = useServerList<QuotaRow>([...keys.resource(fsid, "quota"), "list"], `/api/v2/cluster/${fsid}/quota`, words, { every: QUOTAS });
+  const words = {
+    object__contains: search,
+    sort: sort || "days_until_full,-fill",
+    kind: kind === "all" ? undefined : kind,
+  };
+  const { rows, remote, query } = useServerList<QuotaRow>(
+    [...keys.resource(fsid, "quota"), "list"],
+    `/api/v2/cluster/${fsid}/quota`,
+    words,
+    { every: QUOTAS },
+  );
   const sampling = useQuery(samplingQuery(fsid));
   const sources = sampling.data?.data;
   const columns = useMemo<Column<QuotaRow>[]>(() => {
@@ -43,11 +52,29 @@ export function QuotasTab() {
       used !== null && (quota ? t("quotas.of", { used: write(used), quota: write(quota) }) : write(used));
     const signed = (bytes: number | null) => !!bytes && `${bytes < 0 ? "−" : "+"}${format.bytes(Math.abs(bytes))}`;
     return [
-      column("object", t("quotas.name"), (row) => <Cut title={row.object}><ObjectLink kind={row.kind} id={row.object} /></Cut>, { optional: false }),
+      column(
+        "object",
+        t("quotas.name"),
+        (row) => (
+          <Cut title={row.object}>
+            <ObjectLink kind={row.kind} id={row.object} />
+          </Cut>
+        ),
+        { optional: false },
+      ),
       column("kind", t("kind"), (row) => t(`one.${row.kind}`)),
-      column("fill", t("quotas.fill"), ({ fill }) => fill !== null && <Meter ratio={fill} label={format.percent(fill)} warn={0.9} full={1} />, { optional: false }),
-      column("used_bytes", t("quotas.bytes"), (row) => share(row.used_bytes, row.quota_bytes, format.bytes), { end: true }),
-      column("objects", t("quotas.objects"), (row) => share(row.objects, row.quota_objects, format.number), { end: true }),
+      column(
+        "fill",
+        t("quotas.fill"),
+        ({ fill }) => fill !== null && <Meter ratio={fill} label={format.percent(fill)} warn={0.9} full={1} />,
+        { optional: false },
+      ),
+      column("used_bytes", t("quotas.bytes"), (row) => share(row.used_bytes, row.quota_bytes, format.bytes), {
+        end: true,
+      }),
+      column("objects", t("quotas.objects"), (row) => share(row.objects, row.quota_objects, format.number), {
+        end: true,
+      }),
       column("bytes_per_day", t("quotas.growth"), (row) => signed(row.bytes_per_day), { end: true }),
       column("days_until_full", t("quotas.fullIn"), (row) => <Forecast row={row} />, { optional: false }),
       column("measured_at", t("age"), (row) => <SampleAge row={row} />, { end: true }),
@@ -87,15 +114,37 @@ export function QuotasTab() {
 
 function Forecast({ row: { forecast, days_until_full: days } }: { row: QuotaRow }) {
   const { t } = useTranslation("load");
-  if (forecast === "full") return <StateMark tone="err" icon="error">{t("forecast.full")}</StateMark>;
-  if (forecast !== "growing") return <span className="calamari-quiet"><Cut title={t(`forecast.${forecast}`)} /></span>;
+  if (forecast === "full")
+    return (
+      <StateMark tone="err" icon="error">
+        {t("forecast.full")}
+      </StateMark>
+    );
+  if (forecast !== "growing")
+    return (
+      <span className="calamari-quiet">
+        <Cut title={t(`forecast.${forecast}`)} />
+      </span>
+    );
   const count = Math.floor(days ?? 0);
   const words = count ? t("forecast.days", { count }) : t("forecast.today");
-  return count < SOON ? <StateMark tone="warn" icon="warning">{words}</StateMark> : words;
+  return count < SOON ? (
+    <StateMark tone="warn" icon="warning">
+      {words}
+    </StateMark>
+  ) : (
+    words
+  );
 }
 
 function SampleAge({ row: { measured_at: at, stale } }: { row: QuotaRow }) {
   const { t } = useTranslation("load");
   const age = useTranslation().t("ago", { age: useFormat().age(at, useNow()) });
-  return stale ? <StateMark tone="warn" icon="clock">{t("quotas.stale", { age })}</StateMark> : age;
+  return stale ? (
+    <StateMark tone="warn" icon="clock">
+      {t("quotas.stale", { age })}
+    </StateMark>
+  ) : (
+    age
+  );
 }

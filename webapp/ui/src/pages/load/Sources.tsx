@@ -25,12 +25,26 @@ type Source = (SourceRow | SamplingRow) & Partial<Pick<SourceRow, "fix">>;
 /** Where the rows above come from, and which are missing. */
 export function Sources({ sources }: { sources: Source[] }) {
   const { t } = useTranslation("load");
-  
+
   const columns: Column<Source>[] = [
     { key: "id", title: t("kind"), cell: ({ id }) => t(`many.${id}`) },
-    { key: "state", title: t("sources.state"), cell: ({ state }) => <StateMark {...MARKS[state]}>{t(`state.${state}`)}</StateMark> },
-    { key: "message", title: t("sources.detail"), cell: ({ message }) => <span className="calamari-break">{message}</span> },
-    { key: "age", title: t("age"), cell: ({ measured_at: at }) => at && <Ago time={at} never="" />, end: true, optional: true },
+    {
+      key: "state",
+      title: t("sources.state"),
+      cell: ({ state }) => <StateMark {...MARKS[state]}>{t(`state.${state}`)}</StateMark>,
+    },
+    {
+      key: "message",
+      title: t("sources.detail"),
+      cell: ({ message }) => <span className="calamari-break">{message}</span>,
+    },
+    {
+      key: "age",
+      title: t("age"),
+      cell: ({ measured_at: at }) => at && <Ago time={at} never="" />,
+      end: true,
+      optional: true,
+    },
     { key: "fix", title: t("sources.fix"), titleHidden: true, cell: ({ fix }) => fix && <Fix fix={fix} />, end: true },
   ];
   return (
@@ -47,14 +61,21 @@ function Fix({ fix: { resource, name, who } }: { fix: NonNullable<SourceRow["fix
   if (!useCan()("config", isModule ? "update" : "create")) return null;
   const ask = (returnTo: HTMLElement) =>
     openSheet({
-      actions: [isModule ? switchModule(fsid, name, true) : setOption(fsid, { who: who ?? "global", name, value: "true" })],
+      actions: [
+        isModule ? switchModule(fsid, name, true) : setOption(fsid, { who: who ?? "global", name, value: "true" }),
+      ],
       title: t("fix.title", { name }),
       text: t(`fix.${resource}`),
       button: t("fix.button"),
       returnTo,
     });
   return (
-    <Button size="compact-xs" variant="default" aria-label={t("fix.label", { name })} onClick={(event) => ask(event.currentTarget)}>
+    <Button
+      size="compact-xs"
+      variant="default"
+      aria-label={t("fix.label", { name })}
+      onClick={(event) => ask(event.currentTarget)}
+    >
       {t("fix.button")}
     </Button>
   );

@@ -18,4 +18,8 @@ export const loadQuery = (fsid: string) => ({
 });
 
 export const samplingQuery = (fsid: string) =>
-  read("/api/v2/cluster/{fsid}/quota_sampling", { params: { fsid }, key: keys.resource(fsid, "quota_sampling"), every: QUOTAS });
+  read("/api/v2/cluster/{fsid}/quota_sampling", {
+    params: { fsid },
+    key: keys.resource(fsid, "quota_sampling"),
+    every: QUOTAS,
+  });

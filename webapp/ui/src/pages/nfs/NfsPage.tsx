@@ -41,11 +41,7 @@ export default function NfsPage() {
       lead={t("lead")}
       actions={
         can("nfs", "create") &&
-        !!known?.length && (
-          <NewButton run={(from) => void sheets.create(known, from)}>
-            {t("create.title")}
-          </NewButton>
-        )
+        !!known?.length && <NewButton run={(from) => void sheets.create(known, from)}>{t("create.title")}</NewButton>
       }
     >
       {known?.length === 0 && !exports.data?.data.length ? (
@@ -80,8 +76,16 @@ function Gateways({ cluster: { gateways } }: { cluster: ClusterRow }) {
     <div key={`${host}:${port}`}>
       <StateMark tone={state === "running" ? "ok" : "warn"} icon={state === "running" ? "ok" : "warning"} wrap>
         <span>
-<HostLink name={host} /> {t(state === "running" ? "gateways.running" : state === "unknown" ? "gateways.stateUnknown" : "gateways.notRunning", { address, port })}
-</span>
+          <HostLink name={host} />{" "}
+          {t(
+            state === "running"
+              ? "gateways.running"
+              : state === "unknown"
+                ? "gateways.stateUnknown"
+                : "gateways.notRunning",
+            { address, port },
+          )}
+        </span>
       </StateMark>
       {checked && <div className="calamari-quiet">{t("gateways.checked", { age: format.age(checked, now) })}</div>}
     </div>
@@ -93,15 +97,38 @@ function Exports({ fsid, rows, clusters }: { fsid: string; rows: ExportRow[]; cl
   const { t } = context;
   const sheets = useNfsSheets(fsid);
   const [opened, setOpened] = useState<Opened | null>(null);
-  const columns = useColumns(setOpened, rows.some(({ security }) => security.some((type) => type.startsWith("krb5"))));
+  const columns = useColumns(
+    setOpened,
+    rows.some(({ security }) => security.some((type) => type.startsWith("krb5"))),
+  );
   const [{ filesystem }, set] = useUrlState(SEARCH);
 
   function actions(row: ExportRow): RowAction[] {
     return offered(context, [
       { key: "mount", label: t("mount.menu"), icon: "copy", run: (returnTo) => setOpened({ row, returnTo }) },
-      { key: "edit", label: t("edit.menu"), icon: "edit", needs: "update", run: (from) => (row.custom_rules ? sheets.adjust : sheets.edit)(row, from) },
-      { key: "replace", label: t("replace.menu"), icon: "edit", needs: "update", when: row.custom_rules, run: (from) => sheets.replace(row, from) },
-      { key: "remove", label: t("remove.button"), icon: "trash", danger: true, needs: "delete", run: (from) => sheets.remove(row, from) },
+      {
+        key: "edit",
+        label: t("edit.menu"),
+        icon: "edit",
+        needs: "update",
+        run: (from) => (row.custom_rules ? sheets.adjust : sheets.edit)(row, from),
+      },
+      {
+        key: "replace",
+        label: t("replace.menu"),
+        icon: "edit",
+        needs: "update",
+        when: row.custom_rules,
+        run: (from) => sheets.replace(row, from),
+      },
+      {
+        key: "remove",
+        label: t("remove.button"),
+        icon: "trash",
+        danger: true,
+        needs: "delete",
+        run: (from) => sheets.remove(row, from),
+      },
     ]);
   }
 
@@ -113,16 +140,37 @@ function Exports({ fsid, rows, clusters }: { fsid: string; rows: ExportRow[]; cl
         caption={t("caption")}
         columns={columns}
         rows={filesystem ? rows.filter((row) => row.filesystem === filesystem) : rows}
-toolbar={filesystem && <CardButton icon="cancel" run={() => set({ filesystem: "" })}>{t("onlyOf", { name: filesystem })}</CardButton>}
-bulk={ifOffered((chosen: ExportRow[]) => offered(context, [{ key: "remove", label: t("remove.button"), icon: "trash", needs: "delete", run: (from) => sheets.removeAll(chosen, from) }]))}
-rowKey={({ id }) => id}
+        toolbar={
+          filesystem && (
+            <CardButton icon="cancel" run={() => set({ filesystem: "" })}>
+              {t("onlyOf", { name: filesystem })}
+            </CardButton>
+          )
+        }
+        bulk={ifOffered((chosen: ExportRow[]) =>
+          offered(context, [
+            {
+              key: "remove",
+              label: t("remove.button"),
+              icon: "trash",
+              needs: "delete",
+              run: (from) => sheets.removeAll(chosen, from),
+            },
+          ]),
+        )}
+        rowKey={({ id }) => id}
         rowName={(row) => row.pseudo_path}
         onOpen={(row) => setOpened({ row, returnTo: null })}
         actions={actions}
         empty={t("empty")}
       />
       {opened && (
-        <Dialog opened onClose={() => setOpened(null)} title={t("mount.title", { name: opened.row.pseudo_path })} returnTo={opened.returnTo}>
+        <Dialog
+          opened
+          onClose={() => setOpened(null)}
+          title={t("mount.title", { name: opened.row.pseudo_path })}
+          returnTo={opened.returnTo}
+        >
           <div className="calamari-stack">
             <Text>{t(hasAddress ? "mount.text" : "mount.noAddress")}</Text>
             <CodeBlock text={opened.row.mount} label={t("mount.menu")} />
@@ -141,14 +189,12 @@ function useColumns(open: (opened: Opened) => void, kerberos: boolean): Column<E
       if (filesystem) return subvolume ? t("of.subvolume", { name: subvolume }) : `${filesystem}:${path}`;
       return bucket ? t("of.bucket", { name: bucket }) : t("of.user", { name: user });
     };
-    const plain = (key: string, title: string, words: (row: ExportRow) => string, more?: Partial<Column<ExportRow>>) => ({
-      key,
-      title,
-      cell: (row: ExportRow) => <Cut title={words(row)} />,
-sort: words,
-      optional: true,
-      ...more,
-    });
+    const plain = (
+      key: string,
+      title: string,
+      words: (row: ExportRow) => string,
+      more?: Partial<Column<ExportRow>>,
+    ) => ({ key, title, cell: (row: ExportRow) => <Cut title={words(row)} />, sort: words, optional: true, ...more });
     const isUnenforced = (row: ExportRow) => row.behind_proxy && (row.custom_rules || row.clients.length > 0);
     const clients = (row: ExportRow) => {
       const rules = row.custom_rules ? ruleTexts(row, t).join("; ") || t("clients.custom") : row.clients.join(", ");
@@ -163,7 +209,12 @@ sort: words,
             {row.filesystem && !row.subvolume ? (
               <DirectoryLink filesystem={row.filesystem} path={row.path ?? "/"} />
             ) : (
-              <ObjectLink kind={row.subvolume ? "subvolume" : row.bucket ? "bucket" : "s3_user"} id={row.subvolume ?? row.bucket ?? row.s3_user}>{source(row)}</ObjectLink>
+              <ObjectLink
+                kind={row.subvolume ? "subvolume" : row.bucket ? "bucket" : "s3_user"}
+                id={row.subvolume ?? row.bucket ?? row.s3_user}
+              >
+                {source(row)}
+              </ObjectLink>
             )}
           </Cut>
         ),
@@ -172,15 +223,29 @@ sort: words,
         optional: false,
         cell: (row) => {
           const cut = <Cut title={clients(row)} />;
-return row.public || isUnenforced(row) ? <StateMark tone="warn" icon="warning">{cut}</StateMark> : cut;
+          return row.public || isUnenforced(row) ? (
+            <StateMark tone="warn" icon="warning">
+              {cut}
+            </StateMark>
+          ) : (
+            cut
+          );
         },
       }),
-      plain("access", t("column.access"), (row) => t(row.custom_rules ? "rules.each" : row.read_only ? "access.readOnly" : "access.readWrite")),
+      plain("access", t("column.access"), (row) =>
+        t(row.custom_rules ? "rules.each" : row.read_only ? "access.readOnly" : "access.readWrite"),
+      ),
       plain("squash", t("column.squash"), (row) => t(row.custom_rules ? "rules.each" : `squash.${row.squash}`)),
       plain("security", t("column.security"), (row) => securityText(row, t), { extra: !kerberos }),
       plain("cluster", t("column.cluster"), (row) => row.nfs_cluster),
       plain("id", t("column.id"), (row) => row.id, { extra: true }),
-      { key: "mount", title: t("mount.menu"), titleHidden: true, optional: true, cell: (row) => <CardButton run={(returnTo) => open({ row, returnTo })}>{t("mount.button")}</CardButton> },
+      {
+        key: "mount",
+        title: t("mount.menu"),
+        titleHidden: true,
+        optional: true,
+        cell: (row) => <CardButton run={(returnTo) => open({ row, returnTo })}>{t("mount.button")}</CardButton>,
+      },
     ];
   }, [t, open, kerberos]);
 }

@@ -7,14 +7,18 @@ type T = TFunction<"nfs">;
 
 export function ruleTexts({ rules }: ExportRow, t: T): string[] {
   return rules.map(({ clients, access, squash }, at) => {
-    const who = clients.includes("*") ? t(at > 0 ? "clients.others" : "clients.everybody") : clients.join(", ") || t("clients.nobody");
+    const who = clients.includes("*")
+      ? t(at > 0 ? "clients.others" : "clients.everybody")
+      : clients.join(", ") || t("clients.nobody");
     return t(`rules.${access}`, { who, squash: t(`squash.${squash}`) });
   });
 }
 
 export function securityText({ security }: ExportRow, t: T): string {
   const kerberos = security.filter((type) => type.startsWith("krb5")).length;
-  return t(kerberos === 0 ? "security.none" : kerberos < security.length ? "security.optional" : "security.required", { types: security.join(", ") });
+  return t(kerberos === 0 ? "security.none" : kerberos < security.length ? "security.optional" : "security.required", {
+    types: security.join(", "),
+  });
 }
 
 /** Who may do what now, as Ceph has it. `note` follows. */

@@ -8,7 +8,8 @@ export type ClusterRow = Row<"/api/v2/cluster/{fsid}/nfs_cluster">;
 const every = 60_000;
 
 export const nfsQueries = {
-  exports: (fsid: string) => read("/api/v2/cluster/{fsid}/nfs_export", { params: { fsid }, key: keys.resource(fsid, "nfs_export"), every }),
+  exports: (fsid: string) =>
+    read("/api/v2/cluster/{fsid}/nfs_export", { params: { fsid }, key: keys.resource(fsid, "nfs_export"), every }),
   clusters: (fsid: string) => ({
     ...read("/api/v2/cluster/{fsid}/nfs_cluster", { params: { fsid }, key: keys.resource(fsid, "nfs_cluster"), every }),
     staleTime: 0,

@@ -25,10 +25,26 @@ async function idsOf(fsid: string, resource: (typeof SOURCES)[number]): Promise<
 export function useNfsSheets(fsid: string) {
   const { t } = useTranslation("nfs");
   return useMemo(() => {
-    const clients: FormField<Pick<Access, "clients">> = { name: "clients", label: t("column.clients"), kind: "words", help: t("field.clientsHelp"), placeholder: "10.0.0.0/24, 10.0.1.5" };
+    const clients: FormField<Pick<Access, "clients">> = {
+      name: "clients",
+      label: t("column.clients"),
+      kind: "words",
+      help: t("field.clientsHelp"),
+      placeholder: "10.0.0.0/24, 10.0.1.5",
+    };
     const squashing = SQUASH.map((value) => ({ value, label: t(`squash.${value}`) }));
-    const squash: FormField<Pick<Access, "squash">> = { name: "squash", label: t("column.squash"), kind: "select", help: t("field.squashHelp"), options: squashing };
-    const readOnly: FormField<Pick<Access, "read_only">> = { name: "read_only", label: t("access.readOnly"), kind: "switch" };
+    const squash: FormField<Pick<Access, "squash">> = {
+      name: "squash",
+      label: t("column.squash"),
+      kind: "select",
+      help: t("field.squashHelp"),
+      options: squashing,
+    };
+    const readOnly: FormField<Pick<Access, "read_only">> = {
+      name: "read_only",
+      label: t("access.readOnly"),
+      kind: "switch",
+    };
     const access = [clients, squash, readOnly];
 
     const create = async (clusters: ClusterRow[], returnTo: Focus) => {
@@ -40,20 +56,45 @@ export function useNfsSheets(fsid: string) {
         button: t("create.button"),
         fields: [
           { name: "pseudo_path", label: t("column.pseudoPath"), help: t("field.pseudoPathHelp"), required: true },
-          { name: "nfs_cluster", label: t("column.cluster"), kind: "select", options: clusters.map(({ id }) => ({ value: id, label: id })) },
-          { name: "source", label: t("column.source"), kind: "select", options: SOURCES.map((value) => ({ value, label: t(`source.${value}`) })) },
-          ...SOURCES.map((name) => ({ name, label: t(`field.${name}`), required: true, suggestions: suggestions[name], when: of(name) })),
+          {
+            name: "nfs_cluster",
+            label: t("column.cluster"),
+            kind: "select",
+            options: clusters.map(({ id }) => ({ value: id, label: id })),
+          },
+          {
+            name: "source",
+            label: t("column.source"),
+            kind: "select",
+            options: SOURCES.map((value) => ({ value, label: t(`source.${value}`) })),
+          },
+          ...SOURCES.map((name) => ({
+            name,
+            label: t(`field.${name}`),
+            required: true,
+            suggestions: suggestions[name],
+            when: of(name),
+          })),
           { name: "path", label: t("field.path"), required: true, when: of("filesystem") },
           ...access,
         ],
-        initial: { nfs_cluster: clusters[0]?.id ?? "", source: subvolume.length > 0 ? "subvolume" : "filesystem", filesystem: filesystem[0] ?? "", path: "/", squash: "none", read_only: false },
-        action: ({ source: _source, ...body }) => action("post", "/api/v2/cluster/{fsid}/nfs_export", { params: { fsid }, body: body }),
+        initial: {
+          nfs_cluster: clusters[0]?.id ?? "",
+          source: subvolume.length > 0 ? "subvolume" : "filesystem",
+          filesystem: filesystem[0] ?? "",
+          path: "/",
+          squash: "none",
+          read_only: false,
+        },
+        action: ({ source: _source, ...body }) =>
+          action("post", "/api/v2/cluster/{fsid}/nfs_export", { params: { fsid }, body: body }),
         headline: ({ pseudo_path: name }) => t("create.headline", { name }),
         returnTo,
       });
     };
 
-    const patch = ({ id }: ExportRow, body: Update<"nfs_export">) => action("patch", "/api/v2/cluster/{fsid}/nfs_export/{id}", { params: { fsid, id }, body });
+    const patch = ({ id }: ExportRow, body: Update<"nfs_export">) =>
+      action("patch", "/api/v2/cluster/{fsid}/nfs_export/{id}", { params: { fsid, id }, body });
     const changing = (row: ExportRow, returnTo: Focus, note?: string) => ({
       title: t("edit.title", { name: row.pseudo_path }),
       text: createElement(Rules, { row, note: [note, row.s3_user && t("edit.restarts")].filter(Boolean).join(" ") }),
@@ -92,7 +133,13 @@ export function useNfsSheets(fsid: string) {
         title: t("replace.title", { name: row.pseudo_path }),
         fields: [{ ...clients, kind: "text", required: true, help: t("replace.clientsHelp") }, squash, readOnly],
         initial: { clients: "", squash: "all", read_only: true },
-        action: ({ clients: typed = "" }, values) => patch(row, { squash: SQUASH.find((one) => one === values.squash), read_only: values.read_only === true, clients: typed === "*" ? [] : (typed.match(/[^\s,]+/g) ?? [typed]), custom_rules: false }),
+        action: ({ clients: typed = "" }, values) =>
+          patch(row, {
+            squash: SQUASH.find((one) => one === values.squash),
+            read_only: values.read_only === true,
+            clients: typed === "*" ? [] : (typed.match(/[^\s,]+/g) ?? [typed]),
+            custom_rules: false,
+          }),
       });
 
     const remove = ({ id, pseudo_path: name }: ExportRow, returnTo: Focus) =>
@@ -111,7 +158,10 @@ export function useNfsSheets(fsid: string) {
         text: t("remove.manyText"),
         button: t("remove.button"),
         danger: true,
-        items: rows.map(({ id, pseudo_path: path, nfs_cluster: cluster }) => ({ name: `${cluster}:${path}`, action: () => action("delete", "/api/v2/cluster/{fsid}/nfs_export/{id}", { params: { fsid, id } }) })),
+        items: rows.map(({ id, pseudo_path: path, nfs_cluster: cluster }) => ({
+          name: `${cluster}:${path}`,
+          action: () => action("delete", "/api/v2/cluster/{fsid}/nfs_export/{id}", { params: { fsid, id } }),
+        })),
         returnTo,
       });
 

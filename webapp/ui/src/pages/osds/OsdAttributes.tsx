@@ -30,7 +30,10 @@ export function OsdAttributes({ fsid, osd }: { fsid: string; osd: OsdRow }) {
           return (
             <Facts
               facts={[
-                { label: t("column.fill"), value: <Meter ratio={use.utilization / 100} label={format.percent(use.utilization / 100)} /> },
+                {
+                  label: t("column.fill"),
+                  value: <Meter ratio={use.utilization / 100} label={format.percent(use.utilization / 100)} />,
+                },
                 { label: t("column.size"), value: format.bytes(use.size) },
                 { label: t("fact.used"), value: format.bytes(use.used) },
                 { label: t("fact.data"), value: format.bytes(use.used_data) },
@@ -47,8 +50,18 @@ export function OsdAttributes({ fsid, osd }: { fsid: string; osd: OsdRow }) {
       <Card title={t("card.place")}>
         <Facts
           facts={[
-            { label: t("column.host"), value: osd.server && <PageLink page="hosts" id={osd.server}>{osd.server}</PageLink> },
-            { label: t("fact.crush"), value: <PageLink page="crush">{place.map(({ name }) => name).join(" / ")}</PageLink> },
+            {
+              label: t("column.host"),
+              value: osd.server && (
+                <PageLink page="hosts" id={osd.server}>
+                  {osd.server}
+                </PageLink>
+              ),
+            },
+            {
+              label: t("fact.crush"),
+              value: <PageLink page="crush">{place.map(({ name }) => name).join(" / ")}</PageLink>,
+            },
             { label: t("column.class"), value: osd.device_class },
             { label: t("column.weight"), value: osd.crush_weight !== null && format.number(osd.crush_weight ?? 0) },
             { label: t("column.reweight"), value: format.number(osd.reweight ?? 0) },

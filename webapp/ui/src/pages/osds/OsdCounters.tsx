@@ -39,7 +39,9 @@ function Counters({ readings }: { readings: Readings }) {
   const seconds = apart(readings);
   return (
     <>
-      <p className="calamari-quiet">{seconds > 0 ? t("counter.since", { time: format.duration(seconds) }) : t("counter.first")}</p>
+      <p className="calamari-quiet">
+        {seconds > 0 ? t("counter.since", { time: format.duration(seconds) }) : t("counter.first")}
+      </p>
       <DataTable
         main="counters"
         caption={t("counter.caption")}
@@ -55,10 +57,33 @@ function Counters({ readings }: { readings: Readings }) {
 
 function counterColumns(t: TFunction<"osds">, format: Format): Column<CounterView>[] {
   return [
-    { key: "name", title: t("counter.name"), cell: ({ id }) => <span className="calamari-code calamari-break">{id}</span>, sort: ({ id }) => id },
-    { key: "value", title: t("counter.value"), cell: (row) => <span className={classes.line}>{valueText(row, t, format)}</span>, sort: ({ mean, value }) => mean ?? value, end: true },
-    { key: "rate", title: t("counter.rate"), cell: (row) => <span className={classes.line}>{rateText(row, t, format)}</span>, sort: ({ perSecond, lately }) => perSecond ?? lately ?? -1, end: true },
-    { key: "description", title: t("counter.description"), cell: ({ description }) => description, sort: ({ description }) => description, optional: true },
+    {
+      key: "name",
+      title: t("counter.name"),
+      cell: ({ id }) => <span className="calamari-code calamari-break">{id}</span>,
+      sort: ({ id }) => id,
+    },
+    {
+      key: "value",
+      title: t("counter.value"),
+      cell: (row) => <span className={classes.line}>{valueText(row, t, format)}</span>,
+      sort: ({ mean, value }) => mean ?? value,
+      end: true,
+    },
+    {
+      key: "rate",
+      title: t("counter.rate"),
+      cell: (row) => <span className={classes.line}>{rateText(row, t, format)}</span>,
+      sort: ({ perSecond, lately }) => perSecond ?? lately ?? -1,
+      end: true,
+    },
+    {
+      key: "description",
+      title: t("counter.description"),
+      cell: ({ description }) => description,
+      sort: ({ description }) => description,
+      optional: true,
+    },
   ];
 }
 
@@ -76,5 +101,7 @@ function amount(value: number, unit: string | null, t: TFunction<"osds">, format
   if (unit === "bytes") return format.bytes(value);
   if (unit !== "seconds") return format.number(value);
   if (value < 0.001) return t("counter.microseconds", { number: format.number(value * 1_000_000) });
-  return value < 1 ? t("counter.milliseconds", { number: format.number(value * 1000) }) : t("counter.seconds", { number: format.number(value) });
+  return value < 1
+    ? t("counter.milliseconds", { number: format.number(value * 1000) })
+    : t("counter.seconds", { number: format.number(value) });
 }

@@ -44,7 +44,8 @@ export function OsdDown({ fsid, osd, daemon }: Props) {
   const log = useQuery({ ...downQueries.log(server?.fqdn ?? "", path ?? ""), enabled: path !== undefined });
   const analysis = log.data && readLog(log.data.data.lines);
   const since = useQuery(downQueries.since(fsid, id)).data?.data.results[0]?.when;
-  const contained = (useQuery(osdQueries.metadata(fsid, id)).data?.data as { container_image?: string } | undefined)?.container_image;
+  const contained = (useQuery(osdQueries.metadata(fsid, id)).data?.data as { container_image?: string } | undefined)
+    ?.container_image;
   const stop = daemon?.stopped;
   const stopText = useStopText(stop);
   const cause = causeOf(server, fsid, id, analysis, stop);
@@ -52,7 +53,8 @@ export function OsdDown({ fsid, osd, daemon }: Props) {
   const held = stop && stop.reason !== "request" ? stop.reason : undefined;
   const host = server?.hostname ?? osd.server ?? common("unknown");
   const unit = contained ? `ceph-${fsid}@osd.${id}` : `ceph-osd@${id}`;
-  const command = cause === "unreachable" ? `systemctl restart ${unit}` : STARTED.includes(cause) && `systemctl start ${unit}`;
+  const command =
+    cause === "unreachable" ? `systemctl restart ${unit}` : STARTED.includes(cause) && `systemctl start ${unit}`;
   const failed = logs.error ?? log.error;
   return (
     <Card title={t("down.title", { osd: `osd.${id}` })} query={servers}>
@@ -71,18 +73,47 @@ export function OsdDown({ fsid, osd, daemon }: Props) {
             facts={[
               {
                 label: t("down.since"),
-                value: since ? t("down.sinceWhen", { time: format.full(since), age: format.age(since, now) }) : t("down.sinceUnknown"),
+                value: since
+                  ? t("down.sinceWhen", { time: format.full(since), age: format.age(since, now) })
+                  : t("down.sinceUnknown"),
               },
-              { label: t("column.host"), value: server && <PageLink page="hosts" id={server.fqdn}>{server.fqdn}</PageLink> },
-              { label: t("down.request"), value: stop && <PageLink page="requests" search={{ task: stop.request }}>{stop.request.slice(0, 8)}</PageLink> },
-              { label: t("down.says"), value: analysis?.line && <span className="calamari-code calamari-break">{analysis.line}</span> },
+              {
+                label: t("column.host"),
+                value: server && (
+                  <PageLink page="hosts" id={server.fqdn}>
+                    {server.fqdn}
+                  </PageLink>
+                ),
+              },
+              {
+                label: t("down.request"),
+                value: stop && (
+                  <PageLink page="requests" search={{ task: stop.request }}>
+                    {stop.request.slice(0, 8)}
+                  </PageLink>
+                ),
+              },
+              {
+                label: t("down.says"),
+                value: analysis?.line && <span className="calamari-code calamari-break">{analysis.line}</span>,
+              },
             ]}
           />
           <section>
             <h3>{t("down.back.title")}</h3>
             <p>{t(daemon ? `down.managed.${held ?? cause}` : `down.back.${cause}`, { host })}</p>
-            {command && !held && (daemon ? <Start fsid={fsid} daemon={daemon} /> : <CodeBlock text={command} label={t("down.back.title")} />)}
-            {cause === "disk" && <PageLink page="osds" id={id} search={{ tab: "replace" }}>{t("tab.replace")}</PageLink>}
+            {command &&
+              !held &&
+              (daemon ? (
+                <Start fsid={fsid} daemon={daemon} />
+              ) : (
+                <CodeBlock text={command} label={t("down.back.title")} />
+              ))}
+            {cause === "disk" && (
+              <PageLink page="osds" id={id} search={{ tab: "replace" }}>
+                {t("tab.replace")}
+              </PageLink>
+            )}
           </section>
           {answers && (
             <section>
@@ -91,7 +122,11 @@ export function OsdDown({ fsid, osd, daemon }: Props) {
                 <CodeBlock text={analysis.end} label={t("down.log")} />
               ) : (
                 <p className="calamari-quiet" role="status">
-                  {failed ? problemText(failed, common) : logs.isPending || log.isLoading ? common("loading") : t("down.noLog", { host, unit })}
+                  {failed
+                    ? problemText(failed, common)
+                    : logs.isPending || log.isLoading
+                      ? common("loading")
+                      : t("down.noLog", { host, unit })}
                 </p>
               )}
             </section>

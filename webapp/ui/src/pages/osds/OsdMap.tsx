@@ -61,10 +61,7 @@ export function OsdMap(props: Props) {
     });
     return { ...look, color, shape, entry };
   }, [look, order, places]);
-  const dimmed = useMemo(
-    () => bright && Uint8Array.from(order, (id) => (bright.has(id) ? 0 : 1)),
-    [bright, order],
-  );
+  const dimmed = useMemo(() => bright && Uint8Array.from(order, (id) => (bright.has(id) ? 0 : 1)), [bright, order]);
   const marked = useMemo(
     () => new Set(order.flatMap((id, cell) => (selected.has(String(id)) ? [cell] : []))),
     [order, selected],
@@ -93,7 +90,15 @@ export function OsdMap(props: Props) {
       dimmed={dimmed}
       selected={marked}
       label={t("mapLabel", { count: order.length })}
-      height={order.length > 400 ? "clamp(20rem, 52dvh, 40rem)" : order.length > 60 ? "22rem" : order.length > 12 ? "15rem" : "9.5rem"}
+      height={
+        order.length > 400
+          ? "clamp(20rem, 52dvh, 40rem)"
+          : order.length > 60
+            ? "22rem"
+            : order.length > 12
+              ? "15rem"
+              : "9.5rem"
+      }
       text={text}
       describe={describe}
       onSize={setSize}

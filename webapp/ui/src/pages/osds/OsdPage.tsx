@@ -99,7 +99,17 @@ function useActions(fsid: string, osd: OsdRow, managed: ManagedOsd | undefined):
       ...(mayRemove
         ? [
             { key: "replace", label: t("removal.replace.button"), icon: "recovery" as const, run: ways.replace },
-            ...(osd.destroyed ? [] : [{ key: "remove", label: t("removal.remove.action"), icon: "trash" as const, danger: true, run: ways.remove }]),
+            ...(osd.destroyed
+              ? []
+              : [
+                  {
+                    key: "remove",
+                    label: t("removal.remove.action"),
+                    icon: "trash" as const,
+                    danger: true,
+                    run: ways.remove,
+                  },
+                ]),
           ]
         : []),
     ];
@@ -167,7 +177,11 @@ function Parts({ fsid, osd, managed }: { fsid: string; osd: OsdRow; managed: Man
           <OsdReplace fsid={fsid} osd={osd} sheets={sheets} />
         ),
     },
-    { key: "graphs", label: t("tab.graphs"), content: () => <ObjectGraphs fsid={fsid} scope="osd" object={String(id)} title={t("tab.graphs")} /> },
+    {
+      key: "graphs",
+      label: t("tab.graphs"),
+      content: () => <ObjectGraphs fsid={fsid} scope="osd" object={String(id)} title={t("tab.graphs")} />,
+    },
     { key: "history", label: t("tab.history"), content: () => <OsdHistory fsid={fsid} id={id} /> },
   ];
   return <TabbedView label={`osd.${id}`} tabs={tabs} />;

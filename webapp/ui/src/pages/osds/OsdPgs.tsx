@@ -15,15 +15,46 @@ type PgRow = Row<"/api/v2/cluster/{fsid}/pg">;
 export function OsdPgs({ fsid, id }: { fsid: string; id: number }) {
   const { t } = useTranslation("osds");
   const words = useMemo(() => ({ acting: String(id) }), [id]);
-  const { rows, remote, query } = useServerList<PgRow>(keys.resource(fsid, "pg"), `/api/v2/cluster/${fsid}/pg`, words, { behind: true });
+  const { rows, remote, query } = useServerList<PgRow>(keys.resource(fsid, "pg"), `/api/v2/cluster/${fsid}/pg`, words, {
+    behind: true,
+  });
   const columns = useMemo<Column<PgRow>[]>(
     () => [
-      { key: "id", title: t("pg.id"), cell: (pg) => <PageLink page="pgs" id={pg.id}>{pg.id}</PageLink> },
-      { key: "pool", title: t("pg.pool"), cell: (pg) => <ObjectLink kind="pool" id={pg.id.split(".")[0]}>{pg.pool}</ObjectLink> },
+      {
+        key: "id",
+        title: t("pg.id"),
+        cell: (pg) => (
+          <PageLink page="pgs" id={pg.id}>
+            {pg.id}
+          </PageLink>
+        ),
+      },
+      {
+        key: "pool",
+        title: t("pg.pool"),
+        cell: (pg) => (
+          <ObjectLink kind="pool" id={pg.id.split(".")[0]}>
+            {pg.pool}
+          </ObjectLink>
+        ),
+      },
       { key: "state", title: t("pg.state"), cell: (pg) => <PgState state={pg.state} /> },
-      { key: "primary", title: t("pg.primary"), cell: (pg) => (pg.acting_primary === id ? t("yes", { ns: "common" }) : t("no", { ns: "common" })) },
-      { key: "acting", title: t("pg.acting"), cell: (pg) => <OsdSet osds={pg.acting} primary={pg.acting_primary} none={t("none", { ns: "common" })} /> },
-      { key: "up", title: t("pg.up"), cell: (pg) => <OsdSet osds={pg.up} primary={pg.up_primary} none={t("none", { ns: "common" })} />, optional: true },
+      {
+        key: "primary",
+        title: t("pg.primary"),
+        cell: (pg) => (pg.acting_primary === id ? t("yes", { ns: "common" }) : t("no", { ns: "common" })),
+      },
+      {
+        key: "acting",
+        title: t("pg.acting"),
+        cell: (pg) => <OsdSet osds={pg.acting} primary={pg.acting_primary} none={t("none", { ns: "common" })} />,
+      },
+      {
+        key: "up",
+        title: t("pg.up"),
+        cell: (pg) => <OsdSet osds={pg.up} primary={pg.up_primary} none={t("none", { ns: "common" })} />,
+        optional: true,
+      },
     ],
     [t, id],
   );

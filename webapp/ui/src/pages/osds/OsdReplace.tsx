@@ -36,7 +36,9 @@ export function OsdReplace({ fsid, osd, sheets }: Props) {
   const ended = useQuery(replaceQueries.ended(fsid, id));
   const safe = useQuery({ ...replaceQueries.safe(fsid, id), enabled: !osd.in && !osd.destroyed });
   const open = useQuery(openRequests(fsid)).data?.data.results;
-  const busy = open?.find((row) => row.state !== "complete" && row.object_type === "osd" && row.object_id === String(id));
+  const busy = open?.find(
+    (row) => row.state !== "complete" && row.object_type === "osd" && row.object_id === String(id),
+  );
   const before = lastDestroyed(ended.data?.data.results, id);
   const step = stepOf(osd, safe.data?.data.safe, before !== undefined);
   const at = step === "done" ? STEPS.length : STEPS.indexOf(step);
@@ -124,7 +126,10 @@ function Create({ fsid, osd }: { fsid: string; osd: OsdRow }) {
         spellCheck={false}
       />
       {device && (
-        <CodeBlock text={`ceph-volume lvm create --osd-id ${id} --data ${word(device)}`} label={t("replace.step.create")} />
+        <CodeBlock
+          text={`ceph-volume lvm create --osd-id ${id} --data ${word(device)}`}
+          label={t("replace.step.create")}
+        />
       )}
     </>
   );

@@ -39,7 +39,11 @@ export default function OsdReplacement({ fsid, osd, managed: { host, removal } }
         {stages.map((stage, index) => (
           <li key={stage} aria-current={index === at ? "step" : undefined}>
             <StateMark
-              {...(index < at ? { tone: "ok", icon: "ok" } : index === at ? { tone: "info", icon: "running" } : { tone: "quiet", icon: "clock" })}
+              {...(index < at
+                ? { tone: "ok", icon: "ok" }
+                : index === at
+                  ? { tone: "info", icon: "running" }
+                  : { tone: "quiet", icon: "clock" })}
             >
               {t(`removal.stage.${stage}`)}
             </StateMark>
@@ -71,17 +75,15 @@ function Begin({ fsid, osd, sheets }: Omit<Props, "managed"> & { sheets: Sheets 
           {t("replace.done", { ns: "osds", osd: name, time: format.full(before.completed_at) })}
         </StateMark>
       )}
-      <Text size="sm" mt="sm">{t("removal.lead", { osd: name })}</Text>
+      <Text size="sm" mt="sm">
+        {t("removal.lead", { osd: name })}
+      </Text>
       {can("orchestrator", "create") && (
         <div className={classes.controls}>
           <Button size="compact-sm" onClick={(event) => sheets.replace(event.currentTarget)}>
             {t("removal.replace.button")}
           </Button>
-          {!osd.destroyed && (
-            <CardButton run={(from) => sheets.remove(from)}>
-              {t("removal.remove.action")}
-            </CardButton>
-          )}
+          {!osd.destroyed && <CardButton run={(from) => sheets.remove(from)}>{t("removal.remove.action")}</CardButton>}
         </div>
       )}
     </div>
@@ -102,14 +104,12 @@ function Now({ fsid, stage, removal, host, sheets }: NowProps) {
   const can = useCan();
   const name = `osd.${removal.osd}`;
   const open = useQuery(openRequests(fsid)).data?.data.results;
-  const busy = open?.filter(({ state, object_id: about }) => state !== "complete" && (about === name || about === String(removal.osd)));
+  const busy = open?.filter(
+    ({ state, object_id: about }) => state !== "complete" && (about === name || about === String(removal.osd)),
+  );
 
   const button = (label: string, run: (from: Focus) => void) =>
-    can("orchestrator", "update") && (
-      <CardButton run={run}>
-        {label}
-      </CardButton>
-    );
+    can("orchestrator", "update") && <CardButton run={run}>{label}</CardButton>;
   const ways: Record<Stage, ReactNode> = {
     empty: (
       <>
@@ -131,7 +131,9 @@ function Now({ fsid, stage, removal, host, sheets }: NowProps) {
           <Waited why={removal.status} since={removal.waiting_since} />
         </Text>
       )}
-      {busy?.map((row) => <Text key={row.id} size="sm">{`${row.headline}: ${row.status}`}</Text>)}
+      {busy?.map((row) => (
+        <Text key={row.id} size="sm">{`${row.headline}: ${row.status}`}</Text>
+      ))}
       {ways[stage] && <div className={classes.controls}>{ways[stage]}</div>}
     </>
   );
@@ -147,31 +149,46 @@ function Swap({ fsid, removal, host, sheets }: Omit<NowProps, "stage">) {
   const free = here.filter(({ available }) => available);
   const fresh = here.filter(({ path }) => removal.new_disks.includes(path));
   const offered = fresh.length > 0 ? fresh : free;
-  const describe = (disk: DiskRow) => [disk.path, format.bytes(disk.size), disk.vendor, disk.model].filter(Boolean).join(" · ");
+  const describe = (disk: DiskRow) =>
+    [disk.path, format.bytes(disk.size), disk.vendor, disk.model].filter(Boolean).join(" · ");
   return (
     <>
       <Facts
         facts={[
-          { label: t("removal.host"), value: <PageLink page="hosts" id={host.fqdn}>{host.fqdn}</PageLink> },
+          {
+            label: t("removal.host"),
+            value: (
+              <PageLink page="hosts" id={host.fqdn}>
+                {host.fqdn}
+              </PageLink>
+            ),
+          },
           ...Object.entries(host.location).map(([label, value]) => ({ label, value })),
           { label: t("removal.old"), value: old ? describe(old) : removal.disk },
-          { label: t("disk.column.serial"), value: old && <span className="calamari-code calamari-break">{old.device_id}</span> },
+          {
+            label: t("disk.column.serial"),
+            value: old && <span className="calamari-code calamari-break">{old.device_id}</span>,
+          },
         ]}
       />
       {old && can("orchestrator", "update") && (
-        <CardButton run={(from) => sheets.light(removal, from)}>
-          {t("disk.light.on")}
-        </CardButton>
+        <CardButton run={(from) => sheets.light(removal, from)}>{t("disk.light.on")}</CardButton>
       )}
       {offered.length > 0 && (
         <>
-          <Text size="sm">{t(fresh.length > 0 ? "removal.several" : "removal.spare", { osd: `osd.${removal.osd}` })}</Text>
+          <Text size="sm">
+            {t(fresh.length > 0 ? "removal.several" : "removal.spare", { osd: `osd.${removal.osd}` })}
+          </Text>
           <ul className="calamari-plain">
             {offered.map((disk) => (
               <li key={disk.id} className="calamari-line">
                 <span>{describe(disk)}</span>
                 {can("orchestrator", "update") && (
-                  <Button size="compact-sm" onClick={(event) => sheets.choose(disk, event.currentTarget)} aria-label={t("removal.choose.of", { disk: disk.path })}>
+                  <Button
+                    size="compact-sm"
+                    onClick={(event) => sheets.choose(disk, event.currentTarget)}
+                    aria-label={t("removal.choose.of", { disk: disk.path })}
+                  >
                     {t("removal.choose.button")}
                   </Button>
                 )}

@@ -83,7 +83,8 @@ export function Osds({ fsid, rows }: { fsid: string; rows: OsdRow[] }) {
     if (legendKeys.size === 0 && !serving) return null;
     return osds.filter(
       (osd, at) =>
-        (legendKeys.size === 0 || legendKeys.has(look.legend[look.entry[at]!]!.key)) && (!serving || serving.has(osd.id)),
+        (legendKeys.size === 0 || legendKeys.has(look.legend[look.entry[at]!]!.key)) &&
+        (!serving || serving.has(osd.id)),
     );
   }, [osds, look, legendKeys, pg, holding]);
   /** And by the selection: what the table is given. */
@@ -125,7 +126,10 @@ export function Osds({ fsid, rows }: { fsid: string; rows: OsdRow[] }) {
           aria-label={t("groupBy")}
           value={level}
           onChange={(event) => set({ group: event.currentTarget.value })}
-          data={[...levels.map((one) => ({ value: one, label: t("groupOf", { level: one }) })), { value: "none", label: t("noGroup") }]}
+          data={[
+            ...levels.map((one) => ({ value: one, label: t("groupOf", { level: one }) })),
+            { value: "none", label: t("noGroup") },
+          ]}
         />
       </div>
       <Missing

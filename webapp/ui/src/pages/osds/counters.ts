@@ -28,7 +28,9 @@ export const countersQuery = (fsid: string, id: number) =>
   queryOptions<Reply<Readings>>({
     queryKey: [...keys.resource(fsid, "osd_counters"), id],
     queryFn: async ({ signal, client, queryKey }) => {
-      const got = await reply(api.GET("/api/v2/cluster/{fsid}/osd/{id}/counters", { params: { path: { fsid, id: String(id) } }, signal }));
+      const got = await reply(
+        api.GET("/api/v2/cluster/{fsid}/osd/{id}/counters", { params: { path: { fsid, id: String(id) } }, signal }),
+      );
       const before = client.getQueryData<Reply<Readings>>(queryKey)?.data.now ?? null;
       return { ...got, data: { now: got.data, before } };
     },

@@ -17,7 +17,11 @@ export const downQueries = {
     }),
   logs: (server: string) => read("/api/v2/server/{id}/log", { params: { id: server }, key: ["server", server, "log"] }),
   log: (server: string, path: string) =>
-    read("/api/v2/server/{id}/log/{path}", { params: { id: server, path }, query: { lines: READ }, key: ["server", server, "log", path] }),
+    read("/api/v2/server/{id}/log/{path}", {
+      params: { id: server, path },
+      query: { lines: READ },
+      key: ["server", server, "log", path],
+    }),
 };
 
 /** Where the daemon of this OSD logs: `ceph/ceph-osd.3.log`, with cephadm `journal/<fsid>/osd.3.log` unless it logs to a file. */
@@ -48,7 +52,12 @@ export function readLog(text: string): LogAnalysis {
   const levels = lines.findLastIndex((line) => line.includes("--- logging levels ---"));
   const after = lines.findLastIndex((line) => line.includes("--- end dump of recent events ---"));
   const said = levels >= 0 && after > levels ? lines.toSpliced(levels, after - levels + 1) : lines;
-  const run = said.slice(Math.max(0, said.findLastIndex((line) => START.test(line))));
+  const run = said.slice(
+    Math.max(
+      0,
+      said.findLastIndex((line) => START.test(line)),
+    ),
+  );
   const end = said.slice(-SHOWN).join("\n");
   for (const [sign, pattern] of SIGNS) {
     const line = run.findLast((one) => pattern.test(one));
@@ -72,6 +81,8 @@ export function causeOf(
   if (!server?.managed) return "noAgent";
   if (server.agent.state === "late") return "hostSilent";
   if (server.agent.state === "unknown") return "notYet";
-  const runs = server.services.some((one) => one.fsid === fsid && one.type === "osd" && one.id === String(id) && one.running);
+  const runs = server.services.some(
+    (one) => one.fsid === fsid && one.type === "osd" && one.id === String(id) && one.running,
+  );
   return runs ? "unreachable" : (analysis?.sign ?? "ended");
 }

@@ -38,7 +38,11 @@ export function pgSwitches(rows: readonly PgWordCount[], chosen: readonly string
   const gone = chosen.filter((word) => !rows.some(({ id }) => id === word)).map((id) => ({ id, osd_count: 0 }));
   const rank = ({ id }: PgWordCount) => PG_LEVELS.indexOf(pgLevel(stateOf(id)));
   const all = [...rows, ...gone].toSorted((a, b) => rank(b) - rank(a) || a.id.localeCompare(b.id));
-  const look = pgLook(all.map(({ id }) => stateOf(id)), theme, String);
+  const look = pgLook(
+    all.map(({ id }) => stateOf(id)),
+    theme,
+    String,
+  );
   return all.map(({ id, osd_count: count }, at) => {
     const { color, shape } = look.legend[look.entry[at]!]!;
     return { key: id, label: id, color, shape, count };

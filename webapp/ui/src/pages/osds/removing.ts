@@ -18,7 +18,10 @@ export function useManagedOsd(fsid: string, osd: OsdRow | undefined): ManagedOsd
   const host = useManagedHost(fsid, osd?.server);
   const id = `osd.${osd?.id}`;
   const daemon = useQuery({
-    ...read("/api/v2/cluster/{fsid}/daemon/{id}", { params: { fsid, id }, key: [...keys.resource(fsid, "daemon"), id] }),
+    ...read("/api/v2/cluster/{fsid}/daemon/{id}", {
+      params: { fsid, id },
+      key: [...keys.resource(fsid, "daemon"), id],
+    }),
     enabled: host !== undefined,
   });
   const removals = useQuery({ ...orchestrator.removals(fsid), enabled: host !== undefined }).data?.data;
@@ -34,7 +37,11 @@ export const STAGES = ["empty", "stop", "swap", "make"] as const;
 export type Stage = (typeof STAGES)[number];
 
 /** The stages that the UI shows; the server's phases are finer. */
-export function stageOf({ phase, new_disk: chosen, new_disks: come }: Pick<Removal, "phase" | "new_disk" | "new_disks">): Stage {
+export function stageOf({
+  phase,
+  new_disk: chosen,
+  new_disks: come,
+}: Pick<Removal, "phase" | "new_disk" | "new_disks">): Stage {
   switch (phase) {
     case "draining":
       return "empty";

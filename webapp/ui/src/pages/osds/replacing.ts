@@ -35,7 +35,8 @@ export const replaceQueries = {
 /** The request that destroyed this OSD for a replacement, unless the new disk is being replaced too. */
 export function lastDestroyed(rows: readonly RequestRow[] | undefined, id: number): RequestRow | undefined {
   const last = rows?.find(
-    (row) => row.object_type === "osd" && row.object_id === String(id) && /^(Destroying |Marking .* out)/.test(row.headline),
+    (row) =>
+      row.object_type === "osd" && row.object_id === String(id) && /^(Destroying |Marking .* out)/.test(row.headline),
   );
   return last?.headline.startsWith("Destroying ") ? last : undefined;
 }

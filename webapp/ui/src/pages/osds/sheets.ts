@@ -10,7 +10,10 @@ import { closeSheet, type Focus, openForm, openSheet } from "@/components/sheets
 import { type Can, useCan } from "@/components/useCan";
 import { editOsd, type Ending, ENDINGS, type Scrub, SCRUBS } from "./actions";
 
-type Osd = Pick<OsdRow, "id" | "up" | "in" | "reweight" | "crush_weight" | "device_class" | "primary_affinity" | "destroyed">;
+type Osd = Pick<
+  OsdRow,
+  "id" | "up" | "in" | "reweight" | "crush_weight" | "device_class" | "primary_affinity" | "destroyed"
+>;
 
 const UNDO: Partial<Record<OsdVerb, OsdVerb>> = { in: "out", out: "in" };
 
@@ -79,7 +82,11 @@ export function useOsdSheets(fsid: string) {
     const end = (one: Osd, verb: Ending, returnTo: Focus = null, onSent?: () => void) => {
       const osd = nameOf([one]);
       openSheet({
-        actions: [verb === "lost" ? command(fsid, "osd", idOf(one), verb, { confirm: true }) : command(fsid, "osd", idOf(one), verb)],
+        actions: [
+          verb === "lost"
+            ? command(fsid, "osd", idOf(one), verb, { confirm: true })
+            : command(fsid, "osd", idOf(one), verb),
+        ],
         forced: verb === "lost" ? undefined : [command(fsid, "osd", idOf(one), verb, { force: true })],
         title: t(`end.${verb}.title`, { osd }),
         text: t(`end.${verb}.text`),
@@ -115,9 +122,22 @@ export function useOsdSheets(fsid: string) {
         button: t("edit.button"),
         fields: [
           { name: "reweight", label: t("edit.reweight"), help: t("edit.reweightHelp"), kind: "number", required: true },
-          { name: "crush_weight", label: t("edit.crushWeight"), help: t("edit.crushWeightHelp"), kind: "number", required: true, when: () => one.crush_weight !== null },
+          {
+            name: "crush_weight",
+            label: t("edit.crushWeight"),
+            help: t("edit.crushWeightHelp"),
+            kind: "number",
+            required: true,
+            when: () => one.crush_weight !== null,
+          },
           { name: "device_class", label: t("edit.deviceClass"), help: t("edit.deviceClassHelp"), whenEmpty: "" },
-          { name: "primary_affinity", label: t("edit.affinity"), help: t("edit.affinityHelp"), kind: "number", required: true },
+          {
+            name: "primary_affinity",
+            label: t("edit.affinity"),
+            help: t("edit.affinityHelp"),
+            kind: "number",
+            required: true,
+          },
         ],
         initial: {
           reweight: String(one.reweight ?? ""),
@@ -130,7 +150,10 @@ export function useOsdSheets(fsid: string) {
         headline: () => t("edit.headline", { osd }),
         moves: fsid,
         typed: osd,
-        undo: (parsed) => ({ headline: t("edit.undoHeadline", { osd }), action: editOsd(fsid, idOf(one), formerly(one, parsed)) }),
+        undo: (parsed) => ({
+          headline: t("edit.undoHeadline", { osd }),
+          action: editOsd(fsid, idOf(one), formerly(one, parsed)),
+        }),
         returnTo,
       });
     };
@@ -151,7 +174,12 @@ export function useOsdSheets(fsid: string) {
               label: t(`scrub.${verb}.action`),
               run: (from: Focus) => scrub([one], verb, from),
             })),
-            { key: "down", label: t("mark.down.action"), danger: true, run: (from: Focus) => mark([one], "down", from) },
+            {
+              key: "down",
+              label: t("mark.down.action"),
+              danger: true,
+              run: (from: Focus) => mark([one], "down", from),
+            },
           ]
         : (one.destroyed ? (["purge"] as const) : ENDINGS).map((verb) => ({
             key: verb,
@@ -161,20 +189,27 @@ export function useOsdSheets(fsid: string) {
           }))),
     ];
 
-    const actionsOf = (one: Osd, onGone?: () => void): RowAction[] =>
-      permitted(allOf(one, onGone), can);
+    const actionsOf = (one: Osd, onGone?: () => void): RowAction[] => permitted(allOf(one, onGone), can);
 
     const bulk = (osds: readonly Osd[]): RowAction[] => {
       const up = osds.filter((one) => one.up);
       const inside = osds.filter((one) => one.in);
       const outside = osds.filter((one) => !one.in && !one.destroyed);
       const actions = [
-        ...(inside.length ? [{ key: "out", label: t("mark.out.action"), run: (from: Focus) => mark(inside, "out", from) }] : []),
-        ...(outside.length ? [{ key: "in", label: t("mark.in.action"), run: (from: Focus) => mark(outside, "in", from) }] : []),
+        ...(inside.length
+          ? [{ key: "out", label: t("mark.out.action"), run: (from: Focus) => mark(inside, "out", from) }]
+          : []),
+        ...(outside.length
+          ? [{ key: "in", label: t("mark.in.action"), run: (from: Focus) => mark(outside, "in", from) }]
+          : []),
         ...(up.length
           ? [
               { key: "scrub", label: t("scrub.scrub.action"), run: (from: Focus) => scrub(up, "scrub", from) },
-              { key: "deep_scrub", label: t("scrub.deep_scrub.action"), run: (from: Focus) => scrub(up, "deep_scrub", from) },
+              {
+                key: "deep_scrub",
+                label: t("scrub.deep_scrub.action"),
+                run: (from: Focus) => scrub(up, "deep_scrub", from),
+              },
               { key: "down", label: t("mark.down.action"), danger: true, run: (from: Focus) => mark(up, "down", from) },
             ]
           : []),

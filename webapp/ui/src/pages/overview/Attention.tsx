@@ -40,7 +40,11 @@ export default function Attention({ fsid }: { fsid: string }) {
       items: firing.map(({ id, scope, object, object_name: name, name: rule, severity }): Item => ({
         key: id,
         severe: severity === "ERROR" || severity === "CRITICAL",
-        what: <ObjectLink kind={scope} id={object}>{name}</ObjectLink>,
+        what: (
+          <ObjectLink kind={scope} id={object}>
+            {name}
+          </ObjectLink>
+        ),
         why: rule,
       })),
     },
@@ -61,7 +65,11 @@ export default function Attention({ fsid }: { fsid: string }) {
       items: failed.map(({ id, headline, error_message: why }): Item => ({
         key: id,
         severe: true,
-        what: <PageLink page="requests" search={{ task: id }}>{headline}</PageLink>,
+        what: (
+          <PageLink page="requests" search={{ task: id }}>
+            {headline}
+          </PageLink>
+        ),
         why,
       })),
     },
@@ -71,21 +79,31 @@ export default function Attention({ fsid }: { fsid: string }) {
   return (
     <Card title={t("attention.title")}>
       <Missing parts={readable.map(({ kind, query }) => ({ what: t(`attention.${kind}`), query }))} />
-      {allWell && <p className={classes.said}>{t(readable.length < kinds.length ? "attention.noneVisible" : "attention.none")}</p>}
-      {readable.map(({ kind, all, items }) => items.length > 0 && (
-        <section key={kind} aria-label={t(`attention.${kind}`)}>
-          <p className={classes.about}>
-            <PageLink {...all}>{t("attention.count", { kind: t(`attention.${kind}`), number: items.length })}</PageLink>
-          </p>
-          <ul className={classes.list}>
-            {items.slice(0, SHOWN).map(({ key, severe, what, why }) => (
-              <li key={key} className={classes.attention}>
-                <StateMark tone={severe ? "err" : "warn"} icon={severe ? "error" : "warning"} wrap>{what}</StateMark> · {why}
-              </li>
-            ))}
-          </ul>
-        </section>
-      ))}
+      {allWell && (
+        <p className={classes.said}>{t(readable.length < kinds.length ? "attention.noneVisible" : "attention.none")}</p>
+      )}
+      {readable.map(
+        ({ kind, all, items }) =>
+          items.length > 0 && (
+            <section key={kind} aria-label={t(`attention.${kind}`)}>
+              <p className={classes.about}>
+                <PageLink {...all}>
+                  {t("attention.count", { kind: t(`attention.${kind}`), number: items.length })}
+                </PageLink>
+              </p>
+              <ul className={classes.list}>
+                {items.slice(0, SHOWN).map(({ key, severe, what, why }) => (
+                  <li key={key} className={classes.attention}>
+                    <StateMark tone={severe ? "err" : "warn"} icon={severe ? "error" : "warning"} wrap>
+                      {what}
+                    </StateMark>{" "}
+                    · {why}
+                  </li>
+                ))}
+              </ul>
+            </section>
+          ),
+      )}
     </Card>
   );
 }

@@ -33,7 +33,8 @@ export function CapacityCard({ fsid }: { fsid: string }) {
     <Card title={t("space.title")} query={query} lines={4} actions={<PageLink page="pools">{t("space.all")}</PageLink>}>
       {({ stats, stats_by_class: classesOf }) => {
         // The same values as the tile: the status arrives live, the rest slightly later.
-        const { bytes_total: total = stats.total_bytes, bytes_used: used = stats.total_used_raw_bytes } = status?.pgmap ?? {};
+        const { bytes_total: total = stats.total_bytes, bytes_used: used = stats.total_used_raw_bytes } =
+          status?.pgmap ?? {};
         const ratio = total ? used / total : 0;
         const tone: Tone = ratio >= full ? "err" : ratio >= nearfull ? "warn" : "ok";
         const kinds = Object.entries(classesOf ?? {});
@@ -43,7 +44,9 @@ export function CapacityCard({ fsid }: { fsid: string }) {
               <p className={classes.amount}>
                 <strong>{format.bytes(used)}</strong>
                 <span>{t("space.ofTotal", { total: format.bytes(total), share: format.percent(ratio) })}</span>
-                <span className={classes.free}>{t("space.free", { free: format.bytes(status?.pgmap.bytes_avail ?? stats.total_avail_bytes) })}</span>
+                <span className={classes.free}>
+                  {t("space.free", { free: format.bytes(status?.pgmap.bytes_avail ?? stats.total_avail_bytes) })}
+                </span>
               </p>
               <div className={classes.fill} data-tone={tone} aria-hidden="true">
                 <span style={{ width: `${Math.min(100, ratio * 100)}%` }} />
@@ -51,7 +54,9 @@ export function CapacityCard({ fsid }: { fsid: string }) {
                 <i style={{ left: `${full * 100}%` }} data-mark="full" />
               </div>
               <p className={classes.limits} aria-hidden="true">
-                <span style={{ right: `${100 - nearfull * 100}%` }}>{t("space.nearfull", { share: format.percent(nearfull) })}</span>
+                <span style={{ right: `${100 - nearfull * 100}%` }}>
+                  {t("space.nearfull", { share: format.percent(nearfull) })}
+                </span>
               </p>
               {kinds.length > 1 && (
                 <ul className={classes.legend} data-inline>
@@ -101,7 +106,9 @@ function Forecast({ forecast }: { forecast: ForecastBody }) {
   if (state !== "ok") {
     return (
       <p className={classes.said}>
-        {state === "no_data" ? t("forecast.noData") : t("forecast.tooLittle", { age: format.duration(forecast.history_seconds) })}
+        {state === "no_data"
+          ? t("forecast.noData")
+          : t("forecast.tooLittle", { age: format.duration(forecast.history_seconds) })}
       </p>
     );
   }
@@ -125,7 +132,11 @@ function Forecast({ forecast }: { forecast: ForecastBody }) {
       </p>
       {first !== null && first !== days && fullest && (
         <p className={classes.said}>
-          {t("forecast.firstOsd", { count: Math.floor(first), osd: `osd.${fullest.id}`, days: format.number(Math.floor(first)) })}
+          {t("forecast.firstOsd", {
+            count: Math.floor(first),
+            osd: `osd.${fullest.id}`,
+            days: format.number(Math.floor(first)),
+          })}
         </p>
       )}
       <p className={classes.said}>

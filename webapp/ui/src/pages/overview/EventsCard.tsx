@@ -19,7 +19,12 @@ export function EventsCard({ fsid }: { fsid: string }) {
   const query = useQuery(queries.events(fsid));
   const now = useNow();
   return (
-    <Card title={t("events.title")} query={query} lines={8} actions={<PageLink page="events">{t("events.all")}</PageLink>}>
+    <Card
+      title={t("events.title")}
+      query={query}
+      lines={8}
+      actions={<PageLink page="events">{t("events.all")}</PageLink>}
+    >
       {({ results }) =>
         results.length === 0 ? (
           <Text className="calamari-quiet">{t("events.empty")}</Text>
@@ -27,17 +32,23 @@ export function EventsCard({ fsid }: { fsid: string }) {
           // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex
           <div className={classes.scroll} tabIndex={0} role="group" aria-label={t("events.title")}>
             <ol className={classes.list} aria-live="off">
-              {withoutStarts(results).slice(0, SHOWN).map((event) => (
-                <li key={event.id} className={classes.event} data-testid="event">
-                  <StateMark {...LOOK[event.severity]}>
-                    <span className="calamari-hidden">{t(`events.severity.${event.severity}`)}</span>
-                  </StateMark>
-                  <Text size="sm">{event.message}</Text>
-                  <time className={classes.time} dateTime={event.when ?? undefined} title={event.when ? format.full(event.when) : undefined}>
-                    {event.when && format.age(event.when, now)}
-                  </time>
-                </li>
-              ))}
+              {withoutStarts(results)
+                .slice(0, SHOWN)
+                .map((event) => (
+                  <li key={event.id} className={classes.event} data-testid="event">
+                    <StateMark {...LOOK[event.severity]}>
+                      <span className="calamari-hidden">{t(`events.severity.${event.severity}`)}</span>
+                    </StateMark>
+                    <Text size="sm">{event.message}</Text>
+                    <time
+                      className={classes.time}
+                      dateTime={event.when ?? undefined}
+                      title={event.when ? format.full(event.when) : undefined}
+                    >
+                      {event.when && format.age(event.when, now)}
+                    </time>
+                  </li>
+                ))}
             </ol>
           </div>
         )

@@ -14,7 +14,12 @@ export function HealthCard({ fsid }: { fsid: string }) {
   const { t } = useTranslation(["overview", "common"]);
   const query = useQuery(checksQuery(fsid));
   return (
-    <Card title={t("health.checksTitle")} query={query} lines={5} actions={<PageLink page="health">{t("health.all")}</PageLink>}>
+    <Card
+      title={t("health.checksTitle")}
+      query={query}
+      lines={5}
+      actions={<PageLink page="health">{t("health.all")}</PageLink>}
+    >
       {(rows) => {
         const { speaking, muted } = sorted(rows);
         const found = [

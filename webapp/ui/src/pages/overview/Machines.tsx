@@ -24,7 +24,12 @@ export default function Machines({ fsid }: { fsid: string }) {
   return (
     <div className={classes.cells}>
       <div className={classes.cell} data-wide="7">
-        <Card title={t("hosts.title")} query={servers} lines={5} actions={<PageLink page="hosts">{t("hosts.all")}</PageLink>}>
+        <Card
+          title={t("hosts.title")}
+          query={servers}
+          lines={5}
+          actions={<PageLink page="hosts">{t("hosts.all")}</PageLink>}
+        >
           {(rows) => <Hosts rows={rows} />}
         </Card>
       </div>
@@ -35,9 +40,11 @@ export default function Machines({ fsid }: { fsid: string }) {
               <Text className="calamari-quiet">{t("mons.empty")}</Text>
             ) : (
               <ul className={classes.list}>
-                {rows.toSorted((a, b) => a.rank - b.rank).map((mon) => (
-                  <Mon key={mon.name} mon={mon} />
-                ))}
+                {rows
+                  .toSorted((a, b) => a.rank - b.rank)
+                  .map((mon) => (
+                    <Mon key={mon.name} mon={mon} />
+                  ))}
               </ul>
             )
           }
@@ -63,7 +70,9 @@ function Hosts({ rows }: { rows: ServerRow[] }) {
   const { t } = useTranslation("overview");
   if (rows.length === 0) return <Text className="calamari-quiet">{t("hosts.empty")}</Text>;
   const rank = (server: ServerRow) => (stopped(server) ? -1 : AGENTS[server.agent.state].rank);
-  const ordered = rows.toSorted((a, b) => rank(a) - rank(b) || a.fqdn.localeCompare(b.fqdn, undefined, { numeric: true }));
+  const ordered = rows.toSorted(
+    (a, b) => rank(a) - rank(b) || a.fqdn.localeCompare(b.fqdn, undefined, { numeric: true }),
+  );
   return (
     <>
       <ul className={classes.list}>
@@ -92,7 +101,10 @@ function Host({ server }: { server: ServerRow }) {
           <span title={fqdn}>{hostname}</span>
         </PageLink>
         <span className={classes.daemons}>
-          {[...counts].toSorted().map(([type, count]) => `${count} ${type}`).join(", ")}
+          {[...counts]
+            .toSorted()
+            .map(([type, count]) => `${count} ${type}`)
+            .join(", ")}
         </span>
         {down > 0 && (
           <StateMark tone="err" icon="error">
@@ -100,9 +112,13 @@ function Host({ server }: { server: ServerRow }) {
           </StateMark>
         )}
         <span className={classes.agent}>
-          <span className={classes.time}>{contact === null ? t("hosts.never") : t("hosts.heard", { age: format.age(contact, now) })}</span>
+          <span className={classes.time}>
+            {contact === null ? t("hosts.never") : t("hosts.heard", { age: format.age(contact, now) })}
+          </span>
           <StateMark tone={tone} icon={icon}>
-            {agent.state === "error" ? t("hosts.agentProblems", { count: agent.problems.length }) : t(`hosts.agent.${agent.state}`)}
+            {agent.state === "error"
+              ? t("hosts.agentProblems", { count: agent.problems.length })
+              : t(`hosts.agent.${agent.state}`)}
           </StateMark>
         </span>
       </div>
@@ -118,7 +134,7 @@ function Mon({ mon }: { mon: MonRow }) {
     <li className={classes.host}>
       <div className={classes.row}>
         <Text span size="sm" fw={500}>{`mon.${mon.name}`}</Text>
-<ObjectLink kind="host" id={mon.server} />
+        <ObjectLink kind="host" id={mon.server} />
         <span className={classes.daemons}>{mon.addr}</span>
         <span className={classes.agent}>
           <StateMark tone={mon.in_quorum ? "ok" : "err"} icon={mon.in_quorum ? "ok" : "error"}>

@@ -70,7 +70,10 @@ export function MiniGraph({ title, unit, from, until, times, series }: Props) {
           viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
           preserveAspectRatio="none"
           role="img"
-          aria-label={t("io.describe", { most: print(most), now: series.map(({ name, values, now }) => `${name} ${print(now ?? newest(values))}`).join(", ") })}
+          aria-label={t("io.describe", {
+            most: print(most),
+            now: series.map(({ name, values, now }) => `${name} ${print(now ?? newest(values))}`).join(", "),
+          })}
           onPointerMove={onMove}
           onPointerLeave={() => setAt(null)}
         >
@@ -81,7 +84,9 @@ export function MiniGraph({ title, unit, from, until, times, series }: Props) {
           <g clipPath={`url(#${clip})`}>
             {/* The sum first, so that what it is made of lies before it. */}
             {series.toReversed().map(({ name, drawn }, back) => {
-              const paths = runs(drawn).map((run) => run.map((place) => `${x(times[place]!).toFixed(1)} ${y(drawn[place]!).toFixed(1)}`));
+              const paths = runs(drawn).map((run) =>
+                run.map((place) => `${x(times[place]!).toFixed(1)} ${y(drawn[place]!).toFixed(1)}`),
+              );
               return (
                 <g key={name} data-line={series.length - 1 - back}>
                   {paths.map((points, run) => {
@@ -90,8 +95,14 @@ export function MiniGraph({ title, unit, from, until, times, series }: Props) {
                     return (
                       // oxlint-disable-next-line react/no-array-index-key -- runs have no name
                       <g key={run}>
-                        <path className={classes.area} d={`M${first} ${HEIGHT}L${points.join("L")}L${last} ${HEIGHT}Z`} />
-                        <path className={classes.line} d={points.length > 1 ? `M${points.join("L")}` : `M${points[0]}h1`} />
+                        <path
+                          className={classes.area}
+                          d={`M${first} ${HEIGHT}L${points.join("L")}L${last} ${HEIGHT}Z`}
+                        />
+                        <path
+                          className={classes.line}
+                          d={points.length > 1 ? `M${points.join("L")}` : `M${points[0]}h1`}
+                        />
                       </g>
                     );
                   })}

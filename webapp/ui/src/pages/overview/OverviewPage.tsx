@@ -38,9 +38,11 @@ export default function OverviewPage() {
           <div className={classes.cells}>
             <div className={classes.cell} data-wide="7" data-low>
               <div className="calamari-stack">
-<HealthCard fsid={fsid} />
-<InSight room="5rem"><Attention fsid={fsid} /></InSight>
-</div>
+                <HealthCard fsid={fsid} />
+                <InSight room="5rem">
+                  <Attention fsid={fsid} />
+                </InSight>
+              </div>
             </div>
             <div className={classes.cell} data-wide="5" data-low>
               <EventsCard fsid={fsid} />

@@ -19,15 +19,24 @@ export function PgsCard({ fsid }: { fsid: string }) {
   const format = useFormat();
   const query = useQuery(statusQuery(fsid));
   return (
-    <Card title={t("pgs.title")} query={query} lines={6} summary={<LostManagerMark fsid={fsid} />} actions={<PageLink page="pgs">{t("pgs.all")}</PageLink>}>
+    <Card
+      title={t("pgs.title")}
+      query={query}
+      lines={6}
+      summary={<LostManagerMark fsid={fsid} />}
+      actions={<PageLink page="pgs">{t("pgs.all")}</PageLink>}
+    >
       {(body) => {
         const { pgmap, progress_events: events } = body as unknown as Status;
         const states = pgStates(pgmap.pgs_by_state ?? []);
         const recovery = recoveryOf(pgmap);
         const moving = [
-          pgmap.degraded_objects && t("pgs.degraded", { count: pgmap.degraded_objects, objects: format.number(pgmap.degraded_objects) }),
-          pgmap.misplaced_objects && t("pgs.misplaced", { count: pgmap.misplaced_objects, objects: format.number(pgmap.misplaced_objects) }),
-          pgmap.unfound_objects && t("pgs.unfound", { count: pgmap.unfound_objects, objects: format.number(pgmap.unfound_objects) }),
+          pgmap.degraded_objects &&
+            t("pgs.degraded", { count: pgmap.degraded_objects, objects: format.number(pgmap.degraded_objects) }),
+          pgmap.misplaced_objects &&
+            t("pgs.misplaced", { count: pgmap.misplaced_objects, objects: format.number(pgmap.misplaced_objects) }),
+          pgmap.unfound_objects &&
+            t("pgs.unfound", { count: pgmap.unfound_objects, objects: format.number(pgmap.unfound_objects) }),
         ].filter(Boolean);
         if (states.length === 0) return <Text className="calamari-quiet">{t("pgs.empty")}</Text>;
         return (

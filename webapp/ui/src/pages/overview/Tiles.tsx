@@ -71,7 +71,11 @@ export function Tiles({ fsid }: { fsid: string }) {
             <>
               <Big
                 testId="osds"
-                value={t("osds.upIn", { up: format.number(count.up), in: format.number(count.in), total: format.number(count.total) })}
+                value={t("osds.upIn", {
+                  up: format.number(count.up),
+                  in: format.number(count.in),
+                  total: format.number(count.total),
+                })}
               />
               <StatusLine tone={count.down ? "err" : wrong.length ? "warn" : "ok"}>
                 {wrong.length ? wrong.join(" · ") : t(count.total ? "osds.allWell" : "osds.empty")}
@@ -96,7 +100,9 @@ export function Tiles({ fsid }: { fsid: string }) {
           }
           return (
             <>
-              <Big value={t("pgs.clean", { share: format.percent(total ? Math.floor((clean / total) * 1000) / 1000 : 0) })} />
+              <Big
+                value={t("pgs.clean", { share: format.percent(total ? Math.floor((clean / total) * 1000) / 1000 : 0) })}
+              />
               <StatusLine tone={tone}>{t(said, numbers)}</StatusLine>
             </>
           );
@@ -195,7 +201,9 @@ export function Tiles({ fsid }: { fsid: string }) {
           return (
             <>
               <Big value={format.number(sum("images"))} />
-              <StatusLine>{unlisted ? t("storage.unlisted") : t("storage.provisioned", { size: format.bytes(sum("size")) })}</StatusLine>
+              <StatusLine>
+                {unlisted ? t("storage.unlisted") : t("storage.provisioned", { size: format.bytes(sum("size")) })}
+              </StatusLine>
             </>
           );
         }}
@@ -213,8 +221,16 @@ export function Tiles({ fsid }: { fsid: string }) {
           const known = rows.length === 0 || gateways.length > 0;
           return (
             <>
-              <Big value={t("storage.exports", { count: rows.reduce((total, row) => total + (row.exports ?? 0), 0) })} />
-              {known && <StatusLine tone={count < gateways.length ? "warn" : "ok"}>{gateways.length > 0 ? t("storage.gateways", { running: count, total: gateways.length }) : t("storage.noGateway")}</StatusLine>}
+              <Big
+                value={t("storage.exports", { count: rows.reduce((total, row) => total + (row.exports ?? 0), 0) })}
+              />
+              {known && (
+                <StatusLine tone={count < gateways.length ? "warn" : "ok"}>
+                  {gateways.length > 0
+                    ? t("storage.gateways", { running: count, total: gateways.length })
+                    : t("storage.noGateway")}
+                </StatusLine>
+              )}
             </>
           );
         }}
@@ -225,7 +241,9 @@ export function Tiles({ fsid }: { fsid: string }) {
           return (
             <>
               <Big value={format.number(rows.length)} />
-              <StatusLine tone={count ? "warn" : "ok"}>{count ? t("storage.tight", { count }) : t("storage.roomy")}</StatusLine>
+              <StatusLine tone={count ? "warn" : "ok"}>
+                {count ? t("storage.tight", { count }) : t("storage.roomy")}
+              </StatusLine>
             </>
           );
         }}
@@ -252,8 +270,14 @@ function Pools({ fsid }: { fsid: string }) {
   const levels = pools.map((pool) => poolLevel(pool, stats.get(pool.id ?? -1)));
   const full = levels.filter((level) => level === "full").length;
   const near = levels.filter((level) => level === "near").length;
-  const wrong = [full && t("space.poolsFull", { count: full }), near && t("space.poolsNear", { count: near })].filter(Boolean);
-  return <StatusLine tone={full ? "err" : near ? "warn" : "quiet"}>{wrong.join(" · ") || t("space.pools", { count: pools.length })}</StatusLine>;
+  const wrong = [full && t("space.poolsFull", { count: full }), near && t("space.poolsNear", { count: near })].filter(
+    Boolean,
+  );
+  return (
+    <StatusLine tone={full ? "err" : near ? "warn" : "quiet"}>
+      {wrong.join(" · ") || t("space.pools", { count: pools.length })}
+    </StatusLine>
+  );
 }
 
 const LEVEL_ICONS = { ok: "ok", warn: "warning", err: "error" } as const;
@@ -298,7 +322,9 @@ function Tile<T>({ title, page, search, query, children }: Props<T>) {
   return (
     <Paper role="group" withBorder className={classes.tile} aria-labelledby={id} aria-busy={isPending}>
       <h3 id={id} className={classes.tileTitle}>
-        <PageLink page={page} search={search}>{title}</PageLink>
+        <PageLink page={page} search={search}>
+          {title}
+        </PageLink>
       </h3>
       {reply && <Contained>{children(reply.data)}</Contained>}
       {isPending && (

@@ -39,7 +39,14 @@ export function TopCard({ fsid, list, page }: Props) {
       {({ results, unit }) => {
         const rows = results.filter(({ value }) => value > 0);
         if (rows.length === 0) return <p className={classes.nothing}>{t(`top.${list}.none`)}</p>;
-        return <Top rows={rows} page={page} most={rows[0]!.value} print={(value) => formatValue(value, unit, i18n.language)} />;
+        return (
+          <Top
+            rows={rows}
+            page={page}
+            most={rows[0]!.value}
+            print={(value) => formatValue(value, unit, i18n.language)}
+          />
+        );
       }}
     </Card>
   );
@@ -77,7 +84,17 @@ interface TopRow {
   tone?: "warn" | "err";
 }
 
-function Top({ rows, page, most, print }: { rows: TopRow[]; page: Props["page"]; most: number; print: (value: number) => string }) {
+function Top({
+  rows,
+  page,
+  most,
+  print,
+}: {
+  rows: TopRow[];
+  page: Props["page"];
+  most: number;
+  print: (value: number) => string;
+}) {
   return (
     <ol className={classes.top}>
       {rows.map(({ id, name, server, value, tone }) => (

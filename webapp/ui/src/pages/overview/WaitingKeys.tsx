@@ -54,7 +54,9 @@ export default function WaitingKeys({ query, waiting }: Props) {
                       disabled={!waits(key)}
                       checked={waits(key) && ticked.includes(key.id)}
                       onChange={(event) =>
-                        setTicked(event.currentTarget.checked ? [...ticked, key.id] : ticked.filter((id) => id !== key.id))
+                        setTicked(
+                          event.currentTarget.checked ? [...ticked, key.id] : ticked.filter((id) => id !== key.id),
+                        )
                       }
                     />
                   )}

@@ -9,15 +9,35 @@ const HOUR = 3_600_000;
 const FLAPS = 3;
 
 export const overview = {
-    space: (fsid: string) =>
+  space: (fsid: string) =>
     read("/api/v2/cluster/{fsid}/df", { params: { fsid }, key: keys.resource(fsid, "df"), every: SELDOM }),
   /** An alert that begins or ends causes an event, and the key makes each event read it again. */
-  alerts: (fsid: string) => read("/api/v2/cluster/{fsid}/alert", { params: { fsid }, key: [...keys.events(fsid), "list", "alerts"], every: SELDOM }),
+  alerts: (fsid: string) =>
+    read("/api/v2/cluster/{fsid}/alert", {
+      params: { fsid },
+      key: [...keys.events(fsid), "list", "alerts"],
+      every: SELDOM,
+    }),
   quotas: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/quota", { params: { fsid }, query: { fields: "id,kind,object,fill,days_until_full" }, key: [...keys.resource(fsid, "quota"), "all"], every: SELDOM }),
+    read("/api/v2/cluster/{fsid}/quota", {
+      params: { fsid },
+      query: { fields: "id,kind,object,fill,days_until_full" },
+      key: [...keys.resource(fsid, "quota"), "all"],
+      every: SELDOM,
+    }),
   /** Not below the resource's key: on a busy cluster, the stream would have it read again and again. */
-  namespaces: (fsid: string) => read("/api/v2/cluster/{fsid}/rbd_namespace", { params: { fsid }, key: keys.resource(fsid, "image_totals"), every: SELDOM }),
-  nfs: (fsid: string) => read("/api/v2/cluster/{fsid}/nfs_cluster", { params: { fsid }, key: keys.resource(fsid, "nfs_cluster"), every: SELDOM }),
+  namespaces: (fsid: string) =>
+    read("/api/v2/cluster/{fsid}/rbd_namespace", {
+      params: { fsid },
+      key: keys.resource(fsid, "image_totals"),
+      every: SELDOM,
+    }),
+  nfs: (fsid: string) =>
+    read("/api/v2/cluster/{fsid}/nfs_cluster", {
+      params: { fsid },
+      key: keys.resource(fsid, "nfs_cluster"),
+      every: SELDOM,
+    }),
   /** The five fullest OSDs, as they are now: metrics are a minute behind. */
   fullest: (fsid: string) =>
     read("/api/v2/cluster/{fsid}/osd_df", {
@@ -76,8 +96,12 @@ export function flapping(events: readonly EventRow[]): { id: string; times: numb
 }
 
 /** Quotas that are 90 % full, or will be full within a week, as the default alert rules have it. The fullest is first. */
-export function tightQuotas<T extends { fill: number | null; days_until_full: number | null }>(rows: readonly T[]): T[] {
-  return rows.filter(({ fill, days_until_full: days }) => (fill ?? 0) >= 0.9 || (days ?? Infinity) < 7).toSorted((a, b) => (b.fill ?? 0) - (a.fill ?? 0));
+export function tightQuotas<T extends { fill: number | null; days_until_full: number | null }>(
+  rows: readonly T[],
+): T[] {
+  return rows
+    .filter(({ fill, days_until_full: days }) => (fill ?? 0) >= 0.9 || (days ?? Infinity) < 7)
+    .toSorted((a, b) => (b.fill ?? 0) - (a.fill ?? 0));
 }
 
 /** Leaves out the start of each request whose end follows. The events are sorted with the newest first. */

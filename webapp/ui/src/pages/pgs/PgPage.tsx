@@ -78,7 +78,11 @@ function Parts({ fsid, pg, query }: { fsid: string; pg: PgDetail; query: PgQuery
   const raw = pg.query;
   const view = useMemo(() => (raw ? readQuery(raw) : null), [raw]);
   const tabs = [
-    { key: "summary", label: t("tab.summary"), content: () => <PgSummary fsid={fsid} pg={pg} view={view} query={query} /> },
+    {
+      key: "summary",
+      label: t("tab.summary"),
+      content: () => <PgSummary fsid={fsid} pg={pg} view={view} query={query} />,
+    },
     {
       key: "raw",
       label: t("tab.raw"),

@@ -22,7 +22,33 @@ interface Props {
 }
 
 /** Words of states that are explained; Ceph's others stand for themselves. */
-const EXPLAINED = ["active", "clean", "degraded", "undersized", "inconsistent", "backfill_toofull", "recovery_unfound", "backfill_unfound", "down", "incomplete", "stale", "peering", "peered", "activating", "remapped", "backfilling", "backfill_wait", "recovering", "recovery_wait", "scrubbing", "deep", "repair", "failed_repair", "snaptrim", "unknown"] as const;
+const EXPLAINED = [
+  "active",
+  "clean",
+  "degraded",
+  "undersized",
+  "inconsistent",
+  "backfill_toofull",
+  "recovery_unfound",
+  "backfill_unfound",
+  "down",
+  "incomplete",
+  "stale",
+  "peering",
+  "peered",
+  "activating",
+  "remapped",
+  "backfilling",
+  "backfill_wait",
+  "recovering",
+  "recovery_wait",
+  "scrubbing",
+  "deep",
+  "repair",
+  "failed_repair",
+  "snaptrim",
+  "unknown",
+] as const;
 type Explained = (typeof EXPLAINED)[number];
 const isExplained = (word: string): word is Explained => (EXPLAINED as readonly string[]).includes(word);
 
@@ -48,8 +74,16 @@ export function PgSummary({ pg, view, query }: Props) {
               facts={[
                 ...words.map((word) => ({ label: word, value: t(`word.${word}`) })),
                 { label: t("fact.since"), value: view?.lastChange && <Ago time={view.lastChange} never={never} /> },
-                { label: t("fact.lastActive"), value: !view?.lastActive || words.includes("active") ? null : <Ago time={view.lastActive} never={never} /> },
-                { label: t("fact.lastClean"), value: !view?.lastClean || words.includes("clean") ? null : <Ago time={view.lastClean} never={never} /> },
+                {
+                  label: t("fact.lastActive"),
+                  value:
+                    !view?.lastActive || words.includes("active") ? null : <Ago time={view.lastActive} never={never} />,
+                },
+                {
+                  label: t("fact.lastClean"),
+                  value:
+                    !view?.lastClean || words.includes("clean") ? null : <Ago time={view.lastClean} never={never} />,
+                },
               ]}
             />
           )}
@@ -57,12 +91,37 @@ export function PgSummary({ pg, view, query }: Props) {
         <Card title={t("card.place")}>
           <Facts
             facts={[
-              { label: t("column.pool"), value: <PageLink page="pools" id={pool}>{pg.pool}</PageLink> },
-              { label: t("column.acting"), value: <OsdSet osds={pg.acting} primary={pg.acting_primary} none={t("noOsd")} /> },
+              {
+                label: t("column.pool"),
+                value: (
+                  <PageLink page="pools" id={pool}>
+                    {pg.pool}
+                  </PageLink>
+                ),
+              },
+              {
+                label: t("column.acting"),
+                value: <OsdSet osds={pg.acting} primary={pg.acting_primary} none={t("noOsd")} />,
+              },
               { label: t("column.up"), value: <OsdSet osds={pg.up} primary={pg.up_primary} none={t("noOsd")} /> },
-              { label: t("fact.primary"), value: pg.acting_primary < 0 ? t("noPrimary") : <PageLink page="osds" id={pg.acting_primary}>{`osd.${pg.acting_primary}`}</PageLink> },
+              {
+                label: t("fact.primary"),
+                value:
+                  pg.acting_primary < 0 ? (
+                    t("noPrimary")
+                  ) : (
+                    <PageLink page="osds" id={pg.acting_primary}>{`osd.${pg.acting_primary}`}</PageLink>
+                  ),
+              },
               { label: t("fact.moves"), value: same ? t("staysHere") : t("moves") },
-              { label: t("fact.neighbours"), value: <PageLink page="pgs" search={{ pool }}>{t("allOfPool", { pool: pg.pool })}</PageLink> },
+              {
+                label: t("fact.neighbours"),
+                value: (
+                  <PageLink page="pgs" search={{ pool }}>
+                    {t("allOfPool", { pool: pg.pool })}
+                  </PageLink>
+                ),
+              },
             ]}
           />
         </Card>
@@ -74,7 +133,10 @@ export function PgSummary({ pg, view, query }: Props) {
                 { label: t("column.deepScrub"), value: <Ago time={view.lastDeepScrub} never={never} /> },
                 { label: t("fact.cleanScrub"), value: <Ago time={view.lastCleanScrub} never={never} /> },
                 { label: t("fact.scrubErrors"), value: <Amount value={sum("num_scrub_errors")} tone="err" /> },
-                { label: t("fact.scrubbing"), value: view.scrubbing ? t("yes", { ns: "common" }) : t("no", { ns: "common" }) },
+                {
+                  label: t("fact.scrubbing"),
+                  value: view.scrubbing ? t("yes", { ns: "common" }) : t("no", { ns: "common" }),
+                },
               ]}
             />
           </Card>
@@ -87,7 +149,10 @@ export function PgSummary({ pg, view, query }: Props) {
                 { label: t("column.bytes"), value: format.bytes(sum("num_bytes")) },
                 { label: t("fact.degraded"), value: <Amount value={sum("num_objects_degraded")} tone="warn" /> },
                 { label: t("fact.misplaced"), value: <Amount value={sum("num_objects_misplaced")} tone="info" /> },
-                { label: t("fact.missing"), value: <Amount value={sum("num_objects_missing_on_primary")} tone="warn" /> },
+                {
+                  label: t("fact.missing"),
+                  value: <Amount value={sum("num_objects_missing_on_primary")} tone="warn" />,
+                },
                 { label: t("fact.unfound"), value: <Amount value={sum("num_objects_unfound")} tone="err" /> },
                 { label: t("fact.log"), value: view.logSize === null ? null : format.number(view.logSize) },
                 { label: t("fact.snapTrims"), value: format.number(view.snapTrims) },
@@ -128,13 +193,21 @@ function Peers({ peers }: { peers: PgPeer[] }) {
       title: t("peer.state"),
       cell: (peer) =>
         peer.incomplete ? (
-          <StateMark tone="err" icon="error">{t("peer.incomplete")}</StateMark>
+          <StateMark tone="err" icon="error">
+            {t("peer.incomplete")}
+          </StateMark>
         ) : peer.backfill !== null ? (
-          <StateMark tone="info" icon="running">{t("peer.backfill")}</StateMark>
+          <StateMark tone="info" icon="running">
+            {t("peer.backfill")}
+          </StateMark>
         ) : peer.behind || peer.missing > 0 ? (
-          <StateMark tone="warn" icon="warning">{t("peer.behind")}</StateMark>
+          <StateMark tone="warn" icon="warning">
+            {t("peer.behind")}
+          </StateMark>
         ) : (
-          <StateMark tone="ok" icon="ok">{t("peer.upToDate")}</StateMark>
+          <StateMark tone="ok" icon="ok">
+            {t("peer.upToDate")}
+          </StateMark>
         ),
     },
     { key: "missing", title: t("peer.missing"), cell: ({ missing }) => format.number(missing), end: true },

@@ -36,7 +36,12 @@ export default function PgsPage() {
   return (
     <Page page="pgs" lead={t("lead")}>
       <div className="calamari-stack">
-        <Card title={t("card.map")} query={query} lines={8} summary={<LostManagerMark fsid={fsid} confirmedAt={query.data?.confirmedAt} />}>
+        <Card
+          title={t("card.map")}
+          query={query}
+          lines={8}
+          summary={<LostManagerMark fsid={fsid} confirmedAt={query.data?.confirmedAt} />}
+        >
           {() => cells && <MapPart fsid={fsid} cells={cells} />}
         </Card>
         <TablePart fsid={fsid} cells={cells} />
@@ -147,7 +152,11 @@ function Filters({ fsid, cells }: { fsid: string; cells: PgCells | undefined }) 
           { value: "stuck", label: t("filter.stuck") },
           ...stateWords(counts).map((word) => ({
             value: word,
-            label: t("filter.word", { word, count: counts.get(word) ?? 0, number: format.number(counts.get(word) ?? 0) }),
+            label: t("filter.word", {
+              word,
+              count: counts.get(word) ?? 0,
+              number: format.number(counts.get(word) ?? 0),
+            }),
           })),
         ]}
       />

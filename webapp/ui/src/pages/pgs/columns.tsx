@@ -11,11 +11,23 @@ type Format = ReturnType<typeof useFormat>;
 
 export function pgColumns(t: T, format: Format): Column<PgRow>[] {
   return [
-    { key: "id", title: t("column.id"), cell: ({ id }) => <PageLink page="pgs" id={id}>{id}</PageLink> },
+    {
+      key: "id",
+      title: t("column.id"),
+      cell: ({ id }) => (
+        <PageLink page="pgs" id={id}>
+          {id}
+        </PageLink>
+      ),
+    },
     {
       key: "pool",
       title: t("column.pool"),
-      cell: ({ id, pool }) => <PageLink page="pools" id={id.split(".")[0]}>{pool}</PageLink>,
+      cell: ({ id, pool }) => (
+        <PageLink page="pools" id={id.split(".")[0]}>
+          {pool}
+        </PageLink>
+      ),
       field: "pool",
     },
     { key: "state", title: t("column.state"), cell: ({ state }) => <PgState state={state} />, field: "state" },
@@ -31,9 +43,37 @@ export function pgColumns(t: T, format: Format): Column<PgRow>[] {
       cell: (pg) => <OsdSet osds={pg.up} primary={pg.up_primary} none={t("noOsd")} />,
       optional: true,
     },
-    { key: "last_scrub", title: t("column.scrub"), cell: ({ last_scrub: time }) => <Ago time={time} never={t("never")} />, field: "last_scrub", end: true, optional: true },
-    { key: "last_deep_scrub", title: t("column.deepScrub"), cell: ({ last_deep_scrub: time }) => <Ago time={time} never={t("never")} />, field: "last_deep_scrub", end: true, optional: true },
-    { key: "objects", title: t("column.objects"), cell: ({ objects }) => objects != null && format.number(objects), field: "objects", end: true, optional: true },
-    { key: "bytes", title: t("column.bytes"), cell: ({ bytes }) => bytes != null && format.bytes(bytes), field: "bytes", end: true, optional: true },
+    {
+      key: "last_scrub",
+      title: t("column.scrub"),
+      cell: ({ last_scrub: time }) => <Ago time={time} never={t("never")} />,
+      field: "last_scrub",
+      end: true,
+      optional: true,
+    },
+    {
+      key: "last_deep_scrub",
+      title: t("column.deepScrub"),
+      cell: ({ last_deep_scrub: time }) => <Ago time={time} never={t("never")} />,
+      field: "last_deep_scrub",
+      end: true,
+      optional: true,
+    },
+    {
+      key: "objects",
+      title: t("column.objects"),
+      cell: ({ objects }) => objects != null && format.number(objects),
+      field: "objects",
+      end: true,
+      optional: true,
+    },
+    {
+      key: "bytes",
+      title: t("column.bytes"),
+      cell: ({ bytes }) => bytes != null && format.bytes(bytes),
+      field: "bytes",
+      end: true,
+      optional: true,
+    },
   ];
 }

@@ -27,7 +27,8 @@ export const pgQueries = {
     queryOptions<Reply<PgStatesRow[]>>({
       queryKey: [...keys.resource(fsid, "pg_states"), pool],
       queryFn: async ({ signal }) => {
-        if (pool === "") return wholeList(api.GET("/api/v2/cluster/{fsid}/pg_states", { params: { path: { fsid } }, signal }));
+        if (pool === "")
+          return wholeList(api.GET("/api/v2/cluster/{fsid}/pg_states", { params: { path: { fsid } }, signal }));
         const path = { fsid, id: pool };
         const one = await reply(api.GET("/api/v2/cluster/{fsid}/pg_states/{id}", { params: { path }, signal }));
         return { ...one, data: [one.data] };

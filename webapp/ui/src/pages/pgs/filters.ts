@@ -30,7 +30,23 @@ export function useFilters() {
 type Filters = ReturnType<typeof useFilters>[0];
 
 /** Placement groups that are not at rest, which one looks for most. All others that occur follow. */
-const SOUGHT = ["degraded", "undersized", "inconsistent", "backfill_toofull", "recovery_unfound", "down", "incomplete", "stale", "peering", "remapped", "backfilling", "backfill_wait", "recovering", "recovery_wait", "scrubbing"];
+const SOUGHT = [
+  "degraded",
+  "undersized",
+  "inconsistent",
+  "backfill_toofull",
+  "recovery_unfound",
+  "down",
+  "incomplete",
+  "stale",
+  "peering",
+  "remapped",
+  "backfilling",
+  "backfill_wait",
+  "recovering",
+  "recovery_wait",
+  "scrubbing",
+];
 const USUAL = new Set(["active", "clean"]);
 
 /** Words of states to choose from: those that are sought, and those that occur. */
@@ -51,7 +67,10 @@ export function useListWords(filters: Filters, cells: PgCells | undefined): Reco
   const shown = useMemo(
     () =>
       show.length && cells
-        ? [...new Set(cells.states)].filter((one) => show.includes(pgLevel(one))).toSorted().join(",") || "none"
+        ? [...new Set(cells.states)]
+            .filter((one) => show.includes(pgLevel(one)))
+            .toSorted()
+            .join(",") || "none"
         : undefined,
     [show, cells],
   );
@@ -74,12 +93,21 @@ export function useListWords(filters: Filters, cells: PgCells | undefined): Reco
 }
 
 /** Whether the filters show a cell; null while they show all of them. */
-export function useBright(fsid: string, filters: Filters, cells: PgCells, look: Look): ((cell: number) => boolean) | null {
+export function useBright(
+  fsid: string,
+  filters: Filters,
+  cells: PgCells,
+  look: Look,
+): ((cell: number) => boolean) | null {
   const { pool, osd, state, show, find } = filters;
   const asked = isOsd(osd) || state === "stuck";
   // The states do not show which these are: the server is queried.
   const ids = useQuery({
-    ...pgQueries.ids(fsid, { pool: pool || undefined, osd: isOsd(osd) ? osd : undefined, stuck: state === "stuck" ? "true" : undefined }),
+    ...pgQueries.ids(fsid, {
+      pool: pool || undefined,
+      osd: isOsd(osd) ? osd : undefined,
+      stuck: state === "stuck" ? "true" : undefined,
+    }),
     enabled: asked,
   }).data?.data;
   return useMemo(() => {

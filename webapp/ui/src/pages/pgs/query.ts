@@ -42,7 +42,8 @@ export interface PgView {
 
 type Json = Record<string, unknown>;
 
-const object = (value: unknown): Json => (typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Json) : {});
+const object = (value: unknown): Json =>
+  typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Json) : {};
 const items = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
 const text = (value: unknown): string => (typeof value === "string" ? value : "");
 const amount = (value: unknown): number => (typeof value === "number" ? value : 0);
@@ -53,7 +54,9 @@ function osdNumber(value: unknown): number {
 }
 
 function osdNumbers(value: unknown): number[] {
-  return items(value).map(osdNumber).filter((osd) => osd >= 0);
+  return items(value)
+    .map(osdNumber)
+    .filter((osd) => osd >= 0);
 }
 
 /** Ceph writes `2026-11-22T00:26:41.347745+0000`, and `0.000000` for never. */

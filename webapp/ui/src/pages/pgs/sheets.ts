@@ -39,7 +39,8 @@ export function usePgSheets(fsid: string) {
           ? { key: "inconsistent", tone: "ok", text: t("check.inconsistent") }
           : { key: "inconsistent", tone: "warn", text: t("check.notInconsistent") },
       );
-      if (pgs.some(({ acting }) => acting.length < 3)) found.push({ key: "copies", tone: "err", text: t("check.fewReplicas") });
+      if (pgs.some(({ acting }) => acting.length < 3))
+        found.push({ key: "copies", tone: "err", text: t("check.fewReplicas") });
       return found;
     };
 

@@ -11,7 +11,14 @@ import { useFormat } from "@/format/useFormat";
 
 type Part = Data<"/api/v2/cluster/{fsid}/pool/{id}/contents">["parts"][number];
 
-const PAGE = { rbd_image: "images", filesystem: "filesystems", subvolume: "subvolumes", rgw: "buckets", bucket: "buckets", nfs_export: "nfs" } as const;
+const PAGE = {
+  rbd_image: "images",
+  filesystem: "filesystems",
+  subvolume: "subvolumes",
+  rgw: "buckets",
+  bucket: "buckets",
+  nfs_export: "nfs",
+} as const;
 /** Milliseconds. */
 const EVERY = 60_000;
 
@@ -29,7 +36,9 @@ function Totals({ fsid, id }: { fsid: string; id: number }) {
   const { t } = useTranslation("pools");
   const format = useFormat();
   const key = [...keys.resource(fsid, "pool"), "contents", id];
-  const query = useQuery(read("/api/v2/cluster/{fsid}/pool/{id}/contents", { params: { fsid, id }, key, every: EVERY }));
+  const query = useQuery(
+    read("/api/v2/cluster/{fsid}/pool/{id}/contents", { params: { fsid, id }, key, every: EVERY }),
+  );
   const columns: Column<Part>[] = [
     {
       key: "kind",
@@ -42,8 +51,18 @@ function Totals({ fsid, id }: { fsid: string; id: number }) {
     },
     { key: "name", title: t("contents.where"), cell: ({ name }) => name },
     { key: "role", title: t("contents.role"), cell: ({ role }) => role && t(`contents.roles.${role}`), optional: true },
-    { key: "count", title: t("contents.count"), cell: ({ count }) => count !== null && format.number(count), end: true },
-    { key: "bytes", title: t("contents.bytes"), cell: ({ used_bytes: bytes }) => bytes !== null && format.bytes(bytes), end: true },
+    {
+      key: "count",
+      title: t("contents.count"),
+      cell: ({ count }) => count !== null && format.number(count),
+      end: true,
+    },
+    {
+      key: "bytes",
+      title: t("contents.bytes"),
+      cell: ({ used_bytes: bytes }) => bytes !== null && format.bytes(bytes),
+      end: true,
+    },
     {
       key: "state",
       title: t("contents.state"),

@@ -63,7 +63,12 @@ function Actions({ fsid, pool }: { fsid: string; pool: PoolRow }) {
         ? [
             { id: "pool.edit", label: t("editTitle", { pool: name }), icon: "edit", run: () => void sheets.edit(pool) },
             { id: "pool.quota", label: t("quotaTitle", { pool: name }), run: () => sheets.quota(pool) },
-            { id: "pool.snapshot", label: t("snapshotTitle", { pool: name }), icon: "camera", run: () => sheets.snapshot(pool) },
+            {
+              id: "pool.snapshot",
+              label: t("snapshotTitle", { pool: name }),
+              icon: "camera",
+              run: () => sheets.snapshot(pool),
+            },
           ]
         : NO_COMMANDS,
     [canWrite, sheets, pool, name, t],
@@ -73,16 +78,31 @@ function Actions({ fsid, pool }: { fsid: string; pool: PoolRow }) {
   const gone = () => void navigate({ to: `/cluster/${fsid}/pools` });
   return (
     <>
-      <Button size="xs" variant="default" leftSection={<Icon name="edit" size={14} />} onClick={(event) => void sheets.edit(pool, event.currentTarget)}>
+      <Button
+        size="xs"
+        variant="default"
+        leftSection={<Icon name="edit" size={14} />}
+        onClick={(event) => void sheets.edit(pool, event.currentTarget)}
+      >
         {t("edit")}
       </Button>
       <Button size="xs" variant="default" onClick={(event) => sheets.quota(pool, event.currentTarget)}>
         {t("quota")}
       </Button>
-      <Button size="xs" variant="default" leftSection={<Icon name="camera" size={14} />} onClick={(event) => sheets.snapshot(pool, event.currentTarget)}>
+      <Button
+        size="xs"
+        variant="default"
+        leftSection={<Icon name="camera" size={14} />}
+        onClick={(event) => sheets.snapshot(pool, event.currentTarget)}
+      >
         {t("snapshot")}
       </Button>
-      <Button size="xs" variant="default" leftSection={<Icon name="trash" size={14} />} onClick={(event) => sheets.remove(pool, event.currentTarget, gone)}>
+      <Button
+        size="xs"
+        variant="default"
+        leftSection={<Icon name="trash" size={14} />}
+        onClick={(event) => sheets.remove(pool, event.currentTarget, gone)}
+      >
         {t("remove")}
       </Button>
     </>
@@ -93,10 +113,22 @@ function Parts({ fsid, pool }: { fsid: string; pool: PoolRow }) {
   const { t } = useTranslation("pools");
   const tabs = [
     { key: "summary", label: t("tab.summary"), content: () => <Summary fsid={fsid} pool={pool} /> },
-    { key: "contents", label: t("tab.contents"), content: () => <Suspense><ContentsCard fsid={fsid} id={pool.id ?? 0} /></Suspense> },
+    {
+      key: "contents",
+      label: t("tab.contents"),
+      content: () => (
+        <Suspense>
+          <ContentsCard fsid={fsid} id={pool.id ?? 0} />
+        </Suspense>
+      ),
+    },
     { key: "snapshots", label: t("tab.snapshots"), content: () => <SnapshotsCard fsid={fsid} pool={pool} /> },
     { key: "tier", label: t("tab.tier"), content: () => <TierCard fsid={fsid} pool={pool} /> },
-    { key: "graphs", label: t("tab.graphs"), content: () => <ObjectGraphs fsid={fsid} scope="pool" object={String(pool.id)} title={t("tab.graphs")} /> },
+    {
+      key: "graphs",
+      label: t("tab.graphs"),
+      content: () => <ObjectGraphs fsid={fsid} scope="pool" object={String(pool.id)} title={t("tab.graphs")} />,
+    },
   ];
   return <TabbedView label={pool.name ?? ""} tabs={tabs} />;
 }
@@ -105,7 +137,19 @@ function Summary({ fsid, pool }: { fsid: string; pool: PoolRow }) {
   const { t } = useTranslation("pools");
   const format = useFormat();
   const df = useQuery(poolQueries.df(fsid));
-  const flags = (["nodelete", "nosizechange", "nopgchange", "noscrub", "nodeep-scrub", "bulk", "fast_read", "allow_ec_overwrites", "allow_ec_optimizations"] as const).filter((flag) => pool[flag]);
+  const flags = (
+    [
+      "nodelete",
+      "nosizechange",
+      "nopgchange",
+      "noscrub",
+      "nodeep-scrub",
+      "bulk",
+      "fast_read",
+      "allow_ec_overwrites",
+      "allow_ec_optimizations",
+    ] as const
+  ).filter((flag) => pool[flag]);
   return (
     <div className="calamari-grid">
       <Card title={t("card.space")} query={df}>
@@ -117,7 +161,10 @@ function Summary({ fsid, pool }: { fsid: string; pool: PoolRow }) {
           return (
             <Facts
               facts={[
-                { label: t("column.used"), value: <Meter ratio={stats.percent_used} label={format.percent(stats.percent_used)} /> },
+                {
+                  label: t("column.used"),
+                  value: <Meter ratio={stats.percent_used} label={format.percent(stats.percent_used)} />,
+                },
                 { label: t("column.stored"), value: format.bytes(stats.stored) },
                 { label: t("column.objects"), value: format.number(stats.objects) },
                 { label: t("column.available"), value: format.bytes(stats.max_avail) },
@@ -135,9 +182,26 @@ function Summary({ fsid, pool }: { fsid: string; pool: PoolRow }) {
             { label: t("fact.id"), value: pool.id },
             { label: t("column.type"), value: t(pool.type) },
             { label: t("column.replicas"), value: t("sizeOf", { size: pool.size, min: pool.min_size }) },
-            { label: t("fact.ecProfile"), value: pool.erasure_code_profile && <ObjectLink kind="erasure_profile" id={pool.erasure_code_profile} /> },
-            { label: t("column.rule"), value: <PageLink page="crush" search={{ tab: "rules" }}>{pool.crush_rule}</PageLink> },
-            { label: t("column.pgs"), value: <PageLink page="pgs" search={{ pool: String(pool.id) }}>{format.number(pool.pg_num ?? 0)}</PageLink> },
+            {
+              label: t("fact.ecProfile"),
+              value: pool.erasure_code_profile && <ObjectLink kind="erasure_profile" id={pool.erasure_code_profile} />,
+            },
+            {
+              label: t("column.rule"),
+              value: (
+                <PageLink page="crush" search={{ tab: "rules" }}>
+                  {pool.crush_rule}
+                </PageLink>
+              ),
+            },
+            {
+              label: t("column.pgs"),
+              value: (
+                <PageLink page="pgs" search={{ pool: String(pool.id) }}>
+                  {format.number(pool.pg_num ?? 0)}
+                </PageLink>
+              ),
+            },
             { label: t("fact.hash"), value: format.number(pool.pgp_num ?? 0) },
           ]}
         />
@@ -148,11 +212,22 @@ function Summary({ fsid, pool }: { fsid: string; pool: PoolRow }) {
             { label: t("column.applications"), value: pool.applications.join(", ") || t("none", { ns: "common" }) },
             {
               label: t("fact.images"),
-              value: pool.type === "replicated" && pool.applications.includes("rbd") ? <PageLink page="images" search={{ place: pool.name ?? "" }}>{t("fact.showImages")}</PageLink> : null,
+              value:
+                pool.type === "replicated" && pool.applications.includes("rbd") ? (
+                  <PageLink page="images" search={{ place: pool.name ?? "" }}>
+                    {t("fact.showImages")}
+                  </PageLink>
+                ) : null,
             },
             { label: t("column.autoscale"), value: autoscale(pool, t) },
             { label: t("fact.target"), value: pool.target_size_ratio ? format.percent(pool.target_size_ratio) : null },
-            { label: t("fact.compression"), value: pool.compression_mode === "unset" ? t("field.unset") : [pool.compression_mode, pool.compression_algorithm].join(" · ") },
+            {
+              label: t("fact.compression"),
+              value:
+                pool.compression_mode === "unset"
+                  ? t("field.unset")
+                  : [pool.compression_mode, pool.compression_algorithm].join(" · "),
+            },
             { label: t("fact.flags"), value: flags.join(", ") || t("none", { ns: "common" }) },
           ]}
         />

@@ -39,7 +39,12 @@ export default function PoolsPage() {
         canWrite
           ? [
               { id: "pool.create", label: t("createTitle"), icon: "plus", run: () => void sheets.create() },
-              { id: "profile.create", label: t("profile.createTitle"), icon: "plus", run: () => sheets.createProfile() },
+              {
+                id: "profile.create",
+                label: t("profile.createTitle"),
+                icon: "plus",
+                run: () => sheets.createProfile(),
+              },
             ]
           : NO_COMMANDS,
       [canWrite, sheets, t],
@@ -49,13 +54,7 @@ export default function PoolsPage() {
     <Page
       page="pools"
       lead={t("lead")}
-      actions={
-        canWrite && (
-          <NewButton run={(from) => void sheets.create(from)}>
-            {t("create")}
-          </NewButton>
-        )
-      }
+      actions={canWrite && <NewButton run={(from) => void sheets.create(from)}>{t("create")}</NewButton>}
     >
       <TabbedView label={t("title")} tabs={tabs} />
     </Page>

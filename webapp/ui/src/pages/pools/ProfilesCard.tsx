@@ -28,9 +28,26 @@ export function ProfilesCard({ fsid }: { fsid: string }) {
         end: true,
       },
       { key: "plugin", title: t("profile.column.plugin"), cell: plugin, sort: plugin, optional: true },
-      { key: "domain", title: t("profile.column.domain"), cell: (row) => row.crush_failure_domain, sort: (row) => row.crush_failure_domain ?? "", optional: true },
-      { key: "class", title: t("profile.column.class"), cell: (row) => row.crush_device_class, sort: (row) => row.crush_device_class ?? "", optional: true },
-      { key: "pools", title: t("profile.column.pools"), cell: (row) => <Links names={row.pools} as={PoolLink} />, sort: (row) => row.pools.join(" ") },
+      {
+        key: "domain",
+        title: t("profile.column.domain"),
+        cell: (row) => row.crush_failure_domain,
+        sort: (row) => row.crush_failure_domain ?? "",
+        optional: true,
+      },
+      {
+        key: "class",
+        title: t("profile.column.class"),
+        cell: (row) => row.crush_device_class,
+        sort: (row) => row.crush_device_class ?? "",
+        optional: true,
+      },
+      {
+        key: "pools",
+        title: t("profile.column.pools"),
+        cell: (row) => <Links names={row.pools} as={PoolLink} />,
+        sort: (row) => row.pools.join(" "),
+      },
     ],
     [t, format],
   );
@@ -59,7 +76,18 @@ export function ProfilesCard({ fsid }: { fsid: string }) {
           actions={
             canWrite
               ? // One that a pool uses cannot be deleted.
-                (row) => (row.pools.length ? [] : [{ key: "remove", label: t("remove"), icon: "trash", danger: true, run: (from) => sheets.removeProfile(row.name, from) }])
+                (row) =>
+                  row.pools.length
+                    ? []
+                    : [
+                        {
+                          key: "remove",
+                          label: t("remove"),
+                          icon: "trash",
+                          danger: true,
+                          run: (from) => sheets.removeProfile(row.name, from),
+                        },
+                      ]
               : undefined
           }
         />

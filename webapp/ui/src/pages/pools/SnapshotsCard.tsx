@@ -19,8 +19,19 @@ export function SnapshotsCard({ fsid, pool }: { fsid: string; pool: PoolRow }) {
   const columns = useMemo<Column<SnapshotRow>[]>(
     () => [
       { key: "name", title: t("snapshotColumn.name"), cell: (row) => row.name, sort: (row) => row.name },
-      { key: "number", title: t("snapshotColumn.number"), cell: (row) => row.snapshot, sort: (row) => row.snapshot, end: true },
-      { key: "created", title: t("snapshotColumn.created"), cell: (row) => row.created_at && format.full(row.created_at), sort: (row) => row.created_at ?? "" },
+      {
+        key: "number",
+        title: t("snapshotColumn.number"),
+        cell: (row) => row.snapshot,
+        sort: (row) => row.snapshot,
+        end: true,
+      },
+      {
+        key: "created",
+        title: t("snapshotColumn.created"),
+        cell: (row) => row.created_at && format.full(row.created_at),
+        sort: (row) => row.created_at ?? "",
+      },
     ],
     [t, format],
   );
@@ -44,7 +55,19 @@ export function SnapshotsCard({ fsid, pool }: { fsid: string; pool: PoolRow }) {
           rowKey={(row) => row.id}
           rowName={(row) => row.name}
           empty={t("snapshotsEmpty")}
-          actions={canWrite ? (row) => [{ key: "remove", label: t("snapshotDelete"), icon: "trash", danger: true, run: (from) => sheets.removeSnapshot(row, from) }] : undefined}
+          actions={
+            canWrite
+              ? (row) => [
+                  {
+                    key: "remove",
+                    label: t("snapshotDelete"),
+                    icon: "trash",
+                    danger: true,
+                    run: (from) => sheets.removeSnapshot(row, from),
+                  },
+                ]
+              : undefined
+          }
         />
       )}
     </Card>

@@ -23,7 +23,8 @@ export function TierCard({ fsid, pool }: { fsid: string; pool: PoolRow }) {
     <Card title={t("tab.tier")} query={query} lines={3}>
       {(rows) => {
         const tiers = rows.filter((row) => row.pool_id === pool.id || row.cache_pool_id === pool.id);
-        if (tiers.length > 0) return tiers.map((tier) => <Tier key={tier.id} fsid={fsid} tier={tier} sheets={sheets} />);
+        if (tiers.length > 0)
+          return tiers.map((tier) => <Tier key={tier.id} fsid={fsid} tier={tier} sheets={sheets} />);
         return (
           <div className="calamari-stack">
             <div>{t("tier.none")}</div>
@@ -52,11 +53,33 @@ function Tier({ fsid, tier, sheets }: { fsid: string; tier: TierRow; sheets: Ret
     <div className="calamari-stack">
       <Facts
         facts={[
-          { label: t("tier.base"), value: <PageLink page="pools" id={tier.pool_id}>{tier.pool}</PageLink> },
-          { label: t("tier.cache"), value: <PageLink page="pools" id={tier.cache_pool_id}>{tier.cache_pool}</PageLink> },
-          { label: t("tier.mode"), value: mode ? t("tier.modeOption", { mode, meaning: t(`tier.means.${mode}`) }) : tier.mode },
+          {
+            label: t("tier.base"),
+            value: (
+              <PageLink page="pools" id={tier.pool_id}>
+                {tier.pool}
+              </PageLink>
+            ),
+          },
+          {
+            label: t("tier.cache"),
+            value: (
+              <PageLink page="pools" id={tier.cache_pool_id}>
+                {tier.cache_pool}
+              </PageLink>
+            ),
+          },
+          {
+            label: t("tier.mode"),
+            value: mode ? t("tier.modeOption", { mode, meaning: t(`tier.means.${mode}`) }) : tier.mode,
+          },
           { label: t("tier.clients"), value: t(tier.overlay ? "tier.sent" : "tier.bypassed") },
-          { label: t("tier.holds"), value: stats && t("tier.check.held", { count: stats.objects, dirty: tier.mode === "readonly" ? 0 : stats.dirty }) },
+          {
+            label: t("tier.holds"),
+            value:
+              stats &&
+              t("tier.check.held", { count: stats.objects, dirty: tier.mode === "readonly" ? 0 : stats.dirty }),
+          },
           { label: t("tier.bytes"), value: tier.target_max_bytes ? format.bytes(tier.target_max_bytes) : null },
           { label: t("tier.objects"), value: tier.target_max_objects ? format.number(tier.target_max_objects) : null },
         ]}
@@ -68,15 +91,11 @@ function Tier({ fsid, tier, sheets }: { fsid: string; tier: TierRow; sheets: Ret
       )}
       {canWrite && (
         <Group gap="xs">
-          <CardButton run={(from) => sheets.change(tier, from)}>
-            {t("tier.change")}
-          </CardButton>
+          <CardButton run={(from) => sheets.change(tier, from)}>{t("tier.change")}</CardButton>
           <CardButton run={(from) => sheets.overlay(tier, from)}>
             {t(tier.overlay ? "tier.bypass" : "tier.send")}
           </CardButton>
-          <CardButton run={(from) => sheets.remove(tier, from)}>
-            {t("tier.remove")}
-          </CardButton>
+          <CardButton run={(from) => sheets.remove(tier, from)}>{t("tier.remove")}</CardButton>
         </Group>
       )}
     </div>

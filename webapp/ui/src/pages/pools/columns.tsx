@@ -26,9 +26,11 @@ export function poolColumns(
       key: "name",
       title: t("column.name"),
       cell: (pool) => (
-        <Cut title={pool.name ?? ""}><PageLink page="pools" id={pool.id ?? ""}>
-          {pool.name}
-        </PageLink></Cut>
+        <Cut title={pool.name ?? ""}>
+          <PageLink page="pools" id={pool.id ?? ""}>
+            {pool.name}
+          </PageLink>
+        </Cut>
       ),
       sort: (pool) => pool.name ?? "",
     },
@@ -38,7 +40,13 @@ export function poolColumns(
       cell: (pool) => <PoolState pool={pool} stats={stats(pool)} checks={checks(pool)} t={t} />,
       sort: (pool) => LEVELS[poolLevel(pool, stats(pool), checks(pool))].rank,
     },
-    { key: "type", title: t("column.type"), cell: (pool) => t(pool.type), sort: (pool) => t(pool.type), optional: true },
+    {
+      key: "type",
+      title: t("column.type"),
+      cell: (pool) => t(pool.type),
+      sort: (pool) => t(pool.type),
+      optional: true,
+    },
     {
       key: "copies",
       title: t("column.replicas"),
@@ -46,13 +54,19 @@ export function poolColumns(
       sort: (pool) => pool.size,
       optional: true,
     },
-    { key: "pgs", title: t("column.pgs"), cell: (pool) => format.number(pool.pg_num ?? 0), sort: (pool) => pool.pg_num ?? 0, end: true },
+    {
+      key: "pgs",
+      title: t("column.pgs"),
+      cell: (pool) => format.number(pool.pg_num ?? 0),
+      sort: (pool) => pool.pg_num ?? 0,
+      end: true,
+    },
     {
       key: "autoscale",
       title: t("column.autoscale"),
       cell: (pool) => autoscale(pool, t),
       sort: (pool) => autoscale(pool, t),
-extra: true,
+      extra: true,
     },
     {
       key: "used",
@@ -90,7 +104,17 @@ extra: true,
       end: true,
       extra: true,
     },
-    { key: "rule", title: t("column.rule"), cell: (pool) => <Cut title={pool.crush_rule ?? ""}><ObjectLink kind="crush_rule" id={pool.crush_rule} /></Cut>, sort: (pool) => pool.crush_rule ?? "", optional: true },
+    {
+      key: "rule",
+      title: t("column.rule"),
+      cell: (pool) => (
+        <Cut title={pool.crush_rule ?? ""}>
+          <ObjectLink kind="crush_rule" id={pool.crush_rule} />
+        </Cut>
+      ),
+      sort: (pool) => pool.crush_rule ?? "",
+      optional: true,
+    },
     {
       key: "applications",
       title: t("column.applications"),
@@ -98,7 +122,13 @@ extra: true,
       sort: (pool) => pool.applications.join(" "),
       optional: true,
     },
-    { key: "quota", title: t("column.quota"), cell: (pool) => quotaText(pool, t, format), sort: (pool) => pool.quota_max_bytes, extra: true },
+    {
+      key: "quota",
+      title: t("column.quota"),
+      cell: (pool) => quotaText(pool, t, format),
+      sort: (pool) => pool.quota_max_bytes,
+      extra: true,
+    },
   ];
 }
 

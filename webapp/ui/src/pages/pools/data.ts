@@ -18,7 +18,9 @@ export function checksOfPools(pools: readonly PoolRow[], checks: readonly CheckR
   const found = new Map<number, number>();
   for (const { active, muted, objects } of checks) {
     if (!active || muted) continue;
-    const named = objects.flatMap(({ kind, id }) => (kind === "pool" ? [ids.get(id)] : kind === "pg" ? [Number(id.split(".")[0])] : []));
+    const named = objects.flatMap(({ kind, id }) =>
+      kind === "pool" ? [ids.get(id)] : kind === "pg" ? [Number(id.split(".")[0])] : [],
+    );
     for (const id of new Set(named)) if (id !== undefined) found.set(id, (found.get(id) ?? 0) + 1);
   }
   return found;

@@ -37,8 +37,28 @@ export function usePoolSheets(fsid: string) {
           title: t("createTitle"),
           button: t("createButton"),
           fields: createFields(t, rules, profiles),
-          initial: { name: "", type: "replicated", pg_num: "32", size: "", min_size: "", erasure_code_profile: "", crush_rule: "", applications: "", quota_max_bytes: "", pg_autoscale_mode: "" },
-          action: (parsed) => withWarnings(fsid, create(fsid, "pool", { ...parsed, applications: parsed.applications?.length ? parsed.applications : undefined }), warned, t("warned", { button: t("createButton") })),
+          initial: {
+            name: "",
+            type: "replicated",
+            pg_num: "32",
+            size: "",
+            min_size: "",
+            erasure_code_profile: "",
+            crush_rule: "",
+            applications: "",
+            quota_max_bytes: "",
+            pg_autoscale_mode: "",
+          },
+          action: (parsed) =>
+            withWarnings(
+              fsid,
+              create(fsid, "pool", {
+                ...parsed,
+                applications: parsed.applications?.length ? parsed.applications : undefined,
+              }),
+              warned,
+              t("warned", { button: t("createButton") }),
+            ),
           headline: ({ name }) => t("createHeadline", { pool: String(name) }),
           returnTo,
         });
@@ -55,7 +75,13 @@ export function usePoolSheets(fsid: string) {
           fields: editFields(t, pool, rules),
           initial: Object.fromEntries(EDITED.map((field) => [field, shown(pool, field)])),
           changesOnly: true,
-          action: (parsed) => withWarnings(fsid, update(fsid, "pool", pool.id ?? 0, parsed), warned, t("warned", { button: t("editButton") })),
+          action: (parsed) =>
+            withWarnings(
+              fsid,
+              update(fsid, "pool", pool.id ?? 0, parsed),
+              warned,
+              t("warned", { button: t("editButton") }),
+            ),
           headline: () => t("editHeadline", { pool: name }),
           undo: undoOf(pool),
           returnTo,
@@ -68,7 +94,10 @@ export function usePoolSheets(fsid: string) {
           title: t("quotaTitle", { pool: name }),
           button: t("editButton"),
           fields: quotaFields(t),
-          initial: { quota_max_bytes: writeBytes(pool.quota_max_bytes), quota_max_objects: String(pool.quota_max_objects) },
+          initial: {
+            quota_max_bytes: writeBytes(pool.quota_max_bytes),
+            quota_max_objects: String(pool.quota_max_objects),
+          },
           changesOnly: true,
           action: (parsed) => update(fsid, "pool", pool.id ?? 0, parsed),
           headline: () => t("quotaHeadline", { pool: name }),
@@ -102,7 +131,10 @@ export function usePoolSheets(fsid: string) {
                       text: t("lockHelp"),
                       button: t("lock"),
                       actions: [update(fsid, "pool", id, { nodelete: true })],
-                      undo: { headline: t("editHeadline", { pool: name }), action: update(fsid, "pool", id, { nodelete: false }) },
+                      undo: {
+                        headline: t("editHeadline", { pool: name }),
+                        action: update(fsid, "pool", id, { nodelete: false }),
+                      },
                       returnTo,
                     });
                   },
@@ -121,7 +153,14 @@ export function usePoolSheets(fsid: string) {
           fields: [
             { name: "name", label: t("snapshotName"), required: true },
             ...(pool.applications.some((one) => one === "rbd" || one === "cephfs")
-              ? [{ name: "force" as const, label: t("snapshotForce"), help: t("snapshotForceHelp"), kind: "switch" as const }]
+              ? [
+                  {
+                    name: "force" as const,
+                    label: t("snapshotForce"),
+                    help: t("snapshotForceHelp"),
+                    kind: "switch" as const,
+                  },
+                ]
               : []),
           ],
           initial: { name: "", force: false },
@@ -146,7 +185,19 @@ export function usePoolSheets(fsid: string) {
           title: t("profile.createTitle"),
           button: t("createButton"),
           fields: profileFields(t),
-          initial: { name: "", plugin: "", k: "2", m: "1", l: "", c: "", d: "", technique: "", crush_failure_domain: "host", crush_device_class: "", crush_root: "" },
+          initial: {
+            name: "",
+            plugin: "",
+            k: "2",
+            m: "1",
+            l: "",
+            c: "",
+            d: "",
+            technique: "",
+            crush_failure_domain: "host",
+            crush_device_class: "",
+            crush_root: "",
+          },
           action: (parsed) => create(fsid, "erasure_profile", parsed),
           headline: ({ name }) => t("profile.headline", { name: String(name) }),
           returnTo,
@@ -209,7 +260,11 @@ function deletionChecks(fsid: string, pool: Pool & Partial<PoolRow>, t: TFunctio
     }
     checks.push(...(await usedByChecks(users.data as UsedBy)));
     if (pool.applications?.length) {
-      checks.push({ key: "applications", tone: "warn", text: t("check.applications", { names: pool.applications.join(", ") }) });
+      checks.push({
+        key: "applications",
+        tone: "warn",
+        text: t("check.applications", { names: pool.applications.join(", ") }),
+      });
     }
     if (allowed?.data && String(allowed.data.value) === "false") {
       checks.push({ key: "allowed", tone: "err", text: t("check.forbidden") });

@@ -76,7 +76,12 @@ export function useTierSheets(fsid: string) {
           headline: () => t("tier.changeHeadline", { cache: tier.cache_pool }),
           undo: (changed) => {
             const back = formerTier(tier, changed);
-            return back && { headline: t("tier.undoHeadline", { cache: tier.cache_pool }), action: update(fsid, "cache_tier", tier.id, back) };
+            return (
+              back && {
+                headline: t("tier.undoHeadline", { cache: tier.cache_pool }),
+                action: update(fsid, "cache_tier", tier.id, back),
+              }
+            );
           },
           returnTo,
         }),
@@ -96,7 +101,10 @@ export function useTierSheets(fsid: string) {
             alternatives: [{ label: t("tier.remove"), help: t("tier.removeHelp"), run: () => remove(tier, returnTo) }],
           }),
           headline: t(on ? "tier.sendHeadline" : "tier.bypassHeadline", names),
-          undo: { headline: t(on ? "tier.bypassHeadline" : "tier.sendHeadline", names), action: update(fsid, "cache_tier", tier.id, { overlay: !on }) },
+          undo: {
+            headline: t(on ? "tier.bypassHeadline" : "tier.sendHeadline", names),
+            action: update(fsid, "cache_tier", tier.id, { overlay: !on }),
+          },
           returnTo,
         });
       },
@@ -113,11 +121,21 @@ function settingFields(t: T, modes: TierMode[]): FormField<Omit<Update<"cache_ti
       label: t("tier.mode"),
       help: t("tier.modeHelp"),
       kind: "select",
-      options: modes.map((value) => ({ value, label: t("tier.modeOption", { mode: value, meaning: t(`tier.means.${value}`) }) })),
+      options: modes.map((value) => ({
+        value,
+        label: t("tier.modeOption", { mode: value, meaning: t(`tier.means.${value}`) }),
+      })),
     },
     { name: "force", label: t("tier.outdated"), kind: "switch", when: ({ mode }) => mode === "readonly" },
     { name: "target_max_bytes", label: t("tier.bytes"), help: t("tier.bytesHelp"), kind: "bytes", whenEmpty: 0 },
-    { name: "target_max_objects", label: t("tier.objects"), help: t("tier.objectsHelp"), kind: "integer", min: 0, whenEmpty: 0 },
+    {
+      name: "target_max_objects",
+      label: t("tier.objects"),
+      help: t("tier.objectsHelp"),
+      kind: "integer",
+      min: 0,
+      whenEmpty: 0,
+    },
   ];
 }
 

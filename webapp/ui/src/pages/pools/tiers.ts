@@ -29,7 +29,9 @@ export function cacheCandidates(base: PoolRow, pools: PoolRow[], tiers: TierRow[
   const taken = new Set(tiers.flatMap((tier) => [tier.pool_id, tier.cache_pool_id]));
   const holds = new Set(df?.filter(({ stats }) => stats.objects > 0).map(({ id }) => id));
   return pools
-    .filter(({ id, type }) => id !== null && id !== base.id && type === "replicated" && !taken.has(id) && !holds.has(id))
+    .filter(
+      ({ id, type }) => id !== null && id !== base.id && type === "replicated" && !taken.has(id) && !holds.has(id),
+    )
     .flatMap(({ name }) => name ?? []);
 }
 
@@ -39,7 +41,10 @@ export function removeTier(fsid: string, { id }: TierRow): Action {
 }
 
 /** What takes a change back; nothing where the monitors do not allow the way back. */
-export function formerTier(tier: TierRow, { force: _force, ...changed }: Update<"cache_tier">): Update<"cache_tier"> | undefined {
+export function formerTier(
+  tier: TierRow,
+  { force: _force, ...changed }: Update<"cache_tier">,
+): Update<"cache_tier"> | undefined {
   if (changed.mode === "writeback" && !reachable("writeback").some((mode) => mode === tier.mode)) return undefined;
   const back = formerly(tier, changed);
   return back.mode === "readonly" ? { ...back, force: true } : back;

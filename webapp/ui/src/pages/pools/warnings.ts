@@ -25,7 +25,10 @@ export function withWarnings(fsid: string, change: Action, shown: Set<string>, a
 
 async function warningsOf(fsid: string, change: Action) {
   try {
-    const { data } = await api.POST("/api/v2/cluster/{fsid}/preview", { params: { path: { fsid } }, body: { changes: previewOf(fsid, [change]) } });
+    const { data } = await api.POST("/api/v2/cluster/{fsid}/preview", {
+      params: { path: { fsid } },
+      body: { changes: previewOf(fsid, [change]) },
+    });
     return data?.warnings ?? [];
   } catch {
     return []; // the change itself will report the error

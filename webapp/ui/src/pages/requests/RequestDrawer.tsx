@@ -22,9 +22,7 @@ export function RequestDrawer({ id, onClose }: { id: string; onClose: () => void
   const { t } = useTranslation("requests");
   const fsid = useFsid();
   // Under the cluster's requests key, so that each request change on the stream refetches it.
-  const query = useQuery(
-    read("/api/v2/request/{id}", { params: { id }, key: [...keys.requests(fsid), "one", id] }),
-  );
+  const query = useQuery(read("/api/v2/request/{id}", { params: { id }, key: [...keys.requests(fsid), "one", id] }));
   return (
     <Dialog opened onClose={onClose} title={t("detailTitle")} size="xl">
       <ObjectGate page="requests" name={id} query={query} found={query.data?.data}>

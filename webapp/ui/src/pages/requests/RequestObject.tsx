@@ -26,7 +26,11 @@ const PAGES: Record<string, Place> = {
   erasure_profile: { page: "pools", search: () => ({ tab: "profiles" }) },
   pg: { page: "pgs", own: true },
   rbd_image: { page: "images", own: true },
-  rbd_snapshot: { page: "images", own: (id) => id.split("@")[0]!, search: (id): Record<string, string> => (id ? { tab: "snapshots" } : {}) },
+  rbd_snapshot: {
+    page: "images",
+    own: (id) => id.split("@")[0]!,
+    search: (id): Record<string, string> => (id ? { tab: "snapshots" } : {}),
+  },
   rbd_trash: { page: "images", search: () => ({ tab: "trash" }) },
   rbd_namespace: { page: "images", search: () => ({ tab: "namespaces" }) },
   filesystem: { page: "filesystems", own: true },

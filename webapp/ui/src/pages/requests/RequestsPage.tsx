@@ -89,13 +89,7 @@ function Requests({ rows, remote, show, onShow, onOpen }: Props) {
       { key: "about", title: t("about"), cell: (row) => <RequestObject row={row} />, optional: true },
       { key: "user", title: t("column.user"), cell: (row) => row.user },
       { key: "requested", title: t("column.requested"), cell: (row) => <When time={row.requested_at} /> },
-      {
-        key: "duration",
-        title: t("column.duration"),
-        cell: (row) => <Took row={row} />,
-        end: true,
-        optional: true,
-      },
+      { key: "duration", title: t("column.duration"), cell: (row) => <Took row={row} />, end: true, optional: true },
       { key: "server", title: t("column.server"), cell: (row) => row.server, extra: true },
     ],
     [t, onOpen],
@@ -103,7 +97,14 @@ function Requests({ rows, remote, show, onShow, onOpen }: Props) {
   const actions = (row: RequestRow): RowAction[] => [
     { key: "detail", label: t("detail"), run: () => onOpen(row) },
     ...(canWrite && row.state !== "complete"
-      ? [{ key: "cancel", label: t("cancel"), icon: "cancel" as const, run: (from: HTMLElement | null) => confirmCancel(row, t, from) }]
+      ? [
+          {
+            key: "cancel",
+            label: t("cancel"),
+            icon: "cancel" as const,
+            run: (from: HTMLElement | null) => confirmCancel(row, t, from),
+          },
+        ]
       : []),
   ];
   return (

@@ -18,7 +18,11 @@ const WAIT = 500;
 const PARTS = ["endpoint", "access_key", "secret_key", "aws", "s3cmd"] as const;
 
 /** Waits for a new key, as long as the dialog is open. */
-async function accessKeyOf({ t, fsid, client }: UserContext, { user, key }: Offer, isOpen: () => boolean): Promise<string> {
+async function accessKeyOf(
+  { t, fsid, client }: UserContext,
+  { user, key }: Offer,
+  isOpen: () => boolean,
+): Promise<string> {
   if ("accessKey" in key) return key.accessKey;
   while (isOpen()) {
     const request = (await api.GET("/api/v2/request/{id}", { params: { path: { id: key.requestId } } })).data!;

@@ -27,15 +27,25 @@ export default function UserPage() {
   const query = useQuery(s3Queries.user(fsid, useObjectId()));
   const actions = (user: UserRow, leave: () => void) => [
     ...offered(context, [
-{ key: "bucket", label: s3.t("create.title"), icon: "plus", needs: "create", when: isChangeable(user) && !user.suspended, run: (from) => void createBucket(s3, from, user.id) },
-]),
+      {
+        key: "bucket",
+        label: s3.t("create.title"),
+        icon: "plus",
+        needs: "create",
+        when: isChangeable(user) && !user.suspended,
+        run: (from) => void createBucket(s3, from, user.id),
+      },
+    ]),
     ...userActions(context, user, leave),
   ];
   return (
     <>
       <S3Object context={s3} resource="s3_user" query={query} actions={actions}>
         {(user) => {
-          const props = { user, context: isChangeable(user) ? context : { ...context, can: () => false, may: () => false } };
+          const props = {
+            user,
+            context: isChangeable(user) ? context : { ...context, can: () => false, may: () => false },
+          };
           return (
             <>
               <div className="calamari-halves">
@@ -59,7 +69,10 @@ function Summary({ context, user }: Props) {
   const { s3, format } = context;
   const ofEach = [
     { label: s3.t("quota.bytesOfEach"), value: user.bucket_quota_bytes ? format.bytes(user.bucket_quota_bytes) : null },
-    { label: s3.t("quota.objectsOfEach"), value: user.bucket_quota_objects ? format.number(user.bucket_quota_objects) : null },
+    {
+      label: s3.t("quota.objectsOfEach"),
+      value: user.bucket_quota_objects ? format.number(user.bucket_quota_objects) : null,
+    },
   ];
   return (
     <Card title={s3.t("summary")}>
@@ -71,7 +84,8 @@ function Summary({ context, user }: Props) {
 function Rates({ context, user }: Props) {
   const { t, can, format } = context;
   const limits = user.rate_limit;
-  const printed = (rate: (typeof RATES)[number], value = limits?.[rate]) => (value ? format[rate.endsWith("bytes") ? "bytes" : "number"](value) : t("noLimit"));
+  const printed = (rate: (typeof RATES)[number], value = limits?.[rate]) =>
+    value ? format[rate.endsWith("bytes") ? "bytes" : "number"](value) : t("noLimit");
   const button = can("s3", "update") && (
     <CardButton icon="edit" run={(from) => editRates(context, user, from)}>
       {t("rate.edit")}
@@ -96,15 +110,32 @@ function Keys({ context, user }: Props) {
       <DataTable
         caption={t("keys")}
         columns={[
-          { key: "key", title: t("key.access_key"), cell: (key) => <span className="calamari-code">{key.access_key}</span> },
+          {
+            key: "key",
+            title: t("key.access_key"),
+            cell: (key) => <span className="calamari-code">{key.access_key}</span>,
+          },
           { key: "subuser", title: t("column.subuser"), cell: ({ subuser }) => subuser },
         ]}
         rows={user.keys ?? []}
         rowKey={(key) => key.access_key}
         actions={({ access_key: accessKey }) =>
           offered(context, [
-            { key: "show", label: t("key.menu"), icon: "lock", when: can("s3_key", "update"), run: (returnTo) => setOffer({ user: user.id, key: { accessKey }, returnTo }) },
-            { key: "remove", label: t("remove.button"), icon: "trash", danger: true, needs: "delete", run: (from) => removePart(context, user, "key", accessKey, from) },
+            {
+              key: "show",
+              label: t("key.menu"),
+              icon: "lock",
+              when: can("s3_key", "update"),
+              run: (returnTo) => setOffer({ user: user.id, key: { accessKey }, returnTo }),
+            },
+            {
+              key: "remove",
+              label: t("remove.button"),
+              icon: "trash",
+              danger: true,
+              needs: "delete",
+              run: (from) => removePart(context, user, "key", accessKey, from),
+            },
           ])
         }
         empty={t("noKeys")}
@@ -126,14 +157,31 @@ function Subusers({ context, user }: Props) {
         caption={t("subusers")}
         columns={[
           { key: "name", title: t("column.name"), cell: ({ name }) => name },
-          { key: "access", title: t("column.access"), cell: ({ access }) => t(`access.${access as "read"}`, { defaultValue: access }) },
+          {
+            key: "access",
+            title: t("column.access"),
+            cell: ({ access }) => t(`access.${access as "read"}`, { defaultValue: access }),
+          },
         ]}
         rows={user.subusers ?? []}
         rowKey={({ name }) => name}
         actions={({ name }) =>
           offered(context, [
-            { key: "key", label: t("addKey.button"), icon: "plus", needs: "update", run: (from) => addKey(context, user, from, name) },
-            { key: "remove", label: t("remove.button"), icon: "trash", danger: true, needs: "delete", run: (from) => removePart(context, user, "subuser", name, from) },
+            {
+              key: "key",
+              label: t("addKey.button"),
+              icon: "plus",
+              needs: "update",
+              run: (from) => addKey(context, user, from, name),
+            },
+            {
+              key: "remove",
+              label: t("remove.button"),
+              icon: "trash",
+              danger: true,
+              needs: "delete",
+              run: (from) => removePart(context, user, "subuser", name, from),
+            },
           ])
         }
         empty={t("noSubusers")}

@@ -13,8 +13,20 @@ export default function UsersPage() {
   const columns = useMemo(() => userColumns(context), [context]);
   const create = useCallback((returnTo: Focus) => createUser(context, returnTo), [context]);
   return (
-    <Page page="s3users" lead={t("lead")} actions={can("s3", "create") && <CreateButton label={t("create.title")} run={create} />}>
-      <S3List context={s3} resource="s3_user" caption={t("caption")} columns={columns} actions={(user) => userActions(context, user)} bulk={(users) => bulkActions(context, users)} empty={t("empty")} />
+    <Page
+      page="s3users"
+      lead={t("lead")}
+      actions={can("s3", "create") && <CreateButton label={t("create.title")} run={create} />}
+    >
+      <S3List
+        context={s3}
+        resource="s3_user"
+        caption={t("caption")}
+        columns={columns}
+        actions={(user) => userActions(context, user)}
+        bulk={(users) => bulkActions(context, users)}
+        empty={t("empty")}
+      />
       {offer && <KeyDialog context={context} offer={offer} />}
     </Page>
   );

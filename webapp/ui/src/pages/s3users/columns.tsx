@@ -8,19 +8,32 @@ import type { UserContext } from "./context";
 export function userColumns({ t, s3, format }: UserContext): Column<UserRow>[] {
   const own = serverColumn<UserRow>;
   const state = (user: UserRow) => {
-    if (user.suspended) return <StateMark tone="warn" icon="cancel">{t("state.suspended")}</StateMark>;
-    if (user.protected) return <StateMark tone="quiet" icon="lock">{t("state.protected")}</StateMark>;
+    if (user.suspended)
+      return (
+        <StateMark tone="warn" icon="cancel">
+          {t("state.suspended")}
+        </StateMark>
+      );
+    if (user.protected)
+      return (
+        <StateMark tone="quiet" icon="lock">
+          {t("state.protected")}
+        </StateMark>
+      );
     if (user.account) return <Cut title={s3.t("account", { account: user.account })} />;
     return user.measured_at && t("state.active");
   };
-  const most = ({ max_buckets: count }: UserRow) => (count == null ? null : count === 0 ? t("noLimit") : format.number(Math.max(count, 0)));
+  const most = ({ max_buckets: count }: UserRow) =>
+    count == null ? null : count === 0 ? t("noLimit") : format.number(Math.max(count, 0));
   const [used, objects, measured] = usageColumns<UserRow>(s3);
   return [
     own("id", t("column.name"), ({ id }) => <NameLink resource="s3_user" id={id} />, { optional: false }),
     own("display_name", t("column.displayName"), ({ display_name: name }) => name && <Cut title={name} />),
     own("email", t("column.email"), ({ email }) => email && <Cut title={email} />, { extra: true }),
     own("suspended", t("column.state"), state),
-    own("buckets", t("column.buckets"), ({ buckets }) => (buckets == null ? null : format.number(buckets)), { end: true }),
+    own("buckets", t("column.buckets"), ({ buckets }) => (buckets == null ? null : format.number(buckets)), {
+      end: true,
+    }),
     own("max_buckets", t("column.maxBuckets"), most, { end: true, extra: true }),
     used,
     objects,

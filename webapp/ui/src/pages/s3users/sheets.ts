@@ -11,9 +11,15 @@ import type { UserContext } from "./context";
 export const RATES = ["read_ops", "write_ops", "read_bytes", "write_bytes"] as const;
 const ACCESS = ["read", "write", "readwrite", "full"] as const;
 
-function offerNewKey({ can, setOffer }: UserContext, user: Pick<UserRow, "id" | "keys">, [sent]: Outcome[], returnTo: Focus): void {
+function offerNewKey(
+  { can, setOffer }: UserContext,
+  user: Pick<UserRow, "id" | "keys">,
+  [sent]: Outcome[],
+  returnTo: Focus,
+): void {
   const known = (user.keys ?? []).map((key) => key.access_key);
-  if (sent?.requestId && can("s3_key", "update")) setOffer({ user: user.id, key: { requestId: sent.requestId, known }, returnTo });
+  if (sent?.requestId && can("s3_key", "update"))
+    setOffer({ user: user.id, key: { requestId: sent.requestId, known }, returnTo });
 }
 
 function settings({ t, s3 }: UserContext): FormField<Update<"s3_user">>[] {
@@ -22,7 +28,13 @@ function settings({ t, s3 }: UserContext): FormField<Update<"s3_user">>[] {
     { name: "email", label: t("column.email"), whenEmpty: "" },
     ...quotaFields(s3, ""),
     ...quotaFields(s3, "bucket_"),
-    { name: "max_buckets", label: t("column.maxBuckets"), help: t("field.maxBucketsHelp"), kind: "number", advanced: true },
+    {
+      name: "max_buckets",
+      label: t("column.maxBuckets"),
+      help: t("field.maxBucketsHelp"),
+      kind: "number",
+      advanced: true,
+    },
   ];
 }
 
@@ -33,10 +45,13 @@ export function createUser(context: UserContext, returnTo: Focus): void {
     title: t("create.title"),
     text: t("create.text"),
     button: t("create.button"),
-    fields: [{ name: "name", label: t("column.name"), help: t("field.nameHelp"), required: true }, ...settings(context)],
+    fields: [
+      { name: "name", label: t("column.name"), help: t("field.nameHelp"), required: true },
+      ...settings(context),
+    ],
     initial: {},
-changesOnly: true,
-action: ({ name = "", ...body }) => create(fsid, "s3_user", { name, ...body }),
+    changesOnly: true,
+    action: ({ name = "", ...body }) => create(fsid, "s3_user", { name, ...body }),
     // Called when the form is sent, so that later typing does not count.
     headline: ({ name }) => t("create.headline", { name: (id = String(name)) }),
     onSent: (sent) => offerNewKey(context, { id, keys: [] }, sent, returnTo),
@@ -67,12 +82,20 @@ function edit(context: UserContext, user: UserRow, returnTo: Focus): void {
 
 export function editRates(context: UserContext, { id: name, rate_limit: limits }: UserRow, returnTo: Focus): void {
   const { t } = context;
-  const written = (rate: (typeof RATES)[number], value = limits?.[rate] ?? 0) => (rate.endsWith("bytes") ? writeBytes(value) : String(value || ""));
+  const written = (rate: (typeof RATES)[number], value = limits?.[rate] ?? 0) =>
+    rate.endsWith("bytes") ? writeBytes(value) : String(value || "");
   openForm<NonNullable<Update<"s3_user">["rate_limit"]>>({
     title: t("rate.editTitle", { name }),
     text: t("rate.text"),
     button: t("edit.button"),
-    fields: RATES.map((rate) => ({ name: rate, label: t(`rate.${rate}`), kind: rate.endsWith("bytes") ? "bytes" : "integer", min: 0, whenEmpty: 0, placeholder: t("noLimit") })),
+    fields: RATES.map((rate) => ({
+      name: rate,
+      label: t(`rate.${rate}`),
+      kind: rate.endsWith("bytes") ? "bytes" : "integer",
+      min: 0,
+      whenEmpty: 0,
+      placeholder: t("noLimit"),
+    })),
     initial: Object.fromEntries(RATES.map((rate) => [rate, written(rate)])),
     changesOnly: true,
     action: (changed) => update(context.fsid, "s3_user", name, { rate_limit: changed }),
@@ -90,7 +113,10 @@ function suspend(context: UserContext, { id: name, suspended }: UserRow, returnT
     button: t(`${verb}.button`),
     danger: !suspended,
     actions: [update(context.fsid, "s3_user", name, { suspended: !suspended })],
-    undo: { headline: t(`${back}.headline`, { name }), action: update(context.fsid, "s3_user", name, { suspended: suspended === true }) },
+    undo: {
+      headline: t(`${back}.headline`, { name }),
+      action: update(context.fsid, "s3_user", name, { suspended: suspended === true }),
+    },
     returnTo,
   });
 }
@@ -129,7 +155,12 @@ export function addSubuser(context: UserContext, user: UserRow, returnTo: Focus)
     button: t("create.button"),
     fields: [
       { name: "subuser", label: t("column.name"), required: true },
-      { name: "access", label: t("column.access"), kind: "select", options: ACCESS.map((value) => ({ value, label: t(`access.${value}`) })) },
+      {
+        name: "access",
+        label: t("column.access"),
+        kind: "select",
+        options: ACCESS.map((value) => ({ value, label: t(`access.${value}`) })),
+      },
     ],
     initial: { access: "read" },
     action: (body) => command(context.fsid, "s3_user", user.id, "add_subuser", body),
@@ -140,9 +171,18 @@ export function addSubuser(context: UserContext, user: UserRow, returnTo: Focus)
 }
 
 /** A secret cannot be brought back, so the name is typed. */
-export function removePart(context: UserContext, user: UserRow, part: "key" | "subuser", name: string, returnTo: Focus): void {
+export function removePart(
+  context: UserContext,
+  user: UserRow,
+  part: "key" | "subuser",
+  name: string,
+  returnTo: Focus,
+): void {
   const { t, fsid } = context;
-  const removal = (more?: { force: true }) => part === "key" ? command(fsid, "s3_user", user.id, "remove_key", { access_key: name, ...more }) : command(fsid, "s3_user", user.id, "remove_subuser", { subuser: name, ...more });
+  const removal = (more?: { force: true }) =>
+    part === "key"
+      ? command(fsid, "s3_user", user.id, "remove_key", { access_key: name, ...more })
+      : command(fsid, "s3_user", user.id, "remove_subuser", { subuser: name, ...more });
   openSheet({
     title: t(`remove.${part}Title`, { name }),
     text: t(`remove.${part}Text`),
@@ -167,10 +207,28 @@ export function userActions(context: UserContext, user: UserRow, leave?: () => v
   if (!isChangeable(user)) return [];
   const accessKey = user.keys?.find(({ subuser }) => !subuser)?.access_key ?? "";
   return offered(context, [
-    { key: "key", label: t("key.menu"), icon: "lock", when: can("s3_key", "update") && accessKey !== "", run: (returnTo) => setOffer({ user: user.id, key: { accessKey }, returnTo }) },
+    {
+      key: "key",
+      label: t("key.menu"),
+      icon: "lock",
+      when: can("s3_key", "update") && accessKey !== "",
+      run: (returnTo) => setOffer({ user: user.id, key: { accessKey }, returnTo }),
+    },
     { key: "edit", label: t("edit.menu"), icon: "edit", needs: "update", run: (from) => edit(context, user, from) },
-    { key: "suspend", label: t(user.suspended ? "resume.button" : "suspend.button"), needs: "update", run: (from) => suspend(context, user, from) },
-    { key: "remove", label: t("remove.button"), icon: "trash", danger: true, needs: "delete", run: (from) => removeUser(context, user, from, leave) },
+    {
+      key: "suspend",
+      label: t(user.suspended ? "resume.button" : "suspend.button"),
+      needs: "update",
+      run: (from) => suspend(context, user, from),
+    },
+    {
+      key: "remove",
+      label: t("remove.button"),
+      icon: "trash",
+      danger: true,
+      needs: "delete",
+      run: (from) => removeUser(context, user, from, leave),
+    },
   ]);
 }
 
@@ -190,7 +248,10 @@ export function bulkActions(context: UserContext, users: UserRow[]): RowAction[]
         items: users.map(({ id, protected: isProtected }) => ({
           name: id,
           refusal: isProtected && t("isProtected"),
-          action: () => (verb === "remove" ? remove(fsid, "s3_user", id) : update(fsid, "s3_user", id, { suspended: verb === "suspend" })),
+          action: () =>
+            verb === "remove"
+              ? remove(fsid, "s3_user", id)
+              : update(fsid, "s3_user", id, { suspended: verb === "suspend" }),
         })),
         returnTo,
       }),

@@ -14,7 +14,14 @@ import { UsedByCard } from "@/components/UsedByCard";
 import { Icon } from "@/icons";
 import { DeclaredNote } from "@/storage/DeclaredNote";
 import { subvolumeColumns } from "./cells";
-import { type Context, isCloning, type SnapshotRow, subvolumeQueries, type SubvolumeRow, useSubvolumeContext } from "./data";
+import {
+  type Context,
+  isCloning,
+  type SnapshotRow,
+  subvolumeQueries,
+  type SubvolumeRow,
+  useSubvolumeContext,
+} from "./data";
 import { snapshotActions, subvolumeActions } from "./sheets";
 import { UsersCard } from "./UsersCard";
 
@@ -30,9 +37,7 @@ export default function SubvolumePage() {
   const query = useQuery(subvolumeQueries.one(fsid, id));
   const gone = isNotFound(query.error);
   const found = gone ? undefined : query.data?.data;
-  const buttons = found && (
-    <ActionButtons actions={subvolumeActions(context, found, () => go())} />
-  );
+  const buttons = found && <ActionButtons actions={subvolumeActions(context, found, () => go())} />;
   return (
     <Page page="subvolumes" object={id.replace("/_nogroup/", "/")} actions={buttons}>
       <ObjectGate page="subvolumes" name={id} query={gone ? { isPending: false, error: null } : query} found={found}>
@@ -45,7 +50,7 @@ export default function SubvolumePage() {
               </Alert>
             )}
             <DeclaredNote kind="subvolumes" id={row.id} />
-<Summary context={context} row={row} />
+            <Summary context={context} row={row} />
             {row.path && <UsersCard context={context} row={row} />}
             {row.path && <UsedByCard fsid={fsid} kind="subvolume" id={row.id} />}
             {(row.path || row.state === "snapshot-retained") && <Snapshots context={context} row={row} />}
@@ -59,17 +64,28 @@ export default function SubvolumePage() {
 function Summary({ context, row }: Props) {
   const { t } = context;
   const facts = [
-{ label: t("field.filesystem"), value: <ObjectLink kind="filesystem" id={row.filesystem} /> },
-    ...subvolumeColumns(context).slice(1).map(({ title, cell }) => ({ label: title, value: cell(row) })),
+    { label: t("field.filesystem"), value: <ObjectLink kind="filesystem" id={row.filesystem} /> },
+    ...subvolumeColumns(context)
+      .slice(1)
+      .map(({ title, cell }) => ({ label: title, value: cell(row) })),
     { label: t("column.path"), value: row.path && <span className="calamari-break">{row.path}</span> },
     { label: t("column.permissions"), value: row.path && `${row.mode} ${row.uid}:${row.gid}` },
     { label: t("field.isolated"), value: row.path && t(row.namespace_isolated ? "yes" : "no") },
-    { label: t("column.cloneOf"), value: row.clone_of && <ObjectLink kind="subvolume" id={row.clone_of.split("/").slice(0, 3).join("/")}>{row.clone_of}</ObjectLink> },
+    {
+      label: t("column.cloneOf"),
+      value: row.clone_of && (
+        <ObjectLink kind="subvolume" id={row.clone_of.split("/").slice(0, 3).join("/")}>
+          {row.clone_of}
+        </ObjectLink>
+      ),
+    },
   ];
   return (
     <Card title={t("summary")}>
       <Facts facts={facts} />
-      {isCloning(row) && typeof row.clone_percent !== "number" && <p className="calamari-quiet">{t("note.noProgress")}</p>}
+      {isCloning(row) && typeof row.clone_percent !== "number" && (
+        <p className="calamari-quiet">{t("note.noProgress")}</p>
+      )}
     </Card>
   );
 }
@@ -79,14 +95,22 @@ function Snapshots({ context, row }: Props) {
   const query = useQuery(subvolumeQueries.snapshots(fsid, row.id));
   const columns: Column<SnapshotRow>[] = [
     { key: "name", title: t("field.name"), cell: ({ name }) => name, sort: ({ name }) => name },
-    { key: "created", title: t("column.created"), optional: true, cell: ({ created }) => created?.slice(0, 19), sort: ({ created }) => created ?? "" },
+    {
+      key: "created",
+      title: t("column.created"),
+      optional: true,
+      cell: ({ created }) => created?.slice(0, 19),
+      sort: ({ created }) => created ?? "",
+    },
     {
       key: "pending",
       title: t("column.pending"),
       cell: ({ pending_clones: clones }) =>
         clones?.map((id) => (
           <div key={id}>
-            <PageLink page="subvolumes" id={id}>{id}</PageLink>
+            <PageLink page="subvolumes" id={id}>
+              {id}
+            </PageLink>
           </div>
         )),
     },
@@ -99,7 +123,14 @@ function Snapshots({ context, row }: Props) {
   return (
     <Card title={t("snapshot.list")} query={query} actions={schedules}>
       {(rows) => (
-        <DataTable caption={t("snapshot.list")} columns={columns} rows={rows} rowKey={({ name }) => name} actions={(snapshot) => snapshotActions(context, row, snapshot)} empty={t("empty.snapshots")} />
+        <DataTable
+          caption={t("snapshot.list")}
+          columns={columns}
+          rows={rows}
+          rowKey={({ name }) => name}
+          actions={(snapshot) => snapshotActions(context, row, snapshot)}
+          empty={t("empty.snapshots")}
+        />
       )}
     </Card>
   );

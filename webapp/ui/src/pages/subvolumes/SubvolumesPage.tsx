@@ -16,7 +16,14 @@ import { useServerList } from "@/components/useServerList";
 import { useNow } from "@/format/useNow";
 import { Icon } from "@/icons";
 import { subvolumeColumns } from "./cells";
-import { type Context, type GroupRow, KEEP_WATCHED, subvolumeQueries, type SubvolumeRow, useSubvolumeContext } from "./data";
+import {
+  type Context,
+  type GroupRow,
+  KEEP_WATCHED,
+  subvolumeQueries,
+  type SubvolumeRow,
+  useSubvolumeContext,
+} from "./data";
 import { bulkActions, createGroup, createSubvolume, groupActions, subvolumeActions } from "./sheets";
 
 const SORTED = ["id", "state", "used_bytes", "quota_bytes", "used_percent", "owner.name", "data_pool", "measured_at"];
@@ -30,7 +37,11 @@ export default function SubvolumesPage() {
   const known = useQuery(subvolumeQueries.filesystems(fsid)).data?.data;
   const filesystems = known?.map(({ id }) => id) ?? [];
   const tabs: Tab[] = [
-    { key: "subvolumes", label: t("tab.subvolumes"), content: () => <List context={context} filesystems={filesystems} /> },
+    {
+      key: "subvolumes",
+      label: t("tab.subvolumes"),
+      content: () => <List context={context} filesystems={filesystems} />,
+    },
     { key: "groups", label: t("tab.groups"), content: () => <Groups context={context} /> },
   ];
   const buttons = (
@@ -38,9 +49,7 @@ export default function SubvolumesPage() {
       <Button size="xs" variant="default" onClick={(event) => createGroup(context, filesystems, event.currentTarget)}>
         {t("group.create")}
       </Button>
-      <NewButton run={(from) => createSubvolume(context, filesystems, from)}>
-        {t("create.title")}
-      </NewButton>
+      <NewButton run={(from) => createSubvolume(context, filesystems, from)}>{t("create.title")}</NewButton>
     </Group>
   );
   return (
@@ -62,7 +71,12 @@ function List({ context, filesystems }: { context: Context; filesystems: string[
   const [{ find, sort, filesystem }, set] = useUrlState(SEARCH);
   const [search] = useDebouncedValue(find, TYPING);
   const [key, path] = [[...keys.resource(fsid, "subvolume"), "list"], `/api/v2/cluster/${fsid}/subvolume`];
-  const { rows, remote, query } = useServerList<SubvolumeRow>(key, path, { search, sort, filesystem }, { every: KEEP_WATCHED });
+  const { rows, remote, query } = useServerList<SubvolumeRow>(
+    key,
+    path,
+    { search, sort, filesystem },
+    { every: KEEP_WATCHED },
+  );
   const columns = useMemo(() => subvolumeColumns(context), [context]);
   const filter = (
     <NativeSelect
@@ -87,7 +101,7 @@ function List({ context, filesystems }: { context: Context; filesystems: string[
             onOpen={({ id }) => go(id)}
             actions={(row) => subvolumeActions(context, row)}
             bulk={ifOffered((chosen: SubvolumeRow[]) => bulkActions(context, chosen))}
-remote={remote}
+            remote={remote}
             empty={t("empty.subvolumes")}
             toolbar={
               <>
@@ -116,12 +130,36 @@ function Groups({ context }: { context: Context }) {
   const { t, fsid, format } = context;
   const query = useQuery(subvolumeQueries.groups(fsid));
   const columns: Column<GroupRow>[] = [
-    { key: "id", title: t("field.group"), sort: ({ id }) => id, cell: ({ id }) => <PageLink page="subvolumes" search={{ find: `${id}/` }}>{id}</PageLink> },
-    { key: "count", title: t("tab.subvolumes"), end: true, sort: (row) => row.subvolumes, cell: (row) => format.number(row.subvolumes) },
+    {
+      key: "id",
+      title: t("field.group"),
+      sort: ({ id }) => id,
+      cell: ({ id }) => (
+        <PageLink page="subvolumes" search={{ find: `${id}/` }}>
+          {id}
+        </PageLink>
+      ),
+    },
+    {
+      key: "count",
+      title: t("tab.subvolumes"),
+      end: true,
+      sort: (row) => row.subvolumes,
+      cell: (row) => format.number(row.subvolumes),
+    },
   ];
   return (
     <Card title={t("tab.groups")} titleHidden query={query}>
-      {(rows) => <DataTable caption={t("tab.groups")} columns={columns} rows={rows} rowKey={({ id }) => id} actions={(row) => groupActions(context, row)} empty={t("empty.groups")} />}
+      {(rows) => (
+        <DataTable
+          caption={t("tab.groups")}
+          columns={columns}
+          rows={rows}
+          rowKey={({ id }) => id}
+          actions={(row) => groupActions(context, row)}
+          empty={t("empty.groups")}
+        />
+      )}
     </Card>
   );
 }

@@ -27,7 +27,12 @@ export function UsersCard({ context, row }: { context: Context; row: SubvolumeRo
       titleHidden: true,
       end: true,
       cell: ({ user }) => (
-        <Button size="compact-sm" variant="default" aria-label={t("mount.title", { user })} onClick={() => set({ mount: user })}>
+        <Button
+          size="compact-sm"
+          variant="default"
+          aria-label={t("mount.title", { user })}
+          onClick={() => set({ mount: user })}
+        >
           {t("mount.label")}
         </Button>
       ),
@@ -36,14 +41,31 @@ export function UsersCard({ context, row }: { context: Context; row: SubvolumeRo
   return (
     <>
       <Card title={t("access.list")} query={query}>
-        {(rows) => <DataTable caption={t("access.list")} columns={columns} rows={rows} rowKey={({ user }) => user} actions={(each) => userActions(context, row, each)} empty={t("empty.users")} />}
+        {(rows) => (
+          <DataTable
+            caption={t("access.list")}
+            columns={columns}
+            rows={rows}
+            rowKey={({ user }) => user}
+            actions={(each) => userActions(context, row, each)}
+            empty={t("empty.users")}
+          />
+        )}
       </Card>
       {opened && <MountDialog context={context} mount={opened} onClose={() => set({ mount: "" })} />}
     </>
   );
 }
 
-function MountDialog({ context: { t, fsid, can }, mount, onClose }: { context: Context; mount: MountRow; onClose: () => void }) {
+function MountDialog({
+  context: { t, fsid, can },
+  mount,
+  onClose,
+}: {
+  context: Context;
+  mount: MountRow;
+  onClose: () => void;
+}) {
   const commands = (
     <>
       <Text>{t("mount.text", { directory: mount.mount_point })}</Text>

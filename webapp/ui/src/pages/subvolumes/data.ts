@@ -23,27 +23,48 @@ export const isCloning = (row: SubvolumeRow | undefined) => row?.state === "pend
 const ofOne = (fsid: string, part: string, id: string) => [...keys.resource(fsid, "subvolume_snapshot"), part, id];
 
 export const subvolumeQueries = {
-  filesystems: (fsid: string) => read("/api/v2/cluster/{fsid}/filesystem", { params: { fsid }, query: { fields: "id" }, key: [...keys.resource(fsid, "filesystem"), "ids"] }),
-  groups: (fsid: string) => read("/api/v2/cluster/{fsid}/subvolume_group", { params: { fsid }, key: keys.resource(fsid, "subvolume_group") }),
+  filesystems: (fsid: string) =>
+    read("/api/v2/cluster/{fsid}/filesystem", {
+      params: { fsid },
+      query: { fields: "id" },
+      key: [...keys.resource(fsid, "filesystem"), "ids"],
+    }),
+  groups: (fsid: string) =>
+    read("/api/v2/cluster/{fsid}/subvolume_group", { params: { fsid }, key: keys.resource(fsid, "subvolume_group") }),
   one: (fsid: string, id: string) => ({
     ...read("/api/v2/cluster/{fsid}/subvolume/{id}", { params: { fsid, id }, key: ofOne(fsid, "row", id) }),
     staleTime: 0,
-    refetchInterval: ({ state }: { state: { data?: { data: SubvolumeRow } } }) => (isCloning(state.data?.data) ? CLONING : KEEP_WATCHED),
+    refetchInterval: ({ state }: { state: { data?: { data: SubvolumeRow } } }) =>
+      isCloning(state.data?.data) ? CLONING : KEEP_WATCHED,
   }),
-  mounts: (fsid: string, id: string) => ({ ...read("/api/v2/cluster/{fsid}/subvolume/{id}/mount", { params: { fsid, id }, key: ofOne(fsid, "mount", id) }), staleTime: 0 }),
-  snapshots: (fsid: string, id: string) => ({
-    ...read("/api/v2/cluster/{fsid}/subvolume_snapshot", { params: { fsid }, query: { subvolume: id, sort: "-created" }, key: ofOne(fsid, "list", id) }),
+  mounts: (fsid: string, id: string) => ({
+    ...read("/api/v2/cluster/{fsid}/subvolume/{id}/mount", { params: { fsid, id }, key: ofOne(fsid, "mount", id) }),
     staleTime: 0,
-    refetchInterval: ({ state }: { state: { data?: { data: SnapshotRow[] } } }) => state.data?.data.some((row) => row.has_pending_clones) === true && 2 * CLONING,
+  }),
+  snapshots: (fsid: string, id: string) => ({
+    ...read("/api/v2/cluster/{fsid}/subvolume_snapshot", {
+      params: { fsid },
+      query: { subvolume: id, sort: "-created" },
+      key: ofOne(fsid, "list", id),
+    }),
+    staleTime: 0,
+    refetchInterval: ({ state }: { state: { data?: { data: SnapshotRow[] } } }) =>
+      state.data?.data.some((row) => row.has_pending_clones) === true && 2 * CLONING,
   }),
 };
 
 export async function readDeletion(fsid: string, id: string): Promise<Deletion> {
-  return (await api.GET("/api/v2/cluster/{fsid}/subvolume/{id}/deletion", { params: { path: { fsid, id } } })).data as Deletion;
+  return (await api.GET("/api/v2/cluster/{fsid}/subvolume/{id}/deletion", { params: { path: { fsid, id } } }))
+    .data as Deletion;
 }
 
 export async function readGroupUsers(fsid: string, id: string, signal: AbortSignal): Promise<UsedBy> {
-  return (await api.GET("/api/v2/cluster/{fsid}/used_by/subvolume_group/{id}", { params: { path: { fsid, id }, query: { fresh: true } }, signal })).data as UsedBy;
+  return (
+    await api.GET("/api/v2/cluster/{fsid}/used_by/subvolume_group/{id}", {
+      params: { path: { fsid, id }, query: { fresh: true } },
+      signal,
+    })
+  ).data as UsedBy;
 }
 
 export type Context = ReturnType<typeof useSubvolumeContext>;

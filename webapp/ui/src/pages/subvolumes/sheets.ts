@@ -4,17 +4,48 @@ import { offered, type RowAction } from "@/components/RowMenu";
 import { type Focus, type FormField, openBulk, openForm, openSheet, type Sheet } from "@/components/sheets";
 import { IN_USE, usedByChecks } from "@/components/usedBy";
 import { writeBytes } from "@/format/bytes";
-import { type Context, type GroupRow, isCloning, type MountRow, readDeletion, readGroupUsers, type SnapshotRow, type SubvolumeRow } from "./data";
+import {
+  type Context,
+  type GroupRow,
+  isCloning,
+  type MountRow,
+  readDeletion,
+  readGroupUsers,
+  type SnapshotRow,
+  type SubvolumeRow,
+} from "./data";
 
 const options = (values: readonly string[]) => values.map((value) => ({ value, label: value }));
-const nameField = ({ t }: Context): FormField<{ name: string }> => ({ name: "name", label: t("field.name"), help: t("field.nameHelp"), required: true });
-const quotaField = ({ t }: Context): FormField<{ quota_bytes: number }> => ({ name: "quota_bytes", label: t("column.quota"), help: t("field.quotaHelp"), kind: "bytes", whenEmpty: 0 });
-const filesystemField = ({ t }: Context, names: string[]): FormField<{ filesystem: string }> => ({ name: "filesystem", label: t("field.filesystem"), kind: "select", required: true, options: options(names) });
+const nameField = ({ t }: Context): FormField<{ name: string }> => ({
+  name: "name",
+  label: t("field.name"),
+  help: t("field.nameHelp"),
+  required: true,
+});
+const quotaField = ({ t }: Context): FormField<{ quota_bytes: number }> => ({
+  name: "quota_bytes",
+  label: t("column.quota"),
+  help: t("field.quotaHelp"),
+  kind: "bytes",
+  whenEmpty: 0,
+});
+const filesystemField = ({ t }: Context, names: string[]): FormField<{ filesystem: string }> => ({
+  name: "filesystem",
+  label: t("field.filesystem"),
+  kind: "select",
+  required: true,
+  options: options(names),
+});
 
 /** The server refuses a group of another file system. */
 function groupField({ t, groups }: Context, filesystems: string[]): FormField<{ group: string }> {
   const names = groups.filter(({ filesystem }) => filesystems.includes(filesystem)).map(({ name }) => name);
-  return { name: "group", label: t("field.group"), kind: "select", options: [{ value: "", label: t("field.noGroup") }, ...options([...new Set(names)])] };
+  return {
+    name: "group",
+    label: t("field.group"),
+    kind: "select",
+    options: [{ value: "", label: t("field.noGroup") }, ...options([...new Set(names)])],
+  };
 }
 
 /** `onRemoved` is for its own page. */
@@ -22,11 +53,47 @@ export function subvolumeActions(context: Context, row: SubvolumeRow, onRemoved?
   const { t } = context;
   const when = (row.state ?? "complete") === "complete";
   return offered(context, [
-    { key: "grant", label: t("access.grant"), icon: "user", needs: "update", when, run: (from) => grant(context, row, from) },
-    { key: "resize", label: t("resize.label"), icon: "edit", needs: "update", when: row.state === "complete", run: (from) => resize(context, row, from) },
-    { key: "snapshot", label: t("snapshot.create"), icon: "camera", needs: "create", when, run: (from) => createSnapshot(context, row, from) },
-    { key: "cancel", label: t("cancel.label"), icon: "cancel", needs: "update", when: isCloning(row), run: (from) => cancelClone(context, row, from) },
-    { key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "delete", when: !isCloning(row), run: (from) => removeSubvolume(context, row, from, onRemoved) },
+    {
+      key: "grant",
+      label: t("access.grant"),
+      icon: "user",
+      needs: "update",
+      when,
+      run: (from) => grant(context, row, from),
+    },
+    {
+      key: "resize",
+      label: t("resize.label"),
+      icon: "edit",
+      needs: "update",
+      when: row.state === "complete",
+      run: (from) => resize(context, row, from),
+    },
+    {
+      key: "snapshot",
+      label: t("snapshot.create"),
+      icon: "camera",
+      needs: "create",
+      when,
+      run: (from) => createSnapshot(context, row, from),
+    },
+    {
+      key: "cancel",
+      label: t("cancel.label"),
+      icon: "cancel",
+      needs: "update",
+      when: isCloning(row),
+      run: (from) => cancelClone(context, row, from),
+    },
+    {
+      key: "remove",
+      label: t("button.delete"),
+      icon: "trash",
+      danger: true,
+      needs: "delete",
+      when: !isCloning(row),
+      run: (from) => removeSubvolume(context, row, from, onRemoved),
+    },
   ]);
 }
 
@@ -44,7 +111,13 @@ export function createSubvolume(context: Context, filesystems: string[], returnT
       { name: "uid", label: t("field.uid"), kind: "integer", min: 0, advanced: true },
       { name: "gid", label: t("field.gid"), kind: "integer", min: 0, advanced: true },
       { name: "data_pool", label: t("column.pool"), help: t("field.poolHelp"), advanced: true },
-      { name: "namespace_isolated", label: t("field.isolated"), help: t("field.isolatedHelp"), kind: "switch", advanced: true },
+      {
+        name: "namespace_isolated",
+        label: t("field.isolated"),
+        help: t("field.isolatedHelp"),
+        kind: "switch",
+        advanced: true,
+      },
     ],
     initial: { filesystem: filesystems[0] ?? "", namespace_isolated: true },
     action: (parsed) => create(fsid, "subvolume", parsed),
@@ -53,7 +126,11 @@ export function createSubvolume(context: Context, filesystems: string[], returnT
   });
 }
 
-function resize(context: Context, { id, name, quota_bytes: present, used_bytes: used }: SubvolumeRow, returnTo: Focus): void {
+function resize(
+  context: Context,
+  { id, name, quota_bytes: present, used_bytes: used }: SubvolumeRow,
+  returnTo: Focus,
+): void {
   const { t, fsid, format } = context;
   const title = t("resize.title", { name });
   const below = (quota: number): Sheet => ({
@@ -90,7 +167,10 @@ export function bulkActions(context: Context, rows: SubvolumeRow[]): RowAction[]
       text: t("snapshot.manyText"),
       button: t("button.create"),
       input: t("field.name"),
-      items: rows.map(({ id }) => ({ name: id, action: (name) => create(fsid, "subvolume_snapshot", { subvolume: id, name }) })),
+      items: rows.map(({ id }) => ({
+        name: id,
+        action: (name) => create(fsid, "subvolume_snapshot", { subvolume: id, name }),
+      })),
       returnTo,
     });
   const removeAll = (returnTo: Focus) =>
@@ -99,7 +179,10 @@ export function bulkActions(context: Context, rows: SubvolumeRow[]): RowAction[]
       text: t("remove.manyText"),
       button: t("button.delete"),
       danger: true,
-      items: rows.map((row) => ({ ...deletionItem(row.id, deletionOf(fsid, row.id)), refusal: isCloning(row) && t("remove.cloning") })),
+      items: rows.map((row) => ({
+        ...deletionItem(row.id, deletionOf(fsid, row.id)),
+        refusal: isCloning(row) && t("remove.cloning"),
+      })),
       returnTo,
     });
   return offered(context, [
@@ -121,7 +204,15 @@ function removeSubvolume({ t, fsid }: Context, { id }: SubvolumeRow, returnTo: F
 
 function cancelClone({ t, fsid }: Context, { id }: SubvolumeRow, returnTo: Focus): void {
   const actions = [command(fsid, "subvolume", id, "cancel_clone")];
-  openSheet({ title: t("cancel.title", { name: id }), text: t("cancel.text"), button: t("cancel.label"), keep: t("cancel.keep"), danger: true, actions, returnTo });
+  openSheet({
+    title: t("cancel.title", { name: id }),
+    text: t("cancel.text"),
+    button: t("cancel.label"),
+    keep: t("cancel.keep"),
+    danger: true,
+    actions,
+    returnTo,
+  });
 }
 
 /** For a new user, the subvolume's page then shows how to mount it. */
@@ -132,7 +223,12 @@ function grant({ t, fsid, go }: Context, { id }: SubvolumeRow, returnTo: Focus, 
     button: t(known ? "button.save" : "access.grant"),
     fields: [
       { name: "user", label: t("field.user"), help: t("field.userHelp"), required: true },
-      { name: "access", label: t("field.access"), kind: "select", options: (["rw", "r"] as const).map((value) => ({ value, label: t(`access.${value}`) })) },
+      {
+        name: "access",
+        label: t("field.access"),
+        kind: "select",
+        options: (["rw", "r"] as const).map((value) => ({ value, label: t(`access.${value}`) })),
+      },
     ],
     edits: known !== undefined,
     initial: { user: known?.user ?? "client.", access: known?.access ?? "rw" },
@@ -162,7 +258,13 @@ export function userActions(context: Context, row: SubvolumeRow, mount: MountRow
       returnTo,
     });
   return offered(context, [
-    { key: "change", label: t("access.change"), icon: "edit", needs: "update", run: (from) => grant(context, row, from, mount) },
+    {
+      key: "change",
+      label: t("access.change"),
+      icon: "edit",
+      needs: "update",
+      run: (from) => grant(context, row, from, mount),
+    },
     { key: "revoke", label: t("access.revoke"), icon: "trash", danger: true, needs: "update", run: revoke },
   ]);
 }
@@ -180,7 +282,11 @@ function createSnapshot(context: Context, row: SubvolumeRow, returnTo: Focus): v
   });
 }
 
-export function snapshotActions(context: Context, { filesystem, group }: SubvolumeRow, snapshot: SnapshotRow): RowAction[] {
+export function snapshotActions(
+  context: Context,
+  { filesystem, group }: SubvolumeRow,
+  snapshot: SnapshotRow,
+): RowAction[] {
   const { t, fsid } = context;
   const clone = (returnTo: Focus) =>
     openForm<{ name: string; group?: string }>({
@@ -236,5 +342,7 @@ export function groupActions(context: Context, { id }: GroupRow): RowAction[] {
       forcedBy: IN_USE,
       returnTo,
     });
-  return offered(context, [{ key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "delete", run }]);
+  return offered(context, [
+    { key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "delete", run },
+  ]);
 }
