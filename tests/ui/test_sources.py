@@ -1,4 +1,4 @@
-"""The UI's own unit tests, its linter and its types, run by npm."""
+"""The UI's own unit tests, its linter, its formatter and its types, run by npm."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from .browser import UI
 pytestmark = pytest.mark.slow
 
 
-@pytest.mark.parametrize("script", ["test", "lint", "typecheck"])
+@pytest.mark.parametrize("script", ["test", "lint", "formatted", "typecheck"])
 def test_npm_finds_nothing_wrong_with(script: str) -> None:
     run = subprocess.run(
         ["npm", "run", "--silent", script],
