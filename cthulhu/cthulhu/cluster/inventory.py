@@ -1,4 +1,4 @@
-"""Inventory: which daemon is on which server, from heartbeats and maps that may disagree."""
+"""ServerInventory: which daemon is on which server, from heartbeats and maps that may disagree."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ KEPT_WHEN_STOPPED = (*MAPPED, "mgr")
 """The others (RGW, clients) get a new name at each start."""
 
 
-class Inventory:
+class ServerInventory:
     """Each daemon is on exactly one server. A live agent's heartbeat takes precedence over a map.
 
     `touched` collects the FQDNs of servers that may have changed.

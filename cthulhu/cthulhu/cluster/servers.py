@@ -21,7 +21,7 @@ from ..events.stream import Stream
 from ..persistence import servers as table
 from ..persistence.store import Store
 from .heartbeat import BadHeartbeat, ServerHeartbeat, ServiceKey, parse, parse_mon_status
-from .inventory import MAPPED, Inventory
+from .inventory import MAPPED, ServerInventory
 from .maps import MdsMap, MonMap, MonStatus
 from .osd_map import OsdMap
 from .placement import Placement, mds_placements, osd_placements
@@ -78,7 +78,7 @@ class ServerMonitor:
         self._stream = stream
         self._monotonic = monotonic
         self._started = self._contact_saved = self._returned = monotonic()
-        self._inventory = Inventory()
+        self._inventory = ServerInventory()
         self._in_maintenance: dict[str, frozenset[str]] = {}
         """By cluster: the CRUSH names of the hosts in maintenance."""
         self._stopped: dict[ServiceKey, float] = {}
@@ -262,7 +262,7 @@ class ServerMonitor:
             contacts = {s.fqdn: s.last_contact for s in self.servers() if s.last_contact}
             self._store.later(table.touch, contacts)
 
-    def _forget_stopped(self, inventory: Inventory, time_now: float) -> None:
+    def _forget_stopped(self, inventory: ServerInventory, time_now: float) -> None:
         """No held map shows that a mgr was removed, so assume it once it has been stopped for
         long."""
         stopped = [
@@ -361,7 +361,7 @@ class ServerMonitor:
     # Publishing
 
     @contextmanager
-    def _changes(self, pause: Pause = no_yield) -> Iterator[Inventory]:
+    def _changes(self, pause: Pause = no_yield) -> Iterator[ServerInventory]:
         """Afterwards, store and publish every server that changed."""
         try:
             yield self._inventory

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 import msgspec
 
-from calamari_api.resources.cluster_spec import PARTS, STORAGE_READY, ConditionRow, PlannedRow
+from calamari_api.resources.cluster_spec import PART_CONDITIONS, ConditionRow, PlannedRow
 
 from ..orchestrator.scheduler import schedule
 from ..orchestrator.snapshot import ClusterSnapshot
@@ -14,6 +14,8 @@ from ..orchestrator.steps import bootstrap, deletion
 from ..orchestrator.steps.step import UPGRADE, Wait
 from .storage.controller import StorageStatus
 
+*_OF_DAEMONS, STORAGE_READY = PART_CONDITIONS
+PARTS = dict(zip(("mon", "mgr", "osd", ""), _OF_DAEMONS, strict=True))
 MAX_REASONS = 5
 Reason = tuple[str, str]
 """A host (or empty) and a message."""
@@ -27,7 +29,7 @@ def conditions(
     external: bool,
     storage: StorageStatus | None = None,
 ) -> list[ConditionRow]:
-    """In the order of TYPES. `snapshot` includes unmanaged hosts."""
+    """In the order in which they are declared. `snapshot` includes unmanaged hosts."""
     unreachable = [] if snapshot.current else [("", "No host with a monitor reports this cluster")]
     rows = [_when("Connecting", unreachable), _unless("Connected", unreachable)]
     if external and storage is None:

@@ -13,14 +13,14 @@ import msgspec
 from ..orchestrator.actions.services import check_types, checked, refuse_previews
 from ..orchestrator.daemon_types import TYPES
 from ..orchestrator.specs import HostSpec, PlacementSpec, ServiceSpec
-from ..orchestrator.specs.errors import SpecInvalid
+from ..orchestrator.specs.errors import SpecInvalid, inside
 from ..orchestrator.specs.hosts import check_location
 from ..orchestrator.specs.options import option_value
 from ..orchestrator.specs.record import Record, named
 from ..orchestrator.specs.service import fields_of, type_in
 from ..orchestrator.steps.settings import as_text
 from .empty_values import refuse_empty_values
-from .fields import inside, read_each, require
+from .fields import read_each, require
 from .storage.spec import entries_of
 
 MAX_MONS = 9

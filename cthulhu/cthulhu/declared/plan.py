@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Set
 from dataclasses import dataclass
+from functools import partial
 from hashlib import sha256
 
 import msgspec
@@ -12,12 +13,12 @@ from calamari_api.resources.cluster_spec import SECOND_CLUSTER, CallerRights, Pl
 
 from ..errors import CalamariError, Conflict, listed
 from ..orchestrator.pending_changes import pending_changes
-from ..orchestrator.scheduler import matching, schedule
+from ..orchestrator.scheduler import NO_MATCH, matching, schedule
 from ..orchestrator.snapshot import ClusterSnapshot
 from ..orchestrator.steps import bootstrap
 from .storage.plan import StoragePlan
 
-MAX_NAMED = 10
+_listed = partial(listed, most=10)
 
 
 class PlanChanged(Conflict):
@@ -126,13 +127,9 @@ def _notes(target: ClusterSnapshot) -> Iterator[str]:
             continue
         hosts = matching(applied.spec.placement, list(target.hosts.values()))
         if not hosts:
-            yield f"{applied.name}: No host of this cluster matches the placement"
+            yield f"{applied.name}: {NO_MATCH}"
         if away := [host.name for host in hosts if host.keeps_daemons and not host.takes_daemons]:
             yield (
                 f"{applied.name}: Empty disks that match on {_listed(away)} are not in this plan."
                 " They are formatted when the host reports and is out of maintenance"
             )
-
-
-def _listed(names: list[str]) -> str:
-    return listed(names, MAX_NAMED)

@@ -9,8 +9,9 @@ from ..orchestrator.actions.services import check_hosts
 from ..orchestrator.addresses import in_networks
 from ..orchestrator.scheduler import matching
 from ..orchestrator.snapshot import ClusterSnapshot, HostState
+from ..orchestrator.specs.errors import inside
 from .document import Document
-from .fields import inside, require
+from .fields import require
 
 
 def check(

@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING
 from .snapshot import ClusterSnapshot, HostState
 
 if TYPE_CHECKING:
-    from .scheduler import Place
+    from .scheduler import DaemonPlace
 
 
 def address_of(
     snapshot: ClusterSnapshot,
     host: HostState,
-    place: Place | None = None,
+    place: DaemonPlace | None = None,
     within: Sequence[str] = (),
 ) -> str:
     """By preference: in the placement's network, the host's `addr`, in the monitors' network,

@@ -5,9 +5,11 @@ What is not known counts as not met.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
+from functools import partial
 
 from ..cluster.osd_map import OsdMap
+from ..errors import listed
 from .daemon_types import TYPES
 from .snapshot import ClusterSnapshot
 from .versions import MAX_JUMP, RELEASES, numbers, plain, running
@@ -16,7 +18,7 @@ NO_LEVELDB, NO_FILESTORE, NO_DEVDAX = 17, 18, 21
 """The first releases without them."""
 NEW_CEPHX = {19: "19.2.6", 20: "20.2.4", 21: "21.2.0"}
 """The first version of each release whose notes have the repaired cephx."""
-MAX_NAMED = 10
+_named = partial(listed, most=10)
 
 
 def unmet(snapshot: ClusterSnapshot, version: str) -> list[str]:
@@ -133,8 +135,3 @@ def _devdax(osd_map: OsdMap, target: int) -> Iterator[str]:
             f"Ceph {target} cannot open the devdax namespace of {_named(names)}: replace each "
             "with an OSD on a block device, such as an fsdax namespace"
         )
-
-
-def _named(names: Sequence[str]) -> str:
-    more = f" and {len(names) - MAX_NAMED} more" if len(names) > MAX_NAMED else ""
-    return ", ".join(names[:MAX_NAMED]) + more

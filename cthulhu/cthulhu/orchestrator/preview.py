@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from calamari_api.resources.service_plan import PlacedRow, ServicePlanRow, TakenRow
 
-from .scheduler import Places, schedule
+from .scheduler import Schedule, schedule
 from .snapshot import NO_SCHEDULE, ClusterSnapshot
 from .specs import DriveGroupSpec, ServiceSpec
 from .steps.daemons import is_outdated, why_kept
@@ -53,7 +53,7 @@ def preview(snapshot: ClusterSnapshot, spec: ServiceSpec) -> ServicePlanRow:
     return row
 
 
-def restarts(spec: ServiceSpec, places: Places) -> list[PlacedRow]:
+def restarts(spec: ServiceSpec, places: Schedule) -> list[PlacedRow]:
     """The daemons that stay, and get new options."""
     return [
         PlacedRow(place.host.name, place.daemon.name)

@@ -19,7 +19,7 @@ Daemons = Sequence[tuple[HostState, DaemonReport]]
 
 
 @dataclass(frozen=True)
-class Place:
+class DaemonPlace:
     """A daemon's place; there may be several on one host."""
 
     host: HostState
@@ -32,8 +32,8 @@ class Place:
 
 
 @dataclass(frozen=True)
-class Places:
-    chosen: Sequence[Place]
+class Schedule:
+    chosen: Sequence[DaemonPlace]
     why: str = ""
     """Why there are fewer than the spec asks for."""
     surplus: Daemons = ()
@@ -61,7 +61,7 @@ def runs_once_per_host(spec: ServiceSpec) -> bool:
 
 def schedule(
     snapshot: ClusterSnapshot, spec: ServiceSpec, failed: frozenset[str] = frozenset()
-) -> Places:
+) -> Schedule:
     """Keeps daemons where they are, as far as the placement allows. New ones go to a host with the
     fewest of them, then where they share the fewest failure domains with the others, then to the
     host with the fewest daemons.
@@ -89,12 +89,12 @@ def schedule(
         unit = "daemons" if any(len(places) > 1 for places in offered.values()) else "hosts"
         why = f"{len(chosen)} of {desired} {unit}: there are no more that match"
         why += f" ({reasons})" if reasons else ""
-    return Places(chosen, why, surplus, kept)
+    return Schedule(chosen, why, surplus, kept)
 
 
 def _offered(
     spec: ServiceSpec, hosts: Sequence[HostState], there: Daemons
-) -> dict[str, list[Place]]:
+) -> dict[str, list[DaemonPlace]]:
     """By host, all places that the placement allows. Those that have a daemon come first."""
     entries: dict[str, list[HostPlacementSpec | None]] = {}
     for asked in spec.placement.hosts:
@@ -112,7 +112,7 @@ def _offered(
     if spec.placement.count and type_of(spec.service_type).shares_hosts:
         # A host that is away for a while keeps its share: the others do not take it over
         shares = sum(
-            _has_address(spec, Place(host, asked))
+            _has_address(spec, DaemonPlace(host, asked))
             for host in hosts
             for asked in listed[host.name]
             if host.managed
@@ -126,7 +126,7 @@ def _offered(
     first_port = _first_port(spec)
     return {
         host.name: _occupied(
-            [Place(host, asked) for asked in listed[host.name] * each],
+            [DaemonPlace(host, asked) for asked in listed[host.name] * each],
             daemons.get(host.name, []),
             first_port,
         )
@@ -134,7 +134,9 @@ def _offered(
     }
 
 
-def _occupied(places: list[Place], daemons: list[DaemonReport], first_port: int) -> list[Place]:
+def _occupied(
+    places: list[DaemonPlace], daemons: list[DaemonReport], first_port: int
+) -> list[DaemonPlace]:
     """Gives the daemons of one host their places. A name or address in the placement says which is
     whose, but no daemon is replaced for having another."""
     ports = range(first_port, first_port + len(places))
@@ -148,13 +150,15 @@ def _occupied(places: list[Place], daemons: list[DaemonReport], first_port: int)
     return [taken[daemon.id] for daemon in daemons if daemon.id in taken] + vacant
 
 
-def _is_meant(place: Place, daemon: DaemonReport) -> bool:
+def _is_meant(place: DaemonPlace, daemon: DaemonReport) -> bool:
     if place.asked is None or place.asked.name:
         return place.asked is not None and place.asked.name == daemon.id
     return bool(in_networks([daemon.address], [place.asked.network]))
 
 
-def _staying(snapshot: ClusterSnapshot, offered: Mapping[str, list[Place]]) -> list[Place]:
+def _staying(
+    snapshot: ClusterSnapshot, offered: Mapping[str, list[DaemonPlace]]
+) -> list[DaemonPlace]:
     """The places that have a daemon, those first that should stay if there are too many."""
     servers = snapshot.mds_map.daemons.values() if snapshot.mds_map else ()
     active = {f"mds.{mds.name}" for mds in servers if not mds.state.startswith("up:standby")}
@@ -167,7 +171,7 @@ def _staying(snapshot: ClusterSnapshot, offered: Mapping[str, list[Place]]) -> l
     return [place for _, place in sorted(ranked, key=lambda each: each[0])]
 
 
-def _obstacle(spec: ServiceSpec, place: Place, failures: Mapping[str, str]) -> str:
+def _obstacle(spec: ServiceSpec, place: DaemonPlace, failures: Mapping[str, str]) -> str:
     """Why no daemon can be deployed there now."""
     host = place.host
     if host.name in failures:
@@ -179,7 +183,7 @@ def _obstacle(spec: ServiceSpec, place: Place, failures: Mapping[str, str]) -> s
     return "" if _has_address(spec, place) else why_no_address(host, spec.networks)
 
 
-def _has_address(spec: ServiceSpec, place: Place) -> bool:
+def _has_address(spec: ServiceSpec, place: DaemonPlace) -> bool:
     report = place.host.report
     if not spec.networks or report is None or (place.asked and place.asked.network):
         return True
@@ -189,11 +193,11 @@ def _has_address(spec: ServiceSpec, place: Place) -> bool:
 def _new(
     snapshot: ClusterSnapshot,
     spec: ServiceSpec,
-    vacant: Sequence[Place],
-    staying: Sequence[Place],
+    vacant: Sequence[DaemonPlace],
+    staying: Sequence[DaemonPlace],
     candidates: Sequence[HostState],
     desired: int,
-) -> list[Place]:
+) -> list[DaemonPlace]:
     """Of the vacant places, as many as are missing."""
     preferred = snapshot.cluster.policy.get("preferred", {}).get(spec.service_name(), [])
     if spec.service_type == "mon":
@@ -230,11 +234,11 @@ def _new(
 
 def _in_open_domains(
     snapshot: ClusterSnapshot,
-    vacant: Sequence[Place],
+    vacant: Sequence[DaemonPlace],
     chosen: Sequence[HostState],
     candidates: Sequence[HostState],
     desired: int,
-) -> Sequence[Place]:
+) -> Sequence[DaemonPlace]:
     """Where monitors are spread, no failure domain gets more than its share, and an arbiter one."""
     kind = snapshot.cluster.policy.get("spread")
     if not kind:
@@ -253,7 +257,9 @@ def _desired_count(spec: ServiceSpec, offered: int) -> int:
     return placement.count or default or offered
 
 
-def _with_ports(spec: ServiceSpec, chosen: list[Place], blocked: Mapping[str, int]) -> list[Place]:
+def _with_ports(
+    spec: ServiceSpec, chosen: list[DaemonPlace], blocked: Mapping[str, int]
+) -> list[DaemonPlace]:
     """The daemons of a host have consecutive ports, and keep one that is among these. `blocked`:
     the number of places on hosts that lack a daemon, whose port nobody else is to take."""
     if not (first := _first_port(spec)):
@@ -286,7 +292,7 @@ def _port_of(daemon: DaemonReport | None) -> int:
 
 
 def _without_place(
-    spec: ServiceSpec, there: Daemons, chosen: Sequence[Place], is_waiting: bool
+    spec: ServiceSpec, there: Daemons, chosen: Sequence[DaemonPlace], is_waiting: bool
 ) -> tuple[Daemons, Daemons]:
     """The daemons to remove, and those to keep. A placement only moves daemons: where it finds no
     host, or waits for one, nothing but a drain removes them."""

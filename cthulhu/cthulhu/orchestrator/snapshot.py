@@ -169,6 +169,13 @@ class ClusterSnapshot:
         """Whether a step whose key has one of these prefixes is in progress."""
         return any(key.startswith(prefixes) for key in self.in_progress)
 
+    def failed_hosts(self, service: str) -> frozenset[str]:
+        """The hosts on which a deployment for this service has failed recently."""
+        prefix = f"{service} on "
+        return frozenset(
+            key.removeprefix(prefix) for key in self.failures if key.startswith(prefix)
+        )
+
     def service(self, name: str) -> AppliedSpec | None:
         return next((applied for applied in self.services if applied.name == name), None)
 

@@ -62,7 +62,7 @@ class _Sync:
     reported: str | None = None
     """The agent version that it has reported since it started."""
     deferred: bool = False
-    """It waits for a report that would make it needless."""
+    """It waits for a report that would make the sync unnecessary."""
     begun: bool = False
     failures: int = 0
     silent: bool = False
@@ -186,7 +186,7 @@ class AgentKeeper:
         sync.error = reason
 
     def _sync_once(self, minion_id: str, sync: _Sync) -> None:
-        """Raises NoAnswer, JobFailed, AgentNotBrought, GatewayError, GatewayUnavailable."""
+        """Raises NoAnswer, JobFailed, SyncFailed, GatewayError, GatewayUnavailable."""
         # Salt silently drops jobs while the minion is connecting: detect that early
         self._jobs.run(minion_id, "test.ping", [], None, PING_TIMEOUT, resume=True)
         synced: Any = self._jobs.run(

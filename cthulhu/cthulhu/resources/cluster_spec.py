@@ -11,8 +11,7 @@ import yaml
 
 from calamari_api.inputs import UNSET
 from calamari_api.resources.cluster_spec import (
-    PARTS,
-    STORAGE_READY,
+    STATES,
     CallerRights,
     ClusterAdoption,
     ClusterDeclaration,
@@ -126,8 +125,7 @@ def _declare(
 def _row(manager: Manager, controller: SpecController) -> ClusterSpecRow:
     row, snapshot = controller.row, manager.orchestrator.snapshot(controller.row.fsid)
     left, conditions = controller.status(snapshot)
-    parts = (*PARTS.values(), STORAGE_READY)
-    holds = {each.type: each.holds for each in conditions if each.type not in parts}
+    holds = {each.type: each.holds for each in conditions if each.type in STATES}
     state = next(name for name in holds if holds[name] or (name, holds[name]) == ("Ready", False))
     return ClusterSpecRow(
         id=row.name,

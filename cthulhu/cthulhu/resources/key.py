@@ -51,8 +51,7 @@ class KeyResource(ServiceResource):
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[KeyRow]:
         agents = _agents(manager.servers)
         keys = manager.gateway.keys()
-        rows = [_row(key, agents) for key in keys]
-        return sorted(rows, key=lambda row: (row.id, row.status))
+        return sorted((_row(key, agents) for key in keys), key=self.id_of)
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> KeyRow:
         """Raises NotFound. A minion with an accepted and a denied key is shown as accepted."""

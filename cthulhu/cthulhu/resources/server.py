@@ -2,20 +2,19 @@
 
 from __future__ import annotations
 
-import math
 from collections.abc import Sequence
-from functools import partial
 from typing import Any
+
+import msgspec
 
 from calamari_api.common import RequestAccepted
 from calamari_api.resources.log import Lines
 from calamari_api.resources.server import DebugJob, Doctor, HostRow, PluginResultRow, ServerRow
 from cthulhu.cluster.osd_map import OsdMap
-from cthulhu.cluster.queries import call_minion
 from cthulhu.cluster.server_state import ServerState
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
-from cthulhu.errors import AgentFailed, CommandNotValid, NoReply, NotFound
+from cthulhu.errors import CommandNotValid, NoReply, NotFound
 from cthulhu.manager import Manager
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.salt_runner import KIND as SALT_KIND
@@ -23,9 +22,21 @@ from cthulhu.resource import Caller, Query, Result, ServiceResource
 from cthulhu.resources.shared import host_logs
 from cthulhu.resources.shared.doctor import examine_server
 
-GRAINS_TIMEOUT = 15.0
 Addresses = tuple[str | None, str | None, str | None, str | None]
 """Front and back address, front and back interface."""
+
+
+class _KnownAddresses(dict[str, Addresses]):
+    """The addresses by FQDN, kept until a server or a map changes."""
+
+    versions: object = None
+
+    def of(self, view: ClusterView) -> dict[str, Addresses]:
+        versions = view.servers.generation, *map(view.version, (SyncType.OSD_MAP, SyncType.MON_MAP))
+        if versions != self.versions:
+            self.versions = versions
+            self.clear()
+        return self
 
 
 class ServerResource(ServiceResource):
@@ -38,8 +49,7 @@ class ServerResource(ServiceResource):
         if fsid is None:
             return [server.row() for server in manager.servers.servers()]
         view = manager.cluster(fsid).view
-        cache = view.cache("server addresses", partial(_versions, view))
-        known: dict[str, Addresses] = cache.get(None, dict, max_age=math.inf).value
+        known = view.state(_KnownAddresses).of(view)
         servers = manager.servers.servers(fsid)
         known |= {it.fqdn: _addresses(it, view) for it in servers if it.fqdn not in known}
         return [_in_cluster(server.row(), known[server.fqdn]) for server in servers]
@@ -63,7 +73,7 @@ class ServerResource(ServiceResource):
         if name == "plugin":
             return manager.plugins.of_host(manager.servers.get(identifier).fqdn)
         if name == "grains":
-            return grains_of(manager, identifier)
+            return host_logs.grains(manager, identifier)
         if name == "log":
             return host_logs.list_logs(manager, identifier)
         if name.startswith("log/"):
@@ -107,25 +117,9 @@ class ServerResource(ServiceResource):
         return Result(204)
 
 
-def grains_of(manager: Manager, fqdn: str) -> dict[str, Any]:
-    """Raises NotFound, NoReply, AgentFailed."""
-    minion_id = manager.servers.get(fqdn).minion_id
-    if minion_id is None:
-        raise NoReply(f"No agent runs on {fqdn}")
-    grains = call_minion(manager.jobs, minion_id, "grains.items", [], None, GRAINS_TIMEOUT)
-    if not isinstance(grains, dict):
-        raise AgentFailed(f"{fqdn} answered {grains!r:.200}")
-    return grains
-
-
-def _versions(view: ClusterView) -> object:
-    """The versions of everything that the addresses are read from."""
-    return view.servers.generation, view.version(SyncType.OSD_MAP), view.version(SyncType.MON_MAP)
-
-
 def _in_cluster(row: HostRow, addresses: Addresses) -> ServerRow:
     return ServerRow(
-        **{name: getattr(row, name) for name in HostRow.__struct_fields__},
+        **msgspec.structs.asdict(row),
         frontend_addr=addresses[0],
         backend_addr=addresses[1],
         frontend_iface=addresses[2],
@@ -134,42 +128,19 @@ def _in_cluster(row: HostRow, addresses: Addresses) -> ServerRow:
 
 
 def _addresses(server: ServerState, view: ClusterView) -> Addresses:
-    osd_ids = _osd_ids(server, view.fsid)
-    return *_networks(server, osd_ids, view), *_interfaces(osd_ids, view)
-
-
-def _osd_ids(server: ServerState, fsid: str) -> list[int]:
-    return sorted(int(key.id) for key in server.services if key[:2] == (fsid, "osd"))
-
-
-def _held_osd_map(view: ClusterView) -> OsdMap | None:
+    """From its first OSD that has them. A host with only a monitor has no backend address."""
+    ids = sorted(int(key.id) for key in server.services if key[:2] == (view.fsid, "osd"))
     held = view.sync_objects.peek(SyncType.OSD_MAP)
-    return held.data if held else None
-
-
-def _networks(
-    server: ServerState, osd_ids: list[int], view: ClusterView
-) -> tuple[str | None, str | None]:
-    """From its first OSD with an address; a mon-only host has no backend address."""
-    osd_map = _held_osd_map(view)
-    for osd_id in osd_ids:
-        osd = osd_map.osd_by_id.get(osd_id) if osd_map else None
-        if osd is not None and _host_of(osd.public_addr):
-            return _host_of(osd.public_addr), _host_of(osd.cluster_addr)
-    held = view.sync_objects.peek(SyncType.MON_MAP)
-    for mon in held.data.mons if held else ():
-        if (view.fsid, "mon", mon.name) in server.services:
-            return _host_of(mon.public_addr or mon.addr), None
-    return None, None
-
-
-def _interfaces(osd_ids: list[int], view: ClusterView) -> tuple[str | None, str | None]:
-    osd_map = _held_osd_map(view)
-    for osd_id in osd_ids:
-        metadata = osd_map.metadata_by_id.get(osd_id) if osd_map else None
-        if metadata is not None and (metadata.front_iface or metadata.back_iface):
-            return metadata.front_iface or None, metadata.back_iface or None
-    return None, None
+    osd_map = held.data if held else OsdMap(0)
+    osds = filter(None, map(osd_map.osd_by_id.get, ids))
+    first = next((osd for osd in osds if _host_of(osd.public_addr)), None)
+    found = [(_host_of(first.public_addr), _host_of(first.cluster_addr))] if first else []
+    if not found and (held := view.sync_objects.peek(SyncType.MON_MAP)):
+        mons = (mon for mon in held.data.mons if (view.fsid, "mon", mon.name) in server.services)
+        found = [(_host_of(mon.public_addr or mon.addr), None) for mon in mons]
+    metadata = filter(None, map(osd_map.metadata_by_id.get, ids))
+    interfaces = ((it.front_iface or None, it.back_iface or None) for it in metadata)
+    return *next(iter(found), (None, None)), *next(filter(any, interfaces), (None, None))
 
 
 def _host_of(address: str) -> str | None:

@@ -20,21 +20,11 @@ from calamari_api.formats import FSID, Time, one_of
 from calamari_api.inputs import INTERNAL, UNSET, Document, Input, Int32, Unset, at_most, matching
 from calamari_api.scopes import Scope
 
-STORAGE_READY = "StorageReady"
-PARTS = {"mon": "MonsReady", "mgr": "MgrReady", "osd": "OsdsReady", "": "ServicesReady"}
-TYPES = (
-    "Deleting",
-    "Failure",
-    "Upgrading",
-    "Updating",
-    "Progressing",
-    "Ready",
-    "Ignored",
-    "Connecting",
-    "Connected",
-    *PARTS.values(),
-    STORAGE_READY,
+STATES = (
+    *("Deleting", "Failure", "Upgrading", "Updating", "Progressing"),
+    *("Ready", "Ignored", "Connecting", "Connected"),
 )
+PART_CONDITIONS = ("MonsReady", "MgrReady", "OsdsReady", "ServicesReady", "StorageReady")
 INTERRUPTS, REDUCES, FORMATS = "interrupts_service", "reduces_redundancy", "formats_disk"
 SECOND_CLUSTER, DELETES, OPENS = "second_cluster", "deletes_data", "opens_access"
 RISKS = INTERRUPTS, REDUCES, FORMATS, SECOND_CLUSTER, DELETES, OPENS
@@ -43,7 +33,7 @@ RISKS = INTERRUPTS, REDUCES, FORMATS, SECOND_CLUSTER, DELETES, OPENS
 class ConditionRow(msgspec.Struct):
     """A status condition of a cluster."""
 
-    type: Annotated[str, one_of(*TYPES)]
+    type: Annotated[str, one_of(*STATES, *PART_CONDITIONS)]
     holds: bool | None
     """null: it is not known"""
     reason: str = ""

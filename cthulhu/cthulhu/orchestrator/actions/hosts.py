@@ -25,6 +25,7 @@ from ..specs.hosts import check_labels, check_location
 from ..steps import locations
 from ..steps.host_removal import osds_on
 from ..steps.maintenance import flags_to_keep, force_key, user_key
+from ..steps.removals import is_gone
 from ..steps.step import on_host
 from . import osds
 from .lookup import MANAGE, NotManaged, managed_host, other_tool
@@ -199,7 +200,7 @@ def stop_draining(engine: Engine, host: DesiredHost, caller: Caller, wait: bool 
             ]
             halts.enter_context(osds.halted(engine, fsid, own, wait))
             snapshot = engine.snapshot(fsid)
-            removals += [removal for removal in own if not osds.is_gone(snapshot, removal)]
+            removals += [removal for removal in own if not is_gone(snapshot, removal)]
         host.labels = [label for label in host.labels if label != NO_SCHEDULE]
         engine.desired.save_host(host)
         for removal in removals:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from ...errors import CalamariError, Invalid
+from ...errors import CalamariError, Invalid, listed
 from ...rados.configuration.library import LIBRARY, UnknownOption
 from ..engine import Engine
 from ..snapshot import ClusterSnapshot
@@ -67,9 +67,7 @@ def _not_yet_set(
 
 
 def _note(names: list[str], why: str) -> str:
-    names = list(dict.fromkeys(names))
-    more = f" and {len(names) - MAX_NAMED} more" if len(names) > MAX_NAMED else ""
     return (
-        f"Not checked: {', '.join(names[:MAX_NAMED])}{more}. {why}. If Ceph refuses an option,"
-        " the step that sets it fails until you correct the spec"
+        f"Not checked: {listed([*dict.fromkeys(names)], MAX_NAMED)}. {why}. If Ceph refuses an"
+        " option, the step that sets it fails until you correct the spec"
     )

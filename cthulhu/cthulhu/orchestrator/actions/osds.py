@@ -9,8 +9,6 @@ from contextlib import contextmanager
 import gevent
 import msgspec
 
-from calamari_api.resources.osd_removal import Phase
-
 from ...base.clock import now
 from ...errors import Conflict, Invalid, NotFound
 from ...persistence.orchestrator import OsdRemoval
@@ -26,7 +24,7 @@ from ..steps.access import why_unavailable
 from ..steps.osd_disks import has_room, service_on
 from ..steps.osds import choice_on, create, hosts_of
 from ..steps.packages import install
-from ..steps.removals import changing_steps, phase_of
+from ..steps.removals import changing_steps, is_gone
 from .disks import disk_of
 from .lookup import require_online
 
@@ -115,10 +113,6 @@ def halted(
                     )
                 gevent.sleep(0.05)
         yield
-
-
-def is_gone(snapshot: ClusterSnapshot, removal: OsdRemoval) -> bool:
-    return phase_of(snapshot, removal) not in (Phase.DRAINING, Phase.STOPPING, Phase.ENDING)
 
 
 def stop_removal(engine: Engine, removal: OsdRemoval, caller: Caller) -> str | None:

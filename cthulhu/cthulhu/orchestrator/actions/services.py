@@ -162,7 +162,7 @@ def changed(engine: Engine, fsid: str, spec: ServiceSpec, caller: Caller) -> Des
     if spec.is_placeholder:
         return None
     name, data = spec.service_name(), spec.to_json()
-    known = next((w for w in engine.services(fsid) if w.name == name), None)
+    known = next((it for it in engine.services(fsid) if it.name == name), None)
     if known is not None:
         data = with_secrets(data, known.service.spec)
     if known is not None and known.service.spec == data and not known.service.deleting:
@@ -233,10 +233,7 @@ def statuses(snapshot: ClusterSnapshot) -> dict[str, ServiceStatus]:
             if applied
             else ServiceSpec(service_type=kind, service_id=identifier or None, unmanaged=True)
         )
-        own = [
-            *snapshot.daemons(name),
-            *(it for it in snapshot.daemons(None) if it[1].type == name),
-        ]
+        own = snapshot.members(name)
         placed = not spec.unmanaged and not isinstance(spec, DriveGroupSpec)
         size = len(schedule(snapshot, spec).chosen if placed else own)
         running = sum(host.state_of(daemon) == "running" for host, daemon in own)

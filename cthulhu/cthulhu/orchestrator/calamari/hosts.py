@@ -80,27 +80,27 @@ class HostAdapter(AdapterBase):
 
     def update_host_addr(self, host: str, addr: str) -> Completion[str]:
         text = f"Updated host '{host}' addr to '{addr}'"
-        return self._read(lambda: self._update(host, HostUpdate(addr=addr), text))
+        return self._update(host, lambda _: HostUpdate(addr=addr), text)
 
     def add_host_label(self, host: str, label: str) -> Completion[str]:
         text = f"Added label {label} to host {host}"
-        return self._relabel(host, lambda labels: [*labels, label], text)
+        return self._update(host, lambda labels: HostUpdate(labels=[*labels, label]), text)
 
     def remove_host_label(self, host: str, label: str, force: bool = False) -> Completion[str]:
         text = f"Removed label {label} from host {host}"
-        return self._relabel(host, lambda labels: [it for it in labels if it != label], text)
+        return self._update(host, lambda labels: HostUpdate(labels=[*{*labels} - {label}]), text)
 
-    def _relabel(
-        self, host: str, new: Callable[[list[str]], list[str]], text: str
+    def _update(
+        self, name: str, change: Callable[[list[str]], HostUpdate], text: str
     ) -> Completion[str]:
-        def change() -> str:
-            return self._update(host, HostUpdate(labels=new(self._host(host).desired.labels)), text)
+        """`change` gets the labels that the host has when the completion runs."""
 
-        return self._read(change)
+        def update() -> str:
+            host = self._host(name).desired
+            hosts.update(self._engine, host, change(host.labels))
+            return text
 
-    def _update(self, host: str, change: HostUpdate, text: str) -> str:
-        hosts.update(self._engine, self._host(host).desired, change)
-        return text
+        return self._read(update)
 
     def get_facts(self, hostname: str | None = None) -> Completion[list[dict[str, Any]]]:
         def facts() -> list[dict[str, Any]]:

@@ -34,7 +34,7 @@ class NewOsd(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     method: Literal["raw", "lvm"] | None = None
 
     def arguments(self) -> dict[str, Any]:
-        """Without those that say nothing."""
+        """The arguments, without those that have their defaults."""
         arguments: dict[str, Any] = msgspec.to_builtins(self)
         return arguments
 

@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping
 from typing import Any, ClassVar, Literal
 
-from .errors import SpecInvalid
+from .errors import SpecInvalid, inside
 from .placement import AtLeastOne, PlacementSpec
 from .record import Record
 from .service import ServiceSpec
@@ -90,10 +90,8 @@ class DeviceSelection(Record, kw_only=True, repr_omit_defaults=True):
                 "Give either `paths`, or filters such as `size` and `rotational`, or `all: true`",
             )
         if self.size is not None:
-            try:
+            with inside("size"):
                 parse_range(self.size)
-            except SpecInvalid as error:
-                raise error.inside("size") from None
 
     def validate_new(self) -> None:
         """See `DriveGroupSpec.validate_new`. Raises SpecInvalid."""
@@ -162,10 +160,8 @@ class DriveGroupSpec(ServiceSpec, kw_only=True):
             if fields.get(name) == {}:
                 del fields[name]
             elif isinstance(fields.get(name), Mapping):
-                try:
+                with inside(name):
                     fields[name] = DeviceSelection.from_json(fields[name])
-                except SpecInvalid as error:
-                    raise error.inside(name) from None
         if isinstance(fields.get("filter_logic"), str):
             fields["filter_logic"] = fields["filter_logic"].upper()
         claims = fields.get("osd_id_claims")
@@ -190,20 +186,16 @@ class DriveGroupSpec(ServiceSpec, kw_only=True):
             raise SpecInvalid("`data_devices` is missing", "Say which disks", field="data_devices")
         for name in ROLES:
             selection = getattr(self, name)
-            try:
+            with inside(name):
                 if selection is not None:
                     selection.validate()
-            except SpecInvalid as error:
-                raise error.inside(name) from None
             if selection is not None and selection.all and name != "data_devices":
                 raise SpecInvalid(
                     "`all` is for `data_devices` alone", "Give filters", field=f"{name}.all"
                 )
         for name in ("block_db_size", "block_wal_size"):
-            try:
+            with inside(name):
                 parse_size(getattr(self, name) or 0)
-            except SpecInvalid as error:
-                raise error.inside(name) from None
         self._check_claims()
         self._check_method()
 
@@ -218,10 +210,8 @@ class DriveGroupSpec(ServiceSpec, kw_only=True):
         _check_class(self.crush_device_class, "crush_device_class")
         for name in ROLES:
             selection = getattr(self, name) or DeviceSelection()
-            try:
+            with inside(name):
                 selection.validate_new()
-            except SpecInvalid as error:
-                raise error.inside(name) from None
             if name != "data_devices" and any(selection.classes.values()):
                 raise SpecInvalid(
                     "`crush_device_class` is for the paths of `data_devices` alone",
@@ -270,10 +260,8 @@ def _path(given: Any) -> Any:
     """An entry of `paths`, as text unless it has a class."""
     if not isinstance(given, Mapping):
         return given
-    try:
+    with inside("paths"):
         entry = DevicePath.from_json(given)
-    except SpecInvalid as error:
-        raise error.inside("paths") from None
     return entry if entry.crush_device_class else entry.path
 
 

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager
+
 from ...errors import Invalid
 
 
@@ -32,3 +35,13 @@ class SpecInvalid(Invalid):
         """The same error, seen from the specification that holds this one as its field `outer`."""
         self.field = f"{outer}.{self.field}" if self.field else outer
         return self
+
+
+@contextmanager
+def inside(field: str) -> Iterator[None]:
+    """Prefix the field of any Invalid raised inside."""
+    try:
+        yield
+    except Invalid as error:
+        error.field = f"{field}.{error.field}" if error.field else field
+        raise

@@ -9,7 +9,7 @@ from typing import Any, ClassVar, Self, get_args, get_origin, get_type_hints
 
 import msgspec
 
-from .errors import SpecInvalid
+from .errors import SpecInvalid, inside
 from .options import option_value
 from .placement import PlacementSpec
 from .record import Record, named, plain
@@ -115,10 +115,8 @@ class ServiceSpec(Record, kw_only=True):
                 field="host_pattern",
             )
         if fields.get("placement") is not None:
-            try:
+            with inside("placement"):
                 fields["placement"] = PlacementSpec.from_json(fields["placement"])
-            except SpecInvalid as error:
-                raise error.inside("placement") from None
         spec: Self = cls(**fields)
         if spec.is_placeholder:
             spec._check_id()

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from itertools import takewhile
 
 from ...persistence.orchestrator import DaemonAction
-from ..scheduler import Place
+from ..scheduler import DaemonPlace
 from ..snapshot import AppliedSpec, ClusterSnapshot
 from ..specs import ServiceSpec
 from . import daemons, monitors
@@ -36,7 +36,7 @@ def _create(snapshot: ClusterSnapshot, action: DaemonAction) -> Iterator[Finding
         return
     applied = AppliedSpec(known.service, ServiceSpec.from_json(action["spec"]))
     asked = {each.hostname: each for each in applied.spec.placement.hosts or ()}
-    place = Place(host, asked.get(host.name))
+    place = DaemonPlace(host, asked.get(host.name))
     if applied.name != "mon":
         yield from daemons.create(snapshot, applied, place, daemons.free_id(applied, place, there))
     elif (

@@ -12,12 +12,12 @@ from calamari_agent.protocol import hosts
 from ..addresses import address_of, in_networks, why_no_address
 from ..daemon_types import options_of, type_of
 from ..reports import DaemonReport
-from ..scheduler import Place, schedule
+from ..scheduler import DaemonPlace, schedule
 from ..snapshot import AppliedSpec, ClusterSnapshot, HostState
 from ..specs import ServiceSpec
 from . import mgr_module
 from .access import why_unavailable
-from .interruptions import key_of, when_safe
+from .interruptions import key_of, together
 from .packages import install
 from .step import Finding, Finished, Step, Wait, on_daemon, on_host
 
@@ -35,11 +35,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
 
 
 def _reconcile(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[Finding]:
-    failed = frozenset(
-        key.rpartition(" on ")[2]
-        for key in snapshot.failures
-        if key.startswith(f"{applied.name} on ")
-    )
+    failed = snapshot.failed_hosts(applied.name)
     places = schedule(snapshot, applied.spec, failed)
     taken = {(host.name, daemon.id) for host, daemon in snapshot.daemons(applied.name)}
     for place in places.chosen:
@@ -65,7 +61,7 @@ def why_kept(daemon: DaemonReport) -> str:
 
 
 def is_outdated(spec: ServiceSpec, daemon: DaemonReport, port: int | None = None) -> bool:
-    """Whether it was deployed with other options than the spec has. `port`: that of its Place."""
+    """Whether it was deployed with other options than the spec has. `port`: that of its DaemonPlace."""
     if daemon.options is None or daemon.type in SEPARATE:
         return False
     elsewhere = bool(spec.networks) and not in_networks([daemon.address], spec.networks)
@@ -73,7 +69,7 @@ def is_outdated(spec: ServiceSpec, daemon: DaemonReport, port: int | None = None
 
 
 def _reconfigure(
-    snapshot: ClusterSnapshot, applied: AppliedSpec, place: Place, daemon: DaemonReport
+    snapshot: ClusterSnapshot, applied: AppliedSpec, place: DaemonPlace, daemon: DaemonReport
 ) -> Iterator[Finding]:
     if daemon.state == "stopped" or not is_outdated(applied.spec, daemon, place.port):
         return
@@ -86,12 +82,12 @@ def _reconfigure(
         return
     for found in create(snapshot, applied, place, daemon.id, daemon):
         if isinstance(found, Step):
-            yield from when_safe(snapshot, place.host, daemon, found)
+            yield from together(snapshot, [(place.host, daemon, found)])
         else:
             yield found
 
 
-def free_id(applied: AppliedSpec, place: Place, taken: Set[tuple[str, str]]) -> str:
+def free_id(applied: AppliedSpec, place: DaemonPlace, taken: Set[tuple[str, str]]) -> str:
     number = 0
     while (place.host.name, name := daemon_id(applied, place, number)) in taken:
         number += 1
@@ -101,7 +97,7 @@ def free_id(applied: AppliedSpec, place: Place, taken: Set[tuple[str, str]]) -> 
 def create(
     snapshot: ClusterSnapshot,
     applied: AppliedSpec,
-    place: Place,
+    place: DaemonPlace,
     identifier: str,
     there: DaemonReport | None = None,
 ) -> Iterator[Finding]:
@@ -168,7 +164,7 @@ def _remove(
     yield on_daemon(snapshot, host, "remove", daemon.name, key=f"{applied.name} off {host.name}")
 
 
-def daemon_id(applied: AppliedSpec, place: Place, number: int = 0) -> str:
+def daemon_id(applied: AppliedSpec, place: DaemonPlace, number: int = 0) -> str:
     """`cephfs.n2` of the service mds.cephfs; the second on that host is `cephfs.n2.2`."""
     asked = place.asked.name if place.asked is not None else ""
     parts = [asked] if asked else [applied.spec.service_id or "", place.host.name.partition(".")[0]]

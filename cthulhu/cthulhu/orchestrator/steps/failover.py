@@ -53,7 +53,7 @@ def _replace(snapshot: ClusterSnapshot, applied: AppliedSpec, mon: MonState) -> 
     without = replace(
         snapshot, cluster=cluster, mons=[each for each in snapshot.mons if each is not mon]
     )
-    places = schedule(without, applied.spec, monitors.failed_hosts(snapshot))
+    places = schedule(without, applied.spec, snapshot.failed_hosts("mon"))
     new = [
         place for place in places.chosen if all(place.host.name != m.host for m in snapshot.mons)
     ]

@@ -56,15 +56,8 @@ def _failure_domain(osd_map: OsdMap, osd: int) -> int:
     return min(found, default=types.get("host", 0))
 
 
-def when_safe(
-    snapshot: ClusterSnapshot, host: HostState, daemon: DaemonReport, step: Step
-) -> Iterator[Finding]:
-    """The step, whose key is `key_of` the daemon, or why it has to wait."""
-    return together(snapshot, [(host, daemon, step)])
-
-
 def together(snapshot: ClusterSnapshot, batch: Sequence[Restart]) -> Iterator[Finding]:
-    """The same for a `next_batch`."""
+    """The steps of a `next_batch`, or why they have to wait. Each has the `key_of` its daemon."""
     if snapshot.has_step(KEY):
         return
     if wait := _wait_for_hosts(snapshot, batch) or _wait_for_osds(snapshot, batch):

@@ -18,9 +18,7 @@ ABOUT = "mgr module"
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
     desired = snapshot.cluster.mgr_module
-    if desired is None or desired["state"] == "by_hand":
-        return
-    if snapshot.has_step(ABOUT):
+    if desired is None or desired["state"] == "by_hand" or snapshot.has_step(ABOUT):
         return
     if desired["state"] == "leaving":
         yield from _leave(snapshot, desired["former_backend"])

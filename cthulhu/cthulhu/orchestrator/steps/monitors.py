@@ -14,7 +14,7 @@ from ...requests.plan import Plan
 from ..addresses import address_of, first_of, why_no_address
 from ..disruptions import NEVER
 from ..host_runner import PreliminaryCall
-from ..scheduler import Place, schedule
+from ..scheduler import DaemonPlace, schedule
 from ..snapshot import ClusterSnapshot, HostState, MonState
 from .access import why_unavailable
 from .packages import install
@@ -38,7 +38,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         yield Wait("mon", f"{', '.join(coming)} is not in the monmap yet")
         return
     occupied = {mon.host for mon in snapshot.mons if mon.host}
-    failed = failed_hosts(snapshot)
+    failed = snapshot.failed_hosts("mon")
     places = schedule(snapshot, applied.spec, failed)
     chosen = {place.host.name for place in places.chosen}
     new = [place for place in places.chosen if place.host.name not in occupied]
@@ -88,7 +88,7 @@ def joining(snapshot: ClusterSnapshot) -> list[str]:
     return [daemon.name for daemon in there if daemon.id not in known]
 
 
-def add(snapshot: ClusterSnapshot, place: Place) -> Iterator[Finding]:
+def add(snapshot: ClusterSnapshot, place: DaemonPlace) -> Iterator[Finding]:
     host = place.host
     if why := why_unavailable(host):
         yield Wait("mon", why)
@@ -159,12 +159,6 @@ def preflight_arguments(snapshot: ClusterSnapshot, address: str) -> dict[str, ob
     found = (first_of(mon.addresses) for mon in snapshot.mons if mon.in_quorum)
     peers = [[ip, int(port)] for ip, port in found if port.isdigit()]
     return {"address": address, "bytes": STORE, "peers": peers, "server_time": 0}
-
-
-def failed_hosts(snapshot: ClusterSnapshot) -> frozenset[str]:
-    return frozenset(
-        key.removeprefix("mon on ") for key in snapshot.failures if key.startswith("mon on ")
-    )
 
 
 def lost(snapshot: ClusterSnapshot) -> list[MonState]:

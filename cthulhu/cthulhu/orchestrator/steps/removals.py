@@ -56,12 +56,15 @@ def phase_of(snapshot: ClusterSnapshot, removal: OsdRemoval) -> Phase:
     return Phase.CREATING if has_disk else Phase.WAITING_FOR_DISK
 
 
+def is_gone(snapshot: ClusterSnapshot, removal: OsdRemoval) -> bool:
+    return phase_of(snapshot, removal) not in (Phase.DRAINING, Phase.STOPPING, Phase.ENDING)
+
+
 def to_check(snapshot: ClusterSnapshot) -> Iterator[OsdRemoval]:
     """The removals that need `safe-to-destroy`, which is until the OSD is destroyed: the mgr takes
     back its consent for a stopped OSD while any PG is not clean."""
-    phases = (Phase.DRAINING, Phase.STOPPING, Phase.ENDING)
     for removal in snapshot.removals:
-        if not removal.force and phase_of(snapshot, removal) in phases:
+        if not removal.force and not is_gone(snapshot, removal):
             yield removal
 
 

@@ -15,9 +15,8 @@ KEY = "config "
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
-    if not snapshot.current:
-        return
-    yield from missing(snapshot)
+    if snapshot.current:
+        yield from missing(snapshot)
 
 
 def missing(snapshot: ClusterSnapshot) -> Iterator[Step]:

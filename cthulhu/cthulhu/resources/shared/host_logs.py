@@ -1,6 +1,8 @@
-"""Log files of a host and the journals of cephadm's daemons, read by its agent."""
+"""What a host's minion reads for the API: log files, journals of cephadm's daemons, and grains."""
 
 from __future__ import annotations
+
+from typing import Any
 
 from calamari_api.resources.log import Lines
 from cthulhu.cluster.log_queries import line_count
@@ -8,7 +10,7 @@ from cthulhu.cluster.queries import call_minion
 from cthulhu.errors import AgentFailed, NoReply, NotFound
 from cthulhu.manager import Manager
 
-TIMEOUT = 10.0
+TIMEOUT, GRAINS_TIMEOUT = 10.0, 15.0
 
 
 def list_logs(manager: Manager, fqdn: str) -> list[str]:
@@ -31,8 +33,17 @@ def tail(manager: Manager, fqdn: str, path: str, query: dict[str, list[str]]) ->
     return Lines(str(found["lines"]))
 
 
-def _call_agent(manager: Manager, fqdn: str, function: str, *arguments: object) -> object:
+def grains(manager: Manager, fqdn: str) -> dict[str, Any]:
+    found = _call_agent(manager, fqdn, "grains.items", timeout=GRAINS_TIMEOUT)
+    if not isinstance(found, dict):
+        raise AgentFailed(f"{fqdn} answered {found!r:.200}")
+    return found
+
+
+def _call_agent(
+    manager: Manager, fqdn: str, function: str, *arguments: object, timeout: float = TIMEOUT
+) -> object:
     minion_id = manager.servers.get(fqdn).minion_id
     if minion_id is None:
         raise NoReply(f"No agent runs on {fqdn}")
-    return call_minion(manager.jobs, minion_id, function, list(arguments), None, TIMEOUT)
+    return call_minion(manager.jobs, minion_id, function, list(arguments), None, timeout)
