@@ -204,7 +204,7 @@ class Document:
             require(
                 self.mon.spread,
                 "mon.spread",
-                "An arbiter is one of three failure domains",
+                "An arbiter needs the monitors to be spread over three failure domains",
                 "Name their bucket type, such as zone",
             )
             require(mons in (3, 5), "mon.count", "A stretched cluster has 3 or 5 monitors", "Use 5")

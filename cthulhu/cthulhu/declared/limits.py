@@ -23,12 +23,12 @@ def check(share: Share, fsid: str, document: Document, fsids: Mapping[str, str])
             share.owns_name(host.hostname),
             f"hosts[{at}]",
             f"{host.hostname} is not a host of your clusters alone",
-            "Correct the name, or have somebody with all clusters apply this",
+            "Correct the name, or ask a user with access to all clusters to apply this",
         )
     for mirror in document.mirroring:
         require(
             fsids.get(mirror.peer) in share.clusters,
             "mirroring",
             f"None of your clusters is declared as {mirror.peer}",
-            "Correct the name, or have somebody with both clusters apply this",
+            "Correct the name, or ask a user with access to both clusters to apply this",
         )

@@ -148,7 +148,7 @@ class Registry:
         fsid = former.fsid if former else top.fsid or str(uuid4())
         if caller.clusters is not None:
             limits.check(Share(self.engine.hosts, caller.clusters), fsid, document, self.fsids())
-        require(top.fsid in (None, fsid), "fsid", f"{name} is the cluster {fsid}", "Keep that")
+        require(top.fsid in (None, fsid), "fsid", f"{name} is the cluster {fsid}", "Keep that fsid")
         if (
             former
             and name in self._controllers
@@ -205,7 +205,7 @@ class Registry:
     def _check_free(self, row: Declaration, overtaken: type[Conflict] = Conflict) -> None:
         for name, fsid in self.fsids().items():
             if fsid == row.fsid and name != row.name:
-                raise Conflict(f"This cluster is declared as {name} already", field="fsid")
+                raise Conflict(f"This cluster is already declared as {name}", field="fsid")
         if deletion.DELETING in self.engine.cluster(row.fsid).annotations:
             raise Conflict(f"{row.name} is being deleted")
         if any(each.version >= row.version for each in self.versions(row.name)):

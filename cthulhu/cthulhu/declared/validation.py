@@ -51,7 +51,7 @@ def check(
             require(
                 len(host.desired.clusters) == 1,
                 "hosts",
-                f"{name} serves another cluster, too, and would be drained of both",
+                f"{name} also serves another cluster, whose daemons would be drained too",
                 "Keep it, and change the placements",
             )
         elif host.report and document.networks.public:
@@ -59,7 +59,7 @@ def check(
             require(
                 in_networks(addresses, document.networks.public),
                 "networks.public",
-                f"{name} has no address in it",
+                f"{name} has no address in this network",
                 f"It has {', '.join(addresses)}",
             )
     if (
@@ -87,7 +87,7 @@ def _check_monitors(hosts: list[HostState], document: Document) -> None:
     require(
         len(placed_on) >= count,
         "mon.count",
-        f"{count} monitors need as many hosts, and {len(placed_on)} match",
+        f"{count} monitors need as many hosts, but only {len(placed_on)} match",
         "Add hosts, or lower the count",
     )
     if not kind:
@@ -105,14 +105,14 @@ def _check_monitors(hosts: list[HostState], document: Document) -> None:
         len(domains) >= min(3, count),
         "mon.spread",
         detail,
-        "A quorum survives the loss of one only with three",
+        "Use three failure domains, so that the quorum survives the loss of one",
     )
     if arbiter:
         require(
             len(domains) == 3 and arbiter in domains,
             "mon.arbiter",
             detail,
-            "The arbiter is one of just three",
+            "Use exactly three failure domains, one of which is the arbiter",
         )
         there = [host for host in hosts if host.desired.location.get(kind) == arbiter]
         for spec in document.services:

@@ -19,7 +19,7 @@ class Tickets:
     def issue(self, fsid: str, page: str) -> str:
         """Returns the path that a browser opens. Raises Invalid."""
         if not re.fullmatch(r"(/?\w[\w.:-]{0,99}+){0,5}/?", page, re.ASCII):
-            raise Invalid("The page is one of the cluster's, such as osds or osds/3", field="page")
+            raise Invalid("Give a page of the cluster, such as osds or osds/3", field="page")
         if len(self._open) >= MAX_OPEN:
             del self._open[next(iter(self._open))]
         ticket = secrets.token_urlsafe(32)

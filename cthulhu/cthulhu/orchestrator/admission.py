@@ -97,7 +97,7 @@ class Admission:
         return Refusal(f"It is not known if {_listed(queried)} can stop: {why}", known=False)
 
     def returning_osds(self) -> list[str]:
-        """Those that were restarted a moment ago, and are not up again yet."""
+        """The OSDs that were restarted a moment ago and are not up again yet."""
         running = self._running(self._snapshot.disrupted)
         return [name for name in running if _type(name) == "osd" and self._why_absent(name)]
 
@@ -118,7 +118,7 @@ class Admission:
         return ""
 
     def _epoch(self, name: str) -> int:
-        """Of the map in which it last joined; 0 if there is none."""
+        """The epoch of the map in which the daemon last joined; 0 if there is none."""
         live = self._snapshot.live
         if live and _type(name) == "osd":
             return live.up_from.get(osd_ids([name])[0], 0)
@@ -208,7 +208,7 @@ class Admission:
         return None
 
     def _is_being_deleted(self, name: str) -> bool:
-        """With its whole service, which is what the operator has asked for."""
+        """Whether the operator has asked to delete the daemon's whole service."""
         applied = self._snapshot.service(self._daemons[name][1].service or "")
         return applied is not None and applied.service.deleting
 

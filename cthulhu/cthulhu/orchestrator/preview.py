@@ -27,7 +27,7 @@ def preview(snapshot: ClusterSnapshot, spec: ServiceSpec) -> ServicePlanRow:
     name = spec.service_name()
     row = ServicePlanRow(name, [], [], [], [])
     if spec.unmanaged:
-        row.notes.append("Nothing is done for a service that is unmanaged")
+        row.notes.append("The service is unmanaged, so nothing is changed")
         return row
     if isinstance(spec, DriveGroupSpec):
         for host in hosts_of(snapshot, spec):

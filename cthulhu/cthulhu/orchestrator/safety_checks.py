@@ -21,7 +21,7 @@ from .snapshot import ClusterSnapshot
 CHECK_INTERVAL = 3.0
 """Seconds between two rounds of queries."""
 QUICK_INTERVAL, QUICK_FOR = 0.3, 30.0
-"""The same for so long after a disruption: the next round of a rolling restart is waiting."""
+"""The interval for QUICK_FOR seconds after a disruption, when a rolling restart is waiting."""
 VALID_FOR = 5.0
 """Seconds for which a live state admits steps. An older one only explains a refusal."""
 

@@ -87,7 +87,7 @@ def schedule(
         drained = [f"{host.name} is being drained" for host in candidates if not host.keeps_daemons]
         reasons = "; ".join([*blocked.values(), *drained][:5])
         unit = "daemons" if any(len(places) > 1 for places in offered.values()) else "hosts"
-        why = f"{len(chosen)} of {desired} {unit}: there are no more that match"
+        why = f"{len(chosen)} of {desired} {unit}: no more hosts match"
         why += f" ({reasons})" if reasons else ""
     return Schedule(chosen, why, surplus, kept)
 

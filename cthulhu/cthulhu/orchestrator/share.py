@@ -29,12 +29,12 @@ class Share:
         return bool(served) and served <= self.clusters
 
     def owns_name(self, name: str) -> bool:
-        """The host that was added under this name, else as `may_add`."""
+        """Whether the caller owns the host that was added under this name, or else may add it."""
         added = self._hosts.peek(name)
         return self.may_add(name) if added is None else self.owns(added)
 
     def may_add(self, name: str) -> bool:
-        """It owns every host that a host name, FQDN or minion id may mean, and there is one."""
+        """Whether the name matches at least one host, and the caller owns every host it matches."""
         meant = [it for it in self.servers if name in (it.hostname, it.fqdn, it.minion_id)]
         # Adding a host takes over the desired state that is stored under its short name
         namesakes = filter(None, (self._hosts.peek(server.hostname) for server in meant))

@@ -49,7 +49,7 @@ class Stops:
             self._take(record)
 
     def of(self, fsid: str) -> StopsByDaemon:
-        """With those that a host is executing: the daemon ends before its request does."""
+        """Includes the stops in progress, because a daemon ends before its request does."""
         executing = [
             request.record
             for request in self._requests.under_way(fsid)

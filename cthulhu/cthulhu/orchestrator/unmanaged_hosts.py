@@ -14,7 +14,7 @@ from .snapshot import ClusterSnapshot, HostState
 
 
 def with_unmanaged(snapshot: ClusterSnapshot, servers: ServerMonitor) -> ClusterSnapshot:
-    """For lists: nothing can be done on these hosts."""
+    """These hosts are only listed. No step can run on them."""
     unmanaged = {
         server.hostname: _host(server, snapshot.fsid)
         for server in servers.servers(snapshot.fsid)

@@ -46,10 +46,10 @@ def check(snapshot: ClusterSnapshot, version: str, field: str) -> None:
         if numbers(there) > numbers(version):
             newest = plain(running(snapshot)[-1])
             raise Invalid(
-                f"Ceph {there} runs, and cannot go back to {version}: ask for {newest} or later",
+                f"Ceph {there} is running and cannot go back to {version}: ask for {newest} or later",
                 field=field,
             )
         if numbers(version)[0] > (last := numbers(there)[0] + MAX_JUMP):
             raise Invalid(
-                f"Ceph {there} cannot skip so many releases: go to {last} first", field=field
+                f"Ceph {there} cannot skip that many releases: go to {last} first", field=field
             )

@@ -1,6 +1,6 @@
 """DiamondKeeper: has the agents of managed hosts install and update Diamond.
 
-It is no step of the reconciler and makes no request, so no deployment ever waits for it.
+It is not a step of the reconciler and submits no request, so no deployment ever waits for it.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ TIMEOUT = 900.0
 CHECK_EVERY = 3600.0
 FIRST_BACKOFF, MAX_BACKOFF = 20.0, 900.0
 OF_THE_SERVER = "carbon_on_loopback"
-"""The problem that all hosts have alike: it is one event, not one for each."""
+"""This problem affects all hosts, so it causes only one event."""
 
 
 def shipped_release(state: Path = STATE) -> str:

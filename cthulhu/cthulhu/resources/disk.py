@@ -94,7 +94,7 @@ class DiskResource(CtlResource):
 
 
 def _find(snapshot: ClusterSnapshot, identifier: str) -> tuple[HostState, Device]:
-    """By any of its names."""
+    """Find a disk by any of its names."""
     name, _, device = identifier.partition(":")
     host = snapshot.hosts.get(name)
     if host and host.report and (disk := host.report.device(device.replace("!", "/"))):

@@ -89,7 +89,7 @@ class HostResource(CtlResource):
 
 
 def _waiting(manager: Manager, host: DesiredHost) -> Waiting:
-    """In the first of its clusters that waits for it."""
+    """The waits of the first of its clusters that is waiting for the host."""
     found = (manager.orchestrator.reconciler(it).waiting.of(host.name) for it in host.clusters)
     return next((each for each in found if each.reasons), Waiting([], None))
 

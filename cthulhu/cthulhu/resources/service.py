@@ -59,7 +59,7 @@ class ServiceSpecResource(ListedResource, CtlResource):
             raise MethodNotAllowed("Services belong to a cluster")
         spec = services.checked(attributes.spec)
         if identifier is not None and spec.service_name() != identifier:
-            raise Invalid(f"This is the specification of {spec.service_name()}", field="spec")
+            raise Invalid(f"This is the spec of {spec.service_name()}", field="spec")
         ((_, name, outcome),) = specs.apply(manager.orchestrator, fsid, [spec], caller)
         if outcome in ("unchanged", "skipped"):
             return Result(304)

@@ -1,4 +1,4 @@
-"""ManagementServers: what the active server knows and does about its standby."""
+"""ManagementServers: lists the Calamari servers, and hands over to the standby if necessary."""
 
 from __future__ import annotations
 

@@ -18,13 +18,13 @@ class ClusterRow(msgspec.Struct):
     id: str
     """FSID"""
     name: str
-    """What its hosts call it, as in `ceph --cluster`: mostly `ceph`"""
+    """Ceph's name for the cluster, as in `ceph --cluster`; usually `ceph`"""
     display_name: str
-    """The name in pages, requests and events: that of its cluster spec, else `name`"""
+    """The name in pages, requests and events: that of its cluster spec, or else `name`"""
     update_time: Time | None
     """When a monitor last confirmed the cluster's state"""
     age: float | None
-    """Seconds since then"""
+    """The seconds since `update_time`"""
     stale: bool
     """The data may be out of date"""
     health: Annotated[str, one_of("HEALTH_OK", "HEALTH_WARN", "HEALTH_ERR")] | None
@@ -35,13 +35,13 @@ class ClusterRow(msgspec.Struct):
     client_io: Annotated[str, one_of("ok", "blocked", "unknown")]
     """Whether clients can read and write; `blocked_io` has the causes and the pools"""
     pg_summary_stale: bool
-    """No manager answers: PG states, usage and throughput are the last known, also in `status`"""
+    """No manager answers, so PG states, usage and throughput are the last known values"""
     pg_summary_age: float | None
-    """While that is so: seconds since a manager last answered, if one ever has"""
+    """While `pg_summary_stale` is true, the seconds since a manager last answered"""
     release: int | None
     """The release of Ceph that all its monitors have reached, such as 20"""
     release_note: str | None
-    """Says so if that release is newer than those that Calamari knows"""
+    """A warning if that release is newer than those that Calamari knows"""
 
 
 class ClusterCreate(Input):

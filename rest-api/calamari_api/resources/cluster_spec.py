@@ -35,7 +35,7 @@ class ConditionRow(msgspec.Struct):
 
     type: Annotated[str, one_of(*STATES, *PART_CONDITIONS)]
     holds: bool | None
-    """null: it is not known"""
+    """Whether the condition is true; null if that is not known"""
     reason: str = ""
     hosts: list[str] = []
     """The hosts that the reason is about"""
@@ -53,20 +53,20 @@ class PlannedRow(msgspec.Struct):
     host: str = ""
     done: bool = False
     risks: list[Annotated[str, one_of(*RISKS)]] = []
-    """Why a person should confirm it first; empty if there is no reason"""
+    """The reasons why a person should confirm the step"""
     disks: dict[str, str] = {}
-    """The devices that a new OSD writes to, its data device first: path to identity"""
+    """The identity of each device that a new OSD writes to, by path; the data device is first"""
     storage: str = ""
     """The object of `storage` that it creates or changes, such as `bucket photos`"""
     opens_to: list[str] = []
-    """With the risk opens_access, who gains access: `everybody`, users or networks"""
+    """Who gains access if the risk is `opens_access`: `everybody`, users or networks"""
 
 
 class ClusterSpecRow(msgspec.Struct):
     """A declared cluster."""
 
     id: str
-    """Its name"""
+    """The name of the cluster"""
     fsid: str
     version: int
     changed_at: Time
@@ -74,7 +74,7 @@ class ClusterSpecRow(msgspec.Struct):
     document: dict[str, Any]
     """The cluster spec. Secrets are redacted; submitting `(hidden)` keeps the stored value"""
     text: str
-    """The same in YAML"""
+    """The cluster spec in YAML"""
     state: str
     """The first of the conditions that holds, or `NotReady`"""
     conditions: list[ConditionRow]
@@ -92,12 +92,12 @@ class ClusterDraftRow(msgspec.Struct):
     changed_by: str
     text: str
     difference: str
-    """From the version before, as a unified diff"""
+    """The changes since the previous version, as a unified diff"""
     plan: list[PlannedRow]
     notes: list[str]
-    """What the plan leaves out or could not check; what an adopted cluster's spec cannot express"""
+    """What the plan leaves out or could not check, and what an adopted spec cannot express"""
     plan_id: str | None = None
-    """Pass it on to apply exactly this plan, or nothing; null for a stored version"""
+    """The id to submit in order to apply exactly this plan; null for a stored version"""
     removes: list[str] = []
     """The services, hosts and options that a planned version leaves out"""
 
@@ -113,21 +113,21 @@ class CallerRights(Input):
 
 class ClusterDocument(CallerRights, kw_only=True):
     document: Document
-    """The cluster spec: an object, or a YAML string"""
+    """The cluster spec, as an object or in YAML"""
 
 
 class ClusterDeclaration(ClusterDocument):
     version: Int32 | Unset = UNSET
-    """Apply only if this is the current version; 0: only if there is no spec yet"""
+    """Apply the spec only if this is the current version, or if there is none and this is 0"""
     plan_id: Annotated[str, at_most(64)] | Unset = UNSET
     """Apply the spec only if it and its steps still match the plan with this id"""
 
 
 class ClusterAdoption(CallerRights, kw_only=True):
     fsid: Annotated[str, matching(FSID)]
-    """fsid of a cluster that reports to Calamari"""
+    """The fsid of a cluster that reports to Calamari"""
     storage: bool = False
-    """Also declare its pools, file systems, buckets and their users"""
+    """Also declare the cluster's pools, file systems, buckets and their users"""
 
 
 class ClusterVersion(CallerRights, kw_only=True):
@@ -142,7 +142,7 @@ class ClusterReversion(ClusterVersion):
 
 class ClusterDestruction(CallerRights, kw_only=True):
     confirm: Annotated[str, at_most(64)]
-    """The cluster's name"""
+    """The name of the cluster, to confirm that its data is destroyed"""
 
 
 RESOURCE = Resource(

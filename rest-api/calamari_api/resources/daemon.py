@@ -16,7 +16,7 @@ class StopRow(msgspec.Struct):
     """The request that stopped a daemon."""
 
     user: str
-    """Who asked for it; empty if that was not recorded"""
+    """The user who asked for the stop; empty if that was not recorded"""
     at: Time | None
     reason: Annotated[str, one_of("request", "maintenance", "removal")]
     """What the user asked for: this stop, the maintenance of its host, or the OSD's removal"""
@@ -32,16 +32,16 @@ class DaemonRow(msgspec.Struct):
     daemon_id: str
     host: str
     service: str | None
-    """The service that it belongs to; null: Calamari did not deploy it"""
+    """The service that the daemon belongs to; null if Calamari did not deploy it"""
     state: Annotated[str, one_of("running", "starting", "stopped", "error", "unknown")]
-    """unknown: its host does not report"""
+    """The state is `unknown` if the host does not report"""
     why: str
     """The last log lines of a failed daemon"""
     since: Time | None
     """When it was started"""
     version: str | None
     memory: int | None
-    """Bytes"""
+    """The memory that the daemon uses, in bytes"""
     ports: list[int]
     commands: list[str]
     """The commands that are valid now"""
@@ -50,7 +50,7 @@ class DaemonRow(msgspec.Struct):
 
 
 class AdmissionRow(msgspec.Struct):
-    """What the admission check says now. It is run again when the change is submitted."""
+    """The current result of the admission check, which runs again when a change is submitted."""
 
     ok_to_stop: bool
     reason: str

@@ -23,11 +23,11 @@ class DaemonTypeRow(msgspec.Struct):
     """A type of daemon."""
 
     id: str
-    """As in the names of services and daemons, such as `rbd-mirror`"""
+    """The type as it appears in the names of services and daemons, such as `rbd-mirror`"""
     needs_service_id: bool
     """Its services need an id, and there can be several"""
     default_count: int | None
-    """Number of daemons if the placement gives none; null: one per host"""
+    """The number of daemons if the placement gives none; null means one on each host"""
     options: list[TypeOptionRow]
 
 

@@ -22,7 +22,8 @@ class DiskContent(msgspec.Struct):
     """Something that a disk holds."""
 
     kind: Annotated[str, one_of(*KINDS)]
-    """`osd_group`: an empty volume group for OSDs; `lvm`: any other; `mapping`: device mapper"""
+    """`osd_group` is an empty volume group for OSDs, `lvm` is any other volume group, and `mapping`
+    belongs to the device mapper"""
     path: str
     """The disk, or its partition or volume"""
     text: str
@@ -30,12 +31,12 @@ class DiskContent(msgspec.Struct):
     osd: int | None = None
     osd_uuid: str | None = None
     cluster: str | None = None
-    """fsid of the OSD's cluster"""
+    """The fsid of the OSD's cluster"""
     role: str | None = None
-    """What it is to the OSD: `block`, `db` or `wal`; of FileStore, `data` or `journal`"""
+    """Its role in the OSD: `block`, `db` or `wal`, or with FileStore `data` or `journal`"""
     encrypted: bool = False
     in_map: bool | None = None
-    """Whether the OSD is still in its cluster's map; null: no OSD, or the map is unknown"""
+    """Whether the OSD is still in its cluster's map; null without an OSD or a known map"""
 
 
 class DiskRow(msgspec.Struct):
@@ -46,24 +47,24 @@ class DiskRow(msgspec.Struct):
     host: str
     path: str
     device_id: str
-    """Vendor, model and serial number, as Ceph calls the device; empty where it has none"""
+    """Ceph's id of the device (vendor, model and serial number); empty if it has none"""
     vendor: str
     model: str
     type: Annotated[str, one_of("hdd", "ssd", "unknown")]
     size: int
-    """Bytes"""
+    """The size in bytes"""
     available: bool
-    """It can become an OSD"""
+    """The disk can become an OSD"""
     rejected_reasons: list[str]
-    """Why not"""
+    """Why the disk cannot become an OSD"""
     osd: int | None
-    """The OSD whose data it holds; of several, the first"""
+    """The OSD whose data the disk holds, or the first of several"""
     cluster: str | None
-    """fsid of the cluster that this OSD belongs to"""
+    """The fsid of that OSD's cluster"""
     kept_empty: bool
-    """No service takes it, though it is available: its OSD was removed without replacement"""
+    """No service may create an OSD on the disk. Removing an OSD with `zap` sets this"""
     identity: str
-    """Identifies the disk when its path changes; without a serial number, only until a reboot"""
+    """An id that survives a change of path. Without a serial number, it lasts until a reboot"""
     names: list[str]
     """Its other paths, such as those below /dev/disk/by-id/"""
     holds: list[DiskContent]
@@ -76,31 +77,33 @@ class DiskUpdate(Input):
 
 class SameDisk(Input):
     identity: Annotated[Id, BLANK] | Unset = UNSET
-    """The disk's, as you have seen it: refused if its name means another disk now"""
+    """Refuse the command unless the disk still has this identity"""
 
 
 class MakeOsd(SameDisk):
     device_class: Annotated[str, matching(r"[A-Za-z0-9_.-]{1,64}")] | Unset = UNSET
-    """Instead of the one that Ceph sees"""
+    """The device class of the OSD, instead of the one that Ceph detects"""
     encrypted: bool = False
+    """Encrypt the OSD"""
 
 
 class Zap(SameDisk):
     uuid: Uuid | Unset = UNSET
-    """Wipe this OSD alone. Needed for one of a cluster that the host does not know"""
+    """Wipe only the OSD with this UUID. It is required if the host does not know the OSD's
+    cluster"""
 
 
 class Light(Input):
     light: Annotated[str, one_of(*LIGHTS)]
-    """Which light"""
+    """The light to switch"""
     on: bool
-    """On or off"""
+    """Whether to switch the light on"""
 
 
 RESOURCE = Resource(
     name="disk",
     scope=Scope.ORCHESTRATOR,
-    help="Disks of the hosts that Calamari manages, also of those that are in no cluster yet. "
+    help="Disks of the hosts that Calamari manages, including hosts that are in no cluster yet. "
     "`make_osd` creates an OSD on an empty one; `zap` wipes OSDs that their cluster no "
     "longer has, and nothing else; `light` switches the light at its slot.",
     row=DiskRow,

@@ -19,29 +19,29 @@ class HostRow(msgspec.Struct):
     name: str
     """Its host name"""
     fqdn: str
-    """Its `server`"""
+    """The id of its `server`"""
     addr: str
-    """Where its daemons listen, unless a placement says something else"""
+    """The address on which its daemons listen, unless a placement names another"""
     labels: list[str]
-    """Labels for placements. With `_no_schedule` it gets no new daemons"""
+    """The labels that placements refer to. A host with `_no_schedule` gets no new daemons"""
     location: dict[str, str]
-    """Its CRUSH location, such as `{"rack": "r1"}`"""
+    """The host's CRUSH location, such as `{"rack": "r1"}`"""
     clusters: list[str]
-    """fsids of the clusters that may have daemons here"""
+    """The fsids of the clusters that may have daemons on the host"""
     status: Annotated[
         str, one_of("ok", "offline", "unmanaged", "maintenance", "draining", "leaving")
     ]
-    """unmanaged: its own configuration does not let Calamari run daemons there"""
+    """A host is `unmanaged` if its own configuration does not let Calamari run daemons there"""
     why: str
     """What is wrong and how to fix it; empty if nothing is"""
     waiting_since: Time | None
-    """Since when a step on it waits; null: none does"""
+    """When a step on the host began to wait; null if no step is waiting"""
     daemons: list[str]
-    """Of all clusters, such as `osd.3`"""
+    """The host's daemons of all clusters, such as `osd.3`"""
     ceph_version: str | None
-    """Of the installed packages"""
+    """The version of the installed Ceph packages"""
     runs_units_by: str | None
-    """systemd, or Calamari's own supervisor"""
+    """What runs the daemons: systemd, or Calamari's own supervisor"""
     facts: dict[str, Any]
     """CPUs, memory, kernel and other facts"""
     added_at: Time | None
@@ -56,9 +56,9 @@ class HostUpdate(Input):
 
 class HostCreate(HostUpdate, kw_only=True):
     name: Annotated[str, matching(HOST)]
-    """Host name, FQDN or minion id"""
+    """The host name, FQDN or minion id of the host"""
     cluster: Annotated[str, matching(FSID)] | Unset = UNSET
-    """fsid of the cluster that gets it; may be left out where Calamari runs only one"""
+    """The fsid of the cluster to add the host to. It is optional if there is only one cluster"""
 
 
 RESOURCE = Resource(
@@ -66,7 +66,7 @@ RESOURCE = Resource(
     scope=Scope.ORCHESTRATOR,
     help="Managed hosts, on which Calamari deploys daemons. `drain` removes a host's OSDs; its "
     "other daemons move. `enter_maintenance` stops its daemons until `exit_maintenance`. A "
-    "drained host can be deleted; `give_up` removes one that is lost for good, with its "
+    "drained host can be deleted; `give_up` removes a permanently lost host and its "
     "daemons.",
     row=HostRow,
     is_global=True,
@@ -110,7 +110,7 @@ RESOURCE = Resource(
             "End the host's maintenance", UPDATE, NEVER, replies={200: HostRow}
         ),
         "give_up": Operation(
-            "Remove a host that is lost for good, with its daemons",
+            "Remove a permanently lost host and its daemons",
             DELETE,
             NEVER,
             replies={200: HostRow},

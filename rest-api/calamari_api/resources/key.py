@@ -29,14 +29,15 @@ class KeyRow(msgspec.Struct):
     """Minion id"""
     status: Annotated[str, one_of("pre", "accepted", "rejected", "denied")]
     fingerprint: str | None
-    """Compare it with the one on the host"""
+    """The fingerprint, to be compared with the one on the host"""
     agent: KeyAgentRow
 
 
 class KeyUpdate(Input):
     status: Annotated[str, one_of("accepted", "rejected")]
+    """The new status of the pending key"""
     fingerprint: Annotated[str, at_most(200)] | None = None
-    """Refuse unless the minion key has this fingerprint"""
+    """Refuse the change unless the minion key has this fingerprint"""
 
 
 RESOURCE = Resource(

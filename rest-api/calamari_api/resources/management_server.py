@@ -17,13 +17,13 @@ class ManagementServerRow(msgspec.Struct):
     id: str
     """Name of the server"""
     state: Annotated[str, one_of("active", "standby", "no_contact")]
-    """`no_contact`: it has not written to the database for ten seconds"""
+    """The state is `no_contact` if the server has not written to the database for ten seconds"""
     address: str | None
     version: str
     active_since: Time | None
     last_contact: Time | None
     problem: str | None
-    """What keeps it from managing hosts"""
+    """Why the server cannot manage hosts"""
 
     @property
     def can_take_over(self) -> bool:

@@ -31,12 +31,12 @@ class WaitRow(msgspec.Struct):
     """A difference from the desired state, and what it is waiting for."""
 
     about: str
-    """A service, host or daemon; empty: everything"""
+    """The service, host or daemon that waits; empty if the whole cluster waits"""
     why: str
     since: Time
     """When `about` began to wait"""
     progressed_at: Time
-    """When a step of `about` last succeeded, or PGs that it waits for recovered; else `since`"""
+    """When one of its steps last succeeded or its PGs last recovered, or else `since`"""
     queued: bool
     """It only waits for its turn on a host"""
 
@@ -55,26 +55,26 @@ class UpgradeRow(msgspec.Struct):
 
     version: str
     done: int
-    """Daemons that have been restarted"""
+    """The number of daemons that have been restarted"""
     left: list[str]
     """Daemons still to upgrade, in order"""
     paused: bool
     why: str
     """Why it is paused, or what it waits for"""
     waiting_since: Time | None = None
-    """When that wait began; null: nothing is waited for"""
+    """When that wait began; null if the upgrade is not waiting"""
 
 
 class OrchestratorRow(msgspec.Struct):
     """A cluster whose daemons Calamari runs."""
 
     id: str
-    """fsid"""
+    """The fsid of the cluster"""
     name: str
     paused: bool
-    """No new step starts; running steps finish"""
+    """Whether the orchestrator is paused: running steps finish, and no new step starts"""
     max_parallel_osds: int
-    """The most OSDs of one failure domain that upgrades and rolling restarts restart together"""
+    """The maximum number of OSDs of one failure domain that are restarted together"""
     hosts: int
     hosts_offline: int
     waiting: list[WaitRow]
@@ -88,15 +88,15 @@ class CephVersionRow(msgspec.Struct):
 
     version: str
     newer: bool
-    """A daemon runs an older one"""
+    """At least one daemon runs an older version"""
     offered: bool | None
-    """By all hosts; null: none lacks it, but some are not known"""
+    """Whether all hosts can install it; null if that depends on hosts that did not answer"""
     missing_on: list[str]
-    """Hosts whose sources lack it"""
+    """The hosts whose package sources do not have it"""
     allowed: bool
     """The cluster may be upgraded to it"""
     why: str
-    """Why not, and how to fix that"""
+    """Why the upgrade is not allowed, and how to fix that"""
 
 
 class HostSourcesRow(msgspec.Struct):
@@ -104,12 +104,12 @@ class HostSourcesRow(msgspec.Struct):
 
     host: str
     versions: list[str] | None
-    """null: not known"""
+    """The versions that the host can install; null if they are not known"""
     why: str
     """Why they are not known"""
     checked_at: Time | None
     age: int | None
-    """Seconds since then"""
+    """The seconds since `checked_at`"""
 
 
 class CephVersionsRow(msgspec.Struct):
@@ -117,7 +117,7 @@ class CephVersionsRow(msgspec.Struct):
 
     running: list[str]
     available: list[str]
-    """Those that are newer, offered by all hosts, and allowed"""
+    """The versions that are newer, offered by all hosts, and allowed"""
     versions: list[CephVersionRow]
     hosts: list[HostSourcesRow]
 
@@ -129,13 +129,13 @@ class OrchestratorUpdate(Input):
 
 class StartUpgrade(Input):
     version: Annotated[str, at_most(16)]
-    """Target Ceph version, such as 18.2.7"""
+    """The Ceph version to upgrade to, such as 18.2.7"""
     types: Annotated[list[Name], at_most(1000)] = []
-    """Only daemons of these types"""
+    """Upgrade only daemons of these types"""
     hosts: Annotated[list[Name], at_most(1000)] = []
-    """Only on these hosts, or in these failure domains"""
+    """Upgrade only daemons on these hosts or in these failure domains"""
     services: Annotated[list[Name], at_most(1000)] = []
-    """Only daemons of these services"""
+    """Upgrade only daemons of these services"""
     limit: Annotated[int, between(1, 10**6)] | None = None
     """Upgrade at most this many daemons"""
 
@@ -147,7 +147,7 @@ class InstallModule(Input):
 
 class ClusterGiveUp(Input):
     force: bool = False
-    """Even if a monitor is running"""
+    """Drop the desired state even if a monitor is running"""
 
 
 class LoginTicket(Input):
@@ -210,7 +210,7 @@ RESOURCE = _WithRedeem(
             replies={200: OrchestratorRow},
         ),
         "remove_module": Operation(
-            "Stop being the backend of `ceph orch`", UPDATE, NEVER, replies={200: OrchestratorRow}
+            "Uninstall the mgr module of `ceph orch`", UPDATE, NEVER, replies={200: OrchestratorRow}
         ),
         "give_up": Operation(
             "Drop the desired state of a cluster that is gone",

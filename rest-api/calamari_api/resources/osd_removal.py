@@ -29,35 +29,36 @@ class OsdRemovalRow(msgspec.Struct):
     osd: int
     host: str
     disk: str
-    """The disk that it is or was on, by its name now; empty: not known"""
+    """The current path of the disk that the OSD is or was on; empty if it is not known"""
     replace: bool
-    """It keeps its id and CRUSH position, and is recreated on a new disk"""
+    """Keep the OSD's id and CRUSH position, and recreate it on a new disk"""
     zap: bool
-    """The disk is wiped"""
+    """Wipe the disk after the OSD is removed"""
     force: bool
-    """The removal does not wait until the OSD is safe to destroy"""
+    """Remove the OSD without waiting until it is safe to destroy"""
     phase: Annotated[str, one_of(*map(str, Phase))]
     status: str
     """What the removal is waiting for"""
     waiting_since: Time | None
-    """When that wait began; null: nothing is waited for"""
+    """When that wait began; null if the removal is not waiting"""
     pgs: int | None
     """Placement groups that are still on it, while it is draining"""
     new_disk: str
-    """The disk that was chosen for it; empty: the one that is new in its host"""
+    """The disk chosen for the replacement. If none is chosen, the host's new disk is used"""
     new_disks: list[str]
-    """Empty disks added since the removal began; without any, the spare that it takes"""
+    """The empty disks added since the removal began, or else the spare disk that will be used"""
     started_at: Time | None
     user: str
-    """Who asked for it"""
+    """The user who asked for the removal"""
     encrypted: bool
     """Its replacement is encrypted"""
 
 
 class OsdRemovalCreate(Input):
     osd: Int32
+    """The id of the OSD to remove"""
     others: Annotated[list[Int32], at_most(10000)] = []
-    """More OSDs to remove in the same way: all of them, or none"""
+    """More OSDs to remove in the same way. If one is refused, none is removed"""
     replace: bool = False
     zap: bool = False
     force: bool = False
@@ -65,9 +66,10 @@ class OsdRemovalCreate(Input):
 
 class OsdRemovalUpdate(Input):
     new_disk: Annotated[str, matching(r"/dev/[!-~]{1,250}")] | Unset = UNSET
+    """The path of the disk on which to recreate the OSD"""
     force: bool | Unset = UNSET
     zap: bool | Unset = UNSET
-    """Only false is allowed: stop trying to zap a disk that cannot be wiped"""
+    """Set this to false to stop trying to wipe the disk. It cannot be set to true"""
 
     def check(self) -> None:
         if self.zap:

@@ -46,7 +46,7 @@ class RequestListedRow(msgspec.Struct):
     """The minion that executes it"""
     attempt: int
     progress: Progress | None
-    """Set while it waits for something countable"""
+    """The progress while the request waits for something that can be counted"""
     object_type: str | None
     """The resource that it changes, such as `pool`"""
     object_id: str | None
@@ -81,7 +81,7 @@ class OutputRow(msgspec.Struct):
 
     id: Uuid
     offset: int
-    """Where `text` starts: after the requested offset if the beginning was discarded"""
+    """The offset of `text`. It is after the requested offset if the beginning was discarded"""
     text: str
     next: int
     """The offset of the next part"""
@@ -90,13 +90,14 @@ class OutputRow(msgspec.Struct):
     finished: bool
     """No more output will follow"""
     exit_status: int | None
-    """Negative: killed by that signal. null: still running, or unknown"""
+    """The exit status, or the negated signal that killed the program; null if it is not known
+    yet"""
     incomplete: bool
     """The host is not responding; this is from the last 64 KiB, which Calamari stored"""
     secret_scope: str | None = None
     """The command can print a secret, so a role needs `update` in `command` and in this scope"""
     withheld: bool = False
-    """`text` is empty because the caller's role lacks that"""
+    """`text` is empty because the caller's role lacks those permissions"""
 
 
 RESOURCE = Resource(

@@ -51,14 +51,14 @@ class Doctor(msgspec.Struct):
     """The checks, in dependency order"""
     checked_at: Time | None
     took: float
-    """Seconds"""
+    """The duration of the diagnosis in seconds"""
 
 
 class AgentRow(msgspec.Struct, gc=False):
     """The state of the agent on a server."""
 
     state: Annotated[str, one_of("ok", "error", "late", "unmanaged", "unknown")]
-    """unknown: it has not reported since Calamari started"""
+    """The state is `unknown` if the agent has not reported since Calamari started"""
     minion_id: str | None
     version: str | None
     period: float | None
@@ -72,7 +72,7 @@ class ServiceRow(msgspec.Struct, gc=False):
     """A daemon on a server."""
 
     fsid: str
-    """Cluster that it belongs to"""
+    """The cluster that the daemon belongs to"""
     type: str
     """osd, mon, mds, mgr, ..."""
     id: str
@@ -100,13 +100,13 @@ class ServerRow(HostRow, kw_only=True):
     """A host that runs Ceph's daemons."""
 
     frontend_addr: Annotated[str | None, SOMETIMES]
-    """Below a cluster only"""
+    """The address in the public network. These four fields appear only below `cluster/<fsid>`"""
     backend_addr: Annotated[str | None, SOMETIMES]
-    """Below a cluster only"""
+    """The address in the cluster network"""
     frontend_iface: Annotated[str | None, SOMETIMES]
-    """Below a cluster only"""
+    """The interface in the public network"""
     backend_iface: Annotated[str | None, SOMETIMES]
-    """Below a cluster only"""
+    """The interface in the cluster network"""
 
 
 class PluginResultRow(msgspec.Struct):
@@ -117,7 +117,7 @@ class PluginResultRow(msgspec.Struct):
     value: Any
     """What `status_check` returned on the host"""
     result: Any
-    """What the plugin's processor made of it"""
+    """What the plugin's processor returned for that value"""
     when: Time | None
     """When the host answered"""
     error: str | None
@@ -126,9 +126,9 @@ class PluginResultRow(msgspec.Struct):
 
 class DebugJob(Input):
     cmd: Annotated[str, at_most(100)]
-    """A function of the agent that starts with ceph.selftest"""
+    """The agent's function to run. Its name must start with `ceph.selftest`"""
     args: Annotated[list[Any], at_most(20)] = []
-    """Its arguments"""
+    """The arguments of the function"""
 
 
 RESOURCE = Resource(

@@ -24,29 +24,29 @@ class DaemonServiceRow(msgspec.Struct):
     unmanaged: bool
     """Its daemons are not deployed or removed automatically"""
     running: int
-    """Daemons on a host that does not report do not count"""
+    """The number of running daemons, not counting those on hosts that do not report"""
     size: int | None
-    """The desired number of daemons; null: one for each matching disk"""
+    """The desired number of daemons; null if there is one for each matching disk"""
     daemons: list[str]
     status: Annotated[str, one_of("ok", "changing", "waiting", "leaving")]
     why: str
-    """What is waited for, or has failed"""
+    """What the service is waiting for, or what has failed"""
     waiting_since: Time | None
-    """When that wait began; null: nothing is waited for"""
+    """When that wait began; null if the service is not waiting"""
     spec: dict[str, Any]
-    """As in `ceph orch`. Secrets are redacted; submitting `(hidden)` keeps the stored value"""
+    """The service spec. Secrets are redacted; submitting `(hidden)` keeps the stored value"""
     text: str
-    """The same in YAML"""
+    """The service spec in YAML"""
     created_at: Time | None
-    """null: no spec is stored; the row stands for daemons that Calamari has not deployed"""
+    """When the spec was first stored; null for daemons that Calamari has not deployed"""
     changed_at: Time | None
     changed_by: str
 
 
 class ServiceSpecInput(Input):
     spec: Document
-    """The specification as `ceph orch` takes it, such as `{"service_type": "mds", "service_id":
-    "cephfs", "placement": {"count": 2}}`, or a text in YAML"""
+    """The service spec in the format of `ceph orch`, as an object or in YAML, such as
+    `{"service_type": "mds", "service_id": "cephfs", "placement": {"count": 2}}`"""
 
 
 RESOURCE = Resource(

@@ -13,7 +13,7 @@ from calamari_api.scopes import Scope
 
 
 class AppliedSpecRow(msgspec.Struct):
-    """What has become of one spec."""
+    """The outcome of applying one spec."""
 
     kind: Annotated[str, one_of("host", "service")]
     name: str

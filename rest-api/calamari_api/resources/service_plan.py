@@ -17,7 +17,7 @@ class PlacedRow(msgspec.Struct):
 
     host: str
     daemon: str
-    """Its name, as far as it has one yet"""
+    """The name of the daemon, or of its service if the daemon does not exist yet"""
 
 
 class TakenRow(msgspec.Struct):
@@ -44,10 +44,9 @@ class ServicePlanRow(msgspec.Struct):
 
 class ServicePlanInput(Input):
     specs: Annotated[list[Document], at_most(100)] = []
-    """Specifications as `service` takes them; without any it is about the services that there
-    are"""
+    """The service specs to preview. Without any, the stored services are previewed"""
     text: Annotated[str, BLANK, EXACT] | Unset = UNSET
-    """In place of `specs`: a file as `service_file` takes it"""
+    """A file of host and service specs in YAML or JSON, to preview instead of `specs`"""
     without: Annotated[list[Annotated[str, matching(HOST)]], at_most(1000)] = []
     """Hosts to treat as drained"""
 

@@ -31,7 +31,7 @@ NEVER_TAKEN = [
     ({"encrypted": True, "tpm2": True}, "tpm2", "not supported"),
     ({"data_devices": {"actuators": 2}}, "data_devices.actuators", "by `model`"),
     ({"data_allocate_fraction": 0.8}, "data_allocate_fraction", "unused"),
-    ({"db_devices": CLASSED}, "db_devices.paths", "`data_devices` alone"),
+    ({"db_devices": CLASSED}, "db_devices.paths", "only for the paths of `data_devices`"),
     ({"data_devices": {"paths": [{"pth": "/dev/sdb"}]}}, "data_devices.paths.pth", "`path`"),
 ]
 EXPORT = """\

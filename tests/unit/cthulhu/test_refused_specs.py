@@ -29,7 +29,7 @@ def test_services(there):
         ({"service_type": "snmp-gateway"}, "`snmp_version` is missing"),
         (SNMP, "needs more credentials"),
         ({**PUBLIC, "engine_id": "abc"}, "is not a valid engine id"),
-        (PUBLIC, "where notifications go"),
+        (PUBLIC, "missing or invalid"),
         ({"service_type": "alertmanager", "port": 9094}, "talk to each other"),
         ({"service_type": "mgr", "preview_only": True}, "`preview_only` cannot be applied"),
         (
@@ -37,9 +37,9 @@ def test_services(there):
             "has the string fields",
         ),
         ({"service_type": "mgr", "hostname": "n1"}, "is not a field"),
-        (osds(":"), "neither end"),
+        (osds(":"), "no lower or upper limit"),
         (osds("10:40G"), "has no unit"),
-        (osds("40G:10G"), "begins above its end"),
+        (osds("40G:10G"), "are reversed"),
     ):
         with pytest.raises(CalamariError, match=words):
             there.service.write("POST", "service", FSID, spec=spec)
@@ -66,7 +66,7 @@ def test_hosts(there):
 def test_cluster_specs(there):
     there.service.write("PUT", "cluster_spec/lab", document=json.dumps(LAB))
     for name, document, words in (
-        ("other", LAB, "declared as lab already"),
+        ("other", LAB, "already declared as lab"),
         ("lab", {"fsid": FSID, "external": True}, "Release lab first"),
         ("lab", {**LAB, "external": True}, "only monitored"),
         ("lab", {**LAB, "hosts": ["n1", "n9"]}, "No host called n9"),

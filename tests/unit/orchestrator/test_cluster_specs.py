@@ -46,7 +46,7 @@ def test_it_means_the_same_however_it_was_saved(saved: str | bytes) -> None:
         ({"hosts": []}, "hosts", "needs hosts"),
         ({"ceph_version": "reef"}, "ceph_version", "like 18.2.7"),
         ({"networks": {"public": "192.0.2.0/24"}}, "networks.public", "It has 10.88.0.1"),
-        ({"osds": [{}]}, "osds[0].data_devices", "which disks"),
+        ({"osds": [{}]}, "osds[0].data_devices", "Select the disks"),
         ({"services": [{"service_type": "mon"}]}, "services[0].service_type", "Use `mon`"),
         ({"config": {"osds": {}}}, "config.osds", "no such section"),
         ({"mirroring": [{"pool": "a", "peer": "b"}]}, "mirroring", "adopt it first"),

@@ -101,7 +101,7 @@ def test_the_limit_counts_what_is_there_already() -> None:
     two = group(data_devices=DeviceSelection(rotational=True, limit=2))
     choice = choose(two, [*HDDS[:3], used("/dev/sdf", 4)], osds=[4])
     assert [osd.data for osd in choice.osds] == ["/dev/sdb"]
-    assert choice.notes[0] == "/dev/sdc: there are 2 already, the limit"
+    assert choice.notes[0] == "/dev/sdc: the limit of 2 disks is reached"
     assert choice.notes[-1] == "/dev/sdf: osd.4 is on it"
 
 

@@ -80,7 +80,7 @@ def test_spaces_and_case_do_not_matter() -> None:
         ("host1:10.0.0.999", "hosts", "neither an address nor a network"),
         ("count-per-host:2", "count_per_host", "needs a choice of hosts"),
         ("3 count-per-host:2 label:a", "count_per_host", "exclude each other"),
-        ("count-per-host:2 host1=a", "count_per_host", "neither a network nor"),
+        ("count-per-host:2 host1=a", "count_per_host", "cannot have a network"),
     ],
 )
 def test_what_cannot_be_meant_is_refused_with_its_field(text: str, field: str, words: str) -> None:

@@ -83,7 +83,7 @@ def test_nothing_is_no_specification() -> None:
     [
         ("service_type: mon\nplacement:\n\tcount: 3\n", "Line 3: a tab. YAML is indented"),
         ("service_type: mon\nplacement: count: 3\n", "Line 2: mapping values"),
-        ("service_type: mon\nservice_type: mgr\n", "Line 2: `service_type` is there twice"),
+        ("service_type: mon\nservice_type: mgr\n", "Line 2: `service_type` is given twice"),
         ("a: &a [1]\nb: *c\n", "Line 2: found undefined alias"),
         ("a: " + "[" * 60, "nested too deeply"),
         ("[" * 200_000, "nested too deeply"),

@@ -91,7 +91,7 @@ def forget(engine: Engine, fsid: str) -> None:
 
 
 def give_up(engine: Engine, fsid: str, force: bool) -> None:
-    """Drop a cluster that is gone; with `force` also one that reports. Raises Conflict."""
+    """Drop a cluster that is gone. With `force`, drop it even if it reports. Raises Conflict."""
     snapshot = engine.snapshot(fsid)
     # A cluster that was forgotten a moment ago is not current, but its hosts know better
     runs = any(host.online and it.state == "running" for host, it in snapshot.daemons("mon"))
@@ -105,7 +105,7 @@ def give_up(engine: Engine, fsid: str, force: bool) -> None:
 
 
 def drop(engine: Engine, fsid: str) -> None:
-    """Its desired state and what was observed. Nothing is changed on its hosts."""
+    """Drop its desired and observed state. Nothing is changed on its hosts."""
     engine.forget_cluster(fsid)
     for request in engine.requests.under_way(fsid):
         engine.requests.cancel(request.id)

@@ -39,7 +39,7 @@ def act_on_all(
     caller: Caller,
     force: bool = False,
 ) -> list[str]:
-    """As `act`, for all or none of them."""
+    """Like `act`, but if one daemon is refused, nothing is submitted."""
     snapshot, plans = engine.full_snapshot(fsid), []
     for name in dict.fromkeys(names):
         host, daemon = _controllable(engine, snapshot, name, action)
@@ -85,7 +85,7 @@ def _require_ours(daemon: DaemonReport, action: str) -> None:
 def check_service_action(service: str, action: str) -> None:
     """Raises Invalid."""
     if action == "stop" and service.partition(".")[0] in ESSENTIAL:
-        raise Invalid(f"Stopping {service} would stop the cluster. Stop single daemons")
+        raise Invalid(f"Stopping {service} would stop the cluster. Stop its daemons individually")
 
 
 def members(engine: Engine, fsid: str, service: str) -> Sequence[tuple[HostState, DaemonReport]]:
@@ -96,7 +96,7 @@ def members(engine: Engine, fsid: str, service: str) -> Sequence[tuple[HostState
 
 
 def roll(engine: Engine, fsid: str, service: str, verb: str) -> list[DaemonAction]:
-    """A rolling restart, as `steps.interruptions` paces it. Raises Invalid, Conflict."""
+    """Queue a rolling restart (`steps.interruptions`). Raises Invalid, Conflict."""
     # Stopped ones first: the others may have to wait for them
     found = sorted(members(engine, fsid, service), key=lambda it: it[1].state == "running")
     for _, daemon in found:
@@ -124,7 +124,7 @@ def deploy(engine: Engine, fsid: str, given: ServiceSpec, caller: Caller) -> lis
     there = {host.name for host, _ in snapshot.daemons(name)}
     hosts = [place.host.name for place in places.chosen if place.host.name not in there]
     if not hosts:
-        raise Invalid(places.why or f"Each of these hosts has a daemon of {name}")
+        raise Invalid(places.why or f"Each of these hosts already has a daemon of {name}")
     if known is None:
         services.store(
             engine, fsid, services.checked({**spec.to_json(), "unmanaged": True}), caller

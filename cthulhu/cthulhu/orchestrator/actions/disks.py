@@ -60,7 +60,7 @@ def wipe(
     require_online(host)
     parts = [part for part in disk.osd_parts if uuid in (None, part.uuid)]
     if uuid is not None and not parts:
-        raise Invalid(f"{disk.path} on {host.name} holds nothing of the OSD {uuid}", field="uuid")
+        raise Invalid(f"{disk.path} on {host.name} holds no part of the OSD {uuid}", field="uuid")
     # The host asks the monitors too, but only those of clusters that it has a keyring for
     maps = OsdMaps(engine)
     for part in parts:

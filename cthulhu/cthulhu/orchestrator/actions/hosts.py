@@ -71,7 +71,7 @@ def candidate(engine: Engine, name: str, caller: Caller) -> DesiredHost:
     known = engine.hosts.peek(server.hostname)
     if known is not None and known.minion_id != server.minion_id:
         raise Conflict(
-            f"{known.fqdn} is called {known.name} already: rename one of them", field="name"
+            f"{known.fqdn} is already called {known.name}: rename one of them", field="name"
         )
     return known or DesiredHost(server.hostname, server.fqdn, server.minion_id, now(), caller.user)
 
@@ -156,7 +156,7 @@ def _server(engine: Engine, name: str) -> ServerState:
                     f" fingerprint, then run `calamari-ctl key accept {minion_id}`",
                     field="name",
                 )
-            raise Conflict(f"{minion_id} is admitted, and has not reported yet", field="name")
+            raise Conflict(f"{minion_id} is admitted, but has not reported yet", field="name")
     raise Invalid(
         f"No host called {name} reports: run the bootstrap script there first"
         " (curl -fsS <this server>/bootstrap | sudo python3 - --manage)",

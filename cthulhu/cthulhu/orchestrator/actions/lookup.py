@@ -21,7 +21,7 @@ _ON_HOSTS = {
     "give_up": "host rm {} --offline --force",
     "ok_to_stop": "host ok-to-stop {}",
 }
-"""What does the same with cephadm."""
+"""The equivalent commands of cephadm."""
 
 
 class NotManaged(Conflict):

@@ -65,11 +65,11 @@ def _removal(
     if snapshot.osd_map is None or osd is None:
         raise NotFound(f"There is no osd.{given}")
     if any(removal.osd_id == osd_id for removal in snapshot.removals):
-        raise Conflict(f"osd.{osd_id} is being removed already", field="osd")
+        raise Conflict(f"osd.{osd_id} is already being removed", field="osd")
     host = host_of(snapshot, osd_id)
     if host is None:
         raise Conflict(
-            f"osd.{osd_id} is on no host that Calamari manages: add its host first", field="osd"
+            f"osd.{osd_id} is not on a host that Calamari manages: add its host first", field="osd"
         )
     report = host.report
     disk = (report.holder(osd.uuid, "block") or report.holder(osd.uuid, "data")) if report else None
@@ -142,7 +142,7 @@ def stop_removal(engine: Engine, removal: OsdRemoval, caller: Caller) -> str | N
 def choose_disk(engine: Engine, removal: OsdRemoval, path: str) -> OsdRemoval:
     """Raises Invalid, Conflict."""
     if not removal.replace:
-        raise Conflict(f"osd.{removal.osd_id} is not to be replaced")
+        raise Conflict(f"osd.{removal.osd_id} is being removed without replacement")
     snapshot = engine.snapshot(removal.fsid)
     disk = disk_of(_reporting(snapshot, removal.host), path)
     if not has_room(snapshot, removal, disk):
@@ -164,7 +164,7 @@ def create_osd(
         raise _cannot_be_used(disk)
     if missing := install(snapshot, host, "osd"):
         raise Conflict(
-            f"{missing.plan.headline} comes first: apply an OSD service, or install the packages"
+            f"The step '{missing.plan.headline}' must run first: apply an OSD service, or install the packages"
         )
     step = create(snapshot, host, service, new)
     return engine.requests.submit(fsid, step.plan, caller)

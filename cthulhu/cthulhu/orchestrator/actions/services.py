@@ -137,7 +137,7 @@ def check_hosts(
 def _read(text: str) -> ServiceSpec:
     specs = read_specs(text)
     if len(specs) != 1 or not isinstance(specs[0], ServiceSpec):
-        raise Invalid("This has to be the specification of one service", field="spec")
+        raise Invalid("The text must contain exactly one service spec", field="spec")
     return specs[0]
 
 
@@ -187,7 +187,7 @@ def remove(engine: Engine, fsid: str, name: str, caller: Caller) -> AppliedSpec:
     """Remove its daemons, then the spec. OSDs stay. Raises NotFound, Conflict."""
     applied = engine.desired.service(fsid, name)
     if name in ALWAYS:
-        raise Conflict(f"A cluster cannot be without {name}: change its placement instead")
+        raise Conflict(f"A cluster needs the service {name}: change its placement instead")
     service = applied.service
     service.deleting, service.changed_at, service.changed_by = True, now(), caller.user
     return engine.desired.save_service(service)
@@ -196,7 +196,7 @@ def remove(engine: Engine, fsid: str, name: str, caller: Caller) -> AppliedSpec:
 def set_unmanaged(
     engine: Engine, fsid: str, kind: str, name: str | None, value: bool, caller: Caller
 ) -> list[str]:
-    """Of one service, or of all of a type; returns their names. Raises NotFound."""
+    """Change one service, or all of a type, and return their names. Raises NotFound."""
     found = [
         it
         for it in engine.services(fsid)

@@ -45,7 +45,7 @@ class _Member:
 
 
 def read_file(engine: Engine, text: str, caller: Caller) -> tuple[list[AnySpec], Explicit]:
-    """Raises Invalid, also for a host that is not a limited caller's own."""
+    """Raises Invalid, including for a host that a limited caller does not own."""
     read = read_with_fields(text, services.check_types)
     explicit = {spec.hostname: fields for spec, fields in read if isinstance(spec, HostSpec)}
     for name in explicit:
@@ -57,8 +57,8 @@ def read_file(engine: Engine, text: str, caller: Caller) -> tuple[list[AnySpec],
 def _validated(
     engine: Engine, fsid: str, specs: Sequence[AnySpec], caller: Caller, explicit: Explicit
 ) -> tuple[list[_Member], list[ServiceSpec], ClusterSnapshot]:
-    """Also returns the snapshot with the hosts' changes; stores nothing. Of what is given twice,
-    the later counts. Raises Invalid, Conflict, NoReply."""
+    """Also returns the snapshot with the hosts' changes; stores nothing. If a spec is given
+    twice, the later one counts. Raises Invalid, Conflict, NoReply."""
     given = [spec.to_json() for spec in specs if isinstance(spec, ServiceSpec)]
     services.check_types(given)
     checked = {spec.service_name(): spec for spec in map(services.checked, given)}
@@ -157,7 +157,7 @@ def apply(
 def _enter_maintenance(
     engine: Engine, fsid: str, host: DesiredHost, caller: Caller, undo: ExitStack
 ) -> None:
-    """The only change that can still be refused, for the sake of the hosts before it as well."""
+    """This is the only change that can still be refused, so `undo` restores the earlier hosts."""
     former = deepcopy(host)
     undo.callback(engine.hosts.save if engine.hosts.peek(host.name) else engine.hosts.drop, former)
     _join(host, fsid)

@@ -39,7 +39,7 @@ def check_version(
         with_unmanaged(snapshot, engine.hosts.servers).hosts.keys() - snapshot.hosts.keys()
     ):
         raise Conflict(
-            f"{', '.join(others[:5])} would be left behind: let Calamari manage all hosts first"
+            f"{', '.join(others[:5])} would not be upgraded: let Calamari manage all hosts first"
         )
     if reasons := prerequisites.unmet(snapshot, version):
         raise Conflict(". ".join(reasons), field=field)

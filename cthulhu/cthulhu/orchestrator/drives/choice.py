@@ -28,7 +28,7 @@ class NewOsd(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     db_size: int | None = None
     wal_size: int | None = None
     id: int | None = None
-    """Of a destroyed OSD, which it takes over"""
+    """The id of a destroyed OSD that the new one takes over"""
     encrypted: bool = False
     device_class: str | None = None
     method: Literal["raw", "lvm"] | None = None
@@ -42,7 +42,7 @@ class NewOsd(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
 class Choice(NamedTuple):
     osds: tuple[NewOsd, ...]
     notes: tuple[str, ...]
-    """Of each disk that nothing new comes on: `<path>: <why>`"""
+    """Why each other disk gets no new OSD: `<path>: <why>`"""
 
 
 def choose(
@@ -52,7 +52,7 @@ def choose(
     osds: Collection[int] = (),
     claims: Iterable[int] = (),
 ) -> Choice:
-    """What becomes of the disks of one host.
+    """Choose the new OSDs for the disks of one host.
 
     `osds` are those that the group has on this host already: they count towards its limits, and
     new ones join them on their disks. `claims` are ids of destroyed OSDs, for the first new ones.

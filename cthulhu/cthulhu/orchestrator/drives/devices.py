@@ -56,17 +56,17 @@ class Device(msgspec.Struct):
     """Vendor, model and serial number"""
     lsm_data: dict[str, Any] = {}
     created: datetime | None = None
-    """When this was found out"""
+    """When the disk was last scanned"""
     ceph_device: bool | None = None
     osd: OsdOnDisk | None = None
-    """Known to our agent only, as are those that follow. Of several OSDs, the first."""
+    """The first OSD on the disk. Only our agent reports this field and those that follow."""
     identity: str = ""
-    """What the host checks before it writes to the disk: names change"""
+    """The host checks this before it writes to the disk, because paths can change"""
     names: list[str] = []
     """Its other paths, such as those below /dev/disk/by-id/"""
     holds: list[Content] = []
     free: int | None = None
-    """Bytes that further volumes of OSDs can have; None: all, it is empty"""
+    """The bytes that are left for more OSD volumes; None if the disk is empty"""
     volumes: list[Device] = []
     """Partitions and logical volumes on it. A drive group takes them only by their paths."""
 
@@ -77,7 +77,7 @@ class Device(msgspec.Struct):
         return msgspec.convert(given, cls)
 
     def to_json(self) -> dict[str, Any]:
-        """In Ceph's form, which has no room for what only our agent knows, but for `osd`."""
+        """Ceph's format, which omits the fields that only our agent reports, except `osd`."""
         members = msgspec.structs.asdict(self) | {"human_readable_type": self.human_readable_type}
         members["created"] = to_text(self.created) if self.created else None
         for name in ("osd", "identity", "names", "holds", "free", "volumes"):
@@ -86,7 +86,7 @@ class Device(msgspec.Struct):
 
     @property
     def osd_parts(self) -> list[OsdPart]:
-        """All that it holds of OSDs, of any cluster."""
+        """The parts of OSDs on the disk, of any cluster."""
         if self.holds:
             return [content.osd for content in self.holds if content.osd]
         # The report of an agent that is not yet updated
@@ -98,7 +98,7 @@ class Device(msgspec.Struct):
         ]
 
     def roles_of(self, uuid: str) -> set[str]:
-        """What it holds of one OSD."""
+        """The roles that the disk has in one OSD."""
         return {part.role for part in self.osd_parts if part.uuid == uuid}
 
     @property

@@ -1,4 +1,4 @@
-"""What the choice of disks has to know of a disk, whoever describes it."""
+"""The facts about a disk that drive groups need, whether Ceph or our agent reports them."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ class OsdOfDisk(Protocol):
 
 
 class Disk(Protocol):
-    """A disk in the words of `ceph-volume inventory`."""
+    """A disk with the fields of `ceph-volume inventory`."""
 
     @property
     def path(self) -> str: ...
@@ -80,7 +80,7 @@ def _has_serial_of(disk: Disk, path: str) -> bool:
 
 
 def is_local(disk: Disk) -> bool:
-    """Not in memory or on another machine. Only an agent that is not yet updated reports those."""
+    """False for a RAM or network disk, which only an outdated agent reports."""
     return not re.match(r"/dev/(rbd|nbd|drbd|zram|ram|zd)\d", disk.path)
 
 

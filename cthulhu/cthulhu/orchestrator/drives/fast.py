@@ -12,7 +12,7 @@ from .selecting import Role, Selecting
 EXTENT = 4 * 1024**2
 """LVM divides a disk into these, and keeps one for itself."""
 FULL = "Insufficient space"
-"""So begins ceph-volume's reason against a disk whose volume group has no room left."""
+"""The start of ceph-volume's reason for rejecting a disk whose volume group is full."""
 
 
 class Fast:
@@ -42,7 +42,7 @@ class Fast:
 
     @property
     def left(self) -> float:
-        """OSDs that have room."""
+        """The number of OSDs for which there is still room."""
         return len(self._places) if self._wanted else float("inf")
 
     def take(self) -> str | None:
@@ -59,7 +59,7 @@ def _size(wanted: int | str | None, slots: int, disks: list[Disk]) -> int | None
 
 
 def _free(disk: Disk, slots: int, size: int | None) -> range:
-    """The slots that nothing is in yet."""
+    """The slots that are still empty."""
     if any(reason.startswith(FULL) for reason in disk.rejected_reasons):
         return range(0)
     taken = len(disk.lvs or ())

@@ -1,4 +1,4 @@
-"""Which disks a DeviceSelection means."""
+"""Matches disks against the filters of a DeviceSelection."""
 
 from __future__ import annotations
 
@@ -10,9 +10,9 @@ from .disk import Disk, is_local, kind_of, size_of
 
 
 def refusal(selection: DeviceSelection, logic: str, disk: Disk) -> str | None:
-    """Why the filters keep a disk back, in words; None when they let it through.
+    """Why the filters reject a disk; None if it matches.
 
-    `logic` is AND (all have to) or OR (one is enough).
+    `logic` is AND (all filters must match) or OR (one is enough).
     """
     if not is_local(disk):
         return "it is not a local disk"

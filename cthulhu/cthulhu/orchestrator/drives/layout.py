@@ -1,4 +1,4 @@
-"""How an OSD is laid out on its disks: what its replacement has to have as well."""
+"""The layout of an OSD on its disks, which its replacement keeps."""
 
 from __future__ import annotations
 

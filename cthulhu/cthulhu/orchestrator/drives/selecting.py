@@ -1,4 +1,4 @@
-"""Goes through a host's disks, and remembers why some were passed over."""
+"""Selects among a host's disks, and records why each other one was skipped."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ class Selecting:
         for disk in [each for each in self.disks if each.path not in self._picked]:
             why = self._why_not(selection, disk)
             if why is None and selection.limit and taken + len(picked) >= selection.limit:
-                why = f"there are {selection.limit} already, the limit"
+                why = f"the limit of {selection.limit} disks is reached"
             if why is None:
                 picked.append(disk)
                 self._picked[disk.path] = role
@@ -117,7 +117,7 @@ class Selecting:
         self._refusals.setdefault(disk.path, {})[role] = why
 
     def notes(self, used: Collection[str | None]) -> Iterator[str]:
-        """Why nothing new comes on a disk, for all but those used now."""
+        """Why each disk that is not in `used` gets no new OSD."""
         for disk in self.disks:
             if disk.path not in used:
                 self._refusals.setdefault(disk.path, {"": "no new OSD needs it"})

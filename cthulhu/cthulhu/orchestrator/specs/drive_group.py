@@ -16,7 +16,7 @@ _FILESTORE = "is for FileStore, which Ceph no longer supports"
 FILTERS = ("model", "vendor", "size", "rotational")
 ROLES = ("data_devices", "db_devices", "wal_devices")
 SMALLEST_PART = 64 * 1024**2
-"""Bytes. Of a DB or WAL, less is a mistake; of any size, a number that has lost its unit."""
+"""In bytes. A smaller DB or WAL is a mistake, and any smaller size probably lacks its unit."""
 
 
 class DevicePath(Record, kw_only=True):
@@ -33,7 +33,7 @@ class DeviceSelection(Record, kw_only=True, repr_omit_defaults=True):
 
     paths: list[str | DevicePath] = []
     model: str | None = None
-    """Part of it, or a pattern with `*` and `?`"""
+    """A part of the model's name, or a pattern with `*` and `?`"""
     vendor: str | None = None
     """As `model`"""
     size: str | None = None
@@ -41,7 +41,7 @@ class DeviceSelection(Record, kw_only=True, repr_omit_defaults=True):
     rotational: bool | None = None
     """False: solid-state disks"""
     limit: AtLeastOne | None = None
-    """So many on each host; 0 is no limit, as in Ceph"""
+    """The maximum number of disks on each host; 0 means no limit, as in Ceph"""
     all: bool = False
     """Every disk, only for `data_devices`"""
 
@@ -106,7 +106,7 @@ class DeviceSelection(Record, kw_only=True, repr_omit_defaults=True):
 
 
 class DriveGroupSpec(ServiceSpec, kw_only=True):
-    """OSDs on all disks that fit, on all hosts of the placement; also on those yet to come."""
+    """OSDs on all matching disks of the placement's hosts, including disks that are added later."""
 
     ORDERS: ClassVar = (
         "placement service_id data_devices db_devices wal_devices journal_devices data_directories"
@@ -183,7 +183,7 @@ class DriveGroupSpec(ServiceSpec, kw_only=True):
                 field="placement",
             )
         if self.data_devices is None:
-            raise SpecInvalid("`data_devices` is missing", "Say which disks", field="data_devices")
+            raise SpecInvalid("`data_devices` is missing", "Select the disks", field="data_devices")
         for name in ROLES:
             selection = getattr(self, name)
             with inside(name):
@@ -191,7 +191,7 @@ class DriveGroupSpec(ServiceSpec, kw_only=True):
                     selection.validate()
             if selection is not None and selection.all and name != "data_devices":
                 raise SpecInvalid(
-                    "`all` is for `data_devices` alone", "Give filters", field=f"{name}.all"
+                    "`all` is only for `data_devices`", "Give filters", field=f"{name}.all"
                 )
         for name in ("block_db_size", "block_wal_size"):
             with inside(name):
@@ -200,7 +200,7 @@ class DriveGroupSpec(ServiceSpec, kw_only=True):
         self._check_method()
 
     def validate_new(self) -> None:
-        """What is refused in new input, though a stored spec may have it. Raises SpecInvalid."""
+        """Checks that apply to new input, but not to stored specs. Raises SpecInvalid."""
         if self.placement.count_per_host not in (None, 1):
             raise SpecInvalid(
                 "`count_per_host` does not apply to OSDs",
@@ -214,7 +214,7 @@ class DriveGroupSpec(ServiceSpec, kw_only=True):
                 selection.validate_new()
             if name != "data_devices" and any(selection.classes.values()):
                 raise SpecInvalid(
-                    "`crush_device_class` is for the paths of `data_devices` alone",
+                    "`crush_device_class` is only for the paths of `data_devices`",
                     "Leave it out",
                     field=f"{name}.paths",
                 )
@@ -272,5 +272,5 @@ def _is_zero(value: Any) -> bool:
 
 def _check_class(name: str | None, field: str) -> None:
     if name and not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9_.-]{0,63}", name):
-        cure = "It has letters, digits, underscores, dots and hyphens"
+        cure = "Use letters, digits, underscores, dots and hyphens"
         raise SpecInvalid(f"`{name}` is not a valid device class", cure, field=field)

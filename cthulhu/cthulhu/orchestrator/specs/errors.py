@@ -32,7 +32,7 @@ class SpecInvalid(Invalid):
         self.code = code
 
     def inside(self, outer: str) -> SpecInvalid:
-        """The same error, seen from the specification that holds this one as its field `outer`."""
+        """Prefix the error's field with `outer`."""
         self.field = f"{outer}.{self.field}" if self.field else outer
         return self
 

@@ -30,8 +30,8 @@ _NEEDS_QUOTES = re.compile(r":\s+([*\[%@]|\S*:(\s|[,}]|$))")
 def read_specs(text: str | bytes) -> list[AnySpec]:
     """All specifications of a file: one or several documents, each one or a list of them.
 
-    Also of what `ceph orch ls --export` and `ceph orch host ls` print. Nothing else is in it than
-    what was validated. Raises SpecInvalid, with the line.
+    It also reads the output of `ceph orch ls --export` and `ceph orch host ls`. Each spec is
+    validated. Raises SpecInvalid, with the line.
     """
     return [spec for spec, _ in read_with_fields(text)]
 
@@ -55,7 +55,7 @@ def read_document(text: str | bytes) -> Any:
 
 
 def text_of(text: str | bytes) -> str:
-    """Of a file, however it was saved. Raises SpecInvalid."""
+    """The text of a file in any Unicode encoding. Raises SpecInvalid."""
     if isinstance(text, bytes):
         text = _decoded(text)
     if len(text) > MAX_LENGTH:
@@ -76,7 +76,7 @@ def write_specs(specs: Iterable[AnySpec], *, as_json: bool = False) -> str:
 
 
 def spec_from_json(data: Any) -> AnySpec:
-    """Of a host (`service_type: host`) or a service. Raises SpecInvalid."""
+    """Read the spec of a host (`service_type: host`) or a service. Raises SpecInvalid."""
     members = named(data)
     kind = str(members.get("service_type") or "").lower()
     if kind == HostSpec.service_type or (not kind and "hostname" in members):
@@ -153,7 +153,7 @@ def _check_tree(root: yaml.Node) -> None:
             for key in (key for key, _ in node.value if isinstance(key, yaml.ScalarNode)):
                 if key.value in keys and key.value != "<<":
                     line = key.start_mark.line + 1
-                    raise _unreadable(f"Line {line}: `{key.value}` is there twice", "Keep one")
+                    raise _unreadable(f"Line {line}: `{key.value}` is given twice", "Keep one")
                 keys.add(key.value)
 
 

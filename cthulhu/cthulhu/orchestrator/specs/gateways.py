@@ -90,7 +90,7 @@ class RGWSpec(ServiceSpec, kw_only=True):
         if bool(self.rgw_realm) != bool(self.rgw_zone):
             missing = "rgw_zone" if self.rgw_realm else "rgw_realm"
             raise SpecInvalid(
-                "A realm and a zone belong together", f"Add `{missing}`", field=missing
+                "A realm and a zone must be given together", f"Add `{missing}`", field=missing
             )
 
 

@@ -19,7 +19,7 @@ def check_hostname(name: str) -> None:
     if len(name) > MAX_HOSTNAME or not _HOSTNAME.fullmatch(name):
         raise SpecInvalid(
             f"`{name}` is not a valid host name",
-            "It has letters, digits and hyphens, and dots between parts of at most 63 characters",
+            "Use letters, digits and hyphens, with dots between parts of at most 63 characters",
             field="hostname",
         )
 
@@ -60,7 +60,7 @@ class HostSpec(Record, kw_only=True):
     status: str = ""
     """Empty, `offline` or `maintenance`"""
     location: dict[str, str] = {}
-    """CRUSH type to the bucket that the host belongs into"""
+    """The name of the host's CRUSH bucket for each bucket type"""
 
     @classmethod
     def _tidied(cls, fields: dict[str, Any]) -> dict[str, Any]:

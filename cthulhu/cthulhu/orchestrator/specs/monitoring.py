@@ -126,12 +126,12 @@ class SNMPGatewaySpec(ServiceSpec, kw_only=True):
                 "SNMP V3 needs an `engine_id`"
                 if not wrong
                 else f"`{self.engine_id}` is not a valid engine id",
-                "It has 10 to 64 hexadecimal digits, an even number",
+                "Use an even number of hexadecimal digits, from 10 to 64",
                 field="engine_id",
             )
         if not re.fullmatch(r"[^:\s]+:\d{1,5}", self.snmp_destination):
             raise SpecInvalid(
-                "`snmp_destination` is where notifications go",
+                "`snmp_destination` is missing or invalid",
                 "Write `name:port` or `address:port`",
                 field="snmp_destination",
             )

@@ -88,7 +88,7 @@ class PlacementSpec(Record, kw_only=True, repr_omit_defaults=True):
     )
 
     count: AtLeastOne | None = None
-    """Daemons in all"""
+    """The total number of daemons"""
     count_per_host: AtLeastOne | None = None
     label: str | None = None
     """Only hosts that have it"""
@@ -125,7 +125,7 @@ class PlacementSpec(Record, kw_only=True, repr_omit_defaults=True):
 
     @classmethod
     def from_string(cls, text: str | None) -> Self:
-        """What one types behind `--placement`. Raises SpecInvalid.
+        """Parse the argument of `--placement`. Raises SpecInvalid.
 
         | text | means |
         |---|---|
@@ -185,7 +185,7 @@ class PlacementSpec(Record, kw_only=True, repr_omit_defaults=True):
         return not self.host_pattern or fnmatchcase(name, self.host_pattern)
 
     def with_count(self, count: Any) -> Self:
-        """The same hosts, and so many daemons. Raises SpecInvalid if another number is set."""
+        """A copy with this number of daemons. Raises SpecInvalid if another number is set."""
         made: Self = type(self)(**{**msgspec.structs.asdict(self), "count": count})
         if self.count not in (None, made.count):
             raise SpecInvalid(
@@ -242,7 +242,7 @@ class PlacementSpec(Record, kw_only=True, repr_omit_defaults=True):
             )
         if any(host.network or host.name for host in self.hosts):
             raise SpecInvalid(
-                "With `count_per_host`, hosts have neither a network nor a daemon's name",
+                "With `count_per_host`, a host cannot have a network or a daemon name",
                 "Leave these out, or list the host once for each daemon",
                 field="count_per_host",
             )

@@ -54,12 +54,12 @@ class Record(msgspec.Struct, kw_only=True, forbid_unknown_fields=True, metaclass
 
     @classmethod
     def _kind(cls, args: tuple[Any, ...], fields: dict[str, Any]) -> type[Record]:
-        """The class that the arguments mean."""
+        """The subclass that these arguments select."""
         return cls
 
     @classmethod
     def _tidied(cls, fields: dict[str, Any]) -> dict[str, Any]:
-        """The arguments, once other ways to say the same have been translated."""
+        """The arguments, with alternative spellings converted to the usual ones."""
         return fields
 
     @classmethod
@@ -69,7 +69,7 @@ class Record(msgspec.Struct, kw_only=True, forbid_unknown_fields=True, metaclass
         return made
 
     def to_json(self) -> dict[str, Any]:
-        """Without what is empty."""
+        """The JSON form, without empty fields."""
         values = {name: getattr(self, name) for name in self.__struct_fields__}
         return {name: plain(value) for name, value in values.items() if value}
 
@@ -99,14 +99,14 @@ def _make(kind: type[Record], fields: dict[str, Any]) -> Record:
 
 
 def _refusal(kind: type[Record], message: str) -> SpecInvalid:
-    """msgspec's message in the words of those who write specifications."""
+    """Reword msgspec's message for people who write specs."""
     message, _, path = message.replace(" - at `key` in", " as a key - at").partition(" - at `$")
     field = path.rstrip("`").lstrip(".") or None
     unknown = re.search("unknown field `(.*)`", message)
     if unknown:
         known = sorted(kind.__struct_fields__)
         near = get_close_matches(unknown[1], known, n=1)
-        cure = f"Did you mean `{near[0]}`?" if near else f"Known are {', '.join(known)}"
+        cure = f"Did you mean `{near[0]}`?" if near else f"The known fields are {', '.join(known)}"
         return SpecInvalid(
             f"`{unknown[1]}` is not a field of {kind.__name__}", cure, field=unknown[1]
         )
@@ -123,7 +123,7 @@ def _refusal(kind: type[Record], message: str) -> SpecInvalid:
         ]
         wrong = message.removeprefix("Invalid enum value ")
         return SpecInvalid(
-            f"`{field}` cannot be {wrong}", f"It is one of {', '.join(choices)}", field=field
+            f"`{field}` cannot be {wrong}", f"Use one of {', '.join(choices)}", field=field
         )
     cure = "Put it in quotes" if re.search("`str.*got `(int|float|bool|date)", message) else ""
     message = message.replace(" | null", "").replace(" | ", " or ")

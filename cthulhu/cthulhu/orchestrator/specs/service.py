@@ -43,11 +43,11 @@ class ServiceSpec(Record, kw_only=True):
         " of its host",
         "targets": UNSUPPORTED,
     }
-    """Fields that Ceph knows and that are refused here: why"""
+    """The fields that Ceph knows and Calamari refuses, each with the reason"""
     FILLED_IN: ClassVar[dict[str, object]] = {}
     """Fields that later releases of Ceph send although nobody wrote them, with the values they send"""
     AS_CONFIG: ClassVar[dict[str, str]] = {}
-    """Fields that only set one of Ceph's options: its name"""
+    """The fields that only set one of Ceph's options, each with the option's name"""
 
     service_type: str = ""
     service_id: str | None = None
@@ -56,7 +56,7 @@ class ServiceSpec(Record, kw_only=True):
     """Daemons are neither added nor removed"""
     preview_only: bool = False
     networks: list[str] = []
-    """Daemons listen in these alone"""
+    """The daemons listen only in these networks"""
     config: dict[str, str | int | float | bool] = {}
     """Ceph's options for these daemons"""
 
@@ -103,14 +103,14 @@ class ServiceSpec(Record, kw_only=True):
 
     @classmethod
     def from_json(cls, data: Any) -> Self:
-        """Of the JSON that Ceph writes for a service, also of `ceph orch ls`, and validated.
+        """Read and validate the JSON that Ceph writes for a service, as in `ceph orch ls`.
 
         Options may stand in `spec` or beside `placement`. Raises SpecInvalid.
         """
         fields = fields_of(data)
         if fields["service_type"] == "osd" and all(map(fields.get, ("host_pattern", "placement"))):
             raise SpecInvalid(
-                "`host_pattern` stands beside `placement`",
+                "`host_pattern` is given outside of `placement`",
                 "Move it into the placement",
                 field="host_pattern",
             )
@@ -137,7 +137,7 @@ class ServiceSpec(Record, kw_only=True):
         )
 
     def options(self) -> dict[str, Any]:
-        """What it gives for the daemons themselves, by the names that their type has for it."""
+        """The options for the daemons, by the names that their type uses."""
         given = self.to_json().get("spec", {})
         return {name: given[name] for name in given if name not in ServiceSpec.__struct_fields__}
 
@@ -171,7 +171,7 @@ class ServiceSpec(Record, kw_only=True):
                 ) from None
 
     def validate_new(self) -> None:
-        """What is refused in new input, though a stored spec may have it. Raises SpecInvalid."""
+        """Checks that apply to new input, but not to stored specs. Raises SpecInvalid."""
 
     def _check_id(self) -> None:
         if self.service_id and self.HAS_ID is False:
@@ -189,7 +189,7 @@ class ServiceSpec(Record, kw_only=True):
         if self.service_id and not re.fullmatch(r"[a-zA-Z0-9_.-]+", self.service_id):
             raise SpecInvalid(
                 f"`{self.service_id}` is not a valid service id",
-                "It has letters, digits, underscores, dots and hyphens",
+                "Use letters, digits, underscores, dots and hyphens",
                 field="service_id",
             )
 
@@ -202,7 +202,7 @@ class ServiceSpec(Record, kw_only=True):
 
 
 def fields_of(data: Any) -> dict[str, Any]:
-    """What the JSON of a service gives, on one level and unchecked. Raises SpecInvalid."""
+    """The fields in the JSON of a service, flattened and unchecked. Raises SpecInvalid."""
     fields = named(data)
     for reported in ("status", "events"):
         fields.pop(reported, None)
@@ -232,7 +232,7 @@ def _unknown_type(name: object) -> SpecInvalid:
         return SpecInvalid(cause, field="service_type", code="spec_impossible")
     return SpecInvalid(
         f"There is no service of type `{name}`" if name else "`service_type` is missing",
-        f"Known are {', '.join(sorted(_kinds(ServiceSpec)))}",
+        f"The known types are {', '.join(sorted(_kinds(ServiceSpec)))}",
         field="service_type",
     )
 
@@ -246,7 +246,7 @@ def _kinds(base: type[ServiceSpec]) -> dict[str, type[ServiceSpec]]:
 
 
 def kind_of_field(service_type: str, name: str) -> str:
-    """What somebody fills in for a field of such a service: text, integer, switch, or words."""
+    """The kind of value that a field of such a service takes: text, integer, switch, or words."""
     hint = get_type_hints(_kinds(ServiceSpec).get(service_type, ServiceSpec)).get(name, str)
     parts = {get_origin(part) or part for part in (hint, *get_args(hint))}
     if str in parts:

@@ -59,11 +59,11 @@ def parse_range(text: str) -> SizeRange:
     low = parse_size(first) if first.strip() else None
     high = parse_size(last) if last.strip() else None
     if low is None and high is None:
-        raise SpecInvalid(f"`{text}` has neither end", "Write 10G:40G, 10G: or :40G")
+        raise SpecInvalid(f"`{text}` has no lower or upper limit", "Write 10G:40G, 10G: or :40G")
     if low and high and (low.unit == 1) != (high.unit == 1):
         raise SpecInvalid(f"One end of `{text}` has no unit", "Write 10G:40G")
     if low and high and low.bytes > high.bytes:
-        raise SpecInvalid(f"`{text}` begins above its end", f"Write {last}:{first}")
+        raise SpecInvalid(f"The limits of `{text}` are reversed", f"Write {last}:{first}")
     return SizeRange(low, high)
 
 

@@ -32,7 +32,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
 
 
 def _are_changing(snapshot: ClusterSnapshot) -> bool:
-    """One reachable monitor is enough meanwhile, so hosts are updated after the last change."""
+    """One reachable monitor is enough for a while, so hosts are updated after the last change."""
     if monitors.joining(snapshot) or snapshot.has_step("mon "):
         return True
     return any(isinstance(found, Step) for found in monitors.steps(snapshot))

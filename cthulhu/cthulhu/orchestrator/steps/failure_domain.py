@@ -59,7 +59,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         yield Finished(KEY)
     elif desired == OSD:
         yield Wait(
-            "osd", f"All replicas of an object may be on one host: take {OPTION} out of the spec"
+            "osd", f"All replicas of an object may be on one host: remove {OPTION} from the spec"
         )
     elif not _osds_are_coming(snapshot):
         yield _edit(snapshot, crush, rule, desired).annotating(KEY, None)

@@ -1,4 +1,4 @@
-"""A host's `location` reaches the CRUSH map.
+"""Moves a host's CRUSH bucket to its `location`.
 
 A starting OSD creates the buckets that are missing, but never moves a host that is there. Moving
 one moves data, so it is done once for each time that somebody gives the location, and not because
@@ -57,7 +57,7 @@ def misplaced(snapshot: ClusterSnapshot) -> list[HostState]:
 
 
 def is_misplaced(snapshot: ClusterSnapshot, host: HostState) -> bool:
-    """A host that has no bucket yet is neither this nor in place: its first OSD puts it there."""
+    """A host without a bucket is neither misplaced nor in place: its first OSD creates the bucket."""
     return _matches_location(snapshot, host) is False
 
 

@@ -17,7 +17,7 @@ from .step import Finding, Finished, Step, Wait, on_daemon
 
 REASON = "Maintenance of the host"
 LAST = ("mgr", "osd", "mon")
-"""In this order, after all others; they start the other way round."""
+"""These stop last, in this order, and start in the reverse order."""
 STARTED, OWN_FLAG = "started", "own-flag"
 """A daemon's annotations until the maintenance has ended."""
 

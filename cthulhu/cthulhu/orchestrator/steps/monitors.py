@@ -148,7 +148,7 @@ def _still_listed(snapshot: ClusterSnapshot) -> list[str]:
 
 
 def _location(snapshot: ClusterSnapshot, host: HostState) -> dict[str, object]:
-    """A stretched cluster admits no monitor without one."""
+    """A stretched cluster admits only monitors that have a location."""
     kind = snapshot.cluster.policy.get("spread") or ""
     is_needed = snapshot.cluster.policy.get("arbiter") and kind in host.desired.location
     return {"location": {kind: host.desired.location[kind]}} if is_needed else {}
@@ -201,7 +201,7 @@ def name_of(number: int) -> str:
 
 
 def mon_address(snapshot: ClusterSnapshot, host: HostState, address: str = "") -> str:
-    """On the usual ports, or on the next that no monitor of another cluster has there."""
+    """Uses the default ports, or the next free ones if another cluster's monitor has those."""
     address = address or address_of(snapshot, host)
     taken = {port for daemon in host.report.daemons for port in daemon.ports} if host.report else ()
     v2, v1 = PORTS

@@ -1,4 +1,4 @@
-"""Who may have a host's free disks: first the OSDs that are being replaced, then drive groups."""
+"""Assigns a host's free disks: first to the OSDs that are being replaced, then to drive groups."""
 
 from __future__ import annotations
 
@@ -121,7 +121,7 @@ def new_disks(snapshot: ClusterSnapshot, removal: OsdRemoval) -> list[Device]:
 
 
 def _spares(snapshot: ClusterSnapshot, host: HostState, removal: OsdRemoval) -> list[Device]:
-    """The disks that the OSD's service would take but for its limit, in that order.
+    """The disks that the OSD's service would take next if it had no limit.
 
     None for a removal of format 2, which does not know its old disk once that is wiped.
     """

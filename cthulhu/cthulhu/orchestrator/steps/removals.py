@@ -221,7 +221,7 @@ def _runs(snapshot: ClusterSnapshot, removal: OsdRemoval) -> DaemonReport | None
 
 
 def _left_on_host(snapshot: ClusterSnapshot, removal: OsdRemoval) -> bool:
-    """Its unit and directory."""
+    """Whether the host still has the OSD's unit and directory."""
     daemon = _daemon(snapshot, removal)
     return daemon is not None and daemon.controllable and not _has_successor(snapshot, removal)
 

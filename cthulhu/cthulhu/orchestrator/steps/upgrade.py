@@ -95,7 +95,7 @@ def _is_old(snapshot: ClusterSnapshot, host: HostState, daemon: DaemonReport, ve
 
 
 def _was_restarted(snapshot: ClusterSnapshot, daemon: DaemonReport, version: str) -> bool:
-    """By the upgrade, successfully or not."""
+    """Whether the upgrade has restarted the daemon, successfully or not."""
     return snapshot.cluster.annotations.get(RESTARTED + daemon.name) in (version, version + BEGUN)
 
 
@@ -149,7 +149,7 @@ def _why_not_now(snapshot: ClusterSnapshot, version: str) -> str:
             return f"{where} has failed ({daemon.why}): start or stop it"
     if snapshot.health and snapshot.health.level == "HEALTH_ERR":
         checks = ", ".join(snapshot.health.checks)
-        return f"The cluster is in HEALTH_ERR ({checks}): repair or mute that"
+        return f"The cluster is in HEALTH_ERR ({checks}): resolve or mute these checks"
     return ""
 
 

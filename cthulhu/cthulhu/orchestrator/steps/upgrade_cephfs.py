@@ -97,7 +97,7 @@ def prepare(snapshot: ClusterSnapshot, daemon: DaemonReport) -> Finding | None:
 
 
 def restore(snapshot: ClusterSnapshot) -> Iterator[Finding]:
-    """For when no MDS is left to restart."""
+    """Restore the saved settings once no MDS is left to restart."""
     saved = {
         key: value for key, value in snapshot.cluster.annotations.items() if key.startswith(SAVED)
     }

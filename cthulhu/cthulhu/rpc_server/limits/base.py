@@ -1,4 +1,4 @@
-"""Limit: one resource as a caller with some clusters has it."""
+"""Limit: what a caller that is limited to some clusters may see and change of one resource."""
 
 from __future__ import annotations
 

@@ -15,7 +15,7 @@ from .base import Change, Everything, Limit
 
 
 class OfCluster(Limit):
-    """Who has an object's cluster may do everything with it."""
+    """A caller with access to an object's cluster may do everything with the object."""
 
     field = "fsid"
 

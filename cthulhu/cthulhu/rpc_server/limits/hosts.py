@@ -74,8 +74,8 @@ class Hosts(Limit):
         name = str(change.attributes.get("name"))
         if not self.share.may_add(name):
             raise Invalid(
-                f"{name} is not a host of your clusters alone: give its FQDN, or have somebody"
-                " with all clusters add it",
+                f"{name} is not a host of your clusters alone: give its FQDN, or ask a user with"
+                " access to all clusters to add it",
                 field="name",
             )
 
