@@ -46,7 +46,7 @@ def check(snapshot: ClusterSnapshot, version: str, field: str) -> None:
         if numbers(there) > numbers(version):
             newest = plain(running(snapshot)[-1])
             raise Invalid(
-                f"Ceph {there} is running and cannot go back to {version}: ask for {newest} or later",
+                f"Ceph {there} runs and cannot go back to {version}: ask for {newest} or later",
                 field=field,
             )
         if numbers(version)[0] > (last := numbers(there)[0] + MAX_JUMP):

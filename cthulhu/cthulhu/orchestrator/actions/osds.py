@@ -164,7 +164,8 @@ def create_osd(
         raise _cannot_be_used(disk)
     if missing := install(snapshot, host, "osd"):
         raise Conflict(
-            f"The step '{missing.plan.headline}' must run first: apply an OSD service, or install the packages"
+            f"The step '{missing.plan.headline}' must run first: apply an OSD service, or install"
+            " the packages"
         )
     step = create(snapshot, host, service, new)
     return engine.requests.submit(fsid, step.plan, caller)

@@ -57,7 +57,7 @@ def misplaced(snapshot: ClusterSnapshot) -> list[HostState]:
 
 
 def is_misplaced(snapshot: ClusterSnapshot, host: HostState) -> bool:
-    """A host without a bucket is neither misplaced nor in place: its first OSD creates the bucket."""
+    """A host without a bucket is neither misplaced nor in place: its first OSD creates one."""
     return _matches_location(snapshot, host) is False
 
 
