@@ -181,3 +181,17 @@ def test_a_rule_is_there_once_though_cthulhu_died_while_it_was_made(calamari: Ca
     row = calamari.wait_for_request(request, PATIENCE)
     assert (row["phase"], row["error"]) == ("complete", False)
     assert sorted(ceph_rules(calamari)) == ["crash", "replicated_rule"]
+
+
+@pytest.mark.long
+@pytest.mark.extended
+def test_a_rule_with_multi_step_retry_cannot_lock_older_clients_out(calamari: Calamari) -> None:
+    path = calamari.cluster_path("crush_rule")
+    steps = [TAKE | {"item": -1}, {"op": "choosemsr", "num": 3, "type": "osd"}, EMIT]
+    body = {"name": "msr", "type": "erasure", "steps": steps}
+    if ceph_release() < 19:
+        assert calamari.admin.post(path, body).json()["field"] == "steps.1.op"
+        return
+    ended = calamari.wait_for_request(accepted(calamari.admin.post(path, body)), PATIENCE)
+    assert "require_min_compat_client" in ended["error_message"]
+    assert "msr" not in ceph_rules(calamari)

@@ -82,7 +82,7 @@ class CrushRuleRow(msgspec.Struct):
 
 class StepInput(Input):
     op: Annotated[str, one_of(*OPCODES)]
-    """Operation of the step. Those with `msr` need Ceph 19"""
+    """Operation of the step. Those with `msr` need Ceph 19, on the clients too"""
     item: Annotated[int, between(-MAX_INT32, MAX_INT32)] | Unset = UNSET
     """Id of the bucket of a take step"""
     item_name: Annotated[Name, BLANK] | Unset = UNSET
