@@ -13,7 +13,7 @@ from cthulhu.orchestrator.actions import disks, osds
 from cthulhu.orchestrator.actions.disks import OsdMaps, id_of
 from cthulhu.orchestrator.drives import Device, NewOsd
 from cthulhu.orchestrator.drives.devices import Content
-from cthulhu.orchestrator.drives.disk import kind_of, size_of
+from cthulhu.orchestrator.drives.disk import size_of
 from cthulhu.orchestrator.reports import identity_of, is_among
 from cthulhu.orchestrator.snapshot import ClusterSnapshot, HostState
 from cthulhu.resource import Caller, Query, Result
@@ -111,7 +111,7 @@ def _row(host: str, disk: Device, kept_empty: Sequence[str], maps: OsdMaps) -> D
         device_id=disk.device_id or "",
         vendor=str(facts.get("vendor") or "").strip(),
         model=str(facts.get("model") or "").strip(),
-        type=kind_of(disk),
+        type=disk.human_readable_type,
         size=int(size_of(disk) or 0),
         available=bool(disk.available),
         rejected_reasons=disk.rejected_reasons,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Annotated, Any
 
 import msgspec
@@ -145,6 +146,8 @@ class ClusterDestruction(CallerRights, kw_only=True):
     """The name of the cluster, to confirm that its data is destroyed"""
 
 
+_plan = partial(Operation, needs=UPDATE, retry=ALWAYS, replies={200: ClusterDraftRow})
+
 RESOURCE = Resource(
     name="cluster_spec",
     scope=Scope.ORCHESTRATOR,
@@ -168,13 +171,7 @@ RESOURCE = Resource(
     ),
     delete=Operation("Delete the cluster if it has no data", DELETE, NEVER, replies={204: None}),
     commands={
-        "plan": Operation(
-            "Show what a cluster spec would change",
-            UPDATE,
-            ALWAYS,
-            ClusterDocument,
-            replies={200: ClusterDraftRow},
-        ),
+        "plan": _plan("Show what a cluster spec would change", input=ClusterDocument),
         "adopt": Operation(
             "Generate a cluster spec for an existing cluster",
             UPDATE,
@@ -182,12 +179,8 @@ RESOURCE = Resource(
             ClusterAdoption,
             replies={201: ClusterDraftRow},
         ),
-        "plan_revert": Operation(
-            "Show what restoring an earlier version would change",
-            UPDATE,
-            ALWAYS,
-            ClusterVersion,
-            replies={200: ClusterDraftRow},
+        "plan_revert": _plan(
+            "Show what restoring an earlier version would change", input=ClusterVersion
         ),
         "revert": Operation(
             "Restore an earlier version of the cluster spec",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Annotated, Any
 
 import msgspec
@@ -61,6 +62,8 @@ class HostCreate(HostUpdate, kw_only=True):
     """The fsid of the cluster to add the host to. It is optional if there is only one cluster"""
 
 
+_change = partial(Operation, retry=NEVER, replies={200: HostRow})
+
 RESOURCE = Resource(
     name="host",
     scope=Scope.ORCHESTRATOR,
@@ -86,35 +89,16 @@ RESOURCE = Resource(
         HostCreate,
         replies={201: HostRow},
     ),
-    update=Operation(
-        "Change the host's address, labels or location",
-        UPDATE,
-        NEVER,
-        HostUpdate,
-        replies={200: HostRow},
-    ),
+    update=_change("Change the host's address, labels or location", UPDATE, input=HostUpdate),
     delete=Operation("Remove the host once it is drained", DELETE, NEVER, replies={204: None}),
     commands={
-        "drain": Operation(
-            "Remove all daemons from the host", UPDATE, NEVER, replies={200: HostRow}
+        "drain": _change("Remove all daemons from the host", UPDATE),
+        "stop_draining": _change("Stop draining the host", UPDATE),
+        "enter_maintenance": _change(
+            "Stop the host's daemons for maintenance", UPDATE, input=Interruption
         ),
-        "stop_draining": Operation("Stop draining the host", UPDATE, NEVER, replies={200: HostRow}),
-        "enter_maintenance": Operation(
-            "Stop the host's daemons for maintenance",
-            UPDATE,
-            NEVER,
-            Interruption,
-            replies={200: HostRow},
-        ),
-        "exit_maintenance": Operation(
-            "End the host's maintenance", UPDATE, NEVER, replies={200: HostRow}
-        ),
-        "give_up": Operation(
-            "Remove a permanently lost host and its daemons",
-            DELETE,
-            NEVER,
-            replies={200: HostRow},
-        ),
+        "exit_maintenance": _change("End the host's maintenance", UPDATE),
+        "give_up": _change("Remove a permanently lost host and its daemons", DELETE),
     },
     own_urls=True,
 )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Annotated
 
 import msgspec
@@ -163,6 +164,8 @@ class _WithRedeem(Resource):
         return super().operation(method, command)
 
 
+_change = partial(Operation, retry=NEVER, replies={200: OrchestratorRow})
+
 RESOURCE = _WithRedeem(
     name="orchestrator",
     scope=Scope.ORCHESTRATOR,
@@ -179,39 +182,19 @@ RESOURCE = _WithRedeem(
     details={
         "versions": Detail("The Ceph versions in the hosts' package repositories", CephVersionsRow)
     },
-    update=Operation(
-        "Pause or resume the orchestrator, or change its limits",
-        UPDATE,
-        NEVER,
-        OrchestratorUpdate,
-        replies={200: OrchestratorRow},
+    update=_change(
+        "Pause or resume the orchestrator, or change its limits", UPDATE, input=OrchestratorUpdate
     ),
     commands={
-        "start_upgrade": Operation(
-            "Start an upgrade of Ceph", UPDATE, NEVER, StartUpgrade, replies={200: OrchestratorRow}
+        "start_upgrade": _change("Start an upgrade of Ceph", UPDATE, input=StartUpgrade),
+        "pause_upgrade": _change("Pause the upgrade", UPDATE),
+        "resume_upgrade": _change("Resume the upgrade", UPDATE),
+        "stop_upgrade": _change("Stop the upgrade", UPDATE),
+        "retry": _change("Retry the failed steps now", UPDATE),
+        "install_module": _change(
+            "Make Calamari the backend of `ceph orch`", UPDATE, input=InstallModule
         ),
-        "pause_upgrade": Operation(
-            "Pause the upgrade", UPDATE, NEVER, replies={200: OrchestratorRow}
-        ),
-        "resume_upgrade": Operation(
-            "Resume the upgrade", UPDATE, NEVER, replies={200: OrchestratorRow}
-        ),
-        "stop_upgrade": Operation(
-            "Stop the upgrade", UPDATE, NEVER, replies={200: OrchestratorRow}
-        ),
-        "retry": Operation(
-            "Retry the failed steps now", UPDATE, NEVER, replies={200: OrchestratorRow}
-        ),
-        "install_module": Operation(
-            "Make Calamari the backend of `ceph orch`",
-            UPDATE,
-            NEVER,
-            InstallModule,
-            replies={200: OrchestratorRow},
-        ),
-        "remove_module": Operation(
-            "Uninstall the mgr module of `ceph orch`", UPDATE, NEVER, replies={200: OrchestratorRow}
-        ),
+        "remove_module": _change("Uninstall the mgr module of `ceph orch`", UPDATE),
         "give_up": Operation(
             "Drop the desired state of a cluster that is gone",
             DELETE,

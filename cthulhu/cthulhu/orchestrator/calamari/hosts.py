@@ -15,7 +15,7 @@ from ...base.clock import from_epoch
 from ...errors import CalamariError
 from ...remote.jobs import JobFailed, NoAnswer
 from ..actions import hosts, specs
-from ..drives.disk import kind_of, size_of
+from ..drives.disk import size_of
 from ..interface import (
     Completion,
     Devices,
@@ -192,7 +192,11 @@ def _facts(host: HostState) -> dict[str, Any]:
             "nic_count": len({a.interface for a in host.report.addresses})
         }
         for word, kind in (("hdd", "hdd"), ("flash", "ssd")):
-            sizes = [int(size_of(disk) or 0) for disk in host.report.disks if kind_of(disk) == kind]
+            sizes = [
+                int(size_of(disk) or 0)
+                for disk in host.report.disks
+                if disk.human_readable_type == kind
+            ]
             facts |= {f"{word}_count": len(sizes), f"{word}_capacity_bytes": sum(sizes)}
     return facts
 

@@ -4,6 +4,5 @@ from __future__ import annotations
 
 from .choice import Choice, NewOsd, choose
 from .devices import Device, Devices, OsdOnDisk
-from .disk import Disk
 
-__all__ = ["Choice", "Device", "Devices", "Disk", "NewOsd", "OsdOnDisk", "choose"]
+__all__ = ["Choice", "Device", "Devices", "NewOsd", "OsdOnDisk", "choose"]

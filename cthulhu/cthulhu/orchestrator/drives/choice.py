@@ -9,7 +9,8 @@ from typing import Any, Literal, NamedTuple
 import msgspec
 
 from ..specs import DriveGroupSpec
-from .disk import Disk, has_slot, is_divisible
+from .devices import Device
+from .disk import has_slot, is_divisible
 from .fast import Fast
 from .selecting import Role, Selecting
 
@@ -47,7 +48,7 @@ class Choice(NamedTuple):
 
 def choose(
     group: DriveGroupSpec,
-    disks: Iterable[Disk],
+    disks: Iterable[Device],
     *,
     osds: Collection[int] = (),
     claims: Iterable[int] = (),

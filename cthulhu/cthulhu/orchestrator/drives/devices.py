@@ -9,7 +9,6 @@ from typing import Any, Self
 import msgspec
 
 from ..times import to_text
-from .disk import kind_of
 
 
 class OsdOnDisk(msgspec.Struct, frozen=True):
@@ -103,7 +102,9 @@ class Device(msgspec.Struct):
 
     @property
     def human_readable_type(self) -> str:
-        return kind_of(self)
+        """`hdd`, `ssd` or `unknown`"""
+        rotational = self.sys_api.get("rotational")
+        return "unknown" if rotational is None else "hdd" if str(rotational) == "1" else "ssd"
 
 
 class Devices:

@@ -6,7 +6,8 @@ from math import ceil
 from typing import Literal
 
 from ..specs.sizes import parse_size
-from .disk import Disk, is_divisible, room_of, size_of
+from .devices import Device
+from .disk import is_divisible, room_of, size_of
 from .selecting import Role, Selecting
 
 EXTENT = 4 * 1024**2
@@ -50,7 +51,7 @@ class Fast:
         return self._places.pop() if self._wanted else None
 
 
-def _size(wanted: int | str | None, slots: int, disks: list[Disk]) -> int | None:
+def _size(wanted: int | str | None, slots: int, disks: list[Device]) -> int | None:
     """The given size, else an equal share of the smallest disk."""
     if wanted:
         return parse_size(wanted).bytes
@@ -58,7 +59,7 @@ def _size(wanted: int | str | None, slots: int, disks: list[Disk]) -> int | None
     return int(smallest // EXTENT - 1) // slots * EXTENT if slots > 1 else None
 
 
-def _free(disk: Disk, slots: int, size: int | None) -> range:
+def _free(disk: Device, slots: int, size: int | None) -> range:
     """The slots that are still empty."""
     if any(reason.startswith(FULL) for reason in disk.rejected_reasons):
         return range(0)

@@ -6,10 +6,11 @@ from fnmatch import fnmatchcase
 
 from ..specs import DeviceSelection
 from ..specs.sizes import parse_range, readable
-from .disk import Disk, is_local, kind_of, size_of
+from .devices import Device
+from .disk import is_local, size_of
 
 
-def refusal(selection: DeviceSelection, logic: str, disk: Disk) -> str | None:
+def refusal(selection: DeviceSelection, logic: str, disk: Device) -> str | None:
     """Why the filters reject a disk; None if it matches.
 
     `logic` is AND (all filters must match) or OR (one is enough).
@@ -23,7 +24,7 @@ def refusal(selection: DeviceSelection, logic: str, disk: Disk) -> str | None:
     return None if enough else ", ".join(wrong)
 
 
-def _wrong(selection: DeviceSelection, name: str, disk: Disk) -> str | None:
+def _wrong(selection: DeviceSelection, name: str, disk: Device) -> str | None:
     """What keeps the disk from passing one filter."""
     wanted = getattr(selection, name)
     if name == "size":
@@ -33,7 +34,7 @@ def _wrong(selection: DeviceSelection, name: str, disk: Disk) -> str | None:
         return None if parse_range(wanted).fits(size) else f"{readable(size)} is not {wanted}"
     if name == "rotational":
         kind = "hdd" if wanted else "ssd"
-        found = kind_of(disk)
+        found = disk.human_readable_type
         return None if found == kind else f"its type is {found}, not {kind}"
     found = str(disk.sys_api.get(name) or "")
     text, part = found.lower(), str(wanted).lower()

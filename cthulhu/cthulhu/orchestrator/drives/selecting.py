@@ -7,7 +7,8 @@ from math import ceil
 from typing import Literal
 
 from ..specs import DeviceSelection, DriveGroupSpec
-from .disk import Disk, is_at, meant_by, volumes_of
+from .devices import Device
+from .disk import is_at, meant_by
 from .filters import refusal
 
 Role = Literal["data_devices", "wal_devices", "db_devices"]
@@ -22,7 +23,9 @@ PARTS: dict[Role, tuple[str, ...]] = {
 class Selecting:
     """One host's disks while a drive group chooses among them. Each disk is picked once."""
 
-    def __init__(self, group: DriveGroupSpec, disks: Iterable[Disk], osds: Collection[int]) -> None:
+    def __init__(
+        self, group: DriveGroupSpec, disks: Iterable[Device], osds: Collection[int]
+    ) -> None:
         self.group = group
         paths = [path for role in PARTS for path in getattr(getattr(group, role), "classes", ())]
         named = {each.path: each for disk in disks for each in _named(disk, paths)}
@@ -32,12 +35,12 @@ class Selecting:
         self._osds = {str(osd) for osd in osds}
         self._refusals: dict[str, dict[str, str]] = {}
 
-    def pick(self, role: Role) -> list[Disk]:
+    def pick(self, role: Role) -> list[Device]:
         """Free disks for this role, in the order of their paths."""
         selection: DeviceSelection | None = getattr(self.group, role)
         if selection is None:
             return []
-        picked: list[Disk] = []
+        picked: list[Device] = []
         taken = self._in_use(role)
         for disk in [each for each in self.disks if each.path not in self._picked]:
             why = self._why_not(selection, disk)
@@ -76,20 +79,20 @@ class Selecting:
             and not self._why_not(getattr(self.group, role), disk)
         }
 
-    def fits_data(self, disk: Disk) -> bool:
+    def fits_data(self, disk: Device) -> bool:
         """Whether `data_devices` means this disk, whatever the limit, and it is empty or shared by
         OSDs of the group."""
         selection = self.group.data_devices
         is_usable = disk.available or self.parts(disk, "data_devices")
         return bool(selection and is_usable and not self._why_not_meant(selection, disk))
 
-    def class_of(self, disk: Disk) -> str | None:
+    def class_of(self, disk: Device) -> str | None:
         """The device class of new OSDs with their data on it."""
         classes = self.group.data_devices.classes if self.group.data_devices else {}
         own = (name for path, name in classes.items() if name and is_at(disk, path))
         return next(own, self.group.crush_device_class)
 
-    def parts(self, disk: Disk, role: Role) -> int:
+    def parts(self, disk: Device, role: Role) -> int:
         """How many OSDs of the group use the disk in this role."""
         name = self.group.service_id
         volumes = [
@@ -105,7 +108,7 @@ class Selecting:
             return max(1, len(volumes))
         return len(volumes)
 
-    def is_only_for_fast_parts(self, disk: Disk) -> bool:
+    def is_only_for_fast_parts(self, disk: Device) -> bool:
         """Whether the group would put DBs or WALs on this empty disk, and no data."""
         selections = {role: getattr(self.group, role) for role in PARTS}
         roles = {
@@ -113,7 +116,7 @@ class Selecting:
         }
         return bool(roles) and "data_devices" not in roles
 
-    def refuse(self, disk: Disk, role: str, why: str) -> None:
+    def refuse(self, disk: Device, role: str, why: str) -> None:
         self._refusals.setdefault(disk.path, {})[role] = why
 
     def notes(self, used: Collection[str | None]) -> Iterator[str]:
@@ -128,7 +131,7 @@ class Selecting:
             told = (why if same else f"{role}: {why}" for role, why in reasons.items())
             yield f"{path}: {'; '.join(dict.fromkeys(told))}"
 
-    def _why_not(self, selection: DeviceSelection, disk: Disk) -> str | None:
+    def _why_not(self, selection: DeviceSelection, disk: Device) -> str | None:
         why = self._why_not_meant(selection, disk)
         if why and selection.paths:
             return why
@@ -138,7 +141,7 @@ class Selecting:
             return f"it is not free ({', '.join(disk.rejected_reasons) or 'no reason reported'})"
         return why
 
-    def _why_not_meant(self, selection: DeviceSelection, disk: Disk) -> str | None:
+    def _why_not_meant(self, selection: DeviceSelection, disk: Device) -> str | None:
         if not selection.paths:
             return refusal(selection, self.group.filter_logic, disk)
         why = "it is not among the paths"
@@ -152,12 +155,12 @@ class Selecting:
 
     def _why_unknown(self, path: str) -> str:
         is_link = "/" in path.removeprefix("/dev/")
-        if is_link and self.disks and not any(getattr(d, "identity", "") for d in self.disks):
+        if is_link and self.disks and not any(disk.identity for disk in self.disks):
             return "the host reports no links and volumes until its agent is updated"
         return "the host reports no such disk"
 
 
-def _named(disk: Disk, paths: Collection[str]) -> list[Disk]:
+def _named(disk: Device, paths: Collection[str]) -> list[Device]:
     """The partitions and logical volumes of it that the paths name; else the disk itself."""
-    named = [each for each in volumes_of(disk) if any(is_at(each, path) for path in paths)]
+    named = [each for each in disk.volumes if any(is_at(each, path) for path in paths)]
     return named or [disk]

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import Any, Generic, TypeVar
 
 from ..drives import Device
-from ..drives.disk import kind_of, size_of
+from ..drives.disk import size_of
 from ..specs import DeviceSelection, DriveGroupSpec, HostPlacementSpec, PlacementSpec, ServiceSpec
 from .completion import Completion
 from .descriptions import DaemonDescription
@@ -248,10 +248,10 @@ def _device(device: Device) -> InventoryDevice:
     size, free = size_of(device), bool(device.available)
     return InventoryDevice(
         id=device.path,
-        type=kind_of(device),
+        type=device.human_readable_type,
         size=None if size is None else int(size),
         blank=free,
-        rotates=kind_of(device) == "hdd",
+        rotates=device.human_readable_type == "hdd",
         available=free,
         dev_id=device.device_id,
     )
