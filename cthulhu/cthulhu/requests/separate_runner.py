@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from typing import Any, ClassVar
-from weakref import WeakKeyDictionary
 
 from gevent.lock import Semaphore
 
@@ -17,6 +16,10 @@ MAX_CONCURRENT = 4
 """Of each kind, in a cluster."""
 
 
+class _Slots(dict[str, Semaphore]):
+    """By the name of the kind."""
+
+
 class SeparateRunner(Runner):
     """A queue of long operations must not hold up a short one, nor a pool, MDS or gateway that does
     not answer the request that would repair it."""
@@ -24,14 +27,10 @@ class SeparateRunner(Runner):
     resources: ClassVar[Sequence[str]] = ()
     """Announced to the stream when a request has ended."""
 
-    _slots_of = WeakKeyDictionary[ClusterMonitor, dict[str, Semaphore]]()
-
     def __init__(
         self, request: UserRequest, kind: Kind, cluster: ClusterMonitor, _: Semaphore, *more: Any
     ) -> None:
-        slots = self._slots_of.setdefault(cluster, {}).setdefault(
-            kind.name, Semaphore(MAX_CONCURRENT)
-        )
+        slots = cluster.view.state(_Slots).setdefault(kind.name, Semaphore(MAX_CONCURRENT))
         super().__init__(request, kind, cluster, slots, *more)
 
     def _move(self, state: State, **changes: Any) -> None:

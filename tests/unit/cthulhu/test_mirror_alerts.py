@@ -99,7 +99,7 @@ def test_a_journal_is_late_when_it_is_not_replayed(at):
 def test_only_a_copy_in_this_cluster_keeps_its_last_time(at, calls, was_primary, report, kept):
     view = calls.manager.cluster(FSID).view
     at(1, primary=was_primary, copy_time=START)
-    del mirror_copies.known[view]
+    view.state(mirror_copies.Known).copies = None
     calls.manager.mirrors._restore()
     at(2, **report)
-    assert mirror_copies.known[view]["1//a"].copy_time == kept
+    assert mirror_copies.known(view)["1//a"].copy_time == kept

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import errno
+from functools import cache
 from types import SimpleNamespace
 from typing import Any
 
@@ -19,6 +20,7 @@ class View:
         self.manager_contact = SimpleNamespace(lost=False)
         self.manager = {"epoch": 1}
         self.error: Exception | None = None
+        self.state = cache(lambda kind: kind())
 
     def ask(self, commands: Any, timeout: float) -> list[Any]:
         if self.error:

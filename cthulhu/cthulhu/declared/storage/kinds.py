@@ -46,7 +46,7 @@ Reading = Mapping[str, Found | str]
 """The existing objects by id. A string says why one cannot be read."""
 
 
-class Kind:
+class StorageKind:
     name: ClassVar[str]
     resource: ClassVar[str]
     """Its name in the API."""
@@ -109,7 +109,7 @@ class Kind:
         return [f"{scope}:create", f"{scope}:update"]
 
 
-class Pools(Kind):
+class Pools(StorageKind):
     name, resource, factory = names.POOL, "pool", PoolRequestFactory
     fixed = ("type", "erasure_code_profile")
 
@@ -154,7 +154,7 @@ def _adding_application(settings: Mapping[str, Any], enabled: list[str]) -> dict
     return given
 
 
-class Filesystems(Kind):
+class Filesystems(StorageKind):
     name, resource, factory = names.FILESYSTEM, "filesystem", filesystems.FilesystemRequestFactory
     fixed = ("metadata_pool", "data_pool")
 
@@ -163,7 +163,7 @@ class Filesystems(Kind):
         return {row.id: _found(row, data_pool=row.data_pools[0]) for row in rows}
 
 
-class InFilesystem(Kind):
+class InFilesystem(StorageKind):
     def waits_for(self, view: ClusterView, entry: Entry) -> str:
         name = names.filesystem_of(entry)
         if any(row.id == name and row.state == "active" for row in filesystems.current(view)):
@@ -220,7 +220,7 @@ class Access(InFilesystem):
         return self.factory(view).apply(subvolume, "authorize", arguments)
 
 
-class CephxUsers(Kind):
+class CephxUsers(StorageKind):
     name, resource, factory = names.CEPHX_USER, "cephx_user", CephxUserRequestFactory
     disruptive = ("caps",)
 
@@ -236,7 +236,7 @@ class CephxUsers(Kind):
         return entry.creation | ({} if "template" in entry.creation else entry.settings)
 
 
-class InGateway(Kind):
+class InGateway(StorageKind):
     def waits_for(self, view: ClusterView, entry: Entry) -> str:
         return "" if gateways.has_gateway(view) else "There is no S3 gateway"
 
@@ -281,7 +281,7 @@ class Buckets(InGateway):
         return super().permissions(entry) + ["s3:delete"] * ("lifecycle" in entry.settings)
 
 
-class Exports(Kind):
+class Exports(StorageKind):
     name, resource, factory = names.EXPORT, "nfs_export", NfsExportRequestFactory
     fixed = ("filesystem", "path", "subvolume", "bucket")
     disruptive = together = nfs_values.ACCESS_FIELDS
@@ -315,7 +315,7 @@ def _found(row: Any, **more: Any) -> Found:
     return Found(row.id, msgspec.structs.asdict(row) | more)
 
 
-KINDS: Mapping[str, Kind] = {
+KINDS: Mapping[str, StorageKind] = {
     kind.name: kind()
     for kind in (
         *(Pools, Filesystems, Groups, Subvolumes, Access),

@@ -19,7 +19,7 @@ T = TypeVar("T")
 
 
 class NamedResource(ClusterResource):
-    """Its ids are strings."""
+    """For a resource outside the source tree whose ids are strings."""
 
     def parse_id(self, text: str) -> str:
         return text
@@ -44,7 +44,7 @@ class PostOnlyResource(ServiceResource):
 
 
 def body_as(attributes: dict[str, Any], kind: type[T]) -> T:
-    """Raises Invalid."""
+    """For a resource outside the source tree, which gets a dictionary. Raises Invalid."""
     try:
         return msgspec.convert(attributes, kind)
     except msgspec.ValidationError as error:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import time
 import zlib
 from dataclasses import dataclass, replace
-from weakref import WeakKeyDictionary
 
 import msgspec
 
@@ -62,12 +61,13 @@ class Listed:
         return ""
 
 
-_touched = WeakKeyDictionary[ClusterView, set[str]]()
+class _Touched(set[str]):
+    """The ids of the images that requests have changed since the last fetch."""
 
 
 def touch(view: ClusterView, image_ids: list[str]) -> None:
     """A request has changed these images: the next fetch reads their headers."""
-    _touched.setdefault(view, set()).update(image_ids)
+    view.state(_Touched).update(image_ids)
 
 
 def rbd_pools(view: ClusterView) -> dict[int, str]:
@@ -144,7 +144,8 @@ def _fetch(view: ClusterView, old: Listed | None) -> Listed:
     names = {pool.id: pool.name for pool in view.osd_map.pools}
     last = old or Listed(RbdInventory({}, [], {}), began)
     full = last.token is None or last.stale or not 0 <= began - last.full_at < FULL_EVERY
-    touched = _touched.pop(view, set())
+    touched = set(view.state(_Touched))
+    view.state(_Touched).clear()
     try:
         arguments = view.fsid, view.conf_name, [*map(list, pools.items())], last.token, full
         answer = view.call(

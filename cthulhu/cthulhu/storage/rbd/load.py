@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
+import math
 import time
-from dataclasses import dataclass
 from typing import Literal
-from weakref import WeakKeyDictionary
 
 from calamari_agent.protocol.rbd_load import COMMANDS, EXPIRES, TARGET, images_of
 
@@ -22,16 +21,11 @@ every 5 s, and a rate needs two readings."""
 NANOSECONDS = 1e9
 
 
-@dataclass(frozen=True)
 class _Counting:
     """Since when our queries have kept this manager counting; in monotonic seconds."""
 
-    manager: object
-    since: float
-    asked: float
-
-
-_counting = WeakKeyDictionary[ClusterView, _Counting]()
+    manager: object = None
+    since = asked = -math.inf
 
 
 def measure(view: ClusterView) -> tuple[State, dict[Spec, dict[str, float]]]:
@@ -50,11 +44,9 @@ def measure(view: ClusterView) -> tuple[State, dict[Spec, dict[str, float]]]:
             raise
         # Such as EINVAL from a manager that has not loaded its modules yet
         raise ClusterUnavailable(f"The manager does not report the load: {error}") from error
-    now, last = time.monotonic(), _counting.get(view)
-    since = now
-    if last is not None and last.manager == manager and now - last.asked < EXPIRES:
-        since = last.since
-    _counting[view] = _Counting(manager, since, asked)
+    now, last = time.monotonic(), view.state(_Counting)
+    since = last.since if last.manager == manager and now - last.asked < EXPIRES else now
+    last.manager, last.since, last.asked = manager, since, asked
     if images := images_of(replies, pools):
         return "busy", images
     return "measuring" if asked - since < WARM_UP else "idle", {}

@@ -5,7 +5,6 @@ from __future__ import annotations
 import contextlib
 import time
 from collections.abc import Mapping
-from weakref import WeakKeyDictionary
 
 import gevent
 import msgspec
@@ -71,8 +70,13 @@ class _Answer(msgspec.Struct):
     """Beginnings of keys."""
 
 
-known = WeakKeyDictionary[ClusterView, dict[str, Copy]]()
-"""The last that was read of each, by key. `MirrorWatch` stores it."""
+class Known:
+    copies: dict[str, Copy] | None = None
+    """The last that was read of each, by key; None before the first read. `MirrorWatch` stores it."""
+
+
+def known(view: ClusterView) -> dict[str, Copy]:
+    return view.state(Known).copies or {}
 
 
 def refresh(view: ClusterView, pools: Mapping[int, str]) -> None:
@@ -80,9 +84,11 @@ def refresh(view: ClusterView, pools: Mapping[int, str]) -> None:
 
     def fetch() -> None:
         answer = _ask(view, pools) if pools else _Answer([], [])
-        old, unread = known.get(view, {}), tuple(answer.unread)
+        old, unread = known(view), tuple(answer.unread)
         kept = {key: each for key, each in old.items() if key.startswith(unread)}
-        known[view] = kept | {it.key: _after(old.get(it.key), it) for it in yielding(answer.images)}
+        view.state(Known).copies = kept | {
+            it.key: _after(old.get(it.key), it) for it in yielding(answer.images)
+        }
 
     view.cache("rbd mirror copies").get(None, fetch, MAX_AGE)
 
@@ -92,7 +98,7 @@ def current(view: ClusterView, pool: str, image: Image) -> Copy | None:
     with contextlib.suppress(CalamariError):
         for each in _ask(view, {image.pool: pool}, image.id).images:
             if each.key == image.key:
-                return _after(known.get(view, {}).get(each.key), each)
+                return _after(known(view).get(each.key), each)
     return None
 
 
@@ -106,7 +112,7 @@ def added_to(
     # What was read earlier only makes a copy look older. The query goes on, for the next list
     with contextlib.suppress(CalamariError), gevent.Timeout(LIST_WAITS, NoReply("too slow")):
         refresh(view, pools)
-    copies, result = known.get(view, {}), dict(images)
+    copies, result = known(view), dict(images)
     for image, mirroring in yielding(mirrored):
         copy = copies.get(image.key)
         if copy and copy.primary == mirroring.primary:

@@ -20,7 +20,7 @@ from ...persistence import mirror_copies as table
 from ...persistence.store import Store
 from . import mirror_copies
 from .cache import rbd_pools
-from .mirror_copies import Copy, known
+from .mirror_copies import Copy, Known, known
 from .specs import Spec
 
 log = logging.getLogger(__name__)
@@ -66,12 +66,16 @@ class MirrorWatch:
     def delays(self, fsid: str) -> dict[str, Delay | None] | None:
         """By the id of each mirrored image. None: not known."""
         view = next((each.view for each in self._clusters() if each.fsid == fsid), None)
-        if view is None or view not in known or not view.sync_objects.peek(SyncType.OSD_MAP):
+        if (
+            view is None
+            or view.state(Known).copies is None
+            or not view.sync_objects.peek(SyncType.OSD_MAP)
+        ):
             return None
         pools = rbd_pools(view)
         return {
             str(Spec(pools[each.pool], each.namespace, each.name)): _delay(each)
-            for each in known[view].values()
+            for each in known(view).values()
             if each.pool in pools
         }
 
@@ -79,8 +83,8 @@ class MirrorWatch:
         stored = self._store.run(table.load)
         for cluster in self._clusters():
             if cluster.fsid in stored:
-                known[cluster.view] = _decode(stored[cluster.fsid])
-                self._rounds[cluster.fsid] = _Rounds(stored=known[cluster.view])
+                cluster.view.state(Known).copies = _decode(stored[cluster.fsid])
+                self._rounds[cluster.fsid] = _Rounds(stored=known(cluster.view))
 
     def _tick(self) -> None:
         for cluster in self._clusters():
@@ -89,7 +93,7 @@ class MirrorWatch:
                 rounds.running = gevent.spawn(self._round, cluster.view, rounds)
 
     def _round(self, view: ClusterView, rounds: _Rounds) -> None:
-        every = EVERY if known.get(view) or rounds.changes != view.changes else WHILE_NONE
+        every = EVERY if known(view) or rounds.changes != view.changes else WHILE_NONE
         try:
             if time.monotonic() - rounds.began >= every:
                 rounds.began, rounds.changes = time.monotonic(), view.changes
@@ -97,7 +101,7 @@ class MirrorWatch:
         except CalamariError as error:
             log.debug("Reading the mirrored images of %s: %s", view.name, error)
         # Readers of the list refresh it, too
-        copies = known.get(view, {})
+        copies = known(view)
         if copies != rounds.stored and self._rounds.get(view.fsid) is rounds:
             self._store.run(table.save, view.fsid, msgspec.json.encode(copies))
             rounds.stored = copies
