@@ -1,4 +1,4 @@
-"""`calamari login`, `logout` and `whoami`."""
+"""Logins, the default cluster, and the commands for users, roles and tokens."""
 
 from __future__ import annotations
 
@@ -7,15 +7,16 @@ import os
 import socket
 import sys
 from dataclasses import replace
-from getpass import getpass
 from typing import Any
 from urllib.parse import urlsplit
 
 from .client import Client
-from .commands.arguments import number
+from .commands.arguments import argument, count, local, switch
 from .commands.calls import Calls
+from .commands.command import Command, command
+from .commands.files import read_secret
 from .commands.output import printable
-from .commands.parsers import Group, add_command
+from .commands.subjects import Subject
 from .errors import BadSettings, ClientError, CommandError, NotAuthenticated
 from .logins import Login, SavedLogins, find_login
 from .rest_transport import tell
@@ -26,17 +27,24 @@ TOKEN_ID = 15
 
 def login(options: argparse.Namespace, calls: Calls) -> Any:
     saved = SavedLogins()
+    if not (options.url or os.environ.get("CALAMARI_URL") or saved.current):
+        raise BadSettings(
+            "Give the server's URL, such as https://calamari.example.com", field="url"
+        )
     new = _server_at(options.url, options)  # a wrong URL shows before a password is typed
     new = replace(new, ca_file=new.ca_file and os.path.abspath(os.path.expanduser(new.ca_file)))
     anonymous = _client(new)
     if options.token:
         if options.username or options.read_only or options.expiry_hours:
-            raise CommandError("--token takes an existing token as it is", code="invalid")
-        new = replace(new, token=_secret("Token").strip(), created=False)
+            raise CommandError(
+                "--token saves an existing token, and takes no options for a new one",
+                code="invalid",
+            )
+        new = replace(new, token=read_secret("Token").strip(), created=False)
     else:
         body = {
             "username": options.username or _name(),
-            "password": _secret("Password"),
+            "password": read_secret("Password"),
             "name": f"calamari on {socket.gethostname()}"[:100],
             "read_only": options.read_only,
         }
@@ -124,30 +132,42 @@ def _name() -> str:
     return sys.stdin.readline().strip()
 
 
-def _secret(what: str) -> str:
-    try:
-        typed = getpass(f"{what}: ") if sys.stdin.isatty() else sys.stdin.readline().rstrip("\r\n")
-    except EOFError:
-        typed = ""
-    if not typed.strip():
-        raise BadSettings(f"The {what.lower()} is empty", field=what.lower())
-    return typed
+def use_cluster(options: argparse.Namespace, calls: Calls) -> Any:
+    saved, url = SavedLogins(), find_login(None, None, None, None).url
+    before = saved.clusters.pop(url, None)
+    fsid = calls.find_cluster(options.name) if options.name is not None else before
+    if fsid and not options.none:
+        saved.clusters[url] = fsid
+    if changed := (fsid := saved.clusters.get(url)) != before:
+        saved.write()
+    calls.changed = changed
+    print(f"The default cluster is {fsid}" if fsid else "No default cluster is saved")
+    if os.environ.get("CALAMARI_CLUSTER"):
+        tell("warning: CALAMARI_CLUSTER takes precedence while it is set")
+    return {"changed": changed, "fsid": fsid}
 
 
-def add_commands(group: Group) -> None:
-    text = "Get a token with your name and password, and save it"
-    made = add_command(group, "login", login, text, False)
-    made.add_argument("url", nargs="?", help="such as https://calamari.example.com")
-    made.add_argument("--username", help="the password is asked for, or read from stdin")
-    text = "save an existing token instead, which is asked for or read from stdin"
-    made.add_argument("--token", action="store_true", help=text)
-    made.add_argument("--read-only", action="store_true", help="get a token that can only read")
-    made.add_argument("--expiry-hours", type=number, metavar="N", help="30 days by default")
-    made.add_argument(
-        "--ca-file", metavar="FILE", help="trust these PEM certificates, and no others"
-    )
-    made.add_argument("--allow-http", action="store_true", help="also without encryption")
-    made = add_command(group, "logout", logout, "Revoke the saved token, and forget it", False)
-    made.add_argument("url", nargs="?", help="by default that of the last login")
-    made.add_argument("--keep-token", action="store_true", help="only forget it")
-    add_command(group, "whoami", whoami, "Show the server, user and token in use", False)
+# fmt: off
+LOGINS = Subject("", "", commands=[
+    Command("login", help="Get a token with your name and password, and save it", run=login, arguments=(
+        local("URL", "The server, such as https://calamari.example.com", nargs="?"),
+        local("--username", "Your name. The password is asked for, or read from standard input"),
+        switch("--token", "Save an existing token, which is asked for or read from standard input"),
+        switch("--read-only", "Get a token that can only read"),
+        local("--expiry-hours", "The token's lifetime, 30 days by default", count, metavar="N"),
+        local("--ca-file", "Trust these PEM certificates, and no others", metavar="FILE"),
+        switch("--allow-http", "Allow plain HTTP, on which others can read your password"))),
+    Command("logout", help="Revoke the saved token, and forget it", run=logout, arguments=(
+        local("URL", "The server, by default that of the last login", nargs="?"),
+        switch("--keep-token", "Forget the token without revoking it"))),
+    Command("whoami", help="Show the server, user and token in use", run=whoami)])
+SUBJECTS = (
+    Subject("", "", [Command("cluster use", help="Show or save the default cluster", arguments=(
+        local("NAME", "The cluster's name or fsid", nargs="?", offers="cluster"),
+        switch("--none", "Forget the default cluster")), run=use_cluster)]),
+    Subject("user", "user"),
+    Subject("role", "role"),
+    Subject("token", "token", [command("create", "create", argument("USERNAME"))]),
+    Subject("audit", "audit", [command("", "list"), command("list", "list")]),
+)
+# fmt: on

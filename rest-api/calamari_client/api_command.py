@@ -7,10 +7,12 @@ import json
 from typing import Any
 
 from .client import Client
+from .commands.arguments import local, switch
 from .commands.calls import Calls
+from .commands.command import TIMEOUT, Command
 from .commands.files import read_text
 from .commands.output import print_json
-from .commands.parsers import Group, add_command
+from .commands.subjects import Subject
 from .errors import CommandError, OutcomeUnknown
 from .rest_transport import tell
 
@@ -52,6 +54,8 @@ def call(options: argparse.Namespace, calls: Calls) -> Any:
 
 
 def _body(options: argparse.Namespace) -> Any:
+    if options.data is not None and options.file is not None:
+        raise CommandError("Give the body with --data or with --file, not both", code="invalid")
     text = options.data if options.file is None else read_text(options.file)
     if text is None:
         return None
@@ -63,19 +67,18 @@ def _body(options: argparse.Namespace) -> Any:
         raise CommandError(f"The body is not JSON: {error}", code="invalid_json") from None
 
 
-def add_commands(group: Group) -> None:
-    made = add_command(group, "api", call, "Make any call of the REST API, and print JSON")
-    made.add_argument("method", type=str.upper, choices=METHODS)
-    made.add_argument("path", help="below /api/v2/, such as 'cluster/{fsid}/osd?up=false'")
-    made.add_argument(
-        "--cluster", help="fsid or name for {fsid}; not needed where there is only one"
-    )
-    body = made.add_mutually_exclusive_group()
-    body.add_argument("-d", "--data", metavar="JSON", help="the body")
-    body.add_argument("-f", "--file", help="with the body; - for standard input")
-    made.add_argument("--text", action="store_true", help="the body is plain text, not JSON")
-    made.add_argument("--all", action="store_true", help="the rows of all pages, as one list")
-    made.add_argument("--no-wait", action="store_true", help="do not wait for the request")
-    made.add_argument("--etag", action="store_true", help="of a GET, print only the ETag")
-    made.add_argument("--if-match", metavar="ETAG", help="only if the object still has this ETag")
-    made.add_argument("--idempotency-key", metavar="KEY", help="by default a random one")
+ARGUMENTS = (
+    local("METHOD", "The HTTP method", str.upper, choices=METHODS),
+    local("PATH", "The path below /api/v2/, such as 'cluster/{fsid}/osd?up=false'", offers="api"),
+    local("-d --data", "The body", metavar="JSON"),
+    local("-f --file", "Read the body from this file, or from standard input with -"),
+    switch("--text", "Send the body as plain text, not as JSON"),
+    switch("--all", "Print the rows of all pages as one list"),
+    switch("--no-wait", "Do not wait for the request"),
+    switch("--etag", "Print only the ETag of the reply to a GET"),
+    local("--if-match", "Change the object only if it still has this ETag", metavar="ETAG"),
+    local("--idempotency-key", "Send this key, not a random one", metavar="KEY"),
+    TIMEOUT,
+)
+TEXT = "Make any call of the REST API, and print JSON"
+SUBJECT = Subject("api", "", [Command("", arguments=ARGUMENTS, help=TEXT, run=call)])

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, TypedDict
 from urllib.parse import quote, urlencode, urlsplit
 
-from . import repeating
+from . import retries
 from .connection import Connector, NoAnswer, Reply
 from .errors import (
     ApiError,
@@ -36,7 +36,7 @@ LONGEST_PAUSE = 2.0
 
 @dataclass(frozen=True)
 class Result:
-    """Of a write."""
+    """What a write has done."""
 
     changed: bool
     """False if the server says that all was as asked already."""
@@ -126,7 +126,7 @@ class Client:
         raises the first error. `if_match` is the `etag` of the reply that showed the object."""
         reply = self.send(method, path, body, idempotency_key=idempotency_key, if_match=if_match)
         if reply.status != 202:
-            reads = repeating.only_reads(method.upper(), _split(path)[0])
+            reads = retries.rule_for(method.upper(), _split(path)[0]) == retries.ALWAYS
             return Result(reply.status != 304 and not reads, reply.data)
         parts = reply.data.get("results", [reply.data])
         errors: list[ClientError] = [
@@ -175,8 +175,9 @@ class Client:
         target = API + quote(path, safe="/%:@!$,=+")
         if words := "&".join(filter(None, [quote(given, safe="%&=+,[]:/@"), urlencode(pairs)])):
             target += f"?{words}"
-        reads, key = repeating.only_reads(method, path), None
-        if not reads and repeating.is_deduplicated(method, path):
+        rule = retries.rule_for(method, path)
+        reads, key = rule == retries.ALWAYS, None
+        if rule == retries.WITH_KEY:
             key = idempotency_key = idempotency_key or os.urandom(16).hex()
         elif not reads:
             self._wait_for_the_server()
@@ -222,9 +223,9 @@ class Client:
                 if error.status in (400, 409, 412):
                     raise  # about the call itself, so its key is unknown: no attempt was accepted
                 failure = error
-                in_doubt |= not reads and repeating.leaves_doubt(error, key is not None)
-                again = error.code in repeating.NOT_EXECUTED or (
-                    repeatable and error.code in repeating.PART_IS_DOWN | repeating.STARTING
+                in_doubt |= not reads and retries.leaves_doubt(error, key is not None)
+                again = error.code in retries.NOT_EXECUTED or (
+                    repeatable and error.code in retries.PART_IS_DOWN | retries.STARTING
                 )
             except ClientError as error:
                 failure, again = error, False

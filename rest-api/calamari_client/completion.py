@@ -3,12 +3,21 @@
 from __future__ import annotations
 
 import argparse
+import re
 from collections.abc import Sequence
 
+from .client import Client
+from .commands.arguments import local
 from .commands.calls import Calls
-from .commands.parsers import Group, add_command
-from .lazy_parser import LazyParser
+from .commands.command import Command
+from .commands.parsers import Parser
+from .commands.subjects import Subject
+from .errors import ClientError
+from .operations import resources
+from .rest_transport import RestTransport, saved_cluster
 
+PLAIN = re.compile(r"([\w.@:/+=-]|\{fsid\})+")
+"""The shell puts a word into the line without quotes, and others choose the names of objects."""
 COMPLETE = "__complete"
 SCRIPTS = {
     "bash": f"""\
@@ -35,23 +44,59 @@ complete -c calamari -f -a '(__calamari_complete)'
 }
 
 
-def candidates(parser: LazyParser, words: Sequence[str]) -> list[str]:
+def candidates(parser: Parser, words: Sequence[str]) -> list[str]:
     """What the last word may become. With none, the shell offers files."""
     *before, last = words or [""]
+    wanted, position, options = None, 0, argparse.Namespace()
     for word in before:
-        for action in parser._actions:
-            if isinstance(action, argparse._SubParsersAction) and word in action.choices:
-                parser = action.choices[word]
-    options = parser.filled()._option_string_actions
-    if before and before[-1] in options and options[before[-1]].nargs != 0:
-        found = list(options[before[-1]].choices or ())
-    elif last.startswith("-"):
-        found = [name for name in options if name.startswith("--")]
-    else:
-        found = [
-            it for each in parser._actions if not each.option_strings for it in each.choices or ()
+        option = parser.filled()._option_string_actions.get(word)
+        if wanted and word != "=":  # bash splits `--cluster=a` into three words
+            options.cluster = (
+                word if wanted.dest == "cluster" else getattr(options, "cluster", None)
+            )
+            wanted = None
+        elif option:
+            wanted = None if option.nargs == 0 else option
+        elif found := parser.find(word):
+            parser = parser.commands[found]
+        elif word not in ("help", "="):
+            position += 1
+    places = [each for each in parser.filled()._actions if not each.option_strings]
+    if places and places[-1].nargs == "+":
+        position = min(position, len(places) - 1)
+    if not wanted and last.startswith("-"):
+        offered = [name for name in parser._option_string_actions if name.startswith("--")]
+    elif action := wanted or next(iter(places[position:]), None):
+        named = parser.offers.get(action.dest, ())
+        offered = [
+            *(action.choices or (_names(named, options) if isinstance(named, str) else named))
         ]
-    return sorted(word for word in found if word.startswith(last))
+    else:
+        offered = []
+    return sorted({word for word in offered if word.startswith(last) and PLAIN.fullmatch(word)})
+
+
+def _names(resource: str, options: argparse.Namespace) -> list[str]:
+    """Somebody waits at the prompt, so a server that does not answer at once gives none."""
+    if resource == "api":
+        return [
+            "cluster/{fsid}/" * ("cluster" in listing) + listing["path"]
+            for each in resources().values()
+            if (listing := each["operations"].get("list"))
+        ]
+    about = resources()[resource]
+    key = about.get("named_by") or about.get("key")
+    if not key or "list" not in about["operations"]:
+        return []
+    keys = [key, "display_name"] if resource == "cluster" else [key]
+    try:
+        calls = Calls(options, RestTransport(Client(timeout=1, retry_for=0)), "", saved_cluster)
+        rows = calls.read(resource, fields=",".join(keys))
+    except ClientError:
+        return []
+    return [
+        str(row[it]) for row in (rows["results"] if "paginated" in about else rows) for it in keys
+    ]
 
 
 def script(options: argparse.Namespace, calls: Calls) -> str:
@@ -59,6 +104,6 @@ def script(options: argparse.Namespace, calls: Calls) -> str:
     return SCRIPTS[options.shell]
 
 
-def add_commands(group: Group) -> None:
-    made = add_command(group, "completion", script, "Print the completion script of a shell", False)
-    made.add_argument("shell", choices=SCRIPTS)
+SHELL = local("SHELL", "One of bash, zsh and fish", choices=SCRIPTS)
+TEXT = "Print the completion script of a shell"
+SUBJECT = Subject("completion", "", [Command("", arguments=(SHELL,), help=TEXT, run=script)])

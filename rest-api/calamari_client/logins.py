@@ -92,12 +92,14 @@ class SavedLogins:
         self.path = Path(home, "calamari", "logins.json")
         self.current: str | None = None
         self.logins: dict[str, Login] = {}
+        self.clusters: dict[str, str] = {}
+        """The fsid of the default cluster, by the URL of its server."""
         if empty:
             return
         try:
             stored = json.loads(self.path.read_bytes())
             self.logins = {each["url"]: Login(**each) for each in stored["logins"]}
-            self.current = stored["current"]
+            self.current, self.clusters = stored["current"], dict(stored.get("clusters", {}))
         except FileNotFoundError:
             return
         except OSError as error:
@@ -107,16 +109,18 @@ class SavedLogins:
 
     def add(self, login: Login) -> None:
         self.logins[login.url], self.current = login, login.url
-        self._write()
+        self.write()
 
     def remove(self, url: str) -> None:
         """No other server becomes the current one: the next command would surprise its user."""
         self.logins.pop(url, None)
+        self.clusters.pop(url, None)
         self.current = None if self.current == url else self.current
-        self._write()
+        self.write()
 
-    def _write(self) -> None:
-        stored = {"current": self.current, "logins": [*map(asdict, self.logins.values())]}
+    def write(self) -> None:
+        logins = [*map(asdict, self.logins.values())]
+        stored = {"current": self.current, "logins": logins, "clusters": self.clusters}
         try:
             self.path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
             descriptor, name = tempfile.mkstemp(dir=self.path.parent)  # 0600

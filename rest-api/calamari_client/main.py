@@ -3,23 +3,29 @@
 from __future__ import annotations
 
 import os
+import re
 import sys
 from collections.abc import Sequence
 from importlib import import_module
 from importlib.util import find_spec
 
 from . import account, api_command, completion
-from .commands import running
+from .commands import monitoring, running
 from .commands.calls import Calls
-from .commands.output import printable
-from .commands.parsers import Group, add_format
+from .commands.command import command
+from .commands.parsers import Parser
+from .commands.subjects import Subject, add_subjects
 from .errors import ClientError, CommandError, NotAuthenticated
-from .lazy_parser import LazyParser
-from .rest_transport import PROGRAM, RestTransport
+from .rest_transport import PROGRAM, RestTransport, saved_cluster
 from .version import __version__
 
 DEMO = "calamari_demo"
 """It is there only where the server is installed."""
+STATUS = command("", "list", help=monitoring.STATUS, run=monitoring.status)
+SUBJECTS = (
+    *(account.LOGINS, Subject("status", "status", [STATUS]), *running.SUBJECTS, *account.SUBJECTS),
+    *(api_command.SUBJECT, completion.SUBJECT),
+)
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -37,14 +43,14 @@ def main(arguments: Sequence[str] | None = None) -> int:
     try:
         if any("\ud800" <= each <= "\udfff" for each in "".join(given)):
             raise CommandError("The command line is not UTF-8", code="invalid")
-        if "only_on_the_server" in options:
-            raise CommandError(f"Run this on the server: calamari-ctl {options.command}")
-        status = running.run(options, Calls(options, RestTransport(), PROGRAM))
+        status = running.run(options, Calls(options, RestTransport(), PROGRAM, saved_cluster))
         sys.stdout.flush()
     except ClientError as error:
         if isinstance(error, NotAuthenticated) and options.command != "login":
             error.detail += " Run `calamari login`, or set CALAMARI_TOKEN to a valid token"
-        error.detail = "\n".join(map(printable, error.detail.splitlines()))
+        # The server's advice names its own command line
+        shared = "|".join(parser.commands.keys() - {"status"})
+        error.detail = re.sub(rf"calamari-ctl(?= ({shared})\b)", PROGRAM, error.detail)
         status = running.report(PROGRAM, options, error)
         return running.INTERRUPTED if error.code == "interrupted" else status
     except KeyboardInterrupt:
@@ -56,20 +62,15 @@ def main(arguments: Sequence[str] | None = None) -> int:
     return status
 
 
-def make_parser() -> LazyParser:
-    parser = LazyParser(
+def make_parser() -> Parser:
+    parser = Parser(
         prog=PROGRAM,
         description="Manage Ceph clusters through a Calamari server.",
         epilog="Begin with `calamari login URL`, or set CALAMARI_URL and CALAMARI_TOKEN.",
     )
     parser.add_argument("--version", action="version", version=f"{PROGRAM} {__version__}")
-    add_format(parser)
-    group: Group = parser.add_subparsers(required=True, metavar="command")  # type: ignore[assignment]
-    account.add_commands(group)
-    running.add_commands(group)
-    api_command.add_commands(group)
-    completion.add_commands(group)
+    add_subjects(parser, SUBJECTS)
     if find_spec(DEMO):
         text = "Run a real Ceph cluster, Salt and Calamari in one directory"
-        group.add_parser("demo", help=text).add_argument("run|start|stop|status|destroy")
+        parser.add_command("demo", text).add_argument("run|start|stop|status|destroy")
     return parser

@@ -1,14 +1,17 @@
-"""The commands' way to a remote server."""
+"""How the commands reach a remote server."""
 
 from __future__ import annotations
 
 import sys
-from functools import cached_property
+from contextlib import suppress
+from typing import Any
 
 from .client import Client
 from .commands.output import printable
 from .commands.transport import Call
 from .connection import Reply
+from .errors import BadSettings, CommandError
+from .logins import SavedLogins, find_login
 
 PROGRAM = "calamari"
 RPC_TIMEOUT = 30.0
@@ -20,23 +23,29 @@ def tell(line: str) -> None:
     print(f"{PROGRAM}: {printable(line)}", file=sys.stderr, flush=True)
 
 
+def saved_cluster() -> str | None:
+    """The one that `calamari cluster use` has chosen for the current server."""
+    with suppress(BadSettings):  # with CALAMARI_URL and CALAMARI_TOKEN, the file is not needed
+        return SavedLogins().clusters.get(find_login(None, None, None, None).url)
+    return None
+
+
 class RestTransport:
-    @cached_property
-    def client(self) -> Client:
-        return Client(progress=tell)
+    def __init__(self, client: Client | None = None) -> None:
+        self._client = client
 
     def __call__(self, call: Call) -> Reply:
-        timeout = (call.timeout or RPC_TIMEOUT) + MARGIN
+        client = self._client = self._client or Client(progress=tell)
+        timeout = min((call.timeout or RPC_TIMEOUT) + MARGIN, client.timeout * 3)
+        method, path, query = call.method, call.path, call.query
+        body: Any = call.body
+        if not call.declared["path"]:
+            raise CommandError("Run this command on the server, with calamari-ctl")
         if call.dry_run:
-            changes = [{"method": call.method, "path": call.path, "body": call.body or {}}]
-            return self.client.send(
-                "POST", "preview/commands", {"changes": changes}, timeout=timeout
-            )
-        return self.client.send(
-            call.method,
-            call.path,
-            call.body,
-            query=call.query,
-            timeout=timeout,
-            if_match=call.if_match,
-        )
+            changes = [{"method": method, "path": path, "body": body or {}}]
+            return client.send("POST", "preview/commands", {"changes": changes}, timeout=timeout)
+        if (call.resource, method) == ("crush_map", "POST"):  # the body is the text itself
+            query, body = {**body, "text": None}, body["text"].encode()
+        if call.resource == "osd" and "," in (call.id or ""):  # a question about several OSDs
+            path, query = f"cluster/{call.fsid}/osd/{call.name}", {"ids": call.id}
+        return client.send(method, path, body, query=query, timeout=timeout, if_match=call.if_match)

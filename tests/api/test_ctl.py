@@ -180,9 +180,9 @@ def test_keys_are_shown_and_accepted_by_their_fingerprint(
 def test_a_problem_of_cthulhu_is_printed_in_its_words(
     db: None, state: Path, cthulhu: FakeCthulhu, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    cthulhu.problem("GET", "/v1/key/x", 404, "not_found", "Object of type key with id x not found")
+    cthulhu.problem("GET", "/v1/key/x", 503, "gateway_unavailable", "salt-master does not run")
     assert run("key", "reject", "x") == 1
-    assert capsys.readouterr().err == "calamari-ctl: Object of type key with id x not found\n"
+    assert capsys.readouterr().err == "calamari-ctl: salt-master does not run\n"
 
 
 def test_status_shows_what_runs(

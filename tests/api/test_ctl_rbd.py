@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from calamari_ctl.rbd import COMMANDS
 
 from calamari_ctl import main as ctl
-from calamari_rest.faces import all_endpoints
 from calamari_rest.models import AuditRecord
 
 from .fake_cthulhu import FSID, REQUEST_ID
@@ -23,15 +21,6 @@ def rbd(db, tmp_path, monkeypatch, cthulhu):
     monkeypatch.setenv("CALAMARI_CONFIG", str(config))
     cthulhu.script("GET", "/v1/cluster", [{"id": FSID, "name": "ceph"}])
     return lambda *words: ctl.main(["rbd", *words])
-
-
-def test_each_change_sends_only_fields_and_commands_of_the_api():
-    faces = {each.name: each for each in all_endpoints()}
-    for command in (each for each in COMMANDS if not each.reads):
-        face = faces[command.resource]
-        body = {"create": face.create, "update": face.update, **face.arguments}.get(command.call)
-        sent = {each.field for each in command.arguments} | set(command.fixed or ())
-        assert sent - {"id"} <= set(body().fields if body else ()), command.words
 
 
 @pytest.mark.parametrize(

@@ -1,18 +1,26 @@
 """Each shared command sends cthulhu the same over REST as over the RPC, and prints the same.
 
-A new command needs a line in LINES, unless it is a `resource_command.Command`.
+A new command needs a line in LINES, if it has a `run` of its own.
 """
 
 from __future__ import annotations
 
 import argparse
+import re
 import shlex
+from contextlib import suppress
 
+import msgspec
 import pytest
 
 from calamari_agent.protocol.sealing import seal
+from calamari_api.catalogue import declarations
+from calamari_api.fields import fields_of
 from calamari_client.commands import running
-from calamari_client.commands.resource_command import Command
+from calamari_client.commands.command import Command
+from calamari_client.commands.subjects import all_commands
+from calamari_client.operations import resources
+from calamari_rest.roles import Role
 from tests.api.fake_cthulhu import FSID, REQUEST_ID, Scripted
 
 pytestmark = pytest.mark.thorough
@@ -100,29 +108,40 @@ cephx commit-key client.a --force
 cephx discard-key client.a
 cephx remove client.a --force
 cephx key client.a
+cluster status
+health
+log text --lines 5
+osd tree
+osd ok-to-stop 1 osd.2
+osd safe-to-destroy 1
+osd lost 1 --confirm 1
+osd destroy 1 --confirm 1 --force
+osd purge osd.1 --confirm 1
+df
+crush map set -f - --prior-version 3
+option get osd_max_backfills --daemon osd.1
+option set osd/class:hdd osd_max_backfills -
+option unset osd/class:hdd mgr/a/b
+ceph osd tree -f json-pretty
+run rbd ls -l
+server log n1
+server log n1 ceph/ceph.log --lines 5
+service plan -f -
+used-by pool a
+used-by rbd-image p/a --fresh
 """.splitlines()
 
 EXAMPLES = (
     *("p/a@s", "f/g/a", "p/a", "5", "1G", "1h", "day", "on", "governance:1d", "iops_limit=5", "none"),
 )  # fmt: skip
-"""An argument gets the first that it takes, unless VALUES has its field."""
+"""An argument gets the first that it takes, unless it has choices or VALUES has its field."""
+IDS = "1", "a", "1.1", "osd.1", "A", "n1:sdb", "1.a", "1.a.a"
 VALUES = {
-    "sort": "id",
-    "start": "2030-01-31T02:00:00+00:00",
-    "email": "a@example.com",
+    **dict.fromkeys(("start", "since", "until"), "2030-01-31T02:00:00+00:00"),
+    **dict.fromkeys(("items", "steps", "args"), "[]"),
     "rate_limit": "read_ops=5",
-    "features": "layering",
-    "squash": "root",
-    "clients": "192.0.2.0/24",
-    "mirroring": "image",
-    "object_size": "4M",
-    "rbd mirror enable mode": "journal",
-    "mode": "775",
-    "s3 subuser add access": "full",
-    "access": "r",
-    "address": "192.0.2.1:0/1",
-    "pseudo_path": "/a",
-    "path": "/a",
+    "daemon": "osd.1",
+    "changes": '[{"method": "PATCH", "path": "osd/1", "body": {"in": false}}]',
 }
 ROW = {
     **dict.fromkeys(("why", "error_message", "difference", "text", "vendor", "model"), ""),
@@ -136,14 +155,31 @@ ROW = {
     **dict.fromkeys(("id", "fingerprint", "identity", "plan_id", "new_disk", "disk"), "1"),
     **{"fsid": FSID, "caps": {"mon": "r"}, "document": {}, "state": "Ready", "count": 0},
     **{"dependents": (), "counts": {}, "unknown": (), "hidden": ()},
+    **{
+        "age": 1,
+        "lines": "",
+        "out": "",
+        "err": "",
+        "items": (),
+        "bucket_type": "a",
+        "weight": 1,
+        "estimate": None,
+        "cache_pool": "a",
+    },
+    **{"stats": {}, "stats_by_class": {}, "pools": (), "bytes_to_move": 0, "new_disks": ()},
     "request_id": REQUEST_ID,
 }
+MAPS = "monmap", "mgrmap", "osdmap", "pgmap"
 LISTS = {
     "cluster": [ROW | {"id": FSID, "name": "ceph"}],
     "cluster_spec": [ROW | {"id": "lab"}],
     "pool": [ROW | {"pg_num": 8, "applications": []}],
     **{name: [ROW] for name in ("key", "host", "osd_removal", "service_plan", "service_file")},
-    **{"load": ROW, "request": ROW, "rbd_load": {"state": "idle"}},
+    **{name: ROW for name, it in resources().items() if "singleton" in it or "paginated" in it},
+    **{name: [ROW] for name, it in resources().items() if it.get("named_by") and name != "pool"},
+    "rbd_load": {"state": "idle"},
+    "config_option": [ROW | {"section": "osd", "mask": "", "secret": False, "value": "1"}],
+    "status": {"health": {"status": ""}, "quorum_names": [], **dict.fromkeys(MAPS, ROW)},
 }
 LISTED_DETAILS = ("history", "clients", "usage", "mirror_status", "access", "mount")
 
@@ -157,8 +193,10 @@ def reply_to(call, calls):
         return {"sealed": sealed, **more}
     if len(parts) == 1 and (call.method == "GET" or parts[0].startswith("service_")):
         return LISTS.get(parts[0], [])
+    if parts[0] == "cli":
+        return {"out": "", "err": "", "status": 0}
     if parts[0] == "request":
-        return ROW | {"state": "complete"}
+        return ROW | {"state": "complete", "next": 0, "total": 0}
     if parts[0] == "disk":
         return ROW | {"id": "n1:dm-1"}
     removed = any(each.path.endswith("remove_module") for each in calls)
@@ -166,57 +204,63 @@ def reply_to(call, calls):
     return [] if parts[-1] in LISTED_DETAILS else ROW | {"mgr_module": module, "upgrade": None}
 
 
-def leaves(parser, words=()):
-    for action in parser._actions:
-        if isinstance(action, argparse._SubParsersAction):
-            for name, inner in action.choices.items():
-                yield from leaves(inner, (*words, name))
-            return
-    yield " ".join(words), parser
-
-
 def shared_commands():
-    parser = argparse.ArgumentParser()
-    running.add_commands(parser.add_subparsers())
-    return {
-        words: getattr(each.get_default("shared"), "__self__", None)
-        for words, each in leaves(parser)
-        if not each.get_default("only_on_the_server")
-    }
+    return [
+        each
+        for each in all_commands(running.SUBJECTS)
+        if "rest_only" not in resources().get(each.resource, {}) and each.words != "mgr-module link"
+    ]
 
 
-def value_of(words, argument):
-    chosen = VALUES.get(f"{words} {argument.field}") or VALUES.get(argument.field)
-    if chosen and argument.word != "--directory":
+def value_of(command: Command, argument):
+    field = argument.fields[0]
+    chosen = VALUES.get(field)
+    if isinstance(choices := argument.more.get("offers"), list) and not chosen:
+        return choices[0]
+    if chosen:
         return chosen
-    if argument.parse.__name__ in ("text", "name"):
-        return "1" if argument.word == "ID" or argument.field != "id" else "a"
+    if field == "id" and argument.parse.__name__ == "text" and argument.word != "--id":
+        if resources()[command.resource].get("named_by"):
+            return "a"
+        pattern = declarations()[command.resource].id_pattern
+        return next(it for it in IDS if re.fullmatch(pattern, it))
+    with suppress(argparse.ArgumentTypeError):
+        if argument.parse("a") in ("a", ["a"]):
+            return "a"
     for example in EXAMPLES:
-        try:
+        with suppress(argparse.ArgumentTypeError):
             argument.parse(example)
-        except argparse.ArgumentTypeError:
-            continue
-        return example
-    raise AssertionError(f"No example fits {argument.word} of {words}")
+            return example
+    raise AssertionError(f"No example fits {argument.word} of {command.words}")
 
 
-def with_every_argument(words, command: Command):
-    typed = []
-    for each in command.arguments:
-        typed += [each.word] if each.word.startswith("--") else []
-        typed += [value_of(words, each)] if each.parse else []
-    return f"{words} {shlex.join(typed)}"
+def with_every_argument(command: Command):
+    typed, known = [], command.declared.get("fields", {})
+    for each in command.all_arguments:
+        is_secret = each.fields and "secret" in known.get(each.fields[0], {})
+        if not is_secret and each.word != "--defaults":
+            typed += [each.word] if each.word.startswith("--") else []
+            typed += [value_of(command, each)] if each.parse else []
+    return f"{command.words} {shlex.join(typed)}"
 
 
 def test_every_command_has_a_line():
-    for words, command in shared_commands().items():
-        assert command or any(f"{line} ".startswith(f"{words} ") for line in LINES), words
+    for each in shared_commands():
+        words = "used-by" if each.resource == "used_by" else each.words
+        assert not each.run or any(f"{line} ".startswith(f"{words} ") for line in LINES), words
+
+
+def of_the_right_types(kind, body, method):
+    """The examples need not be within the limits, which are the same for both programs."""
+    assert body.keys() <= {each.name for each in fields_of(kind)}
+    msgspec.convert(body, kind)
+    return body
 
 
 def normal(call):
-    """The API adds `__eq` to a filter, and each secret is sealed for another key."""
+    """The API adds `__eq` to a filter and respells a time, and each secret is sealed for another key."""
     body = {name: it for name, it in (call.body or {}).items() if name != "public_key"}
-    query = sorted((name.removesuffix("__eq"), value) for name, value in call.query)
+    query = sorted((name.removesuffix("__eq"), it.replace(" ", "T")) for name, it in call.query)
     return call.method, call.path, query, body
 
 
@@ -230,19 +274,20 @@ def test_both_programs_send_and_print_the_same(
     monkeypatch.setenv("CALAMARI_CONFIG", str(config))
     monkeypatch.setattr(cthulhu, "_default", lambda it: Scripted(200, reply_to(it, cthulhu.calls)))
     monkeypatch.setattr("calamari_client.client.Client._wait_for_the_server", lambda _: None)
-    act_as()
-    generated = [with_every_argument(*each) for each in shared_commands().items() if each[1]]
+    monkeypatch.setattr("calamari_rest.serializers.validated", of_the_right_types)
+    act_as(Role.SUPERUSER)
+    generated = [with_every_argument(each) for each in shared_commands() if not each.run]
     differences = []
     for line in LINES + generated:
         seen = []
         for program in ("calamari-ctl", "calamari"):
             cthulhu.reset()
-            ran = typed(f"{program} {line} --format json", stdin="name: lab\n")
+            ran = typed(f"{program} --json {line}", stdin="name: lab\n")
             if ran.status != 0:
-                differences.append(f"{program} {line}: {ran.err}")
+                differences.append(f"{program} {line}: {ran.err[-300:]}")
                 break
             assert "secret" not in ran.err
             seen.append(([normal(call) for call in cthulhu.calls], ran.json))
         if len(seen) == 2 and seen[0] != seen[1]:
-            differences.append(f"{line}: {seen[0][0]} != {seen[1][0]}")
+            differences.append(f"{line}: {seen[0][0][-1]} != {seen[1][0][-1]}")
     assert not differences, "\n".join(differences)

@@ -67,7 +67,7 @@ def test_both_programs_print_the_same_lists_and_refusals(there, act_as, typed): 
     ):
         local, remote = (typed(f"{it} {line}", stdin) for it in ("calamari-ctl", "calamari"))
         assert (local.status, local.out) == (remote.status, remote.out)
-        assert local.said == remote.said
+        assert [it.replace("calamari-ctl", "calamari") for it in local.said] == remote.said
         assert expected in remote.out + remote.err, line
     assert stored(there) == before
     for line in ("host label n2 x", "service apply -f -", "osd max-parallel 2"):

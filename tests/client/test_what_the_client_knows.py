@@ -9,7 +9,6 @@ import pytest
 import calamari_client
 import cthulhu
 from calamari_agent.protocol.rbd import SECRET
-from calamari_api.resources.cephx_user import TEMPLATE_FIELDS, TEMPLATES
 from calamari_client import account, connection
 from calamari_client.commands import cephx, rbd_arguments
 from calamari_client.commands.files import name_in
@@ -24,8 +23,7 @@ from cthulhu.storage.rbd.specs import parse_image, parse_snapshot
 
 def test_its_constants_are_the_servers():
     assert calamari_client.__version__ == cthulhu.__version__
-    assert (caps.SERVICES, tuple(TEMPLATES)) == (cephx.SERVICES, cephx.TEMPLATES)
-    assert sorted(cephx.FIELDS) == TEMPLATE_FIELDS
+    assert caps.SERVICES == cephx.SERVICES
     assert (rbd_arguments.SECRET, account.TOKEN_ID) == (SECRET, KEY_LENGTH)
     assert (connection.AGE, connection.STALE) == (wire.AGE, wire.STALE)
 

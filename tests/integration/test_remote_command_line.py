@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import io
 import json
+import re
 import shlex
 import subprocess
 import sys
@@ -12,6 +14,7 @@ from pathlib import Path
 import pytest
 
 from calamari_client import Client, Conflict
+from calamari_client.main import main
 
 pytestmark = pytest.mark.slow
 
@@ -88,3 +91,32 @@ def test_a_change_outlasts_a_killed_server(calamari, remote, pool_name, victim):
         starts[-1].join()
     assert (len(starts), result.requests[0]["phase"]) == (2, "complete")
     assert len(list(Client().rows("request", headline__contains=pool_name))) == 1
+
+
+def test_the_daily_commands_show_and_change_a_real_cluster(calamari, capsys, monkeypatch, tmp_path):
+    """In this process, to be quick."""
+
+    def run(line, status=0):
+        assert main(shlex.split(line)) == status, capsys.readouterr()
+        return capsys.readouterr().out
+
+    monkeypatch.setenv("XDG_CONFIG_HOME", str(tmp_path))
+    monkeypatch.setattr("sys.stdin", io.StringIO(calamari.server.password()))
+    run(f"login {calamari.url} --username admin")
+    run(f"cluster use {calamari.fsid[:8]}")
+    assert re.search(r"Monitors +\d of 3 in quorum.*\nOSDs +\d+ of", run("status"), re.DOTALL)
+    assert run("health").startswith("HEALTH_")
+    assert re.search(r"\n0 +osd\.0 +[\d.]+ +\S+ +up,in", run("osd tree"))
+    assert run("osd in osd.0") == "Nothing to change\n"
+    run("flag set nodeep-scrub --reason daily --expires-in 5m")
+    try:
+        assert re.search("nodeep-scrub +set +admin .* daily", run("flag ls"))
+        assert "nodeep-scrub" in run("event list --since 5m --filter message~nodeep --limit 1")
+    finally:
+        run("flag unset nodeep-scrub")
+    assert "osd_max_backfills" in run("option get osd_max_backfills")
+    assert json.loads(run("ceph osd stat -f json"))["num_osds"] == len(
+        json.loads(run("--json osd ls"))
+    )
+    run("ceph osd treee", status=22)
+    run("logout")

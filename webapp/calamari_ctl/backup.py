@@ -14,10 +14,11 @@ import zlib
 from contextlib import closing
 from pathlib import Path
 
+from calamari_client.commands.parsers import Parser
 from cthulhu.config import Config
 from cthulhu.persistence.database import database_settings
 
-from .common import AddCommand
+from .common import SURE, add_command
 from .database import use_database
 from .errors import CommandError
 from .server import cthulhu_runs, hand_over, require_no_other_server, wait_for_stopping_services
@@ -175,13 +176,10 @@ def _run(words: list[str], more: dict[str, str]) -> str:
     return done.stdout
 
 
-def add_commands(
-    group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
-) -> None:
-    command(
-        group, "backup", backup, "Back up the database, minion keys, secrets and settings"
-    ).add_argument("file")
-    made = command(group, "restore", restore, "Restore a backup", audited=False)
-    made.add_argument("file")
-    made.add_argument("--keep-settings", action="store_true", help="restore only database and keys")
-    made.add_argument("--yes-i-am-sure", action="store_true")
+def add_commands(parser: Parser) -> None:
+    text = "Back up the database, minion keys, secrets and settings"
+    add_command(parser, "backup", backup, text).add_argument("file", help="The file to write")
+    made = add_command(parser, "restore", restore, "Restore a backup", audited=False)
+    made.add_argument("file", help="The backup")
+    made.add_argument("--keep-settings", action="store_true", help="Restore only database and keys")
+    made.add_argument("--yes-i-am-sure", **SURE)

@@ -6,20 +6,15 @@ import argparse
 from collections.abc import Callable
 from dataclasses import replace
 from functools import cached_property
+from typing import Any
 
 import msgspec
 
 from calamari_client.commands import calls
-from calamari_client.commands.files import read_file as read_file
-from calamari_client.commands.output import table as table
-from calamari_client.commands.parsers import AddCommand as AddCommand
-from calamari_client.commands.parsers import command_adder as command_adder
-from calamari_client.commands.parsers import commands_below as commands_below
+from calamari_client.commands.parsers import Parser
 from calamari_client.commands.transport import Call
 from calamari_client.connection import Reply
 from calamari_client.errors import OutcomeUnknown, Unreachable, error_of
-from calamari_client.repeating import only_reads
-from calamari_client.waiting import POLL_INTERVAL as POLL_INTERVAL
 from cthulhu.config import Config
 from cthulhu.rpc import cephx_keys, s3_keys
 from cthulhu.rpc import client as rpc
@@ -27,7 +22,15 @@ from cthulhu.rpc import client as rpc
 from .failures import real_user
 
 PROGRAM = "calamari-ctl"
+SURE: dict[str, Any] = {"action": "store_true", "help": "Confirm that data may be deleted"}
 Run = Callable[[argparse.Namespace, Config], None]
+
+
+def add_command(parent: Parser, word: str, run: Run, text: str, audited: bool = True) -> Parser:
+    """`audited`: it is written to the audit trail."""
+    added = parent.add_command(word, text)
+    added.set_defaults(run=run, audited=audited, command=added.prog.removeprefix(f"{PROGRAM} "))
+    return added
 
 
 class Calls(calls.Calls):
@@ -55,8 +58,7 @@ class Calls(calls.Calls):
             # Of a refused connection, the cause of the cause is the socket's error
             cause = error.__cause__ and error.__cause__.__cause__
             unsent = isinstance(cause, FileNotFoundError | ConnectionRefusedError)
-            reads = call.dry_run or only_reads(call.method, call.path)
-            kind = Unreachable if unsent or reads else OutcomeUnknown
+            kind = Unreachable if unsent or call.only_reads else OutcomeUnknown
             raise kind(f"{error}. Is cthulhu running?") from error
         return Reply(reply.status, reply.decode() if reply.body else None, reply.headers)
 
@@ -70,17 +72,18 @@ class Calls(calls.Calls):
         )
         match call.method:
             case "GET" if id:
-                return client.get(resource, id, detail=call.name, **options)
+                detail = None if call.operation == "get" else call.name
+                return client.get(resource, id, detail=detail, **options)
             case "GET":
                 return client.list(resource, **options)
             case "PATCH":
-                return client.update(resource, id, body, **options)
+                return client.update(resource, call.id, body, **options)
             case "PUT":
                 return client.replace(resource, id, body, **options)
             case "DELETE":
                 return client.delete(resource, id, **options)
-        if call.name:
-            return client.apply(resource, id, call.name, call.body, **options)
+        if call.operation != "create":
+            return client.apply(resource, id, call.name, body, **options)
         # cthulhu gets these sealed; they are opened here, as the web process does
         key: msgspec.Struct
         if resource == "cephx_key":

@@ -8,12 +8,13 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urlsplit
 
+from calamari_client.commands.parsers import Parser
 from cthulhu.config import Config
 from cthulhu.persistence.database import database_settings
 from cthulhu.persistence.storable import storable
 
 from . import config_file
-from .common import AddCommand
+from .common import add_command
 from .errors import CommandError
 from .failures import real_user
 from .server import require_stopped
@@ -136,12 +137,8 @@ def _copy(cursor: Any, model: type[Model]) -> int:
     return count
 
 
-def add_commands(
-    group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
-) -> None:
-    text = "Calamari's database"
-    parser = group.add_parser("database", help=text, description=text)
-    inner = parser.add_subparsers(required=True, metavar="command")
-    # It is audited in the new database
-    made = command(inner, "move", move, "Move from SQLite to an empty PostgreSQL database", False)
-    made.add_argument("url", help="postgresql://USER@HOST/NAME; the password is asked for")
+def add_commands(parser: Parser) -> None:
+    inner = parser.add_command("database", "Calamari's database")
+    text = "Move from SQLite to an empty PostgreSQL database"
+    made = add_command(inner, "move", move, text, False)  # it is audited in the new database
+    made.add_argument("url", help="Such as postgresql://USER@HOST/NAME. The password is asked for")

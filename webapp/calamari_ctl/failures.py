@@ -22,7 +22,9 @@ def real_user() -> str:
 
 def hidden(arguments: Sequence[str]) -> list[str]:
     """The command line without secrets."""
-    return hidden_words(arguments)
+    # The rule knows `option set` by Ceph's name for it
+    shown = hidden_words(["config" if word == "option" else word for word in arguments])
+    return [word if it == "config" else it for word, it in zip(arguments, shown, strict=True)]
 
 
 def write_failure(config: Config | None, arguments: Sequence[str]) -> str:

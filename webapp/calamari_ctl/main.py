@@ -1,4 +1,4 @@
-"""`calamari-ctl`: administration from a shell on the server (docs/calamari-ctl.md).
+"""`calamari-ctl`: administration from a shell on the server (docs/server.md).
 
 Exit status 0 when the command did what it says, 1 when it could not (the reason is on stderr),
 2 for a command line that makes no sense. Passwords are asked for, or read from the environment
@@ -20,25 +20,31 @@ from contextlib import ExitStack
 import msgspec
 
 from calamari_client.commands import running
+from calamari_client.commands.parsers import Parser
+from calamari_client.commands.subjects import add_subjects
 from calamari_client.errors import ClientError
-from calamari_client.lazy_parser import LazyParser
 from calamari_web.configuration import load_config
 from cthulhu.config import Config, ConfigError
 from cthulhu.errors import CalamariError
 from cthulhu.rpc.client import LostRemote, RpcError
 
 from . import backup, database, sso, standby
-from .common import PROGRAM, Calls, Run
+from .common import PROGRAM, SURE, Calls, Run, add_command
 from .errors import CommandError
 from .failures import hidden, real_user, write_failure
 from .metrics import check, clean, configure, positive, resize, subtree, top, whole
 from .server import clear, initialize, status, tell_warnings
 from .users import add_user, assign_role, change_password, disable_user, enable_user, rename_user
 
+PASSWORD = "Other users can see this password in the list of processes: prefer CALAMARI_PASSWORD"
+
 
 def main(arguments: Sequence[str] | None = None) -> int:
     given = list(sys.argv[1:] if arguments is None else arguments)
-    options = _parser().parse_args(given)
+    parser = _parser()
+    options = parser.parse_args(given)
+    if "shared" not in options and ("format" in options or "cluster" in options):
+        parser.error(f"{options.command} takes neither --json nor --cluster")
     config = None
     try:
         config = load_config()
@@ -105,96 +111,69 @@ def _set_up_django() -> None:
         raise CommandError(f"The database cannot be opened: {error}") from error
 
 
-def _command(
-    group: argparse._SubParsersAction[argparse.ArgumentParser],
-    name: str,
-    run: Run,
-    text: str,
-    audited: bool = True,
-) -> argparse.ArgumentParser:
-    added = group.add_parser(name, help=text, description=text)
-    added.set_defaults(run=run, audited=audited, command=name)
-    return added
-
-
-def _parser() -> argparse.ArgumentParser:
-    parser: argparse.ArgumentParser = LazyParser(prog=PROGRAM, description="Administer Calamari.")
-    parser.add_argument(
-        "--devmode", action="store_true", help="run as a user other than root (for developers)"
-    )
-    group = parser.add_subparsers(required=True, metavar="command")
+def _parser() -> Parser:
+    parser = Parser(prog=PROGRAM, description="Administer this Calamari server and its clusters.")
 
     # It makes the table of the audit trail first, and then writes to it by itself.
-    text = "Prepare (or upgrade) this server"
-    first = _command(group, "initialize", initialize, text, audited=False)
-    first.add_argument("--admin-username")
-    first.add_argument("--admin-password")
-    first.add_argument("--admin-email", default="")
-    first.add_argument(
-        "--no-admin", action="store_true", help="do not ask for a first administrator"
-    )
+    text = "Prepare this server, or finish its upgrade"
+    first = add_command(parser, "initialize", initialize, text, audited=False)
+    first.add_argument("--admin-username", help="The name of the first superuser")
+    first.add_argument("--admin-password", help=PASSWORD)
+    first.add_argument("--admin-email", default="", help="The address of the first superuser")
+    first.add_argument("--no-admin", action="store_true", help="Do not create a first superuser")
 
-    added = _command(group, "add_user", add_user, "Add a user with the role read/write")
-    added.add_argument("username")
-    added.add_argument("--email", required=True)
-    added.add_argument("--password")
+    made = {}
+    for run, text in (
+        (add_user, "Add a user with the role read/write"),
+        (assign_role, "Give a user one role"),
+        (change_password, "Change a user's password"),
+        (disable_user, "Disable a user"),
+        (enable_user, "Enable a disabled user"),
+        (rename_user, "Rename a user"),
+    ):
+        made[run] = add_command(parser, run.__name__, run, text)
+        made[run].add_argument("username", help="The name of the user")
+    made[add_user].add_argument("--email", required=True, help="The user's address")
+    for run in (add_user, change_password):
+        made[run].add_argument("--password", help=PASSWORD)
+    text = "One of readonly, read/write and superuser, or a custom role"
+    made[assign_role].add_argument("--role", required=True, help=text)
+    made[rename_user].add_argument("new_username", help="The new name")
 
-    role = _command(group, "assign_role", assign_role, "Give a user one role")
-    role.add_argument("username")
-    role.add_argument(
-        "--role", required=True, help="readonly, read/write, superuser or a custom role"
-    )
-
-    password = _command(group, "change_password", change_password, "Change a user's password")
-    password.add_argument("username")
-    password.add_argument("--password")
-
-    _command(group, "disable_user", disable_user, "Disable a user").add_argument("username")
-    _command(group, "enable_user", enable_user, "Enable a disabled user").add_argument("username")
-
-    rename = _command(group, "rename_user", rename_user, "Rename a user")
-    rename.add_argument("username")
-    rename.add_argument("new_username")
-
-    text = "Forget all clusters, servers, events and requests; users stay"
-    _command(group, "clear", clear, text).add_argument("--yes-i-am-sure", action="store_true")
-
-    _command(group, "status", status, "Show the status of cthulhu and the clusters", audited=False)
-
+    text = "Forget all clusters, servers, events and requests, but keep the users"
+    add_command(parser, "clear", clear, text).add_argument("--yes-i-am-sure", **SURE)
+    add_command(parser, "status", status, "Show the status of cthulhu and the clusters", False)
     for module in (backup, database, standby, sso):
-        module.add_commands(group, _command)
-    running.add_commands(group)
-    _add_metrics(group)
+        module.add_commands(parser)
+    _add_metrics(parser.add_command("metrics", "Carbon's configuration, and the whisper files"))
+    add_subjects(parser, running.SUBJECTS, over_rest=False)
+    text = "Run as a user other than root, for developers"
+    parser.add_argument("--devmode", action="store_true", help=text)
     return parser
 
 
-def _add_metrics(group: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
-    text = "Metrics storage: carbon's configuration and the whisper files"
-    metrics = group.add_parser("metrics", help=text, description=text)
-    commands = metrics.add_subparsers(required=True, metavar="command")
+def _add_metrics(parser: Parser) -> None:
     text = "Write carbon's files for the settings of calamari.conf"
-    added = _command(commands, "configure", configure, text)
-    added.set_defaults(command="metrics configure")
-
+    add_command(parser, "configure", configure, text)
     text = "Compare the whisper files with their storage class"
-    looked = _command(commands, "check", check, text, audited=False)
+    looked = add_command(parser, "check", check, text, audited=False)
     looked.add_argument("--all", action="store_true", help="List every finding")
     text = "Give every series the retention and aggregation of its class, keeping its points"
-    resized = _command(commands, "resize", resize, text)
-    resized.set_defaults(command="metrics resize")
+    resized = add_command(parser, "resize", resize, text)
     resized.add_argument("--verbose", action="store_true", help="Name each series")
-    text = "Disk usage by subtree: bytes, series, seconds since the newest point"
-    rooms = _command(commands, "top", top, text, audited=False)
-    rooms.add_argument("--depth", type=whole, default=2, help="components of the names (2)")
-    rooms.add_argument("--limit", type=whole, default=20, help="subtrees that are shown (20)")
-    text = "Remove files that are corrupt, empty, or stale"
-    cleaned = _command(commands, "clean", clean, text)
-    cleaned.set_defaults(command="metrics clean")
-    cleaned.add_argument("--yes-i-am-sure", action="store_true")
+    text = "Show the bytes, series and age of the newest point in each subtree"
+    rooms = add_command(parser, "top", top, text, audited=False)
+    text = "Group by this many components of the names, 2 by default"
+    rooms.add_argument("--depth", type=whole, default=2, help=text)
+    text = "Show this many subtrees, 20 by default"
+    rooms.add_argument("--limit", type=whole, default=20, help=text)
+    cleaned = add_command(parser, "clean", clean, "Remove files that are corrupt, empty or stale")
+    cleaned.add_argument("--yes-i-am-sure", **SURE)
     for one in (looked, cleaned):
-        one.add_argument("--stale-days", type=positive, help="days without a point")
+        text = "Treat a series as stale after this many days without a point"
+        one.add_argument("--stale-days", type=positive, help=text)
     for one in (looked, resized, rooms, cleaned):
-        text = "only this subtree, like servers.h1"
+        text = "Look only at this subtree, such as servers.h1"
         one.add_argument("prefix", nargs="?", type=subtree, default="", help=text)
 
 

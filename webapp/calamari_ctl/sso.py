@@ -10,9 +10,10 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
+from calamari_client.commands.parsers import Parser
 from cthulhu.config import Config
 
-from .common import AddCommand
+from .common import add_command
 from .errors import CommandError
 
 if TYPE_CHECKING:
@@ -143,12 +144,8 @@ def _show(title: str, groups: Sequence[str], role: str | None) -> None:
         print(f"  group {group}")
 
 
-def add_commands(
-    group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
-) -> None:
-    text = "Single sign-on by LDAP or OpenID Connect"
-    parser = group.add_parser("sso", help=text, description=text)
-    commands = parser.add_subparsers(required=True, metavar="command")
+def add_commands(parser: Parser) -> None:
+    inner = parser.add_command("sso", "Single sign-on by LDAP or OpenID Connect")
     text = "Test [ldap] and [oidc] of calamari.conf against the providers"
-    added = command(commands, "check", check, text, audited=False)
-    added.add_argument("--user", help="also show the groups and the role of this user")
+    added = add_command(inner, "check", check, text, audited=False)
+    added.add_argument("--user", help="Also show the groups and the role of this user")

@@ -8,9 +8,10 @@ from __future__ import annotations
 import argparse
 import time
 
+from calamari_client.commands.parsers import Parser
 from cthulhu.config import Config
 
-from .common import AddCommand
+from .common import SURE, add_command
 from .errors import CommandError
 from .standby_setup import ip_address, join, prepare, server_name
 
@@ -68,29 +69,25 @@ def _require_standby(config: Config) -> None:
         raise CommandError("No standby is set up: see `calamari-ctl standby prepare`")
 
 
-def add_commands(
-    group: argparse._SubParsersAction[argparse.ArgumentParser], command: AddCommand
-) -> None:
-    text = "A second server that takes over when this one fails"
-    parser = group.add_parser("standby", help=text, description=text)
-    inner = parser.add_subparsers(required=True, metavar="command")
-    first = command(inner, "prepare", prepare, "On the first server: write the file for `join`")
+def add_commands(parser: Parser) -> None:
+    inner = parser.add_command("standby", "A second server that takes over when this one fails")
+    first = add_command(inner, "prepare", prepare, "Write the file for `join`, on the first server")
     for option, text in (
-        ("--address", "this server's own"),
-        ("--standby-address", "the standby's own"),
-        ("--virtual-address", "the one that moves; hosts and users connect to it"),
+        ("--address", "The address of this server"),
+        ("--standby-address", "The address of the standby"),
+        ("--virtual-address", "The address that moves, to which hosts and users connect"),
     ):
         first.add_argument(option, type=ip_address, required=True, help=text)
     # It is audited in the shared database
-    second = command(inner, "join", join, "On the second server: become the standby", False)
-    second.add_argument("--yes-i-am-sure", action="store_true")
+    second = add_command(inner, "join", join, "Become the standby, on the second server", False)
+    second.add_argument("--yes-i-am-sure", **SURE)
     for made in (first, second):
-        made.add_argument("file")
-        made.add_argument("--name", type=server_name, help="of this server (its host name)")
+        made.add_argument("file", help="The file that `prepare` writes and `join` reads")
+        text = "The name of this server, by default its host name"
+        made.add_argument("--name", type=server_name, help=text)
     text = "Hand over to the standby, as before maintenance"
-    command(inner, "switchover", switchover, text).add_argument(
-        "--to", metavar="NAME", help="do nothing if this server is active already"
+    add_command(inner, "switchover", switchover, text).add_argument(
+        "--to", metavar="NAME", help="Do nothing if the server with this name is active already"
     )
-    command(inner, "remove", remove, "Forget a server that is gone").add_argument("name")
-    for name, made in inner.choices.items():
-        made.set_defaults(command=f"standby {name}")
+    made = add_command(inner, "remove", remove, "Forget a server that is gone")
+    made.add_argument("name", help="The name of the server")

@@ -19,13 +19,6 @@ from .output import cell, printable
 from .transport import Call, Transport
 
 
-def add_options(parser: argparse.ArgumentParser) -> None:
-    text = "show the object, who gains access and any warnings, and ask before the change"
-    parser.add_argument("--ask", action="store_true", help=text)
-    text = "change the object only if it still has this ETag, which `show` prints"
-    parser.add_argument("--if-match", metavar="ETAG", help=text)
-
-
 class Asker:
     """Scripts also run on terminals. So it asks only with --ask, or in place of a refusal."""
 
@@ -79,10 +72,10 @@ class Asker:
         """The object of a change; without an ETag if it is new."""
         if call.id is not None:
             try:
-                read = Call("GET", call.resource, call.id, fsid=call.fsid, timeout=call.timeout)
+                read = Call(call.resource, "get", call.id, fsid=call.fsid, timeout=call.timeout)
                 return self._transport(read)
             except NotFound:
-                if call.method != "PUT" and call.name != "adopt":
+                if call.operation not in ("replace", "adopt"):
                     raise
         return Reply(404)
 
@@ -96,8 +89,8 @@ class Asker:
             if self._needs_sentence(error):
                 return  # typing that is the confirmation
             raise
-        verbs = {"POST": "create", "DELETE": "delete"}
-        what = filter(None, (call.name or verbs.get(call.method, "change"), call.resource, call.id))
+        verb = "change" if call.method in ("PATCH", "PUT") else call.operation
+        what = filter(None, (verb, call.resource, call.id))
         if _answer(f"Go on ({' '.join(what)})? [y/N] ").lower() not in ("y", "yes"):
             raise _declined()
 

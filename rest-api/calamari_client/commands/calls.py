@@ -3,139 +3,161 @@
 from __future__ import annotations
 
 import argparse
-import builtins
+import os
 import re
 import sys
 from collections.abc import Callable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Optional, TypedDict
+from dataclasses import replace
+from typing import Any
 
 from ..connection import Reply
-from ..errors import CommandError, OutcomeUnknown, PermissionDenied
-from ..repeating import only_reads
+from ..errors import ClientError, CommandError, OutcomeUnknown, PermissionDenied
+from ..operations import resources
 from ..waiting import POLL_TIMEOUT, wait_for_request
 from .asking import Asker
+from .output import printable
 from .transport import Call, Transport
 
-if TYPE_CHECKING:
-    from typing import Unpack  # which Python 3.9 does not have
-
-Body = Optional[Mapping[str, Any]]
 FSID = re.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
-
-
-class Options(TypedDict, total=False):
-    fsid: str | None
-    query: Mapping[str, str]
-    timeout: float | None
-
-
-def wants_json(options: argparse.Namespace) -> bool:
-    return getattr(options, "format", "") == "json" or getattr(options, "json", False)
+SHORTEST_PREFIX = 4
+"""A shorter beginning of an fsid is more likely a mistyped name."""
 
 
 class Calls:
-    def __init__(self, options: argparse.Namespace, transport: Transport, program: str) -> None:
-        self.program, self._transport = program, transport
+    def __init__(
+        self,
+        options: argparse.Namespace,
+        transport: Transport,
+        program: str,
+        saved_cluster: Callable[[], str | None] = lambda: None,
+    ) -> None:
+        self.program, self._transport, self._saved_cluster = program, transport, saved_cluster
         self._asker = Asker(options, transport)
-        self.progress = sys.stderr if wants_json(options) else sys.stdout
+        self.as_json = getattr(options, "format", "") == "json"
+        self.progress = sys.stderr if self.as_json else sys.stdout
         self.timeout: int | None = getattr(options, "timeout", None)
         self.changed = False
-        """By any write but a 304. A command that knows better corrects it."""
+        """Any write but a 304 sets it. A command that knows better corrects it."""
         self.results: list[Any] = []
         """The replies of its writes, and its completed requests."""
-        self._given: str | None = getattr(options, "cluster", None)
+        self.status = 0
+        """The exit status of a program that the command has run."""
+        self.given: str | None = getattr(options, "cluster", None)
         self._fsid: str | None = None
+        self._warnings: set[str] = set()
 
-    def list(self, resource: str, **options: Unpack[Options]) -> Reply:
-        return self._send("GET", resource, **options)
+    def read(self, resource: str, id: str | None = None, detail: str = "", **query: Any) -> Any:
+        """A list, an object, or a detail of one."""
+        operation = "list" if id is None else f"get {detail}".strip()
+        return self.send(resource, operation, id, query).data
 
-    def get(
-        self, resource: str, id: str, detail: str | None = None, **options: Unpack[Options]
-    ) -> Reply:
-        return self._send("GET", resource, id, detail, **options)
-
-    def create(self, resource: str, body: Body, **options: Unpack[Options]) -> Reply:
-        return self._send("POST", resource, body=body, **options)
-
-    def update(self, resource: str, id: str, body: Body, **options: Unpack[Options]) -> Reply:
-        return self._send("PATCH", resource, id, body=body, **options)
-
-    def replace(self, resource: str, id: str, body: Body, **options: Unpack[Options]) -> Reply:
-        return self._send("PUT", resource, id, body=body, **options)
-
-    def delete(self, resource: str, id: str, **options: Unpack[Options]) -> Reply:
-        return self._send("DELETE", resource, id, **options)
-
-    def apply(
-        self, resource: str, id: str, command: str, body: Body = None, **options: Unpack[Options]
-    ) -> Reply:
-        return self._send("POST", resource, id, command, body, **options)
-
-    def _send(
+    def send(
         self,
-        method: str,
         resource: str,
+        operation: str,
         id: str | None = None,
-        name: str | None = None,
-        body: Body = None,
-        **options: Unpack[Options],
+        fields: Mapping[str, Any] | None = None,
+        timeout: float | None = None,
     ) -> Reply:
+        """`fields` are the query of a GET, and the body of other calls."""
         if id == "":  # such as an unset variable of a shell; the URL would be that of the list
             raise CommandError(f"The name of the {resource} is empty", code="invalid")
-        if body is not None and method == "POST":  # to a PATCH, null means "remove it"
-            body = {key: value for key, value in body.items() if value is not None}
-        call = Call(method, resource, id, name, body, **options)
-        reads = only_reads(method, call.path)
+        call = Call(
+            resource, operation, id, timeout=timeout or resources()[resource].get("timeout")
+        )
+        scope = call.declared.get("cluster")
+        if scope == "required" or (scope and self.given is not None):
+            call = replace(call, fsid=self.cluster())
+        given = {name: value for name, value in (fields or {}).items() if value is not None}
+        if call.method == "GET":
+            return self._whole(replace(call, query={name: str(it) for name, it in given.items()}))
+        if call.method != "DELETE":  # in a PATCH, null means "remove it"
+            call = replace(call, body=given if call.method == "POST" else fields)
+        return self._transport(call) if call.only_reads else self._write(call)
+
+    def _whole(self, call: Call) -> Reply:
+        """With --fresh, one call may not be long enough."""
+        while True:
+            try:
+                return self._transport(call)
+            except ClientError as error:
+                if error.code != "still_reading":
+                    raise
+                self.warn(error.detail)
+
+    def _write(self, call: Call) -> Reply:
         try:
-            reply = self._transport(call) if reads else self._asker.send(call)
+            reply = self._asker.send(call)
         except KeyboardInterrupt:
-            if reads:
-                raise
             detail = "Interrupted. The change may have been made: check before a retry"
             raise OutcomeUnknown(detail, code="interrupted") from None
-        if not reads and reply.status != 304:
+        if reply.status != 304:
             self.changed = True
-            if reply.status != 202 and reply.data is not None:
-                self.results += (
-                    reply.data if isinstance(reply.data, builtins.list) else [reply.data]
-                )
+            if reply.data is not None and not request_of(reply):
+                self.results += reply.data if isinstance(reply.data, list) else [reply.data]
         return reply
 
+    def id_of(self, resource: str, given: str) -> str:
+        """The id of the object with this name, where ids are numbers. Raises CommandError."""
+        if not (name := resources()[resource].get("named_by")):
+            return given
+        reply = self.send(resource, "list")
+        self.warn_if_stale(reply)
+        # A mistyped name must not hit another pool, so a pool is never taken by its number
+        keys = (name,) if resource == "pool" else (name, "id")
+        found = [str(row["id"]) for row in reply.data if given in (str(row[it]) for it in keys)]
+        if len(found) > 1:
+            detail = f"The name {given} is ambiguous. It fits the ids {', '.join(found)}"
+            raise CommandError(detail, code="ambiguous")
+        if not found:
+            raise CommandError(f"There is no {noun(resource)} {given}", code="not_found")
+        return found[0]
+
     def cluster(self) -> str:
-        """The fsid that was given, or that of the only cluster."""
-        self._fsid = self._fsid or self._find_cluster()
+        """The fsid of the cluster that was given, the default one, or the only one."""
+        if self._fsid is None:
+            default = os.environ.get("CALAMARI_CLUSTER") or self._saved_cluster()
+            self._fsid = self.find_cluster(default if self.given is None else self.given)
         return self._fsid
 
-    def _find_cluster(self) -> str:
+    def find_cluster(self, given: str | None) -> str:
+        """By its name, its fsid, or the beginning of that. Raises CommandError."""
         try:
-            known = self.list("cluster").data
+            known = self.read("cluster")
         except PermissionDenied:
-            if self._given and FSID.fullmatch(self._given):
-                return self._given
-            detail = "Your role may not list the clusters: give the fsid with --cluster"
+            if given and FSID.fullmatch(given):
+                return given
+            detail = "Your role may not list the clusters: give the whole fsid with --cluster"
             raise CommandError(detail, code="permission_denied") from None
         try:
-            specs = self.list("cluster_spec").data if self._given else ()
+            specs = self.read("cluster_spec") if given else ()
         except PermissionDenied:
             specs = [{"id": each["display_name"], "fsid": each["id"]} for each in known]
-        found = [row["fsid"] for row in specs if row["id"] == self._given] or [
-            each["id"] for each in known if self._given in (None, each["id"], each["name"])
-        ]
+        prefix = given.lower() if given and len(given) >= SHORTEST_PREFIX else " "
+        found = (
+            [row["fsid"] for row in specs if row["id"] == given]
+            or [it["id"] for it in known if given in (None, it["id"], it["name"])]
+            or [it["id"] for it in known if it["id"].startswith(prefix)]
+        )
         if len(found) == 1:
             return str(found[0])
         if found:
-            raise CommandError(f"Choose a cluster with --cluster: {', '.join(found)}")
-        raise CommandError("There is no cluster" + (f" {self._given}" if self._given else " yet"))
+            problem = f"The name {given} is ambiguous" if given else "There are several clusters"
+            raise CommandError(f"{problem}. Choose a cluster with --cluster: {', '.join(found)}")
+        if given is None:
+            raise CommandError("There is no cluster yet")
+        raise CommandError(f"There is no cluster {given}" + " (the default)" * (self.given is None))
 
-    def follow(self, request: str, show: Callable[[str], None] | None = None) -> dict[str, Any]:
+    def follow(self, request: str, meanwhile: Callable[[], None] = lambda: None) -> dict[str, Any]:
         """Show what becomes of a request, until it has ended. Raises as `wait_for_request`."""
+
+        def read() -> Any:
+            row = self.send("request", "get", request, timeout=POLL_TIMEOUT).data
+            meanwhile()
+            return row
+
         try:
-            row = wait_for_request(
-                request,
-                lambda: self.get("request", request, timeout=POLL_TIMEOUT).data,
-                self.timeout,
-                show or self.say,
-            )
+            row = wait_for_request(request, read, self.timeout, self.say)
         except KeyboardInterrupt:
             detail = f"Request {request} goes on in the background"
             raise OutcomeUnknown(detail, code="interrupted", request_id=request) from None
@@ -143,11 +165,13 @@ class Calls:
         return row
 
     def say(self, line: str) -> None:
-        """Progress, which `--format json` moves to stderr. Never a secret."""
-        print(line, file=self.progress, flush=True)
+        """Progress, which `--json` moves to stderr. It is never a secret."""
+        print(printable(line), file=self.progress, flush=True)
 
     def warn(self, line: str) -> None:
-        print(f"{self.program}: {line}", file=sys.stderr)
+        if line not in self._warnings:
+            self._warnings.add(line)
+            print(f"{self.program}: {printable(line)}", file=sys.stderr)
 
     def warn_if_stale(self, reply: Reply, causes: Sequence[str] = ()) -> None:
         if reply.stale:
@@ -155,6 +179,17 @@ class Calls:
             why = "the cluster, or a part of it, does not answer"
             if causes:
                 why = "a part of it cannot be read"
-            self.warn(f"warning: this is stale, because {why}{since}")
-            for cause in causes:
-                self.warn(cause)
+            for line in (f"warning: this is stale, because {why}{since}", *causes):
+                self.warn(line)
+
+
+def request_of(reply: Reply) -> str | None:
+    """The request that a write has become. `crush_map` names it with the status 200."""
+    is_accepted = reply.status == 202 or [*(reply.data or ())] == ["request_id"]
+    return reply.data["request_id"] if is_accepted else None
+
+
+def noun(resource: str) -> str:
+    """`RBD image` for `rbd_image`."""
+    words = resource.replace("_", " ")
+    return re.sub(r"\b(rbd|osd|pg|nfs|s3|crush)\b", lambda found: found[0].upper(), words)

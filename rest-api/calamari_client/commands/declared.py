@@ -15,10 +15,13 @@ from typing import Any
 from ..connection import Reply
 from ..errors import ApiError, ClientError, CommandError, Conflict, OutcomeUnknown
 from ..waiting import POLL_INTERVAL
+from .arguments import argument, count, local, switch
 from .calls import Calls
+from .command import command
 from .files import name_in, read_text
-from .output import printable, table, waited
-from .parsers import AddCommand, Group, Run, commands_below
+from .layout import FILE
+from .output import print_rows, printable, sparse, table, tell, waited
+from .subjects import Subject
 
 SPEC = "cluster_spec"
 RISKS = {
@@ -35,23 +38,23 @@ def apply(options: argparse.Namespace, calls: Calls) -> Any:
     text = read_text(options.file)
     name = options.name or name_in(text)
     if name is None:  # cthulhu says what is wrong with it, and in which line
-        calls.apply(SPEC, "unnamed", "plan", {"document": text})
+        calls.send(SPEC, "plan", "unnamed", {"document": text})
     name = _name(name or "")
 
     def plan() -> Reply:
-        return calls.apply(SPEC, name, "plan", {"document": text})
+        return calls.send(SPEC, "plan", name, {**options.fields, "document": text, "plan_id": None})
 
     def store(draft: dict[str, Any], more: dict[str, str]) -> Reply:
-        body = {"document": text, "version": draft["version"] - 1, **more}
+        body = {**options.fields, "document": text, "version": draft["version"] - 1, **more}
         try:
-            return calls.replace(SPEC, name, body)
+            return calls.send(SPEC, "replace", name, body)
         except OutcomeUnknown as unknown:
             if unknown.code != "interrupted":
                 with suppress(ClientError):
                     return _store_again(calls, name, body, draft)
             raise
 
-    if options.dry_run:
+    if options.shared.operation == "plan" or options.dry_run:
         return _plan(calls, plan().data)
     with redirect_stdout(calls.progress):
         reply = _review(options, plan, store)
@@ -64,9 +67,9 @@ def apply(options: argparse.Namespace, calls: Calls) -> Any:
 def _store_again(calls: Calls, name: str, body: dict[str, Any], draft: dict[str, Any]) -> Reply:
     """After a lost reply. The body names the former version, so it cannot be stored twice."""
     try:
-        reply = calls.replace(SPEC, name, body)
+        reply = calls.send(SPEC, "replace", name, body)
     except Conflict:
-        reply = calls.get(SPEC, name)
+        reply = calls.send(SPEC, "get", name)
         if (reply.data["version"], reply.data["text"]) != (draft["version"], draft["text"]):
             raise
         calls.changed, calls.results = True, [reply.data]
@@ -103,13 +106,13 @@ def _review(
 
 def _show(draft: dict[str, Any]) -> None:
     if draft["version"] > 1:
-        print(draft["difference"], end="")
+        tell(draft["difference"])
     if draft["plan"] or not draft["removes"]:
         _tell(draft["plan"])
     if draft["removes"]:
-        print(f"Removes: {', '.join(draft['removes'])}")
+        tell(f"Removes: {', '.join(draft['removes'])}")
     for note in draft["notes"]:
-        print(f"Note: {note}")
+        tell(f"Note: {note}")
 
 
 def _is_interactive(options: argparse.Namespace) -> bool:
@@ -180,7 +183,7 @@ def _wait(calls: Calls, name: str, deadline: float) -> None:
     """Raises CommandError."""
     said: list[dict[str, Any]] = []
     while True:
-        row = calls.get(SPEC, name).data
+        row = calls.read(SPEC, name)
         if done := [step for step in row["plan"] if step["done"] and step not in said]:
             said += done
             with redirect_stdout(calls.progress):
@@ -200,17 +203,8 @@ def _wait(calls: Calls, name: str, deadline: float) -> None:
         time.sleep(POLL_INTERVAL)
 
 
-def listed(options: argparse.Namespace, calls: Calls) -> Any:
-    rows = calls.list(SPEC).data
-    table(
-        ((r["id"], r["state"], r["version"], r["fsid"]) for r in rows),
-        ("NAME", "STATE", "VERSION", "FSID"),
-    )
-    return rows
-
-
 def status(options: argparse.Namespace, calls: Calls) -> Any:
-    row = calls.get(SPEC, options.name).data
+    row = calls.read(SPEC, options.id)
     words = {True: "yes", False: "no", None: "not known"}
     table(
         ((c["type"], words[c["holds"]], c["since"], c["reason"]) for c in row["conditions"]),
@@ -223,26 +217,21 @@ def status(options: argparse.Namespace, calls: Calls) -> Any:
 
 
 def export(options: argparse.Namespace, calls: Calls) -> Any:
-    row = calls.get(SPEC, options.name).data
+    row = calls.read(SPEC, options.id)
     print(row["text"], end="")
     return row["document"]
 
 
 def history(options: argparse.Namespace, calls: Calls) -> Any:
-    rows = calls.get(SPEC, options.name, detail="history").data
+    rows = calls.read(SPEC, options.id, "history")
     for row in rows:
-        print(
-            f"Version {row['version']}, by {row['changed_by']} at {row['changed_at']}\n{row['difference']}"
-        )
+        tell("Version {version}, by {changed_by} at {changed_at}\n{difference}\n".format_map(row))
     return rows
 
 
 def revert(options: argparse.Namespace, calls: Calls) -> Any:
-    name = options.name
-
-    def post(command: str, more: dict[str, str]) -> Reply:
-        body = {"version": options.version, **more}
-        return calls.apply(SPEC, name, command, body)
+    def post(operation: str, more: dict[str, str]) -> Reply:
+        return calls.send(SPEC, operation, options.id, {**options.fields, "plan_id": None, **more})
 
     if options.dry_run:
         return _plan(calls, post("plan_revert", {}).data)
@@ -250,52 +239,34 @@ def revert(options: argparse.Namespace, calls: Calls) -> Any:
         reply = _review(
             options, lambda: post("plan_revert", {}), lambda _, more: post("revert", more)
         )
-    _tell_version(name, reply)
+    _tell_version(options.id, reply)
     return None
 
 
 def adopt(options: argparse.Namespace, calls: Calls) -> Any:
-    body = {"fsid": calls.cluster(), "storage": options.storage}
-    row = calls.apply(SPEC, _name(options.name), "adopt", body).data
+    body = {**options.fields, "fsid": calls.cluster()}
+    row = calls.send(SPEC, "adopt", _name(options.id), body).data
     print("".join(f"# {note}\n" for note in row["notes"]) + row["text"], end="")
 
 
 def delete(options: argparse.Namespace, calls: Calls) -> Any:
-    if options.confirm is None:
-        calls.delete(SPEC, options.name)
+    calls.send(SPEC, "delete" if options.confirm is None else "purge", options.id, options.fields)
+    tell(f"deleting {options.id}")
+
+
+def upgrade(options: argparse.Namespace, calls: Calls) -> Any:
+    if changes := options.shared.operation != "get":
+        calls.send("orchestrator", options.shared.operation, calls.cluster(), options.fields)
+    if (row := calls.read("orchestrator", calls.cluster())["upgrade"]) is None:
+        print("No upgrade is in progress")
     else:
-        calls.apply(SPEC, options.name, "purge", {"confirm": options.confirm})
-    print(f"deleting {options.name}")
-
-
-def release(options: argparse.Namespace, calls: Calls) -> Any:
-    calls.apply(SPEC, options.name, "release")
-    print(f"{options.name} keeps running, without a cluster spec")
-
-
-def upgrade(verb: str) -> Run:
-    def run(options: argparse.Namespace, calls: Calls) -> Any:
-        if verb != "status":
-            body = {
-                key: getattr(options, key, None)
-                for key in ("version", "types", "hosts", "services", "limit")
-            }
-            calls.apply("orchestrator", calls.cluster(), f"{verb}_upgrade", body)
-        row = calls.get("orchestrator", calls.cluster()).data["upgrade"]
-        if row is None:
-            print("No upgrade is in progress")
-        else:
-            paused = " Paused:" if row["paused"] else ""
-            print(
-                f"To Ceph {row['version']}: {row['done']} done, {len(row['left'])} left.{paused} {waited(row)}"
-            )
-        return {"upgrade": row} if verb == "status" else None
-
-    return run
+        progress = f"{row['done']} done, {len(row['left'])} left.{' Paused:' * row['paused']}"
+        tell(f"To Ceph {row['version']}: {progress} {waited(row)}")
+    return None if changes else {"upgrade": row}
 
 
 def versions(options: argparse.Namespace, calls: Calls) -> Any:
-    told = calls.get("orchestrator", calls.cluster(), detail="versions").data
+    told = calls.read("orchestrator", calls.cluster(), "versions")
     rows = []
     for row in told["versions"]:
         offered = {True: "all hosts", None: "unknown"}.get(row["offered"])
@@ -304,72 +275,47 @@ def versions(options: argparse.Namespace, calls: Calls) -> Any:
         rows.append((row["version"], offered, row["why"] or upgrade))
     table(rows, ("VERSION", "OFFERED", "UPGRADE"))
     print()
-    table(
-        (
-            (
-                row["host"],
-                None if row["age"] is None else f"{row['age']} s ago",
-                f"unknown: {row['why']}" if row["why"] else " ".join(row["versions"]),
-            )
-            for row in told["hosts"]
-        ),
-        ("HOST", "CHECKED", "VERSIONS"),
-    )
+    print_rows(told["hosts"], OFFERS)
     return told
 
 
-def _add_plan_options(parser: argparse.ArgumentParser) -> None:
-    parser.add_argument("--dry-run", action="store_true", help="only show the plan and its id")
-    parser.add_argument("--plan-id", metavar="ID", help="apply exactly this plan, or nothing")
-    parser.add_argument("-y", "--yes", action="store_true", help="do not ask on a terminal")
+OFFERS = sparse(
+    "host",
+    checked=lambda row: None if row["age"] is None else f"{row['age']} s ago",
+    versions=lambda row: f"unknown: {row['why']}" if row["why"] else " ".join(row["versions"]),
+)
+SOURCE = FILE, local("--name", "The cluster's name, if the cluster spec has none")
+REVIEW = (
+    switch("--dry-run", "Only show the plan and its id"),
+    switch("-y --yes", "Do not ask for confirmation on a terminal"),
+)
+PURGE = argument("--confirm", help="The name once more, to destroy the data too", metavar="NAME")
+PARTS = [argument(f"--{it}", nargs="+") for it in ("types", "hosts", "services")]
+WAIT = local("--wait", "Wait until the cluster is ready, for an hour by default", count,
+             nargs="?", const=3600, metavar="SECONDS")  # fmt: skip
 
-
-def add_commands(group: Group, command: AddCommand) -> None:
-    planning = command(group, "plan", apply, "Show what applying a cluster spec would do", False)
-    planning.set_defaults(dry_run=True)
-    made = command(group, "apply", apply, "Apply a cluster spec as the desired state")
-    for each in (planning, made):
-        each.add_argument("-f", "--file", required=True, help="YAML or JSON; - for standard input")
-        each.add_argument("--name", help="if the cluster spec has none")
-    _add_plan_options(made)
-    made.add_argument(
-        "--wait", type=int, nargs="?", const=3600, metavar="SECONDS", help="until it is ready"
-    )
-
-    add = commands_below(group, command, "declared", "Declared clusters and their cluster specs")
-    add("list", listed, "List them", False)
-    for run, text in (
-        (status, "Show conditions, plan and drift"),
-        (export, "Print the cluster spec"),
-        (history, "Show who changed what"),
-        (revert, "Revert to an earlier version of the cluster spec"),
-        (adopt, "Generate the cluster spec of an existing cluster"),
-        (delete, "Remove a cluster from its hosts"),
-        (release, "Forget the cluster spec; the cluster keeps running"),
-    ):
-        made = add(run.__name__, run, text, run not in (status, export, history))
-        made.add_argument("name")
-        if run is revert:
-            made.add_argument("version", type=int)
-            _add_plan_options(made)
-        if run is adopt:
-            made.add_argument("--storage", action="store_true", help="with its storage and users")
-        if run is delete:
-            made.add_argument(
-                "--confirm", metavar="NAME", help="its name again: destroy its data, too"
-            )
-
-    add = commands_below(group, command, "upgrade", "Rolling upgrades of Ceph")
-    add("ls", versions, "Show the versions that the hosts' package repositories offer", False)
-    made = add("start", upgrade("start"), "Begin")
-    made.add_argument("version", help="such as 18.2.7")
-    for name, text in (
-        ("types", "types of daemons"),
-        ("hosts", "hosts or failure domains"),
-        ("services", "services"),
-    ):
-        made.add_argument(f"--{name}", nargs="+", help=f"only these {text}")
-    made.add_argument("--limit", type=int, help="at most this many daemons")
-    for verb in ("pause", "resume", "stop"):
-        add(verb, upgrade(verb), f"{verb.capitalize()} it")
-    add("status", upgrade("status"), "Show the upgrade's progress", False)
+# fmt: off
+SUBJECTS = (
+    Subject("declared", SPEC, help="Declared clusters and their cluster specs",
+            id=argument("NAME", "id", help="The name of the declared cluster"), commands=[
+        command("list", "list", columns=sparse(name="id", state="state", version="version",
+                                               fsid="fsid")),
+        command("status", "get", help="Show conditions, plan and drift", run=status),
+        command("export", "get", help="Print the cluster spec", run=export),
+        command("history", "get history", run=history),
+        command("revert", "revert", argument("VERSION"), *REVIEW, covers="plan_revert", run=revert),
+        command("adopt", "adopt", without="fsid", run=adopt),
+        command("delete", "delete", PURGE, covers="purge", run=delete),
+        command("release", "release", says="{id} keeps running, without a cluster spec")]),
+    Subject("", SPEC, id=False, commands=[
+        command("plan", "plan", *SOURCE, without="document", audited=False, run=apply,
+                help="Show what applying a cluster spec would do"),
+        command("apply", "replace", *SOURCE, *REVIEW, WAIT, without="document version", run=apply,
+                help="Apply a cluster spec as the desired state")]),
+    Subject("upgrade", "orchestrator", help="Rolling upgrades of Ceph", id=False, commands=[
+        command("ls", "get versions", run=versions),
+        command("start", "start_upgrade", argument("VERSION"), *PARTS, run=upgrade),
+        *(command(verb, f"{verb}_upgrade", run=upgrade) for verb in ("pause", "resume", "stop")),
+        command("status", "get", only=True, help="Show the upgrade's progress", run=upgrade)]),
+)
+# fmt: on

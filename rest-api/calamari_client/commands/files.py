@@ -1,12 +1,13 @@
-"""Reads specs. cthulhu parses and checks them."""
+"""Reads specs and secrets. cthulhu parses and checks the specs."""
 
 from __future__ import annotations
 
 import json
 import sys
+from getpass import getpass
 from pathlib import Path
 
-from ..errors import CommandError
+from ..errors import BadSettings, CommandError
 
 
 def read_file(name: str) -> bytes:
@@ -27,6 +28,20 @@ def read_text(name: str) -> str:
         line = data.count(b"\n", 0, error.start) + 1
         detail = f"Line {line} is not {encoding}. Save the file as UTF-8"
         raise CommandError(detail, code="spec_unreadable") from None
+
+
+def read_secret(what: str, file: str = "-") -> str:
+    """From a file, from the terminal, or else as one line of standard input. Raises ClientError."""
+    try:
+        if file != "-":
+            typed = read_text(file)
+        else:
+            typed = getpass(f"{what}: ") if sys.stdin.isatty() else sys.stdin.readline()
+    except EOFError:
+        typed = ""
+    if not typed.strip():
+        raise BadSettings(f"The {what.lower()} is empty", field=what.lower().replace(" ", "_"))
+    return typed.rstrip("\r\n")
 
 
 def name_in(text: str) -> str | None:

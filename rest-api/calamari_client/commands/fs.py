@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import argparse
 import re
-from functools import partial
 from typing import Any
 
 from . import arguments as given
-from .arguments import CONFIRM, SORT, argument, flag
+from .arguments import argument
+from .command import command, setting
 from .output import Row, fields
-from .parsers import AddCommand, Group
-from .resource_command import add_subject, on
+from .subjects import Subject
 
 PERIODS = ("last", "hourly", "daily", "weekly", "monthly", "yearly")
 
@@ -26,12 +25,6 @@ def interval(text: str) -> dict[str, Any]:
 def directory(text: str) -> dict[str, str]:
     filesystem, _, path = given.text(text).partition("/")
     return {"filesystem": filesystem, "path": f"/{path}"}
-
-
-def on_or_off(text: str) -> bool:
-    if text not in ("on", "off"):
-        raise argparse.ArgumentTypeError("must be on or off")
-    return text == "on"
 
 
 def _ranks(row: Row) -> list[str]:
@@ -56,66 +49,38 @@ def _kept(row: Row) -> list[str]:
     return [f"{count} {period}" for period, count in counts.items() if count]
 
 
-FS = argument("FS", "the name of a file system", field="id")
-DIRECTORY = argument("DIRECTORY", "fs/path, or fs for its root", field="id")
-SCHEDULE = argument("ID", "as in `schedule list`")
-OF_FS = argument("--filesystem", "only those of this file system")
-SETTINGS = (
-    argument("--max-mds", "how many MDS daemons are to be active", given.number),
-    argument("--standby-replay", "on: a standby follows each rank's journal", on_or_off),
-    argument("--standby-count-wanted", "with fewer standbys, health warns", given.number),
-)
-EVERY = partial(argument, "--every", "such as day, '6 hours' or '2 weeks'", interval)
-WHEN_AND_KEEP = (
-    argument("--start", "02:00 (UTC), or a time such as 2030-01-31T02:00Z", given.start),
-    *(argument(f"--keep-{it}", f"how many {it} snapshots stay", given.number) for it in PERIODS),
-)
+PLACE = "The directory, as fs/path, or fs for its root"
+OF_FS = argument("--filesystem", help="List only those of this file system")
+REPLAY = argument("--standby-replay", parse=given.on_or_off)
+EVERY = argument("--every", "every unit", interval, "The interval, such as day or '6 hours'")
+BY_ID = {"sort": "id"}
 
-system, client = on("filesystem"), on("fs_client", "client")
-folder, schedule = on("fs_directory", "dir"), on("fs_schedule", "schedule")
-
-GROUPS = {"client": "Clients", "dir": "Directories and quotas", "schedule": "Snapshot schedules"}
 # fmt: off
-COMMANDS = (
-    system("list", "List file systems", "list", columns=fields(
-        "name", "state", "max_mds", "standbys", "clients", ranks=_ranks, used="used_bytes")),
-    system("show", "Show all about a file system", "get", FS),
-    system("create", "Create a file system", "create", argument("NAME", "of the new file system"),
-           argument("--metadata-pool", "an empty pool; by default one is created"),
-           argument("--data-pool", "an empty pool; by default one is created"), *SETTINGS),
-    system("update", "Change a file system", "update", FS, *SETTINGS),
-    system("deletion", "Show what deleting a file system would destroy", "get deletion", FS),
-    system("remove", "Delete a file system with its data", "remove", FS, CONFIRM,
-           flag("--keep-pools", "delete no pool")),
-
-    client("list", "List who has a file system mounted", "list", OF_FS, *SORT, columns=fields(
-        "id", "user", "hostname", "root", "mount_point", "version", "caps", load="request_load")),
-    client("evict", "Blocklist a client; it loses what it has not written yet", "evict",
-           argument("ID", "as in `client list`")),
-
-    folder("list", "List up to 1,000 subdirectories", "list",
-           argument("DIRECTORY", DIRECTORY.help, field="parent"), *SORT, columns=fields(
-               "path", "files", "subdirectories", "quota_files",
-               used="used_bytes", quota="quota_bytes", changed="changed_at")),
-    folder("show", "Show the size and quotas of a directory", "get", DIRECTORY),
-    folder("quota", "Set or remove quotas", "update", DIRECTORY,
-           argument("--size", "such as 10G, or none", given.quota, "quota_bytes"),
-           argument("--files", "a number; 0 removes it", given.number, "quota_files")),
-
-    schedule("list", "List schedules", "list", OF_FS, columns=fields(
-        "id", "active", "last_run", every=_intervals, keep=_kept, problem=_problem)),
-    schedule("show", "Show all about a schedule", "get", SCHEDULE),
-    schedule("create", "Create a schedule for a directory or a subvolume", "create",
-             argument("--directory", DIRECTORY.help, directory, "path"),
-             argument("--subvolume", "fs/group/name"), EVERY(required=True), *WHEN_AND_KEEP),
-    schedule("update", "Change a schedule", "update", SCHEDULE, EVERY(), *WHEN_AND_KEEP,
-             flag("--allow-deletion", "also if old snapshots are then deleted earlier")),
-    schedule("pause", "Pause a schedule", "update", SCHEDULE, fixed={"active": False}),
-    schedule("resume", "Resume a schedule", "update", SCHEDULE, fixed={"active": True}),
-    schedule("remove", "Delete a schedule; its snapshots stay", "delete", SCHEDULE),
+SUBJECTS = (
+    Subject("fs", "filesystem", help="CephFS file systems",
+            id=argument("FS", "id", help="The name of the file system"), commands=[
+        command("list", "list", columns=fields(
+            "name", "state", "max_mds", "standbys", "clients", ranks=_ranks, used="used_bytes")),
+        command("create", "create", argument("NAME"), REPLAY),
+        command("update", "update", REPLAY)]),
+    Subject("fs client", "fs_client", help="The clients that have a file system mounted", commands=[
+        command("list", "list", OF_FS, fixed=BY_ID, columns=fields(
+            "id", "user", "hostname", "root", "mount_point", "version", "caps",
+            load="request_load"), help="List the clients that have a file system mounted")]),
+    Subject("fs dir", "fs_directory", id=argument("DIRECTORY", "id", help=PLACE), commands=[
+        command("list", "list", argument("DIRECTORY", "parent", help=PLACE), fixed=BY_ID,
+                help="List up to 1,000 subdirectories", columns=fields(
+                    "path", "files", "subdirectories", "quota_files",
+                    used="used_bytes", quota="quota_bytes", changed="changed_at")),
+        command("quota", "update", argument("--size", "quota_bytes", given.quota),
+                argument("--files", "quota_files"))]),
+    Subject("fs schedule", "fs_schedule", help="Snapshot schedules", commands=[
+        command("list", "list", OF_FS, columns=fields(
+            "id", "active", "last_run", every=_intervals, keep=_kept, problem=_problem)),
+        command("create", "create", argument("--directory", "path filesystem", directory, PLACE),
+                EVERY),
+        command("update", "update", EVERY, without="active"),
+        setting("pause", "Pause a schedule", active=False),
+        setting("resume", "Resume a schedule", active=True)]),
 )
 # fmt: on
-
-
-def add_commands(group: Group, command: AddCommand) -> None:
-    add_subject(group, command, "fs", "CephFS file systems", COMMANDS, GROUPS)

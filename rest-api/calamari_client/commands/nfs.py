@@ -1,16 +1,16 @@
-"""The commands of `nfs` (docs/nfs.md)."""
+"""The commands of `nfs` (docs/file-storage.md)."""
 
 from __future__ import annotations
 
 from . import arguments as given
-from .arguments import argument, flag
+from .arguments import argument, opposite
+from .command import command
 from .output import Row, fields
-from .parsers import AddCommand, Group
-from .resource_command import add_subject, on
+from .subjects import Subject
 
 
-def _clients(text: str) -> dict[str, list[str]]:
-    return {"clients": [] if text == "all" else given.words(text)}
+def _clients(text: str) -> list[str]:
+    return [] if text == "all" else given.text(text).split(",")
 
 
 def _source(row: Row) -> str:
@@ -38,38 +38,21 @@ def _gateways(row: Row) -> list[str]:
     return [f"{it['host']}:{it['port']} ({it['state']})" for it in row["gateways"]]
 
 
-EXPORT = argument("ID", "as in `list`, such as share/1")
-ACCESS = (
-    argument("--clients", "such as 10.0.0.0/24,10.0.1.5; `all` admits everybody", _clients),
-    argument("--squash", "who is anonymous: none, root, root_id or all"),
-    flag("--read-only", "clients cannot write"),
-)
-EXPORTS = fields(
-    "id", "pseudo_path", "read_only", "squash", source=_source,
-    clients=_admitted, security=_security,
-)  # fmt: skip
+ADMITTED = "Admit only these clients, as in 10.0.0.0/24,10.0.1.5. The word all admits everybody"
+ACCESS = argument("--clients", "", _clients, ADMITTED), argument("--read-only", action="store_true")
 
-export = on("nfs_export")
 # fmt: off
-COMMANDS = (
-    on("nfs_cluster")("clusters", "List NFS clusters and their gateways", "list",
-                      columns=fields("id", "exports", gateways=_gateways)),
-    export("list", "List exports", "list", *given.SORT, columns=EXPORTS),
-    export("show", "Show an export, with its mount command", "get", EXPORT),
-    export("create", "Export a directory, a subvolume or a bucket", "create",
-           argument("PSEUDO_PATH", "what clients mount, such as /projects"),
-           argument("--nfs-cluster", "needed if there are several"),
-           argument("--filesystem", "export a directory of this file system"),
-           argument("--path", "that directory; by default /"),
-           argument("--subvolume", "such as shared/_nogroup/projects"),
-           argument("--bucket", "its name"), *ACCESS),
-    export("update", "Change who may do what", "update", EXPORT, *ACCESS,
-           flag("--read-write", "clients can write", "read_only", False),
-           flag("--replace-rules", "drop its custom rules", "custom_rules", False)),
-    export("remove", "Delete an export; its data stays", "delete", EXPORT),
+SUBJECTS = (
+    Subject("nfs", "nfs_export", help="NFS exports",
+            id=argument("ID", help="The id that `list` shows, such as share/1"), commands=[
+        command("list", "list", fixed={"sort": "id"}, columns=fields(
+            "id", "pseudo_path", "read_only", "squash", source=_source, clients=_admitted,
+            security=_security)),
+        command("create", "create", argument("PSEUDO_PATH"), *ACCESS),
+        command("update", "update", *ACCESS,
+                opposite("--read-write", "read_only", "Allow clients to write"),
+                opposite("--replace-rules", "custom_rules", "Drop the export's custom rules"))]),
+    Subject("nfs clusters", "nfs_cluster",
+            [command("", "list", columns=fields("id", "exports", gateways=_gateways))]),
 )
 # fmt: on
-
-
-def add_commands(group: Group, command: AddCommand) -> None:
-    add_subject(group, command, "nfs", "NFS exports", COMMANDS, {})

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import json
+import re
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
-from typing import Any, Union
+from typing import Any, TextIO, Union
 
 from .. import sizes
 from .arguments import SECONDS
@@ -14,6 +15,12 @@ from .arguments import SECONDS
 Row = Mapping[str, Any]
 Columns = Mapping[str, Union[str, Callable[[Row], object]]]
 """Each heading with its field, or a function of the row."""
+BYTES = re.compile("(size|bytes|bytes_used)$")
+UTC_TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|\+00:?00)")
+
+
+class Sparse(dict[str, Any]):
+    """Columns whose empty cells get no dash, because scripts count the words of these tables."""
 
 
 def printable(text: str) -> str:
@@ -21,12 +28,15 @@ def printable(text: str) -> str:
     return "".join(each if each.isprintable() else ascii(each)[1:-1] for each in text)
 
 
+def tell(text: str, file: TextIO | None = None) -> None:
+    """Print lines of text."""
+    for line in text.removesuffix("\n").split("\n") if text else ():
+        print(printable(line.expandtabs()), file=file)
+
+
 def table(rows: Iterable[Sequence[object]], head: Sequence[str]) -> None:
-    """Columns as wide as they need to be."""
-    lines = [
-        tuple(head),
-        *(tuple("" if cell is None else str(cell) for cell in row) for row in rows),
-    ]
+    """Columns are as wide as they need to be."""
+    lines = [head, *(["" if it is None else printable(str(it)) for it in row] for row in rows)]
     widths = [max(len(line[column]) for line in lines) for column in range(len(head))]
     for line in lines:
         cells = (cell.ljust(width) for cell, width in zip(line, widths))
@@ -34,51 +44,56 @@ def table(rows: Iterable[Sequence[object]], head: Sequence[str]) -> None:
 
 
 def print_rows(rows: Sequence[Row], columns: Columns) -> None:
+    """A field that the rows lack, as on a server of another version, gets no column."""
+    shown = {k: it for k, it in columns.items() if callable(it) or not rows or it in rows[0]}
     cells = [
-        [
-            printable(cell(it, row[it]) if isinstance(it, str) else cell("", it(row)))
-            for it in columns.values()
-        ]
+        [cell("", it(row)) if callable(it) else cell(it, row.get(it)) for it in shown.values()]
         for row in rows
     ]
-    table(cells, list(columns))
+    blank = "-" if isinstance(columns, Sparse) else None
+    table(([it if it != blank else "" for it in line] for line in cells), [*shown])
 
 
-def print_object(row: Row) -> None:
-    for name, value in row.items():
-        for line in _lines(name, value):
-            print(printable(line))
+def print_value(value: Any) -> None:
+    """Any reply."""
+    tell(value if isinstance(value, str) else "\n".join(map(printable, _lines(value))))
 
 
 def print_json(value: Any) -> None:
     print(json.dumps(value, indent=1))
 
 
-def _lines(name: str, value: Any) -> Iterator[str]:
-    if value and isinstance(value, dict):
-        yield f"{name}:"
-        yield from (f"  {key}: {cell('', each)}" for key, each in value.items())
-    elif value and isinstance(value, list) and isinstance(value[0], dict):
-        yield f"{name}:"
-        for each in value:
-            yield "  " + ", ".join(f"{key}: {cell('', it)}" for key, it in each.items())
-    else:
-        yield f"{name}: {cell(name, value)}"
+def _lines(value: Any) -> Iterator[str]:
+    if not isinstance(value, dict):
+        for each in value if isinstance(value, list) else [value]:
+            pairs = each.items() if isinstance(each, dict) else ()
+            yield ", ".join(f"{key}: {cell(key, it)}" for key, it in pairs) or cell("", each)
+        return
+    for name, each in value.items():
+        if each and isinstance(each[0] if isinstance(each, list) else each, dict):
+            yield from (f"{name}:", *(f"  {line}" for line in _lines(each)))
+        else:
+            yield f"{name}: {cell(name, each)}"
 
 
 def cell(field: str, value: Any) -> str:
-    """The end of the field's name tells sizes and times."""
+    """The field's name tells sizes and intervals."""
     if value in (None, "", [], {}):
         return "-"
     if isinstance(value, bool):
         return "yes" if value else "no"
-    if field.endswith(("size", "_bytes")) and isinstance(value, int):
+    # A small `size` counts replicas or daemons
+    if isinstance(value, int) and BYTES.search(field) and ("bytes" in field or not 0 < value < 512):
         return sizes.rounded(value)
     if field == "interval" and isinstance(value, int):
         return next(f"{value // it}{unit}" for unit, it in SECONDS.items() if not value % it)
-    if field.endswith(("_at", "_run", "_opened", "start")):
+    if field and isinstance(value, str) and UTC_TIME.fullmatch(value):
         return f"{value[:19]}Z"
-    return ",".join(map(str, value)) if isinstance(value, list) else str(value)
+    if isinstance(value, list):
+        return ",".join(cell("", each) for each in value)
+    if isinstance(value, float):
+        return f"{round(value, 4):.15g}"
+    return json.dumps(value) if isinstance(value, dict) else str(value)
 
 
 def age(since: str) -> str:
@@ -93,10 +108,14 @@ def age(since: str) -> str:
 def waited(row: Row, field: str = "why") -> str:
     """The reason of a wait with its age, which an older server does not tell."""
     since = row.get("waiting_since")
-    return printable(row[field]) + (f" (for {age(since)})" if since and row[field] else "")
+    return str(row[field] or "") + (f" (for {age(since)})" if since and row[field] else "")
 
 
 def fields(*names: str, **headings: str | Callable[[Row], object]) -> Columns:
     """`names` are their own headings."""
     columns = {name: name for name in names} | headings
     return {heading.upper().replace("_", " "): it for heading, it in columns.items()}
+
+
+def sparse(*names: str, **headings: str | Callable[[Row], object]) -> Columns:
+    return Sparse(fields(*names, **headings))

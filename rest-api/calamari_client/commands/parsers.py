@@ -1,67 +1,102 @@
-"""Adds commands to a parser."""
+"""Parser, and the options that all commands have."""
 
 from __future__ import annotations
 
 import argparse
-from collections.abc import Callable
-from typing import TYPE_CHECKING, Any
+import sys
+from collections.abc import Callable, Iterable, Sequence
+from typing import Any, NoReturn
 
-from .calls import Calls
-
-if TYPE_CHECKING:
-    from typing import TypeAlias  # which Python 3.9 does not have
-
-Run = Callable[[argparse.Namespace, Calls], Any]
-"""Prints text, and returns the document for `--format json`; None for that of its changes."""
-AddCommand = Callable[..., argparse.ArgumentParser]
-Group: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
+ALIASES = {
+    **dict.fromkeys(("ls", "list"), ("list", "ls")),
+    **dict.fromkeys(("rm", "delete", "remove"), ("remove", "delete")),
+    **{"set": ("update",), "get": ("show",)},
+}
+"""What a word stands for where no command has that name."""
 
 
-def add_command(
-    group: Group, name: str, run: Run, text: str, audited: bool = True
-) -> argparse.ArgumentParser:
-    """With the options that all have. `audited`: it may change something, or shows a secret."""
-    made = group.add_parser(name, help=text, description=text, conflict_handler="resolve")
-    made.set_defaults(shared=run, audited=audited, command=name)
-    add_format(made)
-    text = "exit with 0 if unchanged, 3 if changed, 1 if failed, 4 if not known yet"
-    made.add_argument(
-        "--detailed-exitcode", action="store_true", default=argparse.SUPPRESS, help=text
-    )
-    if audited:
-        add_timeout(made)
-    return made
+class Parser(argparse.ArgumentParser):
+    """It gets its arguments only when it is used: of 400 commands, a run needs one."""
+
+    def __init__(self, **options: Any) -> None:
+        super().__init__(**{"conflict_handler": "resolve", **options})
+        self.fill: Callable[[Parser], None] | None = None
+        self.commands: dict[str, Parser] = {}
+        self.offers: dict[str, Sequence[str] | str] = {}
+        """For completion, by `dest`: the values of an argument, or the resource that it names."""
+        self.passes_on = False
+        """What it does not know becomes the `words` of another program."""
+        self._group: Any = None
+
+    def add_command(self, word: str, text: str) -> Parser:
+        if self._group is None:
+            self._group = self.add_subparsers(title="commands", metavar="command", prog=self.prog)
+            self._group.required = self.get_default("shared") is None
+            self.usage = "%(prog)s " + ("command ..." if self._group.required else "[command] ...")
+        escaped = text.replace("%", "%%")
+        self.commands[word] = self._group.add_parser(word, help=escaped, description=text)
+        return self.commands[word]
+
+    def filled(self) -> Parser:
+        fill, self.fill = self.fill, None
+        if fill:
+            fill(self)
+        return self
+
+    def find(self, word: str) -> str | None:
+        """The command that a word or its alias stands for."""
+        return next((it for it in (word, *ALIASES.get(word, ())) if it in self.commands), None)
+
+    def parse_known_args(self, args: Any = None, namespace: Any = None) -> Any:
+        options, unknown = super(Parser, self.filled()).parse_known_args(args, namespace)
+        if self.passes_on:
+            options.words = unknown
+        elif unknown:
+            # Only an option's name is repeated, because its value may be a secret
+            word = unknown[0].partition("=")[0]
+            if not word.startswith("-"):
+                self.error("there are too many arguments")
+            self.error(f"there is no option {word}{suggestion(word, self._option_string_actions)}")
+        return options, []
+
+    def _get_values(self, action: argparse.Action, arg_strings: list[str]) -> Any:
+        if action.nargs == argparse.PARSER and self.commands:
+            word, *rest = arg_strings
+            if word == "help" and not rest:
+                self.print_help()
+                self.exit()
+            if word == "help":
+                return self._get_values(action, [*rest, "--help"])
+            if not (found := self.find(word)):
+                self.error(f"there is no command {word!r}{suggestion(word, self.commands)}")
+            arg_strings = [found, *rest]
+        return super()._get_values(action, arg_strings)
+
+    def error(self, message: str) -> NoReturn:
+        if self.commands and message.endswith("required: command"):
+            self.exit(2, self.format_help())
+        self.print_usage(sys.stderr)
+        self.exit(2, f"{self.prog}: error: {message}\n")
 
 
-def add_format(
-    parser: argparse.ArgumentParser, *more: str, help: str = "json: one document on stdout"
-) -> None:
-    choices = ("text", "json", *more)
-    parser.add_argument("--format", choices=choices, default=argparse.SUPPRESS, help=help)
+def suggestion(word: str, known: Iterable[str]) -> str:
+    from difflib import get_close_matches
+
+    close = get_close_matches(word, [*known], cutoff=0.75)
+    return f". Did you mean {' or '.join(close)}?" if close else ". See --help"
 
 
-def add_timeout(parser: argparse.ArgumentParser) -> None:
-    text = "stop waiting for a request after so long; it goes on"
-    parser.add_argument("--timeout", type=_seconds, metavar="SECONDS", help=text)
-
-
-def _seconds(given: str) -> int:
-    if not (given.isascii() and given.isdigit() and len(given) < 10):
-        raise argparse.ArgumentTypeError("must be a whole number of seconds")
-    return int(given)
-
-
-def commands_below(group: Group, command: AddCommand, name: str, text: str) -> AddCommand:
-    """What adds the commands that begin with this word."""
-    parser = group.add_parser(name, help=text, description=text)
-    return command_adder(parser.add_subparsers(required=True, metavar="command"), command, name)
-
-
-def command_adder(inner: Group, command: AddCommand, name: str) -> AddCommand:
-    def add(verb: str, run: Run, text: str, audited: bool = True) -> argparse.ArgumentParser:
-        made = command(inner, verb, run, text, audited)
-        made.set_defaults(command=f"{name} {verb}")
-        made.add_argument("--cluster", help="fsid or name; not needed where there is only one")
-        return made
-
-    return add
+def add_common_options(parser: Parser) -> Any:
+    """Groups have them too, so that they can stand in any position. Returns their section."""
+    common = parser.add_argument_group("common options", argument_default=argparse.SUPPRESS)
+    text = "The cluster's name, its fsid, or the beginning of that"
+    common.add_argument("--cluster", help=text)
+    parser.offers["cluster"] = "cluster"
+    text = "Print one JSON document, and send progress to stderr"
+    common.add_argument("--json", dest="format", action="store_const", const="json", help=text)
+    if not parser.passes_on:
+        text = "Either text, or json as with --json"
+        common.add_argument(
+            "--format", "-o", "-f", choices=("text", "json"), metavar="FORMAT", help=text
+        )
+    return common

@@ -10,7 +10,7 @@ from typing import Any
 from ..connection import AGE
 from ..errors import CommandError
 from .calls import Calls
-from .output import printable, table
+from .output import table
 
 PAUSE = 2.0
 TRIES = 20
@@ -22,15 +22,14 @@ UNKNOWN = {
 
 
 def top(options: argparse.Namespace, calls: Calls) -> Any:
-    fsid = calls.cluster()
-    load = _load(calls, fsid)
+    load = _load(calls)
     if load["state"] == "measuring":
         print("Measuring for up to half a minute", file=sys.stderr)
     for _ in range(TRIES):
         if load["state"] != "measuring":
             break
         time.sleep(PAUSE)
-        load = _load(calls, fsid)
+        load = _load(calls)
     if load["state"] in UNKNOWN:
         raise CommandError(UNKNOWN[load["state"]])
     if load["state"] in NOTHING:
@@ -41,9 +40,9 @@ def top(options: argparse.Namespace, calls: Calls) -> Any:
     return load
 
 
-def _load(calls: Calls, fsid: str) -> Any:
+def _load(calls: Calls) -> Any:
     """Raises CommandError: old figures must not pass for the present load."""
-    reply = calls.list("rbd_load", fsid=fsid)
+    reply = calls.send("rbd_load", "list")
     if reply.stale:
         raise CommandError(f"The cluster has not answered for {reply.headers[AGE]} s")
     return reply.data
@@ -52,7 +51,7 @@ def _load(calls: Calls, fsid: str) -> Any:
 def _cells(row: dict[str, Any]) -> list[str]:
     latencies = (row["read_latency"], row["write_latency"])
     return [
-        printable(row["id"]),
+        row["id"],
         *(f"{row[name]:.1f}" for name in ("read_ops", "write_ops")),
         *(f"{row[name] / 2**20:.2f}" for name in ("read_bytes", "write_bytes")),
         *("-" if seconds is None else f"{seconds * 1000:.2f}" for seconds in latencies),

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from . import rbd_mirroring
-from .output import Row, cell, fields
+from .output import Row, age, cell, fields
 
 
 def _owner(row: Row) -> str | None:
@@ -11,6 +10,16 @@ def _owner(row: Row) -> str | None:
     return (
         owner and f"{owner['kind']} {'/'.join(filter(None, (owner['namespace'], owner['name'])))}"
     )
+
+
+def _mirrored(mirroring: Row) -> str:
+    """An older server tells neither `copy_time` nor `problem`."""
+    old = "age of the copy unknown"
+    if since := mirroring.get("copy_time"):
+        count, unit = age(since).split()
+        old = f"copy up to {int(count) + 1} {unit} old"
+    state = "mirrored, not primary" if mirroring["primary"] is False else "mirrored"
+    return ", ".join(filter(None, (state, old, (mirroring.get("problem") or "").replace("_", " "))))
 
 
 def _notes(row: Row) -> str:
@@ -22,7 +31,7 @@ def _notes(row: Row) -> str:
         group and f"in group {group['name'] or group['group_id']}",
         *("encrypted" for it in row.get("restrictions", ()) if it["code"] == "encrypted_clone"),
         row["locked"] and "locked",
-        mirroring and rbd_mirroring.note(mirroring),
+        mirroring and _mirrored(mirroring),
         parent and (f"clone of {parent['id']}@{parent['snapshot']}" if parent["id"] else "clone"),
     )
     return "; ".join(filter(None, notes))

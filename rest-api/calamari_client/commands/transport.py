@@ -8,35 +8,48 @@ from typing import Any
 from urllib.parse import quote
 
 from ..connection import Reply
-
-OWN_URLS = frozenset(
-    {"cluster_spec", "daemon", "disk", "host", "orchestrator", "request", "service"}
-)
-"""Resources whose commands are at `<id>/<command>`; the others have `<id>/command/<command>`."""
+from ..operations import operation_of
+from ..retries import ALWAYS
 
 
 @dataclass(frozen=True)
 class Call:
-    method: str
     resource: str
+    operation: str
+    """As the table of operations names it. `get log/<file>` is a part of the detail `log`."""
     id: str | None = None
-    name: str | None = None
-    """For GET a detail of the object, for POST a command."""
     body: Mapping[str, Any] | None = None
     fsid: str | None = None
-    query: Mapping[str, str] = field(default_factory=dict)
+    query: Mapping[str, Any] = field(default_factory=dict)
     timeout: float | None = None
     if_match: str | None = None
     dry_run: bool = False
     """Change nothing, and reply as `POST preview/commands` does."""
 
     @property
+    def declared(self) -> Mapping[str, Any]:
+        return operation_of(self.resource, self.operation.partition("/")[0])
+
+    @property
+    def method(self) -> str:
+        return str(self.declared["method"])
+
+    @property
+    def name(self) -> str:
+        """The name of the detail or the command."""
+        return self.operation.removeprefix("get ")
+
+    @property
+    def only_reads(self) -> bool:
+        return self.dry_run or self.declared.get("retry", ALWAYS) == ALWAYS
+
+    @property
     def path(self) -> str:
-        """In the REST API."""
-        scope = () if self.fsid is None else ("cluster", self.fsid)
-        is_command = self.method == "POST" and self.name and self.resource not in OWN_URLS
-        parts = *scope, self.resource, self.id, "command" if is_command else None, self.name
-        return "/".join(quote(part, safe="") for part in parts if part is not None)
+        """Its path in the REST API."""
+        scope = "" if self.fsid is None else f"cluster/{quote(self.fsid, safe='')}/"
+        is_literal = (self.resource, self.id) == ("role", "read/write")  # its route has the slash
+        path: str = self.declared["path"].format(id=quote(self.id or "", safe="/" * is_literal))
+        return scope + path + quote("".join(self.operation.partition("/")[1:]))
 
 
 Transport = Callable[[Call], Reply]

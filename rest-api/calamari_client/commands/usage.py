@@ -1,4 +1,4 @@
-"""`usage`: load, quotas and the contents of pools (docs/load-and-quotas.md)."""
+"""`usage`: load, quotas, the contents of pools, and what uses an object."""
 
 from __future__ import annotations
 
@@ -7,15 +7,16 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+from .arguments import argument
 from .calls import Calls
-from .output import Row, cell, fields, print_rows, printable
-from .overview import pool_named
-from .parsers import AddCommand, Group, commands_below
+from .command import command, perform
+from .layout import POOL, print_dependents
+from .output import Row, cell, fields, print_rows
+from .subjects import Subject
 
 PAUSE = 2.0
 PATIENCE = 70.0
 """Seconds: the usage log of S3 takes a minute to give figures."""
-SOURCES = ("rbd_image", "fs_client", "s3_user", "rados_client")
 
 
 def _rate(field: str) -> Callable[[Row], object]:
@@ -48,22 +49,10 @@ QUOTAS = fields(
 PARTS = fields("kind", "name", "role", "count", used="used_bytes", state="state", why="message")
 
 
-def add_commands(group: Group, command: AddCommand) -> None:
-    add = commands_below(group, command, "usage", "Load, quotas and what lives in a pool")
-    load = add("load", _load, "Who causes the load; measures for up to a minute", False)
-    load.add_argument("--source", choices=SOURCES, help="only this one")
-    quotas = add("quotas", _quotas, "Quotas, those that are full soonest first", False)
-    pool = add("pool", _pool, "What lives in a pool", False)
-    pool.add_argument("pool", help="its name")
-    for parser in (load, quotas, pool):
-        parser.add_argument("--json", action="store_true", help="print the API's reply")
-
-
 def _load(options: argparse.Namespace, calls: Calls) -> Any:
     deadline = time.monotonic() + PATIENCE
-    fsid, query = calls.cluster(), {"source": options.source} if options.source else {}
     while True:
-        load = _list(calls, fsid, "load", **query)
+        load = calls.read("load", **options.fields)
         if time.monotonic() > deadline or all(it["state"] != "measuring" for it in load["sources"]):
             break
         time.sleep(PAUSE)
@@ -73,26 +62,40 @@ def _load(options: argparse.Namespace, calls: Calls) -> Any:
 
 
 def _quotas(options: argparse.Namespace, calls: Calls) -> Any:
-    fsid = calls.cluster()
-    _warn(calls, _list(calls, fsid, "quota_sampling"))
-    rows = _list(calls, fsid, "quota", sort="days_until_full,-fill")
-    print_rows(rows, QUOTAS)
-    return rows
+    _warn(calls, calls.read("quota_sampling"))
+    return perform(options, calls)
 
 
 def _pool(options: argparse.Namespace, calls: Calls) -> Any:
-    pool = pool_named(calls, options.pool)
-    reply = calls.get("pool", str(pool["id"]), detail="contents", fsid=calls.cluster())
-    print_rows(reply.data["parts"], PARTS)
-    return reply.data
+    found = calls.read("pool", calls.id_of("pool", options.id), "contents")
+    print_rows(found["parts"], PARTS)
+    return found
 
 
-def _list(calls: Calls, fsid: str, resource: str, **query: str) -> Any:
-    return calls.list(resource, fsid=fsid, query=query).data
+def _used_by(options: argparse.Namespace, calls: Calls) -> Any:
+    kind = options.shared.operation.removeprefix("get ")
+    id = calls.id_of(kind, options.id) if kind == "pool" else options.id
+    return print_dependents(calls, calls.read("used_by", id, kind, **options.fields))
 
 
 def _warn(calls: Calls, sources: list[Row]) -> None:
     """A short list must not pass for a complete one."""
     for each in sources:
         if each["state"] != "measured":
-            calls.warn(printable(f"{each['id']}: {each['message']}"))
+            calls.warn(f"{each['id']}: {each['message']}")
+
+
+# fmt: off
+SUBJECTS = (
+    Subject("usage", "pool", help="Load, quotas, and what is stored in a pool", id=POOL, commands=[
+        command("load", "list", resource="load", run=_load,
+                help="Show who causes the load, measured for up to a minute"),
+        command("quotas", "list", resource="quota", fixed={"sort": "days_until_full,-fill"},
+                help="List quotas, those that are full soonest first", columns=QUOTAS, run=_quotas),
+        command("sampling", "list", resource="quota_sampling",
+                help="Show whether the list of quotas is complete"),
+        command("pool", "get contents", run=_pool)]),
+    Subject("used-by", "used_by", help="What uses an object, and what deleting it would damage",
+            id=argument("ID", help="The id of the object, or the name of a pool"), run=_used_by),
+)
+# fmt: on

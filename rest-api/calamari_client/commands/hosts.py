@@ -1,0 +1,94 @@
+"""The commands for minion keys, and for the hosts that report and those that are managed."""
+
+from __future__ import annotations
+
+import argparse
+from typing import Any
+
+from .arguments import argument, local, switch
+from .calls import Calls
+from .command import command, perform
+from .output import fields, sparse, tell, waited
+from .subjects import Subject
+
+
+def key_list(options: argparse.Namespace, calls: Calls) -> Any:
+    rows = calls.read("key")
+    for row in sorted(rows, key=lambda row: (row["status"], row["id"])):
+        tell(f"{row['status']:<9} {row['id']:<32} {row['fingerprint']}")
+    return rows
+
+
+def set_key(options: argparse.Namespace, calls: Calls) -> None:
+    for minion in options.id:
+        key = calls.read("key", minion)
+        # The fingerprint that was shown is the one that is acted on, even if the key changes now.
+        body = {"fingerprint": key["fingerprint"], **options.fields}
+        if (key["status"], key["fingerprint"]) == (body["status"], body["fingerprint"]):
+            tell(f"Nothing to change: the key of {minion} is {key['status']} already")
+            continue
+        calls.send("key", "update", minion, body)
+        calls.results.append({"id": minion, **body})
+        tell(f"{body['status']} {minion} {body['fingerprint']}")
+
+
+def server_log(options: argparse.Namespace, calls: Calls) -> Any:
+    if options.file is None:
+        return perform(options, calls)
+    found = calls.read("server", options.id, f"log/{options.file}", **options.fields)
+    tell(found["lines"])
+    return found
+
+
+def host_add(options: argparse.Namespace, calls: Calls) -> Any:
+    cluster = None if calls.given is None else calls.cluster()
+    for name in options.name:
+        body = {**options.fields, "name": name, "cluster": cluster}
+        tell("added {name} ({addr})".format_map(calls.send("host", "create", fields=body).data))
+
+
+def host_label(options: argparse.Namespace, calls: Calls) -> Any:
+    before = set(calls.read("host", options.id)["labels"])
+    labels = before - set(options.labels) if options.remove else before | set(options.labels)
+    row = calls.send("host", "update", options.id, {"labels": sorted(labels)}).data
+    calls.changed = labels != before
+    tell(f"{row['name']}: {', '.join(row['labels']) or 'no labels'}")
+
+
+def host_remove(options: argparse.Namespace, calls: Calls) -> Any:
+    for name in options.id:
+        calls.send("host", "give_up" if options.dead else "delete", name)
+        tell(f"removing {name}")
+
+
+HOST = argument("HOST", "id", help="The name of the host")
+HOSTS = argument("HOST", "id", help=HOST.help, nargs="+")
+MINIONS = argument("MINION", "id", help="The id of the minion", nargs="+")
+DEAD = switch("--dead", "The host is lost for good: remove its daemons from the cluster")
+VERBS = "drain", "stop_draining", "enter_maintenance", "exit_maintenance"
+
+# fmt: off
+SUBJECTS = (
+    Subject("key", "key", help="The minion keys of hosts", id=MINIONS, commands=[
+        command("list", "list", only=True, run=key_list),
+        *(command(verb, "update", help=f"{verb.title()} minion keys", fixed={"status": f"{verb}ed"},
+                  run=set_key) for verb in ("accept", "reject"))]),
+    Subject("server", "server", help="All hosts that run Ceph's daemons, managed or not", commands=[
+        command("list", "list", columns=fields(
+            "fqdn", "ceph_version", "last_contact", services=lambda row: len(row["services"]))),
+        command("log", "get log", local("FILE", "The log file to print", nargs="?"),
+                argument("--lines", help="The number of lines, 40 by default", metavar="N"),
+                help="List the log files of a host, or print the end of one", run=server_log)]),
+    Subject("host", "host", help="The hosts on which Calamari deploys daemons", id=HOSTS, commands=[
+        command("list", "list", columns=sparse(
+            host="name", address="addr", status="status", labels="labels",
+            daemons=lambda row: len(row["daemons"]), why=waited)),
+        command("add", "create", argument("HOST", "name", nargs="+", offers="server"),
+                argument("--label", "labels", action="append"), without="cluster", run=host_add),
+        command("label", "update", HOST, argument("LABEL", "labels", nargs="+"),
+                switch("--remove", "Remove these labels"), only=True, run=host_label,
+                help="Add or remove labels of a host"),
+        *(command(it.replace("_", "-"), it, says="{name}: {status}") for it in VERBS),
+        command("remove", "delete", DEAD, covers="give_up", run=host_remove)]),
+)
+# fmt: on

@@ -1,0 +1,1 @@
+"""Generates the client's table of operations, and the reference of both command lines."""
