@@ -2,15 +2,13 @@
 
 import { type Action, action, type Outcome } from "./action";
 import { keys } from "./keys";
+import { update } from "./resources";
 import type { OsdRow } from "./types";
 
 export type OsdVerb = "in" | "out" | "down";
 
 export function osdAction(fsid: string, osd: Pick<OsdRow, "id">, verb: OsdVerb): Action {
-  return action("patch", "/api/v2/cluster/{fsid}/osd/{id}", {
-    params: { fsid, id: osd.id },
-    body: verb === "down" ? { up: false } : { in: verb === "in" },
-  });
+  return update(fsid, "osd", osd.id, verb === "down" ? { up: false } : { in: verb === "in" });
 }
 
 /** Several as one, sent one after the other; the last is the one to follow. */

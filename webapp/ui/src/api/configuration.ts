@@ -1,6 +1,7 @@
 import { type Action, action } from "./action";
 import { keys } from "./keys";
 import type { Parsed } from "@/components/sheets";
+import { remove, update } from "./resources";
 import type { FlagRow } from "./types";
 
 export interface Setting {
@@ -21,11 +22,11 @@ export function setOption(fsid: string, { who, name, value }: Setting): Action {
 }
 
 export function removeOption(fsid: string, { who, name }: Omit<Setting, "value">): Action {
-  return action("delete", "/api/v2/cluster/{fsid}/config_option/{id}", { params: { fsid, id: optionId(who, name) } });
+  return remove(fsid, "config_option", optionId(who, name));
 }
 
 export function switchModule(fsid: string, name: string, enabled: boolean): Action {
-  return action("patch", "/api/v2/cluster/{fsid}/mgr_module/{id}", { params: { fsid, id: name }, body: { enabled } });
+  return update(fsid, "mgr_module", name, { enabled });
 }
 
 export type Place = Pick<FlagRow, "flag" | "scope" | "target">;

@@ -210,3 +210,6 @@ export function closeSheet(): void {
 export function useOpenSheet(): Opened | null {
   return useStore(current);
 }
+
+/** Options whose labels are their values. */
+export const asOptions = (values: readonly string[]) => values.map((value) => ({ value, label: value }));

@@ -1,6 +1,7 @@
-import { type Action, action } from "@/api/action";
+import type { Action } from "@/api/action";
 import { keys } from "@/api/keys";
 import { type Data, read, type Row } from "@/api/read";
+import { create } from "@/api/resources";
 
 export type DeviceRow = Row<"/api/v2/cluster/{fsid}/device">;
 export type DeviceHealth = Data<"/api/v2/cluster/{fsid}/device/{id}/health">;
@@ -33,8 +34,5 @@ export function isMonitored(module: Data<"/api/v2/cluster/{fsid}/mgr_module/{id}
 }
 
 export function switchMonitoring(fsid: string, on: boolean): Action {
-  return action("post", "/api/v2/cluster/{fsid}/config_option", {
-    params: { fsid },
-    body: { who: "mgr", name: `mgr/${MODULE}/${MONITORING}`, value: String(on) },
-  });
+  return create(fsid, "config_option", { who: "mgr", name: `mgr/${MODULE}/${MONITORING}`, value: String(on) });
 }

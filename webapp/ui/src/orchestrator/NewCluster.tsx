@@ -8,7 +8,7 @@ import { read } from "@/api/read";
 import type { ServerRow } from "@/api/types";
 import { Card } from "@/components/Card";
 import { PHASES } from "@/components/phases";
-import { type Check, openForm } from "@/components/sheets";
+import { asOptions, type Check, openForm } from "@/components/sheets";
 import { StateMark } from "@/components/StateMark";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
@@ -79,7 +79,7 @@ function ask(
         label: t("bootstrap.hosts"),
         help: t("bootstrap.hostsHelp"),
         kind: "checks",
-        options: names.map((value) => ({ value, label: value })),
+        options: asOptions(names),
       },
       {
         name: "which",

@@ -6,6 +6,7 @@ import { choice, order, text, useUrlState } from "@/app/urlState";
 import { Card } from "@/components/Card";
 import { DataTable } from "@/components/DataTable";
 import type { RowAction } from "@/components/RowMenu";
+import { asOptions } from "@/components/sheets";
 import { useCanWrite } from "@/components/useCan";
 import { useServerList } from "@/components/useServerList";
 import { optionColumns } from "./columns";
@@ -105,10 +106,7 @@ export function OptionsTab({ fsid }: { fsid: string }) {
                   aria-label={t("option.service")}
                   value={service}
                   onChange={(event) => set({ service: event.currentTarget.value })}
-                  data={[
-                    { value: "", label: t("option.anyService") },
-                    ...SERVICES.map((value) => ({ value, label: value })),
-                  ]}
+                  data={[{ value: "", label: t("option.anyService") }, ...asOptions(SERVICES)]}
                 />
               </>
             }

@@ -3,7 +3,7 @@ import type { TFunction } from "i18next";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import type { RowAction } from "@/components/RowMenu";
-import { type Check, type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
+import { asOptions, type Check, type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
 import { removeOption, setOption } from "@/api/configuration";
 import { configurationQueries, type OptionRow, whoOf } from "./data";
 
@@ -161,8 +161,7 @@ function valueField(row: OptionRow, t: T): FormField {
     help: [rangeText(row, t), defaultText(row, t)].filter(Boolean).join(" "),
   };
   const choices = row.type === "bool" ? ["true", "false"] : row.enum_values;
-  if (choices.length > 0)
-    return { ...common, kind: "select", options: choices.map((value) => ({ value, label: value })) };
+  if (choices.length > 0) return { ...common, kind: "select", options: asOptions(choices) };
   // An empty text is a value, too.
   return { ...common, whenEmpty: "" };
 }

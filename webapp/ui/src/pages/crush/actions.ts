@@ -1,5 +1,5 @@
-import { type Action, action } from "@/api/action";
-import { command } from "@/api/resources";
+import type { Action } from "@/api/action";
+import { command, create } from "@/api/resources";
 import type { CrushBucket } from "@/maps/crushTree";
 
 /** Puts one OSD into a bucket, beside what that holds. */
@@ -13,8 +13,5 @@ export function createBucket(
   { name, type }: { name: string; type: string },
   parent: CrushBucket | undefined,
 ): Action {
-  return action("post", "/api/v2/cluster/{fsid}/crush_node", {
-    params: { fsid },
-    body: { name, bucket_type: type, items: [], ...(parent ? { parent: parent.id } : {}) },
-  });
+  return create(fsid, "crush_node", { name, bucket_type: type, items: [], ...(parent ? { parent: parent.id } : {}) });
 }

@@ -2,7 +2,7 @@ import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { type Action, action, type BodyOf } from "@/api/action";
 import { create, type Creation, type Update } from "@/api/resources";
-import { type Focus, openForm, openSheet, type Parsed } from "@/components/sheets";
+import { asOptions, type Focus, openForm, openSheet, type Parsed } from "@/components/sheets";
 
 export interface RuleStep {
   op: string;
@@ -46,8 +46,6 @@ interface Choices {
   classes: string[];
 }
 
-const same = (names: string[]) => names.map((value) => ({ value, label: value }));
-
 export function useRuleSheets(fsid: string) {
   const { t } = useTranslation("crush");
   return useMemo(() => {
@@ -64,13 +62,13 @@ export function useRuleSheets(fsid: string) {
           button: t("rule.create"),
           fields: [
             { name: "name", label: t("column.name"), required: true },
-            { name: "root", label: t("rule.root"), kind: "select", options: same(roots) },
-            { name: "failure_domain", label: t("rule.domain"), kind: "select", options: same(types) },
+            { name: "root", label: t("rule.root"), kind: "select", options: asOptions(roots) },
+            { name: "failure_domain", label: t("rule.domain"), kind: "select", options: asOptions(types) },
             {
               name: "device_class",
               label: t("rule.deviceClass"),
               kind: "select",
-              options: [{ value: "", label: t("rule.anyClass") }, ...same(classes)],
+              options: [{ value: "", label: t("rule.anyClass") }, ...asOptions(classes)],
             },
           ],
           initial: {
@@ -139,7 +137,7 @@ export function useTunableSheets(fsid: string) {
           text: t("tunable.text"),
           button: t("tunable.button"),
           danger: true,
-          fields: [{ name: "profile", label: t("tunable.name"), kind: "select", options: same(PROFILES) }],
+          fields: [{ name: "profile", label: t("tunable.name"), kind: "select", options: asOptions(PROFILES) }],
           initial: { profile: "optimal" },
           edits: false,
           action: ({ profile }) => change({ profile }),

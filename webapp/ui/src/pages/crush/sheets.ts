@@ -1,8 +1,7 @@
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
-import { action } from "@/api/action";
-import { command } from "@/api/resources";
-import { type Focus, openForm, openSheet } from "@/components/sheets";
+import { command, remove } from "@/api/resources";
+import { asOptions, type Focus, openForm, openSheet } from "@/components/sheets";
 import type { CrushBucket, CrushTree } from "@/maps/crushTree";
 import { createBucket, moveOsd } from "./actions";
 import { commonWeight, type TreeRow } from "./data";
@@ -114,12 +113,7 @@ export function useCrushSheets(fsid: string) {
           button: t("create.button"),
           fields: [
             { name: "name", label: t("column.name"), required: true },
-            {
-              name: "bucket_type",
-              label: t("column.type"),
-              kind: "select",
-              options: types.map((value) => ({ value, label: value })),
-            },
+            { name: "bucket_type", label: t("column.type"), kind: "select", options: asOptions(types) },
             {
               name: "parent",
               label: t("create.parent"),
@@ -138,7 +132,7 @@ export function useCrushSheets(fsid: string) {
         }),
       remove: (row: TreeRow, returnTo: Focus) =>
         openSheet({
-          actions: [action("delete", "/api/v2/cluster/{fsid}/crush_node/{id}", { params: { fsid, id: row.id } })],
+          actions: [remove(fsid, "crush_node", row.id)],
           title: t("remove.title", { name: row.name }),
           text: t("remove.text"),
           button: t("remove.button"),

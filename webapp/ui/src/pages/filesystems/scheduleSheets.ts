@@ -1,6 +1,6 @@
 import { create, type Creation, remove, type Update, update } from "@/api/resources";
 import { offered, type RowAction } from "@/components/RowMenu";
-import { type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
+import { asOptions, type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
 import { readStart, writeStart } from "@/format/startTime";
 import type { Context, ScheduleRow } from "./data";
 
@@ -54,7 +54,7 @@ export function createSchedule(context: Context, filesystems: string[], target: 
         name: "filesystem",
         label: t("column.filesystem"),
         kind: "select",
-        options: filesystems.map((value) => ({ value, label: value })),
+        options: asOptions(filesystems),
         when: ({ of }) => of === "path",
       },
       { name: "path", label: t("schedule.path"), required: true, when: ({ of }) => of === "path" },

@@ -6,7 +6,7 @@ import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { offered, type RowAction } from "@/components/RowMenu";
-import { type Focus, openForm, openSheet } from "@/components/sheets";
+import { asOptions, type Focus, openForm, openSheet } from "@/components/sheets";
 import { StateMark } from "@/components/StateMark";
 import { type Context, imageQueries, type NamespaceRow } from "./data";
 
@@ -121,12 +121,7 @@ function createNamespace({ fsid, t, namespaces }: Context, returnTo: Focus): voi
     button: t("button.create"),
     fields: [
       { name: "name", label: t("field.name"), required: true },
-      {
-        name: "pool",
-        label: t("column.pool"),
-        kind: "select",
-        options: pools.map((value) => ({ value, label: value })),
-      },
+      { name: "pool", label: t("column.pool"), kind: "select", options: asOptions(pools) },
     ],
     initial: { pool: pools[0] ?? "" },
     action: (parsed) => create(fsid, "rbd_namespace", parsed),

@@ -1,6 +1,7 @@
 import { type Arguments, command, create, type Creation, type Update, update } from "@/api/resources";
 import { offered, type RowAction } from "@/components/RowMenu";
 import {
+  asOptions,
   type Check,
   type Focus,
   type FormField,
@@ -24,8 +25,6 @@ const DIRECTIONS = ["", "read_", "write_"] as const;
 export const QOS = (["limit", "burst"] as const).flatMap((what) =>
   DIRECTIONS.flatMap((direction) => (["iops", "bps"] as const).map((unit) => `${direction}${unit}_${what}` as const)),
 );
-
-const options = (values: readonly string[]) => values.map((value) => ({ value, label: value }));
 
 /** Without those that the server refuses; its page says why. `onRemoved` is for its own page. */
 export function imageActions(context: Context, image: ImageRow, onRemoved?: () => void): RowAction[] {
@@ -96,7 +95,7 @@ function newImageFields({ t, namespaces, pools }: Context, ...more: FormField<Ne
       label: t("field.place"),
       kind: "select",
       required: true,
-      options: options(namespaces.map(({ id }) => id)),
+      options: asOptions(namespaces.map(({ id }) => id)),
     },
     ...more,
     {
@@ -105,7 +104,7 @@ function newImageFields({ t, namespaces, pools }: Context, ...more: FormField<Ne
       help: t("field.dataPoolHelp"),
       kind: "select",
       advanced: true,
-      options: [{ value: "", label: t("field.samePool") }, ...options(dataPools.map(({ name }) => name ?? ""))],
+      options: [{ value: "", label: t("field.samePool") }, ...asOptions(dataPools.map(({ name }) => name ?? ""))],
     },
     {
       name: "object_size",
@@ -120,7 +119,7 @@ function newImageFields({ t, namespaces, pools }: Context, ...more: FormField<Ne
       help: t("field.featuresHelp"),
       kind: "checks",
       advanced: true,
-      options: options(FEATURES),
+      options: asOptions(FEATURES),
     },
   ];
 }
@@ -271,7 +270,7 @@ function features({ fsid, t }: Context, { id, features: present }: ImageRow, ret
         label: t("column.features"),
         help: t("features.help"),
         kind: "checks",
-        options: options(free),
+        options: asOptions(free),
       },
     ],
     initial: { features: present.filter((one) => FEATURES.includes(one)).join(" ") },

@@ -1,7 +1,15 @@
 import { api } from "@/api/client";
 import { type Arguments, command } from "@/api/resources";
 import type { Offer } from "@/components/RowMenu";
-import { type Check, type Focus, type FormField, openForm, openSheet, type Sheet } from "@/components/sheets";
+import {
+  asOptions,
+  type Check,
+  type Focus,
+  type FormField,
+  openForm,
+  openSheet,
+  type Sheet,
+} from "@/components/sheets";
 import { FORCE, known, notInUse } from "./checks";
 import type { Context, ImageRow } from "./data";
 import { roundedUp } from "./MirrorCopy";
@@ -49,7 +57,7 @@ export function mirroringOffers(context: Context, { id, name, mirroring }: Image
           label: t("mirroring.mode"),
           help: t("enable_mirroring.modeHelp"),
           kind: "select",
-          options: ["snapshot", "journal"].map((value) => ({ value, label: value })),
+          options: asOptions(["snapshot", "journal"]),
         },
         { ...minutes, help: t("enable_mirroring.intervalHelp"), when: (values) => values.mode === "snapshot" },
       ],

@@ -1,11 +1,10 @@
 import type { TFunction } from "i18next";
 import type { Creation, Update } from "@/api/resources";
 import type { PoolRow } from "@/api/types";
-import type { FormField } from "@/components/sheets";
+import { asOptions, type FormField } from "@/components/sheets";
 
 type T = TFunction<"pools">;
 
-const same = (values: string[]) => values.map((value) => ({ value, label: value }));
 const FLAGS = ["nodelete", "noscrub", "nodeep-scrub", "nosizechange", "nopgchange", "bulk"] as const;
 
 /** The fields that the form of an existing pool begins with. */
@@ -56,14 +55,14 @@ export function createFields(t: T, rules: string[], profiles: string[]): FormFie
       name: "erasure_code_profile",
       label: t("field.profile"),
       kind: "select",
-      options: [{ value: "", label: t("field.ruleDefault") }, ...same(profiles)],
+      options: [{ value: "", label: t("field.ruleDefault") }, ...asOptions(profiles)],
       when: erasure,
     },
     {
       name: "crush_rule",
       label: t("field.rule"),
       kind: "select",
-      options: [{ value: "", label: t("field.ruleDefault") }, ...same(rules)],
+      options: [{ value: "", label: t("field.ruleDefault") }, ...asOptions(rules)],
       advanced: true,
     },
     { name: "applications", label: t("field.applications"), help: t("field.applicationsHelp"), kind: "words" },
@@ -105,7 +104,7 @@ export function editFields(t: T, pool: PoolRow, rules: string[]): FormField<Upda
       name: "crush_rule",
       label: t("field.rule"),
       kind: "select",
-      options: same(rules.length ? rules : [pool.crush_rule ?? ""]),
+      options: asOptions(rules.length ? rules : [pool.crush_rule ?? ""]),
     },
     { name: "applications", label: t("field.applications"), help: t("field.applicationsHelp"), kind: "words" },
     {
@@ -142,14 +141,14 @@ export function editFields(t: T, pool: PoolRow, rules: string[]): FormField<Upda
       name: "compression_mode",
       label: t("field.compression"),
       kind: "select",
-      options: [unset, ...same(["none", "passive", "aggressive", "force"])],
+      options: [unset, ...asOptions(["none", "passive", "aggressive", "force"])],
       advanced: true,
     },
     {
       name: "compression_algorithm",
       label: t("field.compressionAlgorithm"),
       kind: "select",
-      options: [unset, ...same(["none", "lz4", "snappy", "zlib", "zstd"])],
+      options: [unset, ...asOptions(["none", "lz4", "snappy", "zlib", "zstd"])],
       advanced: true,
     },
     { name: "nodelete", label: t("field.nodelete"), kind: "switch", advanced: true },
@@ -208,7 +207,7 @@ export function profileFields(t: T): FormField<Creation<"erasure_profile">>[] {
       name: "plugin",
       label: t("profile.plugin"),
       kind: "select",
-      options: [{ value: "", label: t("field.ruleDefault") }, ...same(["jerasure", "isa", "lrc", "shec", "clay"])],
+      options: [{ value: "", label: t("field.ruleDefault") }, ...asOptions(["jerasure", "isa", "lrc", "shec", "clay"])],
     },
     { name: "k", label: t("profile.k"), kind: "integer", required: true },
     { name: "m", label: t("profile.m"), help: t("profile.mHelp"), kind: "integer", required: true },

@@ -6,7 +6,7 @@ import { api } from "@/api/client";
 import { queries } from "@/api/queries";
 import { create, type Creation, type Update, update } from "@/api/resources";
 import type { PoolRow } from "@/api/types";
-import { type Check, type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
+import { asOptions, type Check, type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
 import { writeBytes } from "@/format/bytes";
 import { poolQueries } from "./data";
 import { cacheCandidates, formerTier, reachable, removeTier, type TierMode, tierQuery, type TierRow } from "./tiers";
@@ -48,7 +48,7 @@ export function useTierSheets(fsid: string) {
               help: t(names.length ? "tier.cacheHelp" : "tier.noCandidate"),
               kind: "select",
               // None is proposed: one that clients use would not be theirs any more.
-              options: ["", ...names].map((value) => ({ value, label: value })),
+              options: asOptions(["", ...names]),
               required: true,
             },
             ...settingFields(t, reachable("none")),

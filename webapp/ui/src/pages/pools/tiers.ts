@@ -1,7 +1,7 @@
-import { type Action, action } from "@/api/action";
+import type { Action } from "@/api/action";
 import { keys } from "@/api/keys";
 import { read, type Row } from "@/api/read";
-import type { Update } from "@/api/resources";
+import { remove, type Update } from "@/api/resources";
 import type { PoolRow } from "@/api/types";
 import { formerly } from "@/components/forms";
 import type { DfRow } from "@/health/pools";
@@ -37,7 +37,7 @@ export function cacheCandidates(base: PoolRow, pools: PoolRow[], tiers: TierRow[
 
 /** The server does it in the order that loses nothing, and stops where a step fails. */
 export function removeTier(fsid: string, { id }: TierRow): Action {
-  return action("delete", "/api/v2/cluster/{fsid}/cache_tier/{id}", { params: { fsid, id } });
+  return remove(fsid, "cache_tier", id);
 }
 
 /** What takes a change back; nothing where the monitors do not allow the way back. */

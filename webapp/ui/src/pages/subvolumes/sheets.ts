@@ -1,7 +1,7 @@
 import { type Arguments, command, create, type Creation, remove, type Update, update } from "@/api/resources";
 import { askToDelete, type Deletable, deletionItem } from "@/components/deletion";
 import { offered, type RowAction } from "@/components/RowMenu";
-import { type Focus, type FormField, openBulk, openForm, openSheet, type Sheet } from "@/components/sheets";
+import { asOptions, type Focus, type FormField, openBulk, openForm, openSheet, type Sheet } from "@/components/sheets";
 import { IN_USE, usedByChecks } from "@/components/usedBy";
 import { writeBytes } from "@/format/bytes";
 import {
@@ -15,7 +15,6 @@ import {
   type SubvolumeRow,
 } from "./data";
 
-const options = (values: readonly string[]) => values.map((value) => ({ value, label: value }));
 const nameField = ({ t }: Context): FormField<{ name: string }> => ({
   name: "name",
   label: t("field.name"),
@@ -34,7 +33,7 @@ const filesystemField = ({ t }: Context, names: string[]): FormField<{ filesyste
   label: t("field.filesystem"),
   kind: "select",
   required: true,
-  options: options(names),
+  options: asOptions(names),
 });
 
 /** The server refuses a group of another file system. */
@@ -44,7 +43,7 @@ function groupField({ t, groups }: Context, filesystems: string[]): FormField<{ 
     name: "group",
     label: t("field.group"),
     kind: "select",
-    options: [{ value: "", label: t("field.noGroup") }, ...options([...new Set(names)])],
+    options: [{ value: "", label: t("field.noGroup") }, ...asOptions([...new Set(names)])],
   };
 }
 
