@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import uuid
 from collections.abc import Iterator
 from typing import Any
 
@@ -51,9 +52,10 @@ def create(calamari: Calamari, resource: str, **body: Any) -> None:
 
 
 def test_no_column_of_any_list_is_cut_off_at_1280_pixels(ui: Ui, images: Any) -> None:
-    parent = images.create("base-9000-disk-0")
+    name = f"csi-vol-{uuid.uuid4()}"
+    parent = images.create(f"template-{name[-4:]}")
     images.done(images.post("rbd_snapshot", image=parent, name="golden"))
-    clone = {"pool": images.pool, "name": showcase.VOLUME, "clone_of": f"{parent}@golden"}
+    clone = {"pool": images.pool, "name": name, "clone_of": f"{parent}@golden"}
     images.done(images.post("rbd_image", **clone))
     images.done(images.post(f"rbd_image/{parent}/command/remove", keep_days=7))
     ui.page.set_viewport_size({"width": 1280, "height": 900})
@@ -72,7 +74,7 @@ def test_no_column_of_any_list_is_cut_off_at_1280_pixels(ui: Ui, images: Any) ->
             tables += ui.page.locator("#content table").count()
             if cut := cut_off(ui.page):
                 found[ui.page.url] = cut
-    assert found == {}
+    assert not found, json.dumps(found)
     assert tables > 40
 
 
@@ -106,7 +108,7 @@ def test_the_overview_names_alerts_full_quotas_and_failed_requests(
         ui.page.set_viewport_size({"width": 1280, "height": 1200})
         ui.open("")
         expect(ui.card("Quotas that are full or nearly full")).to_contain_text(
-            f"{PROJECTS} 95% of its quota", timeout=PATIENCE
+            f"{PROJECTS} · 95% of its quota", timeout=PATIENCE
         )
         expect(ui.card("Firing alerts")).to_contain_text("ui full", timeout=3 * DONE)
         calamari.admin.post(
