@@ -6,7 +6,6 @@ import argparse
 import re
 from collections.abc import Sequence
 
-from .client import Client
 from .commands.arguments import local
 from .commands.calls import Calls
 from .commands.command import Command
@@ -90,7 +89,7 @@ def _names(resource: str, options: argparse.Namespace) -> list[str]:
         return []
     keys = [key, "display_name"] if resource == "cluster" else [key]
     try:
-        calls = Calls(options, RestTransport(Client(timeout=1, retry_for=0)), "", saved_cluster)
+        calls = Calls(options, RestTransport(timeout=2), "", saved_cluster)
         rows = calls.read(resource, fields=",".join(keys))
     except ClientError:
         return []

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from contextlib import suppress
+from functools import cached_property
 from typing import Any
 
 from .client import Client
@@ -31,12 +32,17 @@ def saved_cluster() -> str | None:
 
 
 class RestTransport:
-    def __init__(self, client: Client | None = None) -> None:
-        self._client = client
+    def __init__(self, timeout: float | None = None) -> None:
+        """With a `timeout`, no call is repeated or takes longer."""
+        self._timeout = timeout
+
+    @cached_property
+    def _client(self) -> Client:
+        return Client(retry_for=0) if self._timeout else Client(progress=tell)
 
     def __call__(self, call: Call) -> Reply:
-        client = self._client = self._client or Client(progress=tell)
-        timeout = min((call.timeout or RPC_TIMEOUT) + MARGIN, client.timeout * 3)
+        client = self._client
+        timeout = self._timeout or (call.timeout or RPC_TIMEOUT) + MARGIN
         method, path, query = call.method, call.path, call.query
         body: Any = call.body
         if not call.declared["path"]:

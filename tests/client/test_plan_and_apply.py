@@ -6,7 +6,9 @@ import pytest
 import yaml
 
 from calamari_api.scopes import Permission, Scope
+from calamari_rest.roles import Role
 from tests.api.conftest import make_role
+from tests.client.test_every_command_both_ways import shared_commands, with_every_argument
 from tests.unit.cthulhu.conftest import there  # noqa: F401
 from tests.unit.cthulhu.fake_hosts import wait_for
 from tests.unit.cthulhu.lab import HEAD, LAB, MDS, versions
@@ -52,6 +54,8 @@ def test_both_programs_print_the_same_lists_and_refusals(there, act_as, typed): 
         ("disk list --wide", "", "osd.0"),
         ("request list", "", "complete"),
         ("pool list", "", "PG NUM"),
+        ("event list --since 2020-01-31T02:00Z --until 1h", "", "SEVERITY"),
+        ("event list --since 1h --filter message~n2 --reverse", "", "n2"),
         ("daemon stop mon.old", "", "old is not managed"),
         ("osd remove 0 7", "", "There is no osd.7"),
         ("host drain ''", "", "is empty"),
@@ -89,3 +93,18 @@ def test_a_file_of_specs_needs_both_permissions_and_hosts_of_ones_own(there, act
         refused = typed(f"{line} {more}", yaml.safe_dump({**N2, "hostname": "free"}))
         assert "free is not a host of your clusters alone" in refused.err
     assert typed(line, yaml.safe_dump({**N2, "labels": ["x"]})).out == "host n2: updated\n"
+
+
+def test_both_programs_leave_the_limits_to_the_server(there, act_as, typed):  # noqa: F811
+    """So a number below its range gets the field and code that it gets from the REST API."""
+    act_as(Role.SUPERUSER)
+    tried = 0
+    for each in shared_commands():
+        numbers = [it for it in each.all_arguments if it.more.get("metavar") == "N"]
+        if each.operation == "create" and not each.run and numbers:
+            line = f"{with_every_argument(each)} {numbers[0].word}=-9999999999 --json"
+            local, remote = (typed(f"{it} {line}").json for it in ("calamari-ctl", "calamari"))
+            assert local["error"]["code"] == remote["error"]["code"] == "invalid", line
+            assert local["error"]["field"] == remote["error"]["field"], line
+            tried += 1
+    assert tried > 10

@@ -246,5 +246,5 @@ def _described(field: Any, name: str = "") -> Entry:
         secret=name.endswith("password"),
         unit=isinstance(field, serializers.DateTimeField) and "time",
         item=child and _described(child),
-        help=field.help_text and str(field.help_text),
+        help=str(field.help_text or "") or (name and f"The {name}"),
     )

@@ -186,10 +186,11 @@ class Command:
         detail = printable(self._in_own_words(detail))
         about = next((it for it in self.all_arguments if problem.field in it.fields), None)
         detail = re.sub(r"\b([Ss])et --", lambda it: f"{'Aa'[it[1] == 's']}dd --", detail)
-        if about is None or about.word in detail or not isinstance(problem, ApiError):
+        if about is None or not isinstance(problem, ApiError):
             return detail
         if about.more.get("action") == "store_true" or about.more.get("const") is False:
-            return f"{detail.rstrip('.')}. To do it anyway, add {about.word}"
+            advice = f"{detail.rstrip('.')}. To do it anyway, add {about.word}"
+            return detail if about.word in detail else advice
         if about.word[0] == "-" or isinstance(problem, Invalid):
             return f"{about.word}: {detail.removeprefix(f'{problem.field}: ')}"
         return detail
@@ -197,8 +198,8 @@ class Command:
 
 def _secret(each: Argument, about: Entry) -> Iterator[Argument]:
     """A secret is never a word of the command line, which other users can see."""
-    text = f"Ask for the {noun(each.fields[0])}, or read it from standard input"
-    help = ". ".join(filter(None, (text, about.get("help"))))
+    what = about.get("help") or f"The {noun(each.fields[0])}"
+    help = f"{what.rstrip('.')}. It is asked for, or read from standard input"
     yield argument(each.word, each.fields[0], help=help, action="store_const", const="-")
     help = f"Read the {noun(each.fields[0])} from this file"
     yield argument(f"{each.word}-file", each.fields[0], help=help, metavar="FILE")

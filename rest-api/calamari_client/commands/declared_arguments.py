@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import re
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -20,7 +21,7 @@ FORMS: dict[str, tuple[str, Parse, str]] = {
     "number": ("NUMBER", given.fraction, ""),
     "boolean": ("on|off", given.on_or_off, ""),
     "string": ("", given.text, ""),
-    "document": ("FILE", given.document, "Give a file, - for standard input, or none"),
+    "document": ("FILE", given.document, "Give a file, or - for standard input"),
 }
 """By unit or kind: what the help calls the value, its parser, and a hint."""
 NAMES = {
@@ -43,6 +44,8 @@ def completed(argument: Argument, field: Entry, reads: bool) -> Argument:
         field = {**field, "kind": "string"}
     several = "nargs" in more or more.get("action") == "append"
     metavar, parse, hint = _form(field["item"] if several and "item" in field else field)
+    if field.get("nullable") and not field.get("blank") and field["kind"] != "document":
+        parse = partial(_or_null, _null_of(field), parse)
     if is_option and field.get("required"):
         more.setdefault("required", True)
     if is_option and field.get("kind") == "boolean" and not (argument.parse or "action" in more):
@@ -52,7 +55,12 @@ def completed(argument: Argument, field: Entry, reads: bool) -> Argument:
         more.setdefault("action", "append")
     if argument.parse and argument.help:
         metavar, hint = "", ""
-    help = ". ".join(filter(None, ((argument.help or field.get("help", "")).rstrip("."), hint)))
+    help = (argument.help or field.get("help", "")).rstrip(".")
+    if field.get("nullable") and not argument.help:
+        word = _null_of(field) or "''"
+        help, count = re.subn(r"\bnull\b", word, help)
+        hint = hint if count else f"{hint}. Give {word} to unset it".lstrip(". ")
+    help = ". ".join(filter(None, (help, hint)))
     if more.get("action", "append") != "append":
         return replace(argument, help=help, more={"default": None, **more})
     offers = field.get("choices") or NAMES.get(name, ())
@@ -78,11 +86,12 @@ def _form(field: Entry) -> tuple[str, Parse, str]:
         hint = "" if is_told else f"The choices are {', '.join(choices)}"
     if field.get("blank"):
         parse = given.text_or_empty
-    elif field.get("nullable") and kind != "document":
-        word = "" if kind == "string" else "none"
-        hint = ". ".join(filter(None, (hint, f"Give {word or repr(word)} for null")))
-        parse = partial(_or_null, word, parse)
     return metavar, parse, hint
+
+
+def _null_of(field: Entry) -> str:
+    """What is typed for null. The only lists that may be null limit access to some clusters."""
+    return {"string": "", "list": "all"}.get(field["kind"], "none")
 
 
 def _or_null(word: str, parse: Parse, text: str) -> Any:
@@ -90,8 +99,6 @@ def _or_null(word: str, parse: Parse, text: str) -> Any:
 
 
 def _values(field: Entry, text: str) -> Any:
-    if field.get("nullable") and text == "all":  # the only such lists limit access to clusters
-        return NULL
     return [*map(_form(field["item"])[1], text.split(","))] if text else []
 
 
@@ -101,5 +108,4 @@ def pair(field: Entry, text: str) -> tuple[str, Any]:
     if not equals:
         raise argparse.ArgumentTypeError("write KEY=VALUE")
     inner = field.get("item") or field["fields"].get(key, {})
-    parsed = NULL if inner.get("nullable") and not value else _form(inner)[1](value)
-    return key, None if parsed is NULL else parsed
+    return key, None if inner.get("nullable") and not value else _form(inner)[1](value)
