@@ -6,10 +6,11 @@ Specs have no directories and no schedules, and only `calamari api` changes a po
 from __future__ import annotations
 
 import os
-from importlib import import_module
 
 import pytest
 
+from calamari_api.catalogue import declarations
+from calamari_api.fields import fields_of
 from tests.fixtures.cephfs import agent_with_mds_cap, mounted, schedule_module, wait_until_served
 from tests.fixtures.erasure import erasure as erasure
 from tests.fixtures.one_field import changes_only
@@ -55,8 +56,8 @@ def patch(calamari, path, **body):
 
 def send_back(calamari, path):
     """All writable fields, as GET shows them, are valid and change nothing."""
-    face = import_module(f"calamari_rest.resources.{path.partition('/')[0]}").FACE
-    url, writable = calamari.cluster_path(path), face.update().fields
+    update = declarations()[path.partition("/")[0]].update
+    url, writable = calamari.cluster_path(path), {it.name for it in fields_of(update.input)}
     body = {name: it for name, it in calamari.admin.get(url).json().items() if name in writable}
     assert body
     reply = calamari.admin.patch(url, body)
