@@ -161,7 +161,10 @@ def test_the_list_of_a_pool_that_does_not_exist_is_an_error(scripted, typed):
             (404, "Object of type rbd_image with id p/a not found", None),
             "There is no RBD image p/a",
         ),
-        ((409, "Data would be lost. Set allow_shrink", "allow_shrink"), "lost. Add --allow-shrink"),
+        (
+            (409, "Data would be lost. Set allow_shrink", "allow_shrink"),
+            "anyway, add --allow-shrink",
+        ),
         ((409, "It is in use", "force"), "It is in use. To do it anyway, add --force"),
         ((400, "size: Too small", "size"), "calamari: --size: Too small"),
         ((409, "Run `calamari-ctl host add n1`", None), "Run `calamari host add n1`"),
@@ -208,3 +211,10 @@ def test_no_control_character_reaches_the_terminal(scripted, typed, line):
 def test_completion_offers_names_that_are_safe_to_type(scripted, typed, words, replies, offered):
     scripted.listen(*replies)
     assert typed(f"calamari __complete {words}").out.split() == offered.split()
+
+
+@pytest.mark.parametrize("subject", ["rbd", "fs"])
+def test_a_schedule_starts_at_the_next_such_time_of_day(scripted, typed, subject):
+    scripted.listen(ONE, (304, ""))
+    typed(f"calamari {subject} schedule update 1 --start 02:00")
+    assert json.loads(scripted.calls[-1].body)["start"].endswith("T02:00:00+00:00")

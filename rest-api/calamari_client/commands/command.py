@@ -185,7 +185,8 @@ class Command:
             return detail
         detail = printable(self._in_own_words(detail))
         about = next((it for it in self.all_arguments if problem.field in it.fields), None)
-        detail = re.sub(r"\b([Ss])et --", lambda it: f"{'Aa'[it[1] == 's']}dd --", detail)
+        about = about or next((it for it in LISTING if it.dest == problem.field), None)
+        detail = detail.replace("Set --", "To do it anyway, add --").replace(" set --", " add --")
         if about is None or not isinstance(problem, ApiError):
             return detail
         if about.more.get("action") == "store_true" or about.more.get("const") is False:

@@ -40,6 +40,10 @@ def completed(argument: Argument, field: Entry, reads: bool) -> Argument:
     name = argument.fields[0].removesuffix("__eq") if argument.fields else ""
     if reads and field.get("unit") == "time":
         field = {**field, "unit": "past"}
+    if name == "start":  # of a schedule
+        field = {**field, "unit": "time"}
+    if not argument.fields:
+        field = {"blank": True}
     if name == "pool":  # where the API has its number, `Command` looks that up
         field = {**field, "kind": "string"}
     several = "nargs" in more or more.get("action") == "append"
