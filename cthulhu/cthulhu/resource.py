@@ -145,9 +145,16 @@ class FetchedResource(ClusterResource):
         """The matching rows in the order of `id_of`, ideally as a lazy sequence that can locate a
         row without fetching it (`cthulhu.listing.rows.Placed`)."""
 
-    @abstractmethod
+    def rows(self, view: ClusterView) -> Any:
+        return self.fetch(view, {}).value
+
     def fetch_one(self, view: ClusterView, identifier: Any) -> Fetched:
-        """One row. Raises NotFound."""
+        """One row, by default from the whole list. Raises NotFound."""
+        fetched = self.fetch(view, {})
+        for row in fetched.value:
+            if self.id_of(row) == identifier:
+                return Fetched(row, fetched.age)
+        raise NotFound.of(self.name, identifier)
 
     def current(self, view: ClusterView, identifier: Any) -> Any:
         """The row as it is now, for `If-Match`; it may lack its usage. The maps have just been
@@ -192,8 +199,8 @@ class ServiceResource(ABC):
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
         """All rows that match the endpoint's own parameters."""
 
-    @abstractmethod
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> Any: ...
+    def get(self, manager: Manager, fsid: str | None, identifier: str) -> Any:
+        raise NotFound.of(self.name, identifier)
 
     def unshown(self, manager: Manager, identifier: str) -> Any:
         """What an object's ETag covers beside its row (`Tag.of`)."""

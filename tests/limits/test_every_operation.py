@@ -96,7 +96,8 @@ def missing_like(ids: dict[str, Any]) -> dict[str, Any]:
 
 def test_the_operations_include_those_of_the_schema() -> None:
     documented = {
-        f"{method.upper()} {path}"
+        # One route serves all commands of a resource
+        f"{method.upper()} {re.sub('/command/[a-z_]+$', '/command/{command}', path)}"
         for path, item in openapi_document()["paths"].items()
         for method in item
     }

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Sequence
 from datetime import UTC, datetime
 
 import gevent
@@ -11,7 +10,6 @@ import gevent
 from calamari_api.resources.cephx_user import CephxSession, CephxUserRow
 from cthulhu.base.clock import iso
 from cthulhu.cluster.view import ClusterView
-from cthulhu.errors import NotFound
 from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.storage.cephx import caps, changes, sessions, users
 from cthulhu.storage.cephx.protection import protection_of
@@ -21,10 +19,6 @@ class CephxUserResource(FetchedResource):
     name = "cephx_user"
     maps = ()
     factory = changes.CephxUserRequestFactory
-
-    def rows(self, view: ClusterView) -> Sequence[CephxUserRow]:
-        rows: list[CephxUserRow] = self.fetch(view, {}).value
-        return rows
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         asking = gevent.spawn(sessions.recent, view)
@@ -47,13 +41,6 @@ class CephxUserResource(FetchedResource):
             for user in sorted(cached.value.users, key=lambda user: user.entity)
         ]
         return Fetched(rows, cached.age)
-
-    def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
-        fetched = self.fetch(view, {})
-        for row in fetched.value:
-            if row.id == identifier:
-                return Fetched(row, fetched.age)
-        raise NotFound.of(self.name, identifier)
 
     def check(self, view: ClusterView, identifier: str) -> None:
         if users.recent(view).value.find(identifier) is None:

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 from datetime import UTC, datetime, timedelta
-from typing import Any
 
 from calamari_api.resources.event_count import EventCountRow, EventCountSlot
 from cthulhu.base.clock import from_epoch, iso, now
-from cthulhu.errors import Invalid, NotFound
+from cthulhu.errors import Invalid
 from cthulhu.events.event import Severity, severity_of
 from cthulhu.listing.parameters import parse
 from cthulhu.manager import Manager
@@ -44,9 +43,6 @@ class EventCountResource(ServiceResource):
         rows = [_row(slot, width, numbers) for slot, numbers in sorted(slots.items())]
         total = sum(row.total for row in rows)
         return EventCountRow(iso(since), iso(until), width, total, rows)
-
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> Any:
-        raise NotFound.of(self.name, identifier)
 
 
 def _row(slot: int, width: int, severities: dict[str, int]) -> EventCountSlot:

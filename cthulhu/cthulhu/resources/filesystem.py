@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Sequence
 
 import gevent
 
@@ -19,10 +18,6 @@ class FilesystemResource(FetchedResource):
     name = "filesystem"
     maps = (SyncType.MDS_MAP, SyncType.OSD_MAP)
     factory = filesystems.FilesystemRequestFactory
-
-    def rows(self, view: ClusterView) -> Sequence[FilesystemRow]:
-        rows: list[FilesystemRow] = self.fetch(view, {}).value
-        return rows
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         rows, systems = filesystems.current(view), ranks.by_name(ranks.mirrored(view))
@@ -47,13 +42,6 @@ class FilesystemResource(FetchedResource):
         for row in filesystems.current(view):
             if row.id == identifier:
                 return row
-        raise NotFound.of(self.name, identifier)
-
-    def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
-        fetched = self.fetch(view, {})
-        for row in fetched.value:
-            if row.id == identifier:
-                return Fetched(row, fetched.age)
         raise NotFound.of(self.name, identifier)
 
     def check(self, view: ClusterView, identifier: str) -> None:

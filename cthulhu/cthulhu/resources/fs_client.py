@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
-from calamari_api.resources.fs_client import FsClientRow
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import Fetched, FetchedResource, Query
@@ -15,9 +12,6 @@ class FsClientResource(FetchedResource):
     name = "fs_client"
     maps = (SyncType.MDS_MAP,)
     factory = eviction.FsClientRequestFactory
-
-    def rows(self, view: ClusterView) -> Sequence[FsClientRow]:
-        return clients.listed(view).rows
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         found = clients.listed(view)

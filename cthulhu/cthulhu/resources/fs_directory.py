@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Sequence
 
-from calamari_api.resources.fs_directory import FsDirectoryRow
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.storage.cephfs import directories, ranks
@@ -15,10 +13,6 @@ class FsDirectoryResource(FetchedResource):
     name = "fs_directory"
     maps = ()
     factory = directories.FsDirectoryRequestFactory
-
-    def rows(self, view: ClusterView) -> Sequence[FsDirectoryRow]:
-        rows: list[FsDirectoryRow] = self.fetch(view, {}).value
-        return rows
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         if "parent" in query:

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Sequence
 
-from calamari_api.resources.fs_schedule import FsScheduleRow
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.storage.cephfs import paths, ranks, schedule_room, schedules
@@ -16,10 +14,6 @@ class FsScheduleResource(FetchedResource):
     name = "fs_schedule"
     maps = ()
     factory = FsScheduleRequestFactory
-
-    def rows(self, view: ClusterView) -> Sequence[FsScheduleRow]:
-        rows: list[FsScheduleRow] = self.fetch(view, {}).value
-        return rows
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         systems = ranks.by_name(ranks.mirrored(view))

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import Any
 
-from cthulhu.errors import NotFound
 from cthulhu.manager import Manager
 from cthulhu.resource import Query, ServiceResource
 
@@ -15,9 +14,6 @@ class GrainsResource(ServiceResource):
     def list(self, manager: Manager, fsid: str | None, query: Query) -> dict[str, Any]:
         """Raises GatewayUnavailable, GatewayError."""
         return manager.gateway.grains()
-
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> Any:
-        raise NotFound.of(self.name, identifier)
 
 
 RESOURCE = GrainsResource()

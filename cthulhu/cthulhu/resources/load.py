@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from calamari_api.resources.load import SOURCES, LoadRow
-from cthulhu.errors import NotFound
 from cthulhu.manager import Manager
 from cthulhu.resource import Query, ServiceResource
 from cthulhu.storage.usage.scopes import visible
@@ -15,9 +14,6 @@ class LoadResource(ServiceResource):
     def list(self, manager: Manager, fsid: str | None, query: Query) -> LoadRow:
         wanted = [name for name in SOURCES if name in query.get("source", SOURCES)]
         return manager.load.read(manager.cluster(fsid or "").view, visible(wanted, query))
-
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> LoadRow:
-        raise NotFound.of(self.name, identifier)
 
 
 RESOURCE = LoadResource()

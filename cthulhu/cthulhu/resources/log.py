@@ -8,7 +8,7 @@ from calamari_api.resources.log import Lines
 from cthulhu.cluster.cluster_log import log_line
 from cthulhu.cluster.log_range import query_lines
 from cthulhu.cluster.view import ClusterView
-from cthulhu.errors import NotFound, NotReady
+from cthulhu.errors import NotReady
 from cthulhu.manager import Manager
 from cthulhu.resource import LastKnown, Query, ServiceResource
 
@@ -22,9 +22,6 @@ class LogResource(ServiceResource):
         rows, confirmed = query_lines(cluster.view, cluster.log, query)
         text = Lines("\n".join(log_line(row, address_of(cluster.view, row.who)) for row in rows))
         return text if confirmed else LastKnown(text)
-
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> Any:
-        raise NotFound.of(self.name, identifier)
 
 
 def address_of(view: ClusterView, who: str) -> str:

@@ -2,11 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
 from msgspec.structs import replace
 
-from calamari_api.resources.nfs_export import NfsExportRow
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.storage.nfs import changes, inventory
@@ -17,9 +14,6 @@ class NfsExportResource(FetchedResource):
     name = "nfs_export"
     maps = ()
     factory = changes.NfsExportRequestFactory
-
-    def rows(self, view: ClusterView) -> Sequence[NfsExportRow]:
-        return export_rows(view, inventory.recent(view).value)
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         cached = inventory.recent(view)

@@ -21,9 +21,6 @@ class PgStatesResource(FetchedResource):
     name = "pg_states"
     maps = (SyncType.PG_SUMMARY,)
 
-    def rows(self, view: ClusterView) -> Sequence[PgStatesRow]:
-        return _rows(view.placement_groups, _listed(view, _all_pools(view)))
-
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         listed = _listed(view, _all_pools(view))
         rows = _rows(view.placement_groups, listed)

@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import Any
 
 from calamari_api.resources.quota import KINDS, QuotaRow
-from cthulhu.errors import NotFound
 from cthulhu.listing.parameters import parse
 from cthulhu.listing.rows import query_rows
 from cthulhu.manager import Manager
@@ -26,9 +25,6 @@ class QuotaResource(ServiceResource):
             found = query_rows(listing, found, self.id_of, QuotaRow, rows.orders)
         is_stale = any(each.state in ("no_answer", "incomplete") for each in statuses)
         return LastKnown(found) if is_stale else found
-
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> Any:
-        raise NotFound.of(self.name, identifier)
 
 
 RESOURCE = QuotaResource()

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from typing import Any
 
 from calamari_api.resources.subvolume import MAX_MEASURED, SubvolumeRow
@@ -27,9 +27,6 @@ class SubvolumeResource(FetchedResource):
     name = "subvolume"
     maps = ()  # the inventory announces its own changes
     factory = changes.SubvolumeRequestFactory
-
-    def rows(self, view: ClusterView) -> Sequence[SubvolumeRow]:
-        return inventory.listed(view).rows
 
     def parse_id(self, text: str) -> str:
         return str(parse_subvolume(text))

@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
-from calamari_api.resources.subvolume_group import SubvolumeGroupRow
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
 from cthulhu.resource import Fetched, FetchedResource, Query
@@ -15,9 +12,6 @@ class SubvolumeGroupResource(FetchedResource):
     name = "subvolume_group"
     maps = ()  # the inventory announces its own changes
     factory = groups.SubvolumeGroupRequestFactory
-
-    def rows(self, view: ClusterView) -> Sequence[SubvolumeGroupRow]:
-        return groups.rows_of(inventory.listed(view))
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         found = inventory.listed(view)

@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
-from calamari_api.resources.subvolume_snapshot import SubvolumeSnapshotRow
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Invalid
 from cthulhu.resource import Fetched, FetchedResource, Query
@@ -19,10 +16,6 @@ class SubvolumeSnapshotResource(FetchedResource):
     name = "subvolume_snapshot"
     maps = ()
     factory = snapshots.SubvolumeSnapshotRequestFactory
-
-    def rows(self, view: ClusterView) -> Sequence[SubvolumeSnapshotRow]:
-        rows: Sequence[SubvolumeSnapshotRow] = self.fetch(view, {}).value
-        return rows
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         ids = tuple(query.get("subvolume", [])[-1:] or (it.id for it in inventory.current(view)))

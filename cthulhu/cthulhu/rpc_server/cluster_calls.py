@@ -14,6 +14,7 @@ import msgspec
 from django.db import Error as DatabaseError
 from gevent.lock import Semaphore
 
+from calamari_api.catalogue import declarations
 from calamari_api.common import RequestAccepted
 
 from ..base.yielding import Yielder
@@ -352,12 +353,14 @@ def _page_of(resource: FetchedResource, fetched: Fetched, query: Query) -> Any:
 
 @functools.cache
 def _row_type(resource: ClusterResource) -> type | None:
-    """From the annotation of `rows`, since the list may be empty."""
+    """From the annotation of `rows`, or else from the declaration, since the list may be empty."""
     annotation = typing.get_type_hints(type(resource).rows).get("return")
     for argument in typing.get_args(annotation):
         if isinstance(argument, type) and issubclass(argument, msgspec.Struct):
             return argument
-    return None
+    declared = declarations().get(resource.name)
+    row = declared and (declared.listed or declared.row)
+    return row if isinstance(row, type) and issubclass(row, msgspec.Struct) else None
 
 
 def _versions(cluster: ClusterMonitor, resource: ClusterResource) -> str:

@@ -28,9 +28,6 @@ class RbdResource(FetchedResource):
     def listed(self, view: ClusterView) -> cache.Listed:
         return cache.readable(view)
 
-    def rows(self, view: ClusterView) -> Sequence[Any]:
-        return self.rows_of(self.listed(view).inventory, {})
-
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         found = self.listed(view)
         return Fetched(self.rows_of(found.inventory, query), found.age, self.row_type)

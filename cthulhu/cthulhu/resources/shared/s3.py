@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from typing import Any, ClassVar
 
 from cthulhu.cluster.view import ClusterView
@@ -13,9 +12,6 @@ from cthulhu.storage.s3.inventory import S3Inventory
 class S3Resource(FetchedResource):
     maps = ()  # the inventory announces its own changes
     inventory: ClassVar[type[S3Inventory[Any]]]
-
-    def rows(self, view: ClusterView) -> Sequence[Any]:
-        return self.inventory.of(view).current()
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         held = self.inventory.of(view)
