@@ -15,7 +15,7 @@ from ...cluster.view import ClusterView
 from ...errors import CalamariError, Invalid, listed
 from ...orchestrator.specs.errors import SpecInvalid
 from ..fields import inside
-from .entry import Entry
+from .entry import GROUP, Entry
 from .kinds import KINDS
 from .survey import Difference, Survey, survey, with_openings
 
@@ -91,9 +91,8 @@ def _check_input(entry: Entry, changed: dict[str, Any] | None) -> None:
 
 def _refusal(entry: Entry, error: Invalid) -> SpecInvalid:
     name = (error.field or "").partition(".")[0]
-    return SpecInvalid(
-        error.detail, field=f"{entry.field}.{SPEC_NAMES.get(name, name)}".rstrip(".")
-    )
+    name = "group" if (entry.kind, name) == (GROUP, "name") else SPEC_NAMES.get(name, name)
+    return SpecInvalid(error.detail, field=f"{entry.field}.{name}".rstrip("."))
 
 
 def _unknown_step(entry: Entry) -> PlannedRow:
