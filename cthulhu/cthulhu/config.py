@@ -1,4 +1,4 @@
-"""Calamari's configuration: one INI file for all processes (docs/configuration.md).
+"""Calamari's configuration: one INI file for all processes (docs/reference/settings.md).
 
 A calamari.conf of the original Calamari works; its obsolete keys produce `Config.warnings`.
 """

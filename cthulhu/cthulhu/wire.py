@@ -84,7 +84,7 @@ class BulkSummary(msgspec.Struct):
 
 
 class StreamMessage(msgspec.Struct):
-    """One message of the stream (docs/stream.md)."""
+    """One message of the stream (docs/api.md)."""
 
     id: str
     type: str

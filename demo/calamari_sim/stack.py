@@ -26,7 +26,7 @@ from calamari_sim.control import CONTROL, Shape, tell
 SIMULATOR = "simulator"
 SALT_OFFSET = 500
 LARGE_SITE = 500
-"""From this many hosts on, docs/configuration.md recommends `lean_master`."""
+"""From this many hosts on, docs/reference/settings.md recommends `lean_master`."""
 
 
 class SimulatedStack:

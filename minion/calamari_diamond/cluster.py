@@ -1,4 +1,4 @@
-"""A cluster's metrics, from `status`, `df detail` and `pg dump` (docs/metric-names.md)."""
+"""A cluster's metrics, from `status`, `df detail` and `pg dump` (docs/metrics.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The series of a cluster's busiest RBD images (docs/metric-names.md)."""
+"""The series of a cluster's busiest RBD images (docs/metrics.md)."""
 
 from __future__ import annotations
 

@@ -139,6 +139,8 @@ class Resource(ResourceBase):
     """Each is a POST to `<id>/command/<name>`."""
     own_urls: bool = False
     """Its commands are at `<id>/<name>` instead."""
+    internal_commands: Mapping[str, Operation] = field(default_factory=dict)
+    """They have no URL and no command line: only the web process calls them."""
     post_only: bool = False
     """It has no objects: `create` is its only call."""
     list_only: bool = False
@@ -152,7 +154,7 @@ class Resource(ResourceBase):
     def operation(self, method: str, command: str = "") -> Operation | None:
         """None if there is no such call."""
         if method == "POST" and command:
-            return self.commands.get(command)
+            return self.commands.get(command) or self.internal_commands.get(command)
         return self.operations.get(VERBS.get(method, ""))
 
 

@@ -1,4 +1,4 @@
-"""The packages are installed by docs/install.md, and the server gets a standby by docs/standby.md:
+"""The packages are installed by docs/install.md, and the server gets a standby by docs/server.md:
 under systemd, behind nginx, with keepalived and PostgreSQL. Each test goes on where the last ended."""
 
 from __future__ import annotations

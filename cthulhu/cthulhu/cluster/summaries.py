@@ -12,7 +12,7 @@ MAX_CHANGES = 100
 
 
 def summary_of(old: SyncObject | None, new: SyncObject) -> dict[str, Any]:
-    """The `summary` of a `map` message (docs/stream.md)."""
+    """The `summary` of a `map` message (docs/api.md)."""
     data = new.data
     if isinstance(data, OsdMap):
         return _osd_map(old.data if old else None, data)

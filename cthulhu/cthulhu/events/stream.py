@@ -1,4 +1,4 @@
-"""cthulhu's stream of changes (docs/stream.md)."""
+"""cthulhu's stream of changes (docs/api.md)."""
 
 from __future__ import annotations
 

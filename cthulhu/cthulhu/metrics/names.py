@@ -1,4 +1,4 @@
-"""Parts of series names (docs/metric-names.md)."""
+"""Parts of series names (docs/metrics.md)."""
 
 from __future__ import annotations
 

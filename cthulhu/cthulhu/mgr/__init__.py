@@ -1,1 +1,1 @@
-"""The server side of Calamari's mgr module (`minion/mgr/calamari`, docs/ceph-orch.md)."""
+"""The server side of Calamari's mgr module (`minion/mgr/calamari`, docs/orchestrator.md)."""

@@ -1,4 +1,4 @@
-"""Encrypts the secrets that the database has to keep, with `secret.key` (docs/secrets.md).
+"""Encrypts the secrets that the database has to keep, with `secret.key` (docs/security.md).
 
 Each value is encrypted alone, so that a lost key costs the secrets and not the rest of a row.
 """

@@ -1,4 +1,4 @@
-"""Calamari's ceph-mgr module (docs/ceph-orch.md).
+"""Calamari's ceph-mgr module (docs/orchestrator.md).
 
 It imports only the standard library and Ceph's own modules: other packages clash in ceph-mgr's
 sub-interpreters. It runs on the host's Python, 3.9 or later.

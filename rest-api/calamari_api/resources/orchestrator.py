@@ -155,18 +155,9 @@ class LoginTicket(Input):
     token: Annotated[str, BLANK]
 
 
-class _WithRedeem(Resource):
-    """`redeem` has no URL and no command line: only the web process calls it, for `/enter`."""
-
-    def operation(self, method: str, command: str = "") -> Operation | None:
-        if (method, command) == ("POST", "redeem"):
-            return Operation("Redeem a ticket of `ceph calamari login`", UPDATE, NEVER, LoginTicket)
-        return super().operation(method, command)
-
-
 _change = partial(Operation, retry=NEVER, replies={200: OrchestratorRow})
 
-RESOURCE = _WithRedeem(
+RESOURCE = Resource(
     name="orchestrator",
     scope=Scope.ORCHESTRATOR,
     help="Orchestrator status of each cluster that Calamari manages: operations in progress, and "
@@ -204,4 +195,7 @@ RESOURCE = _WithRedeem(
         ),
     },
     own_urls=True,
+    internal_commands={
+        "redeem": Operation("Redeem a ticket of `ceph calamari login`", UPDATE, NEVER, LoginTicket)
+    },
 )

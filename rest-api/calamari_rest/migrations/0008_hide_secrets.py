@@ -1,4 +1,4 @@
-"""Hides or encrypts the secrets that earlier releases stored (docs/secrets.md)."""
+"""Hides or encrypts the secrets that earlier releases stored (docs/security.md)."""
 
 import copy
 import json

@@ -1,4 +1,4 @@
-"""How old the copies of mirrored images are (docs/rbd-mirroring.md). Times are in epoch seconds."""
+"""How old the copies of mirrored images are (docs/block-storage.md). Times are in epoch seconds."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Cluster-wide metrics, published by the quorum leader's host (docs/metric-names.md)."""
+"""Cluster-wide metrics, published by the quorum leader's host (docs/metrics.md)."""
 
 from __future__ import annotations
 

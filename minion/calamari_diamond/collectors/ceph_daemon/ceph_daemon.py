@@ -1,4 +1,4 @@
-"""The perf counters of this host's Ceph daemons (docs/metric-names.md)."""
+"""The perf counters of this host's Ceph daemons (docs/metrics.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""NFS exports: the agent's commands `calamari nfs …` (docs/nfs.md).
+"""NFS exports: the agent's commands `calamari nfs …` (docs/file-storage.md).
 
 Each change gets the `export` that it was planned for, as `module.facts_of` has it, so that it can
 be repeated, and never affects a later export with the same id.

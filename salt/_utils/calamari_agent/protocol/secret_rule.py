@@ -1,4 +1,4 @@
-"""What is secret: in names, text, Ceph's options and command lines (docs/secrets.md).
+"""What is secret: in names, text, Ceph's options and command lines (docs/security.md).
 
 The server uses the same rule. `_modules/log_tail.py` loads this file alone, so it imports nothing
 of the agent.
