@@ -132,6 +132,11 @@ class EndpointSchema(AutoSchema):
         return self._action if self._is_own and tail.startswith("{") else tail
 
     def get_summary(self) -> str:
+        if self._operation and not self._action.startswith("bulk_"):
+            return self._operation.help
+        declared = self._endpoint.declaration
+        if declared and self._action == "named_view":
+            return declared.details[self._tail].help
         if self._is_named:
             return self._tail.replace("_", " ").capitalize()
         return _TITLES[self._action]
@@ -160,7 +165,6 @@ class EndpointSchema(AutoSchema):
             return {}
         needs = [f"{self._endpoint.scope}:{each}" for each in operation.permissions]
         return {
-            "x-calamari-help": operation.help,
             "x-calamari-needs": ["superuser"] if operation.superuser else needs,
             "x-calamari-retry": operation.retry.value,
         }

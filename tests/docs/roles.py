@@ -34,6 +34,9 @@ def roles() -> dict[tuple[str, str], str]:
             else:
                 role = "any" if method in READING else "write"
             found[method, path] = role
+            if path.endswith("/{command}"):
+                commands = route.view.endpoint.declaration.commands
+                found |= {(method, path.replace("{command}", name)): role for name in commands}
     return found | OWN_RULES
 
 

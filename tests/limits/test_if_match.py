@@ -14,7 +14,7 @@ from axes.models import AccessAttempt
 from django.contrib.auth.models import User
 from django.test import Client
 
-from calamari_rest import etags, remote
+from calamari_rest import remote
 from calamari_rest.faces import all_endpoints
 from calamari_rest.models import ApiToken
 from calamari_rest.views.schema import openapi_document
@@ -124,12 +124,11 @@ def test_the_schema_offers_if_match_on_every_write() -> None:
             assert "412" in operation["responses"]
 
 
-def test_the_tables_name_only_members_of_the_rows() -> None:
+def test_identity_and_written_name_only_members_of_the_rows() -> None:
     assert not [
         (face.name, name)
         for face in all_endpoints()
-        for table in (etags.IDENTITY, etags.WRITTEN)
-        for name in table.get(face.name, "").split()
+        for name in f"{face.identity} {face.written}".split()
         if name.partition(".")[0] not in face.row.__struct_encode_fields__
     ]
 
