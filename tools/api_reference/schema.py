@@ -130,7 +130,8 @@ class Document:
         """In words: `integer`, `string or null`, `list of Osd`, `one of "a", "b"`."""
         for key in ("allOf", "oneOf", "anyOf"):
             if key in schema:
-                return _or_null(" or ".join(dict.fromkeys(map(self._type, schema[key]))), schema)
+                kinds = dict.fromkeys(filter(None, map(self._type, schema[key])))
+                return _or_null(" or ".join(kinds), schema)
         if "$ref" in schema:
             return self._named(schema)
         if "enum" in schema:
