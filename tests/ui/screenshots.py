@@ -55,7 +55,7 @@ RATES = {
     "read_bytes_sec": 900_000,
     "write_bytes_sec": 400_000,
 }
-HEIGHTS = {1280: 1000, 1920: 1080, 390: 844}
+HEIGHTS = {1280: 880, 1920: 1080, 390: 844}
 SKELETONS = """
 [...document.querySelectorAll('#content .mantine-Skeleton-root')]
   .some((one) => one.getBoundingClientRect().top < innerHeight)
@@ -165,11 +165,13 @@ def take(demo: Any, given: argparse.Namespace) -> None:
                 base_url=demo["url"],
                 storage_state=state,
                 reduced_motion="reduce",
-                viewport={"width": width, "height": HEIGHTS.get(width, 900)},
             )
             page = context.new_page()
             for name, where, theme in pictures:
                 page.emulate_media(color_scheme="dark" if theme == "dark" else "light")
+                # The overview's graphs are below the first screen.
+                height = 1055 if (width, where) == (1280, "") else HEIGHTS.get(width, 900)
+                page.set_viewport_size({"width": width, "height": height})
                 size = "" if width == 1280 else f"-{width}"
                 shoot(page, fsid, where, given.out / f"{name}{size}.png")
             context.close()

@@ -73,7 +73,7 @@ function imageColumns(context: Context, troubled: boolean): Column<ImageRow>[] {
       end: true,
       extra: true,
     }),
-    shared.opened,
+    { ...shared.opened, extra: true },
     own(
       "mirroring.primary",
       t("column.mirroring"),
