@@ -95,7 +95,7 @@ def test_pages_tell_a_role_what_it_may_not_read_and_show_the_rest(
                 where
             )
         ui.open("osds")
-        expect(ui.page.get_by_text("You do not have permission to view this.").first).to_be_visible(
+        expect(ui.page.get_by_text("Your role may not view this page")).to_be_visible(
             timeout=PATIENCE
         )
         ui.open("pools")

@@ -123,7 +123,7 @@ def test_the_server_filters_and_sorts(ui: Ui, images: Images) -> None:
     source = snapshot_of(images, base, "gold")
     images.done(images.post("rbd_image", pool=images.pool, name="filter-clone", clone_of=source))
     ui.open("images?find=filter-&sort=-id")
-    names = ui.page.locator("tbody tr td:first-child")
+    names = ui.page.locator("tbody tr td:nth-child(2)")
     expect(names).to_have_text([clone, base], timeout=PATIENCE)
     shows(ui.row(clone), "filter-base@gold")
     state = ui.page.get_by_role("combobox", name="State")
