@@ -18,14 +18,14 @@ export const overview = {
       key: [...keys.events(fsid), "list", "alerts"],
       every: SELDOM,
     }),
+  // The next three are not below their resources' keys, or the stream would have an idle page read them often.
   quotas: (fsid: string) =>
     read("/api/v2/cluster/{fsid}/quota", {
       params: { fsid },
       query: { fields: "id,kind,object,fill,days_until_full" },
-      key: [...keys.resource(fsid, "quota"), "all"],
+      key: keys.resource(fsid, "quota_totals"),
       every: SELDOM,
     }),
-  /** Not below the resource's key: on a busy cluster, the stream would have it read again and again. */
   namespaces: (fsid: string) =>
     read("/api/v2/cluster/{fsid}/rbd_namespace", {
       params: { fsid },
@@ -35,7 +35,7 @@ export const overview = {
   nfs: (fsid: string) =>
     read("/api/v2/cluster/{fsid}/nfs_cluster", {
       params: { fsid },
-      key: keys.resource(fsid, "nfs_cluster"),
+      key: keys.resource(fsid, "nfs_totals"),
       every: SELDOM,
     }),
   /** The five fullest OSDs, as they are now: metrics are a minute behind. */
