@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from django.http import HttpResponse
+from django.http import HttpRequest, HttpResponse
+from django.http.response import HttpResponseBase
 from django.utils.cache import patch_vary_headers
 from rest_framework.permissions import SAFE_METHODS
 from rest_framework.request import Request
@@ -15,6 +16,7 @@ from .conditional import conditional
 from .metadata import EndpointMetadata
 from .permissions import permits
 from .roles import GrantedRole, Role
+from .slashes import with_slashes
 
 READONLY_ALLOW = "GET, HEAD, OPTIONS"
 
@@ -40,6 +42,9 @@ class CalamariView(APIView):
     def check_permissions(self, request: Request) -> None:
         super().check_permissions(request)
         admit(request, self)
+
+    def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        return super().dispatch(request, *args, **with_slashes(kwargs))
 
     def initial(self, request: Request, *args: Any, **kwargs: Any) -> None:
         super().initial(request, *args, **kwargs)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any, ClassVar
 
 import msgspec
-from django.http import HttpRequest, HttpResponse, HttpResponseNotModified
+from django.http import HttpResponse, HttpResponseNotModified
 from django.http.response import HttpResponseBase
 from rest_framework.exceptions import PermissionDenied
 from rest_framework.request import Request
@@ -26,7 +26,6 @@ from .permissions import permits
 from .problems import ProblemError
 from .remote import caller_of, rpc
 from .roles import GrantedRole, role_of_request
-from .slashes import with_slashes
 
 DEFAULT_PAGE_SIZE = "10"
 
@@ -65,9 +64,6 @@ class ResourceViewSet(CalamariView, ViewSet):
     @property
     def serves_limited(self) -> bool:
         return self.endpoint.serves_limited
-
-    def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
-        return super().dispatch(request, *args, **with_slashes(kwargs))
 
     def input_serializers(self) -> dict[str, type[InputSerializer]]:
         found = {

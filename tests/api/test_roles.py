@@ -144,3 +144,8 @@ def test_a_user_can_be_made_with_a_custom_role(admin: Client) -> None:
     assert send(admin, "POST", "/api/v2/user", **body).json()["role"] == "pools"
     assert [row["role"] for row in admin.get("/api/v2/user?role=pools").json()] == ["pools"]
     assert User.objects.get(username="ada").groups.get().name == "pools"
+
+
+def test_the_slash_in_the_name_of_a_built_in_role_may_be_encoded(db) -> None:
+    path = "/api/v2/role/read%2Fwrite"
+    assert client_of(Role.READONLY).get(path, RAW_URI=path).json()["name"] == "read/write"

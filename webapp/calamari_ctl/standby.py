@@ -1,4 +1,4 @@
-"""`calamari-ctl standby`: set up a standby server, and hand over to it (docs/standby.md).
+"""`calamari-ctl standby`: set up a standby server, and hand over to it (docs/server.md).
 
 They use the database and not cthulhu, so they work on both servers.
 """

@@ -207,6 +207,7 @@ SPECTACULAR_SETTINGS = {
             "wait",
             "rbd_image",
         ],
+        "ScheduleUnitEnum": ["hours", "days", "weeks", "months", "years"],
         "QuotaKindEnum": ["bucket", "s3_user", "subvolume"],
         "LoadSourceEnum": ["rbd_image", "fs_client", "s3_user", "rados_client"],
         "GraphKindEnum": ["line", "stacked"],

@@ -55,7 +55,7 @@ class RbdNamespaceCreate(Input):
 class RbdNamespaceUpdate(Input):
     mirroring: Annotated[str, one_of("disabled", "image", "pool")] | Unset = UNSET
     force: Annotated[bool, DELETES_DATA] = False
-    """Disable the mode `pool` even though the other cluster then deletes its copies"""
+    """Disable the mode `pool` even though the other cluster then deletes its mirrored images"""
 
 
 RESOURCE = Resource(

@@ -47,7 +47,7 @@ class Call:
     def path(self) -> str:
         """Its path in the REST API."""
         scope = "" if self.fsid is None else f"cluster/{quote(self.fsid, safe='')}/"
-        is_literal = (self.resource, self.id) == ("role", "read/write")  # its route has the slash
+        is_literal = (self.resource, self.id) == ("role", "read/write")  # 2.1 needs the slash
         path: str = self.declared["path"].format(id=quote(self.id or "", safe="/" * is_literal))
         return scope + path + quote("".join(self.operation.partition("/")[1:]))
 

@@ -54,7 +54,7 @@ def test_one_is_reported_with_its_backtrace() -> None:
 
 @pytest.mark.parametrize(("crash", "changes"), [(NEW, True), (OLD, False)])
 def test_a_crash_is_archived_once(crash: dict[str, Any], changes: bool) -> None:
-    plan = CrashRequestFactory(Answering()).apply(crash["crash_id"], "archive", {})
+    plan = CrashRequestFactory(Answering()).archive(crash["crash_id"])
     assert (plan is not None) == changes
     if plan is not None:
         assert plan.commands == [("crash archive", {"id": crash["crash_id"]})]

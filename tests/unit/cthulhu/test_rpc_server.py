@@ -209,7 +209,7 @@ def test_ten_thousand_osds_are_encoded_once(cthulhu: CthulhuProcess) -> None:
         ("PATCH", f"/v1/cluster/{FSID}/osd/1", b'{"up": true}', 400, "invalid"),
         ("PATCH", f"/v1/cluster/{FSID}/osd/1", b'{"reweight": "x"}', 400, "invalid"),
         ("PATCH", f"/v1/cluster/{FSID}/osd/77", b'{"in": true}', 404, "not_found"),
-        ("PATCH", f"/v1/cluster/{FSID}/osd_config", b'{"noout": 1}', 403, "invalid"),
+        ("PATCH", f"/v1/cluster/{FSID}/osd_config", b'{"noout": 2}', 400, "invalid"),
         ("POST", f"/v1/cluster/{FSID}/osd/1/command/scrub", b"", 403, "command_not_valid"),
         ("POST", f"/v1/cluster/{FSID}/osd/0/command/explode", b"", 403, "command_not_valid"),
         ("POST", "/v1/request/no-such-request/command/cancel", b"", 404, "not_found"),

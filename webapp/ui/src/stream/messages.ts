@@ -1,4 +1,4 @@
-/** Messages of `/api/v2/stream`; docs/stream.md is the contract. */
+/** Messages of `/api/v2/stream`; docs/api.md is the contract. */
 
 import type { LinkStatus } from "@/api/live";
 import type { ClusterRow, EventRow, RequestRow, ServerRow } from "@/api/types";

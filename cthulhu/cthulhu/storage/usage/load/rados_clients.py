@@ -31,7 +31,7 @@ _PAUSES = {"missing": 60.0, "disabled": 15.0}
 _WITHOUT_FIGURES = {
     "missing": Reading(
         "not_available",
-        f"This installation of Ceph lacks the manager module {PERF_QUERY_MODULE}, as Debian's Ceph 16 does",
+        f"This installation of Ceph lacks the manager module {PERF_QUERY_MODULE}. Debian's packages of Ceph 16 omit it",
     ),
     "disabled": Reading(
         "needs_setting",
