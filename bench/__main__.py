@@ -31,6 +31,7 @@ from . import (
     thousand_hosts,
     ui_maps,
     ui_pages,
+    web_start,
 )
 from .dashboard import Dashboard, newest_ceph
 from .report import Report
@@ -64,6 +65,7 @@ STANDALONE: dict[str, Callable[[], Report]] = {
     "host_cost": host_cost.run,
     "idle_host": idle_host.run,
     "graphite_render": graphite_render.run,
+    "web_start": web_start.run,
 }
 DASHBOARD_OFFSET = 520
 

@@ -50,6 +50,9 @@ ONE_TEST_OF_EACH_PAGE = """
     tests/ui/test_page_images.py::test_an_image_is_created_found_by_its_owner_and_survives_a_reload
     tests/ui/test_page_cephx.py::test_a_user_is_created_downloaded_changed_rotated_and_deleted
 """
+COMMAND_LINE = """
+    tests/long/test_command_line.py tests/long/test_client_alone.py tests/api/test_new_resource.py
+"""
 CAPS = """
     tests/integration/test_caps_of_the_agent.py tests/integration/test_stale_images_name_the_cap.py
 """
@@ -105,6 +108,7 @@ JOBS = (
     _storage("pages", 20, PAGES, 19, without=NOT_ABOUT_CEPH),
     _storage("pages", 18, ONE_TEST_OF_EACH_PAGE, 6),
     Job("extended", "extended-20", _on_ceph(20, _pytest("tests", "extended", EVERY_STATE)), 18),
+    Job("extended", "command-line-20", _on_ceph(20, _pytest(COMMAND_LINE)), 6),
     Job("cephadm", "cephadm-20", _pytest("tests/systemd/test_cephadm.py"), 12),
     Job("python-3.9", "python-3.9", _pytest("tests/long/test_python_3_9.py"), 5),
     _guests("install", "test_upgrade_of_the_packages.py test_server_and_standby.py", 20),

@@ -45,7 +45,7 @@ PICTURES = (
     ("overview-dark", "", "dark"),
     ("images-light", "images", "light"),
     ("images-dark", "images", "dark"),
-    *((page, page, "light") for page in ("images", "subvolumes", "nfs", "buckets", "load")),
+    *((page, page, "light") for page in ("subvolumes", "nfs", "buckets", "load")),
 )
 # Ports that neither `make run` nor the tests use.
 PORTS = {"port": 8700, "ceph-port": 11100, "salt-port": 11700, "carbon-port": 11710}

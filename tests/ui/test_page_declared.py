@@ -35,7 +35,7 @@ def test_a_cluster_is_adopted_with_an_empty_plan_and_no_restart(ui: Ui, calamari
     expect(ui.card("Plan")).to_contain_text("Nothing to do", timeout=PATIENCE)
     expect(ui.card("Conditions")).to_contain_text("node1 is not managed")
     ui.button("Check the repositories").click()
-    expect(ui.card("Ceph versions")).to_contain_text("node1 is unknown", timeout=PATIENCE)
+    expect(ui.card("Ceph versions")).to_contain_text("on node1 are unknown", timeout=PATIENCE)
     # These hosts only report, so this reply stands for that of managed ones
     ui.page.route("**/versions", lambda route: route.fulfill(json=OFFERED))
     ui.button("Check the repositories").click()
