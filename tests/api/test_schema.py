@@ -5,7 +5,6 @@ from typing import Any
 import pytest
 from django.test import Client
 
-from calamari_api.catalogue import declarations
 from calamari_rest.views.schema import openapi_document
 
 from .routes import api_routes, without_example
@@ -39,13 +38,12 @@ def test_every_route_and_method_is_described(document: dict[str, Any]) -> None:
         if not route.template.endswith((".json", "/", "/docs", "/schema"))
     }
     commands = {
-        (f"/api/v2/cluster/{{fsid}}/{name}/{{id}}/command/{command}", "POST")
-        for name, resource in declarations().items()
-        for command in resource.commands
-        if not resource.own_urls
+        (route.template.replace("{command}", name), "POST")
+        for route in api_routes()
+        if route.template.endswith("/{command}")
+        for name in route.view.endpoint.declaration.commands
     }
-    below_pools = {(path.replace("/pg/", "/pool/{parent}/pg/"), it) for path, it in commands}
-    assert described == routed | commands | below_pools
+    assert described == routed | commands
 
 
 def test_every_operation_says_what_it_takes_and_answers(document: dict[str, Any]) -> None:
