@@ -38,7 +38,7 @@ def test_the_button_reads_what_the_list_lacks(ui: Ui, calamari: Calamari, cephfs
         ui.page.route(re.compile(r"/subvolume\?.*limit=200"), only_one_known)
         ui.page.route(re.compile(r"/subvolume\?fresh"), slow_at_first)
         ui.open("subvolumes")
-        note = ui.page.get_by_text("1 of 2,000 rows have details so far")
+        note = ui.page.get_by_text("Details have been read for 1 of 2,000 rows")
         expect(note).to_be_visible(timeout=PATIENCE)
         expect(ui.row(f"{cephfs}/_nogroup/shown")).to_contain_text("1 MiB", timeout=PATIENCE)
         it.ceph("resize", "shown", new_size=str(7 * MIB))
