@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import importlib
 import pkgutil
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from functools import cache
 
 from . import resources
 from .declaration import Resource
-from .fields import fields_of
+from .fields import Field, fields_of
 
 
 @cache
@@ -25,6 +25,12 @@ def declarations() -> Mapping[str, Resource]:
 def secret_names() -> frozenset[str]:
     """The names of the input fields that are declared as `SECRET`."""
     inputs = {op.input for each in declarations().values() for op in each.operations.values()}
-    return frozenset(
-        field.name for kind in inputs if kind for field in fields_of(kind) if field.secret
-    )
+    return frozenset(name for kind in inputs for name in secrets_of(Field("object", input=kind)))
+
+
+def secrets_of(field: Field) -> Iterator[str]:
+    """The names of the secret fields at any depth."""
+    if field.secret:
+        yield field.name
+    for inner in fields_of(field.input) if field.input else filter(None, [field.item]):
+        yield from secrets_of(inner)

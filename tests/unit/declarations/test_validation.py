@@ -7,11 +7,13 @@ from typing import Annotated
 import pytest
 
 from calamari_api import catalogue
+from calamari_api.fields import field_of
 from calamari_api.formats import Time, one_of
 from calamari_api.inputs import (
     BLANK,
     EXACT,
     INTERNAL,
+    SECRET,
     UNSET,
     Email,
     Input,
@@ -108,3 +110,12 @@ def test_a_field_that_is_declared_as_secret_is_hidden_whatever_its_name(monkeypa
         "pin": redaction.HIDDEN,
         "name": "a",
     }
+
+
+class Account(Input):
+    name: str
+    pin: Annotated[str, SECRET]
+
+
+def test_a_secret_field_is_found_inside_a_list_of_objects():
+    assert list(catalogue.secrets_of(field_of(list[Account]))) == ["pin"]
