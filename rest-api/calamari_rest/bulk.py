@@ -65,13 +65,14 @@ def validated_objects(
     with_id = bulk_serializer(endpoint, None)
     context["request"] = request
     for index, each in enumerate(given):
-        parts = [with_id(data=each, context=context)]
         if update and isinstance(each, dict):
             fields = {name: value for name, value in each.items() if name != "id"}
             parts = [
                 with_id(data={name: each[name] for name in each.keys() & {"id"}}, context=context),
                 update(data=fields, partial=True, context=context),
             ]
+        else:
+            parts = [with_id(data=each, context=context)]
         if invalid := [part for part in parts if not part.is_valid()]:
             errors[str(index)] = {name: it for part in invalid for name, it in part.errors.items()}
             continue

@@ -11,13 +11,11 @@ from django.http import HttpResponseNotModified
 from rest_framework.request import Request
 
 from cthulhu import wire
-from cthulhu.errors import PreconditionFailed
 from cthulhu.listing.tags import REST, Tag, require_match
 
 from .etags import covered
 from .models import ApiToken, CustomRole, MetricsBoard
 from .parsers import CalamariJSONRenderer
-from .problems import ProblemError
 from .remote import if_match_of
 
 Handler = Callable[..., Any]
@@ -54,14 +52,14 @@ def conditional(view: Any, handler: Handler) -> Handler:
         if (if_match := if_match_of(request)) is None:
             return handler(request, **kwargs)
         if view.resource not in STORED or not request.user.is_authenticated:
-            _require_match(None, if_match, "This URL")
+            require_match(None, if_match, "This URL")
         _ = request.data  # a slow client must not hold the lock
         with transaction.atomic():
             list(_stored(view).select_for_update().order_by("pk"))
             # `user/me` shows this object, which is from before the lock
             request.user = User.objects.filter(pk=request.user.pk or 0).first() or request.user
             what = f"{view.resource} {kwargs.get('id', '')}".strip()
-            _require_match(_tag(view, view.get(request, **kwargs).data), if_match, what)
+            require_match(_tag(view, view.get(request, **kwargs).data), if_match, what)
             try:
                 return handler(request, **kwargs)
             except Exception as error:  # a rollback would forget that a password was guessed
@@ -86,10 +84,3 @@ def _tag(view: Any, data: Any) -> Tag:
     inputs = view.input_serializers().values() if hasattr(view, "input_serializers") else ()
     unshown = list(_stored(view).values_list(STORED[view.resource][2]))
     return Tag.of(body, covered(inputs, *_COVERED.get(view.resource, ())), unshown)
-
-
-def _require_match(tag: Tag | None, if_match: str, what: str) -> None:
-    try:
-        require_match(tag, if_match, what)
-    except PreconditionFailed as error:
-        raise ProblemError(error.status, error.code, error.detail, title=error.title) from error

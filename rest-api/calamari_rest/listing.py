@@ -7,6 +7,7 @@ not a field and does not end in an operator such as `__gt` is ignored.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from functools import cache
 from typing import Any
 from urllib.parse import urlencode
@@ -121,7 +122,24 @@ def read_list_query(request: Request, row: Any, declared: tuple[Parameter, ...])
     return pairs
 
 
-def page_url(request: Request, word: str, value: str | None) -> str | None:
+def linked_page(
+    request: Request, page: Mapping[str, Any], number: int | None, size: int
+) -> dict[str, Any]:
+    """The page with the URLs of its neighbours. `number` is None for a page with cursors."""
+    word, following, preceding = "cursor", page.get("next"), page.get("previous")
+    if number is not None:
+        word = "page"
+        following = str(number + 1) if number * size < page["count"] else None
+        preceding = str(number - 1) if number > 1 else None
+    return {
+        "count": page["count"],
+        "next": _page_url(request, word, following),
+        "previous": _page_url(request, word, preceding),
+        "results": page["results"],
+    }
+
+
+def _page_url(request: Request, word: str, value: str | None) -> str | None:
     """The request's URL with a different page or cursor."""
     if value is None:
         return None
@@ -167,12 +185,8 @@ def _plain(field: Any) -> serializers.Field[Any, Any, Any, Any]:
     if isinstance(field, serializers.ListField):
         child = field.child
         return _plain(child) if isinstance(child, _KINDS) else serializers.CharField()
-    if field.allow_null or isinstance(field, serializers.DateTimeField):
-        return serializers.CharField()
-    if isinstance(field, serializers.ChoiceField):
-        return serializers.CharField()
     for kind in (serializers.BooleanField, serializers.IntegerField, serializers.FloatField):
-        if isinstance(field, kind):
+        if isinstance(field, kind) and not field.allow_null:
             return kind()
     return serializers.CharField()
 

@@ -13,15 +13,13 @@ from drf_spectacular.utils import OpenApiParameter
 from rest_framework import serializers
 from rest_framework.request import Request
 
-from cthulhu.errors import Invalid
 from cthulhu.listing.parameters import Listing, parse
 from cthulhu.listing.rows import query_rows
 from cthulhu.persistence.listing import Table, query_table
 
 from .faces import ResourceFace
-from .listing import Pairs, page_url
+from .listing import Pairs, linked_page
 from .openapi import list_or_page, page_of
-from .problems import ProblemError
 
 
 def listed(
@@ -35,12 +33,9 @@ def listed(
     listing = _listing(endpoint.list_query(request))
     if listing is None:
         return msgspec.to_builtins(rows)
-    try:
-        found = query_rows(listing, rows, id_of, row_type)
-    except Invalid as error:
-        raise _problem(error) from error
+    found = query_rows(listing, rows, id_of, row_type)
     if isinstance(found, dict):
-        found = _linked(request, listing, found)
+        found = linked_page(request, found, listing.page, listing.page_size)
     return msgspec.to_builtins(found)
 
 
@@ -57,46 +52,17 @@ def listed_of_table(
         options.append(("page", "1"))
     listing = _listing(options)
     assert listing is not None
-    try:
-        page = query_table(listing, table, records)
-        rows = rows_of(page.records)
-        made = {row["id"]: row for row in rows}
-        found = page.reply(listing, lambda record: made[record.pk])
-    except Invalid as error:
-        raise _problem(error) from error
-    return _linked(request, listing, found)
+    page = query_table(listing, table, records)
+    made = {row["id"]: row for row in rows_of(page.records)}
+    found = page.reply(listing, lambda record: made[record.pk])
+    return linked_page(request, found, listing.page, listing.page_size)
 
 
 def _listing(options: Pairs) -> Listing | None:
     query: dict[str, list[str]] = {}
     for name, text in options:
         query.setdefault(name, []).append(text)
-    try:
-        return parse(query)
-    except Invalid as error:
-        raise _problem(error) from error
-
-
-def _linked(request: Request, listing: Listing, page: dict[str, Any]) -> dict[str, Any]:
-    """The page with its `next` and `previous` URLs."""
-    following, preceding = page.get("next"), page.get("previous")
-    word = "cursor"
-    if listing.page is not None:
-        word = "page"
-        last = max(1, -(-page["count"] // listing.page_size))
-        following = str(listing.page + 1) if listing.page < last else None
-        preceding = str(listing.page - 1) if listing.page > 1 else None
-    return {
-        "count": page["count"],
-        "next": page_url(request, word, following),
-        "previous": page_url(request, word, preceding),
-        "results": page["results"],
-    }
-
-
-def _problem(error: Invalid) -> ProblemError:
-    errors = error.errors or ({error.field: [error.detail]} if error.field else None)
-    return ProblemError(400, error.code, error.detail, errors=errors)
+    return parse(query)
 
 
 class OwnListSchema(AutoSchema):

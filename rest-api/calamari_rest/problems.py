@@ -22,6 +22,7 @@ from rest_framework import exceptions
 from rest_framework.response import Response
 from rest_framework.views import set_rollback
 
+from cthulhu.errors import CalamariError
 from cthulhu.rpc.client import LostRemote, RpcError
 
 logger = logging.getLogger(__name__)
@@ -109,7 +110,8 @@ def exception_handler(error: Exception, context: dict[str, Any]) -> Response:
 
 def _describe(error: Exception, context: dict[str, Any]) -> tuple[dict[str, Any], dict[str, str]]:
     match error:
-        case RpcError(problem=found):
+        case RpcError() | CalamariError():
+            found = error.problem if isinstance(error, RpcError) else error.problem()
             body = problem(
                 found.status, found.code, found.detail, title=found.title, errors=found.errors
             )

@@ -7,6 +7,7 @@ from typing import Any, ClassVar
 import msgspec
 from django.http import HttpResponse, HttpResponseNotModified
 from django.http.response import HttpResponseBase
+from msgspec.structs import asdict
 from rest_framework.exceptions import PermissionDenied
 from rest_framework.request import Request
 from rest_framework.response import Response
@@ -20,7 +21,7 @@ from .base import CalamariView, json_response
 from .bulk import BULK_TIMEOUT, validated_objects
 from .faces import ResourceFace
 from .inputs import InputSerializer, read_body, read_parameters
-from .listing import Pairs, page_url
+from .listing import Pairs, linked_page
 from .openapi import EndpointSchema
 from .permissions import permits
 from .problems import ProblemError
@@ -39,13 +40,6 @@ class _Page(msgspec.Struct):
     results: msgspec.Raw
     next: str | None = None
     previous: str | None = None
-
-
-class _LinkedPage(msgspec.Struct):
-    count: int
-    next: str | None
-    previous: str | None
-    results: msgspec.Raw
 
 
 class ResourceViewSet(CalamariView, ViewSet):
@@ -246,21 +240,9 @@ class ResourceViewSet(CalamariView, ViewSet):
         if reply.status == 304:
             return self.passed(request, reply)
         page = msgspec.json.decode(reply.body, type=_Page)
-        if by_cursor:
-            following, preceding = page.next, page.previous
-        else:
-            last = max(1, -(-page.count // size))
-            if number > last:
-                raise _no_such_page(number, last)
-            following = str(number + 1) if number < last else None
-            preceding = str(number - 1) if number > 1 else None
-        word = "cursor" if by_cursor else "page"
-        linked = _LinkedPage(
-            count=page.count,
-            next=page_url(request, word, following),
-            previous=page_url(request, word, preceding),
-            results=page.results,
-        )
+        if not by_cursor and number > (last := max(1, -(-page.count // size))):
+            raise _no_such_page(number, last)
+        linked = linked_page(request, asdict(page), None if by_cursor else number, size)
         body = msgspec.json.encode(linked)
         return self.passed(request, Reply(reply.status, body, dict(reply.headers)))
 
