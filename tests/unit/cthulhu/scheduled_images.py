@@ -129,7 +129,7 @@ class Scheduled:
             if changes:
                 self.before_change()
             results = [
-                json.loads(attempt(None, given)[1]) if changes else self._state(None, given)
+                attempt(None, given) if changes else self._state(None, given)
                 for _, given in arguments[2]
             ]
             if changes and self.is_silent:

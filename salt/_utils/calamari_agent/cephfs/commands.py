@@ -24,9 +24,8 @@ def _content(client: MonClient, arguments: Arguments) -> Any:
 
 def _set_quotas(client: MonClient, arguments: Arguments) -> None:
     where = arguments["filesystem"], arguments["path"]
-    mount.run(
-        client, "set_quotas", *where, quotas=arguments["quotas"], inode=arguments.get("inode")
-    )
+    quotas, inode = arguments["quotas"], arguments.get("inode")
+    mount.run(client, "set_quotas", *where, quotas=quotas, inode=inode)
 
 
 COMMANDS = commands_of(

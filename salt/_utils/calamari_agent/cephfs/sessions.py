@@ -34,8 +34,8 @@ def listed(settings: Settings, arguments: Arguments) -> dict[str, list[dict[str,
 
     names = list(arguments["daemons"])
     with ThreadPoolExecutor(len(names)) as threads:
-        answers = list(threads.map(of, names))
-    return {name: answers[at] or [] for at, name in enumerate(names) if answers[at] is not None}
+        answers = zip(names, threads.map(of, names))
+    return {name: sessions for name, sessions in answers if sessions is not None}
 
 
 def _is_foreign(session: Mapping[str, Any]) -> bool:

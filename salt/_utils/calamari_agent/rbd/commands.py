@@ -12,31 +12,18 @@ import fcntl
 import re
 import time
 import zlib
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator
 from typing import Any
 
 from ..containers.object_reader import Read
 from ..managing import own_caps
-from ..mon_client import MonClient, Reply
+from ..mon_client import MonClient
 from ..objects import reader_of
+from ..own_commands import Arguments, commands_of
 from ..protocol import rbd
 from ..protocol.answers import contains
-from ..protocol.maps import compact
 from ..protocol.problems import CommandError
-from ..protocol.rbd import (
-    CHANGE,
-    DONE_BY,
-    FLATTEN,
-    MAKE,
-    QUERY,
-    RENAME,
-    ROLLBACK,
-    ROLLING_BACK,
-    STATE,
-    TEMPORARY,
-    USAGE_LIMIT,
-    WATCHERS,
-)
+from ..protocol.rbd import DONE_BY, ROLLING_BACK, TEMPORARY, USAGE_LIMIT
 from . import caps, encryption, images, object_map, program
 from .formats import Row
 from .unreadable import Causes
@@ -44,8 +31,6 @@ from .unreadable import Causes
 WATCH_TIMEOUT = 40.0
 """Seconds within which OSDs drop the watch of a killed client, such as our own last attempt."""
 _WATCHER = re.compile(r"watcher=(?:v[12]:|any:)?(\S+) (\S+) cookie=")
-
-Arguments = Mapping[str, Any]
 
 
 def state(client: MonClient, image: Arguments) -> Row | None:
@@ -296,25 +281,16 @@ def _require_unused(client: MonClient, image: Arguments) -> bool:
     return waited
 
 
-def _command(
-    function: Callable[[MonClient, Arguments], Any],
-) -> Callable[[MonClient, Arguments], Reply]:
-    def command(client: MonClient, arguments: Arguments) -> Reply:
-        try:
-            return 0, compact(function(client, arguments)), ""
-        except CommandError as error:
-            return -error.code, b"", error.message
-
-    return command
-
-
-COMMANDS = {
-    STATE: _command(state),
-    WATCHERS: _command(watchers),
-    QUERY: _command(query),
-    CHANGE: _command(change),
-    RENAME: _command(rename),
-    FLATTEN: _command(flatten),
-    MAKE: _command(make),
-    ROLLBACK: _command(rollback),
-}
+COMMANDS = commands_of(
+    "calamari rbd",
+    {
+        "state": state,
+        "watchers": watchers,
+        "query": query,
+        "change": change,
+        "rename": rename,
+        "flatten": flatten,
+        "make": make,
+        "rollback": rollback,
+    },
+)

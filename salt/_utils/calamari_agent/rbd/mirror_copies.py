@@ -15,11 +15,10 @@ from typing import NamedTuple
 from ..containers.object_reader import Read
 from ..mon_client import MonClient
 from ..objects import ReadObjects, reader_of
+from ..own_commands import Arguments, commands_of
 from ..protocol import rbd
 from ..protocol.problems import CommandError
-from ..protocol.rbd import COPIES, SCHEDULE
 from . import images, mirror_schedules
-from .commands import Arguments, _command
 from .formats import Decoder, Row, UnknownFormat
 
 REPLAYING, RX_ONLY = 4, 0
@@ -151,4 +150,6 @@ def _status(raw: bytes, created: int) -> Status:
     return Status(int(copied[1]) if copied else 0, updated)
 
 
-COMMANDS = {COPIES: _command(copies), SCHEDULE: _command(mirror_schedules.ensure)}
+COMMANDS = commands_of(
+    "calamari rbd mirror", {"copies": copies, "schedule": mirror_schedules.ensure}
+)

@@ -7,11 +7,11 @@ import json
 from typing import Any
 
 from ..mon_client import MonClient
+from ..own_commands import Arguments
 from ..protocol import rbd
 from ..protocol.problems import CommandError
 from ..protocol.rbd import DEFAULT_INTERVAL, INTERVAL, noted_interval
 from . import commands, program
-from .commands import Arguments
 from .scheduled import LIMIT
 
 _SECONDS = {"m": 60, "h": 3600, "d": 86400}

@@ -2,17 +2,16 @@
 
 from __future__ import annotations
 
-from ..mon_client import MonClient, Reply
-from ..protocol.maps import compact
+from ..mon_client import MonClient
+from ..own_commands import Arguments, commands_of
 from ..protocol.problems import CommandError
-from ..protocol.rbd import TRY
 from . import commands
 
 LIMIT = 120.0
 """Seconds. `rbd` waits for ever for a client that holds the lock and does not finish its writes."""
 
 
-def attempt(client: MonClient, arguments: commands.Arguments) -> Reply:
+def attempt(client: MonClient, arguments: Arguments) -> dict[str, object]:
     """As `calamari rbd change`, but an error is its result, so that the next command still runs.
 
     Nothing is done unless the image has all snapshots in `keeps`, which are ids or names.
@@ -21,11 +20,11 @@ def attempt(client: MonClient, arguments: commands.Arguments) -> Reply:
         if "keeps" in arguments:
             snapshots = (commands.state(client, arguments["image"]) or {}).get("snapshots", ())
             if set(arguments["keeps"]) - {it[key] for it in snapshots for key in ("id", "name")}:
-                return 0, compact({"done": False}), ""
+                return {"done": False}
         commands.change(client, {**arguments, "limit": LIMIT})
     except CommandError as error:
-        return 0, compact({"done": False, "error": error.message}), ""
-    return 0, compact({"done": True}), ""
+        return {"done": False, "error": error.message}
+    return {"done": True}
 
 
-COMMANDS = {TRY: attempt}
+COMMANDS = commands_of("calamari rbd", {"try": attempt})

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from itertools import takewhile
 from typing import Any
 
@@ -45,11 +46,9 @@ def scan(admin: Admin, arguments: Arguments) -> dict[str, Any]:
     def rows_of(some: list[Any]) -> dict[str, Any]:
         rows = {}
         for stats in takewhile(lambda _: time.monotonic() - began < SETTINGS_FOR, some):
-            try:
+            with suppress(CommandError):
                 if bucket := buckets.with_settings(admin, stats):
                     rows[bucket.name] = buckets.row_of(admin, bucket)
-            except CommandError:
-                continue
         return rows
 
     # Both at once: statistics mostly cost the gateway's time, and settings mostly the agent's

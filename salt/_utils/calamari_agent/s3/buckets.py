@@ -143,7 +143,7 @@ def create(admin: Admin, arguments: Arguments) -> None:
     name, owner, lock = arguments["bucket"], arguments["owner"], arguments["object_lock"]
     earlier = find(admin, name)
     if earlier is None:
-        users.require_owner(admin, owner)
+        users.changeable(admin, owner, "add_bucket")
         headers = {"x-amz-bucket-object-lock-enabled": "true"} if lock else {}
         admin.s3("PUT", name, {"rgwx-uid": owner}, headers=headers)
     elif earlier.usage("num_objects") != 0:
@@ -205,7 +205,7 @@ def set_quota(admin: Admin, arguments: Arguments) -> None:
 def change_owner(admin: Admin, arguments: Arguments) -> None:
     """The admin API leaves the objects to the old owner, and the new one could not read them."""
     bucket, owner = planned(admin, arguments, "owner"), arguments["owner"]
-    users.require_owner(admin, owner)
+    users.changeable(admin, owner, "add_bucket")
     if bucket.owner != owner:
         link = {"bucket": bucket.name, "bucket-id": bucket.instance, "uid": owner}
         admin.call("PUT", "bucket", link)

@@ -108,7 +108,7 @@ def remove(admin: Admin, arguments: Arguments) -> None:
     if _find(admin, uid) is None:
         return
     # A user has no id but its name: one that was created again has other keys
-    if not _secrets(_changeable(admin, uid, "delete")).keys() <= set(arguments["access_keys"]):
+    if not _secrets(changeable(admin, uid, "delete")).keys() <= set(arguments["access_keys"]):
         raise CommandError(errno.EBUSY, f"{uid} got a new key after this request was made")
     if admin.call("GET", "bucket", {"uid": uid}):
         raise CommandError(errno.ENOTEMPTY, f"{uid} got a bucket after this request was made")
@@ -127,7 +127,7 @@ def add_key(admin: Admin, arguments: Arguments) -> None:
 
 def remove_key(admin: Admin, arguments: Arguments) -> None:
     uid, key = arguments["uid"], arguments["access_key"]
-    if key in _secrets(_changeable(admin, uid)):
+    if key in _secrets(changeable(admin, uid)):
         admin.call("DELETE", "user", {"key": "", "uid": uid, "key-type": "s3", "access-key": key})
 
 
@@ -144,7 +144,7 @@ def add_subuser(admin: Admin, arguments: Arguments) -> None:
 
 def remove_subuser(admin: Admin, arguments: Arguments) -> None:
     uid, name = arguments["uid"], arguments["subuser"]
-    if _has_subuser(uid, _changeable(admin, uid), name):
+    if _has_subuser(uid, changeable(admin, uid), name):
         _planned(admin, arguments)
         admin.call("DELETE", "user", {"subuser": name, "uid": uid, "purge-keys": True})
 
@@ -159,11 +159,6 @@ def export_key(admin: Admin, arguments: Arguments) -> dict[str, Any]:
         "sealed": sealing.seal({"secret_key": secret}, arguments["public_key"]),
         "endpoints": list(dict.fromkeys(it.url for it in (admin.endpoint, *admin.endpoints))),
     }
-
-
-def require_owner(admin: Admin, uid: str) -> None:
-    """Raises CommandError unless this user may own a new bucket."""
-    _changeable(admin, uid, "add_bucket")
 
 
 def _find(admin: Admin, uid: str, **more: bool) -> dict[str, Any] | None:
@@ -185,14 +180,15 @@ def _find(admin: Admin, uid: str, **more: bool) -> dict[str, Any] | None:
 
 def _planned(admin: Admin, arguments: Arguments, *operations: str) -> dict[str, Any]:
     uid, keys = arguments["uid"], arguments.get("access_keys")
-    user = _changeable(admin, uid, *operations)
+    user = changeable(admin, uid, *operations)
     if keys and _secrets(user).keys().isdisjoint(keys):
         message = f"{uid} was created again, or lost all its keys, after this request was made"
         raise CommandError(errno.EBUSY, message)
     return user
 
 
-def _changeable(admin: Admin, uid: str, *operations: str) -> dict[str, Any]:
+def changeable(admin: Admin, uid: str, *operations: str) -> dict[str, Any]:
+    """The user, unless it is protected or a restriction refuses these. Raises CommandError."""
     user = _unprotected(admin, uid)
     require(uid, _restrictions(admin, user), *operations, "update")
     return user

@@ -27,10 +27,7 @@ of any other would double its cost."""
 
 def names(client: MonClient, arguments: Arguments) -> Any:
     """The subvolumes by file system and group; None for a file system without an active MDS."""
-    found: dict[str, Any] = {}
-    for filesystem, serves in serving(client).items():
-        found[filesystem] = _groups_of(client, filesystem) if serves else None
-    return found
+    return {name: _groups_of(client, name) if up else None for name, up in serving(client).items()}
 
 
 def _groups_of(client: MonClient, filesystem: str) -> dict[str, list[str]]:
