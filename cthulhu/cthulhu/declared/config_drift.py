@@ -85,12 +85,8 @@ class ConfigDrift:
         now = mark + digest_of(value)
         seen = self._engine.cluster(self._fsid).annotations.get(SEEN + option, "")
         if not seen.startswith(mark):
-            desired = self._desired().get(option, "")
-            if (
-                desired.isdecimal()
-                and (value or "").isdecimal()
-                and int(desired) != int(value or "")
-            ):
+            desired, held = self._desired().get(option, ""), value or ""
+            if desired.isdecimal() and held.isdecimal() and int(desired) != int(held):
                 return True  # changed before we have seen it
             self._engine.annotate(self._fsid, SEEN + option, now)
             return False

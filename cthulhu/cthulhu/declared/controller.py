@@ -50,7 +50,7 @@ class SpecController:
     def desired_snapshot(self, snapshot: ClusterSnapshot) -> ClusterSnapshot:
         """Includes the hosts that could join now. Queries no host."""
         candidates = dict[str, HostState]()
-        missing = {spec.hostname for spec in self.document.hosts} - snapshot.hosts.keys()
+        missing = self.document.hostnames - snapshot.hosts.keys()
         for minion_id, report in list(self._engine.hosts.reports().items()) if missing else ():
             if (
                 report.hostname in missing
@@ -70,10 +70,8 @@ class SpecController:
         snapshot = self._engine.snapshot(self.row.fsid)
         if deletion.is_due(snapshot):
             return
-        target, is_new = (
-            self.desired_snapshot(snapshot),
-            not desired_state.is_applied(snapshot, self.row),
-        )
+        target = self.desired_snapshot(snapshot)
+        is_new = not desired_state.is_applied(snapshot, self.row)
         begun = target.cluster.annotations.items() - snapshot.cluster.annotations.items()
         if is_new or (self.document.cluster.drift == "repair" and not snapshot.cluster.paused):
             for message in [] if is_new else self._repairable(snapshot, target):
@@ -123,9 +121,7 @@ class SpecController:
 
     def _remove_dropped_hosts(self, cluster: DesiredCluster) -> None:
         """Drain, then remove, the hosts that the spec no longer lists."""
-        for name in cluster.policy.get("hosts", {}).keys() - {
-            spec.hostname for spec in self.document.hosts
-        }:
+        for name in cluster.policy.get("hosts", {}).keys() - self.document.hostnames:
             host = self._engine.hosts.peek(name)
             if host is not None and not host.deleting and NO_SCHEDULE in host.labels:
                 hosts.drain_osds(self._engine, host, self._caller)

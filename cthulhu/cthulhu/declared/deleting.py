@@ -55,9 +55,6 @@ def _data(engine: Engine, fsid: str) -> str:
     ]
     if pools:
         return f"It holds data in {', '.join(pools[:5])}"
-    is_counted = status["mgrmap"]["available"] and not status["pgmap"].get("unknown_pgs_ratio")
-    return (
-        ""
-        if is_counted
-        else "Whether it holds data is not known: no manager has reported pool statistics"
-    )
+    if status["mgrmap"]["available"] and not status["pgmap"].get("unknown_pgs_ratio"):
+        return ""
+    return "Whether it holds data is not known: no manager has reported pool statistics"

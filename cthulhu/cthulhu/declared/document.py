@@ -116,6 +116,7 @@ class Document:
         with inside("storage"):
             self.storage = entries_of(top.storage)
         self.hosts: list[HostSpec] = read_each("hosts", top.hosts, _host)
+        self.hostnames = {host.hostname for host in self.hosts}
         self.mirroring: list[Mirror] = read_each("mirroring", top.mirroring, Mirror.from_json)
         if len({type_in(each) for each in top.services} - {*TYPES, ""}) > 1:
             with inside("services"):
@@ -147,18 +148,10 @@ class Document:
     @property
     def config(self) -> dict[str, dict[str, str]]:
         found = {
-            who: {
-                re.sub("[ -]", "_", name) if "/" not in name else name: as_text(
-                    option_value(name, value)
-                )
-                for name, value in options.items()
-            }
+            who: {_option(name): as_text(option_value(name, it)) for name, it in options.items()}
             for who, options in self.cluster.config.items()
         }
-        for name, networks in (
-            ("public", self.networks.public),
-            ("cluster", self.networks.cluster),
-        ):
+        for name, networks in msgspec.structs.asdict(self.networks).items():
             if networks:
                 found.setdefault("global", {})[f"{name}_network"] = ",".join(networks)
         return found
@@ -208,6 +201,10 @@ class Document:
                 "Name their bucket type, such as zone",
             )
             require(mons in (3, 5), "mon.count", "A stretched cluster has 3 or 5 monitors", "Use 5")
+
+
+def _option(name: str) -> str:
+    return name if "/" in name else re.sub("[ -]", "_", name)
 
 
 def _host(given: Any) -> HostSpec:

@@ -149,11 +149,8 @@ class Registry:
         if caller.clusters is not None:
             limits.check(Share(self.engine.hosts, caller.clusters), fsid, document, self.fsids())
         require(top.fsid in (None, fsid), "fsid", f"{name} is the cluster {fsid}", "Keep that fsid")
-        if (
-            former
-            and name in self._controllers
-            and top.external != self.get(name).document.cluster.external
-        ):
+        present = self._controllers.get(name)
+        if present and top.external != present.document.cluster.external:
             raise Conflict(f"Release {name} first", field="external")
         require(
             former or self._is_known(fsid) or top.external or not top.fsid,
@@ -192,12 +189,8 @@ class Registry:
         if document.cluster.external:
             return SpecPlan(source, planned.steps, [], planned.notes, planned.permissions)
         snapshot, former = self._snapshot(row), self._controllers.get(row.name)
-        before = (
-            {host.hostname for host in former.document.hosts}
-            if former
-            else set(snapshot.cluster.policy.get("hosts", ()))
-        )
-        dropped = before - {host.hostname for host in document.hosts}
+        before = former.document.hostnames if former else snapshot.cluster.policy.get("hosts", {})
+        dropped = set(before) - document.hostnames
         names = {fsid: name for name, fsid in self.fsids().items()}
         target = controller.desired_snapshot(snapshot)
         return plan_of(source, snapshot, target, dropped, names, planned)
@@ -227,13 +220,12 @@ class Registry:
             except CalamariError as error:
                 error.field = f"hosts[{at}]"
                 raise
-            if not known:
-                require(
-                    host.name == spec.hostname,
-                    f"hosts[{at}]",
-                    "Ceph knows hosts by their short names",
-                    f"Write {host.name}",
-                )
+            require(
+                known or host.name == spec.hostname,
+                f"hosts[{at}]",
+                "Ceph knows hosts by their short names",
+                f"Write {host.name}",
+            )
         target = controller.desired_snapshot(snapshot)
         others = {
             it.row.name: it.document for it in self.all() if it.row.name != controller.row.name
@@ -276,7 +268,9 @@ class Registry:
             if len(versions) > KEPT_VERSIONS:
                 store.later(table.drop, versions.pop(0))
             controller.write()
-        self._notify(row, f"{row.changed_by} has declared version {row.version} of {row.name}")
+        message = f"{row.changed_by} has declared version {row.version} of {row.name}"
+        self._eventer.emit(Severity.INFO, message, fsid=row.fsid)
+        self.engine.notify(row.fsid)
         return True
 
     def release(self, fsid: str) -> None:
@@ -323,7 +317,3 @@ class Registry:
     def _end(self, snapshot: ClusterSnapshot) -> None:
         clusters.drop(self.engine, snapshot.fsid)
         self._eventer.emit(Severity.INFO, f"The cluster {snapshot.name} is deleted")
-
-    def _notify(self, row: Declaration, message: str) -> None:
-        self._eventer.emit(Severity.INFO, message, fsid=row.fsid)
-        self.engine.notify(row.fsid)

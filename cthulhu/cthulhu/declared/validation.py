@@ -62,27 +62,18 @@ def check(
                 f"{name} has no address in this network",
                 f"It has {', '.join(addresses)}",
             )
-    if (
-        snapshot.osd_map
-        and snapshot.osd_map.stretch_mode.get("stretch_mode_enabled")
-        and snapshot.cluster.policy.get("arbiter")
-    ):
+    is_stretched = snapshot.osd_map and snapshot.osd_map.stretch_mode.get("stretch_mode_enabled")
+    if is_stretched and (held := snapshot.cluster.policy.get("arbiter")):
         require(
-            document.mon.arbiter == snapshot.cluster.policy["arbiter"],
-            "mon.arbiter",
-            "Stretch mode is on",
-            "Keep the arbiter",
+            document.mon.arbiter == held, "mon.arbiter", "Stretch mode is on", "Keep the arbiter"
         )
     if not document.mon.unmanaged:
         _check_monitors([host for host in target.hosts.values() if host.keeps_daemons], document)
 
 
 def _check_monitors(hosts: list[HostState], document: Document) -> None:
-    placement, kind, arbiter = (
-        document.services[0].placement,
-        document.mon.spread,
-        document.mon.arbiter,
-    )
+    placement = document.services[0].placement
+    kind, arbiter = document.mon.spread, document.mon.arbiter
     placed_on, count = matching(placement, hosts), placement.count or 0
     require(
         len(placed_on) >= count,

@@ -82,14 +82,14 @@ def test_the_page_is_read_at_once_and_the_rest_once(view: Cluster) -> None:
     rows, _ = buckets.inventory(view).listed(LAST_FIVE)
     assert [row.id for row in rows if row.measured_at] == view.names[-5:]
     assert sorted(settle(view)) == view.names
-    assert all(row.owner for row in buckets.current(view))
+    assert all(row.owner for row in buckets.inventory(view).current())
     assert settle(view) == []
 
 
 def test_later_a_minute_pays_for_a_minutes_rows_and_the_page_comes_first(
     view: Cluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    buckets.current(view)
+    buckets.inventory(view).current()
     settle(view)
     later, monotonic_later = time.time() + 60, time.monotonic() + 60
     monkeypatch.setattr(time, "time", lambda: later)
@@ -99,7 +99,7 @@ def test_later_a_minute_pays_for_a_minutes_rows_and_the_page_comes_first(
     assert sorted(read[:5]) == view.names[-5:]
     held = buckets.inventory(view)
     assert len(read) * held.cost(rows[0]) == pytest.approx(60 * held.share, 0.2)
-    buckets.current(view)
+    buckets.inventory(view).current()
     assert settle(view) == []
 
 
@@ -123,13 +123,13 @@ def test_a_plan_never_gets_the_last_known_row(view: Cluster) -> None:
 
 
 def test_without_the_gateway_a_list_is_stale_and_current_is_refused(view: Cluster) -> None:
-    buckets.current(view)
+    buckets.inventory(view).current()
     settle(view)
     view.down, view.changes = True, 1
     rows, age = buckets.inventory(view).listed({})
     assert (len(rows), age()[1]) == (600, True)
     with pytest.raises(S3Unavailable):
-        buckets.current(view)
+        buckets.inventory(view).current()
 
 
 def test_callers_share_a_fresh_read_which_reads_singly_only_what_the_scan_left_out(
@@ -179,7 +179,7 @@ def test_a_fresh_read_fails_instead_of_returning_old_rows(view: Cluster) -> None
 
 def test_the_first_read_of_a_long_list_is_a_scan(view: Cluster) -> None:
     view.names = [f"b{number:04}" for number in range(1200)]
-    buckets.current(view)
+    buckets.inventory(view).current()
     held = buckets.inventory(view)
     while held.full_read.is_running:
         gevent.sleep(0.01)

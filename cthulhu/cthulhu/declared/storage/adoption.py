@@ -15,6 +15,7 @@ from ...storage.cephx import users as cephx_users
 from ...storage.cephx.protection import protection_of
 from ...storage.nfs.rows import current_exports
 from ...storage.s3 import buckets, users
+from ...storage.s3.inventory import S3Inventory
 from ...storage.subvolumes import access, inventory
 from ...storage.subvolumes.names import NO_GROUP
 from .entry import POOL
@@ -25,11 +26,6 @@ Entries = Iterator[dict[str, Any]]
 _SYSTEM_POOL = re.compile(r"\..*|device_health_metrics")
 
 
-class TooMany(CalamariError):
-    def __init__(self, count: int) -> None:
-        super().__init__(f"there are {count}")
-
-
 def storage_of(view: ClusterView) -> tuple[dict[str, list[Any]], list[str]]:
     """Also returns notes on what is left out."""
     storage: dict[str, list[Any]] = {}
@@ -38,7 +34,7 @@ def storage_of(view: ClusterView) -> tuple[dict[str, list[Any]], list[str]]:
         try:
             found = [each for each in map(_tidy, read(view)) if _is_valid(name, each, notes)]
             if len(found) + sum(map(len, storage.values())) > MAX_ENTRIES:
-                raise TooMany(len(found))
+                raise CalamariError(f"there are {len(found)}")
         except CalamariError as error:
             notes.append(f"The {name} are not declared: {error.detail}")
             continue
@@ -77,7 +73,7 @@ def _of(row: Any, *names: str) -> dict[str, Any]:
 
 def _few(ids: list[str]) -> list[str]:
     if len(ids) > MAX_ENTRIES:
-        raise TooMany(len(ids))
+        raise CalamariError(f"there are {len(ids)}")
     return ids
 
 
@@ -123,16 +119,20 @@ def _cephx_users(view: ClusterView) -> Entries:
             yield {"name": user.entity, "caps": caps.present(user.caps)}
 
 
+def _readable(held: S3Inventory[Any]) -> list[Any]:
+    return [row for row in held.measured(_few([it.id for it in held.current()])) if not row.error]
+
+
 def _s3_users(view: ClusterView) -> Entries:
-    for row in users.measured(view, _few([row.id for row in users.current(view)])):
-        if not row.protected and not row.error:
+    for row in _readable(users.inventory(view)):
+        if not row.protected:
             fields = "display_name", "email", "suspended", "quota", "quota_objects"
             yield {"name": row.id, **_of(row, *fields)}
 
 
 def _buckets(view: ClusterView) -> Entries:
-    for row in buckets.measured(view, _few([row.id for row in buckets.current(view)])):
-        if not row.error and not row.account:  # the owner must be a user
+    for row in _readable(buckets.inventory(view)):
+        if not row.account:  # the owner must be a user
             yield _of(row, "name", "owner", "versioning", "object_lock", "quota", "quota_objects")
 
 

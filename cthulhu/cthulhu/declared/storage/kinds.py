@@ -246,7 +246,7 @@ class S3Users(InGateway):
     disruptive = ("suspended",)
 
     def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
-        return {row.id: row.error or _found(row) for row in users.measured(view, ids)}
+        return {row.id: row.error or _found(row) for row in users.inventory(view).measured(ids)}
 
     def matches(self, name: str, declared: Any, held: Any) -> bool:
         if name == "email":  # only some releases keep its capitals
@@ -260,7 +260,7 @@ class Buckets(InGateway):
     disruptive = ("owner", "policy")
 
     def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
-        return {row.id: row.error or _found(row) for row in buckets.measured(view, ids)}
+        return {row.id: row.error or _found(row) for row in buckets.inventory(view).measured(ids)}
 
     def matches(self, name: str, declared: Any, held: Any) -> bool:
         if name == "policy":

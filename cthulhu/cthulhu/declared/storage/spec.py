@@ -6,9 +6,9 @@ Their limits and choices are those of the API's declarations, which `plan.py` ch
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Container, Iterator
+from collections.abc import Callable, Container, Iterator, Mapping
 from dataclasses import replace
-from typing import Annotated, Any, ClassVar
+from typing import Annotated, Any
 
 import msgspec
 
@@ -51,8 +51,6 @@ Quota = str | int | None
 
 
 class Declared(Record, kw_only=True):
-    LIST: ClassVar[str]
-
     def entries(self) -> Iterator[Entry]:
         raise NotImplementedError
 
@@ -61,8 +59,6 @@ class Declared(Record, kw_only=True):
 
 
 class Pool(Declared, kw_only=True):
-    LIST = "pools"
-
     name: Text
     application: Text | None = None
     type: Text | None = None
@@ -92,8 +88,6 @@ class Pool(Declared, kw_only=True):
 
 
 class Filesystem(Declared, kw_only=True):
-    LIST = "filesystems"
-
     name: Text
     metadata_pool: Text | None = None
     data_pool: Text | None = None
@@ -108,8 +102,6 @@ class Filesystem(Declared, kw_only=True):
 
 
 class Subvolume(Declared, kw_only=True):
-    LIST = "subvolumes"
-
     filesystem: Text
     name: Text
     group: Text | None = None
@@ -148,8 +140,6 @@ class Subvolume(Declared, kw_only=True):
 
 
 class Export(Declared, kw_only=True):
-    LIST = "nfs_exports"
-
     nfs_cluster: Text
     pseudo_path: Text
     filesystem: Text | None = None
@@ -188,8 +178,6 @@ class Export(Declared, kw_only=True):
 
 
 class S3User(Declared, kw_only=True):
-    LIST = "s3_users"
-
     name: Text
     display_name: Text | None = None
     email: Text | None = None
@@ -205,8 +193,6 @@ class S3User(Declared, kw_only=True):
 
 
 class Bucket(Declared, kw_only=True):
-    LIST = "buckets"
-
     name: Text
     owner: Text
     versioning: bool | None = None
@@ -231,8 +217,6 @@ class Bucket(Declared, kw_only=True):
 
 
 class CephxUser(Declared, kw_only=True):
-    LIST = "cephx_users"
-
     name: Text
     caps: dict[str, str] | None = None
     template: Text | None = None
@@ -273,20 +257,28 @@ class Storage(Record, kw_only=True):
     nfs_exports: list[Any] = []
 
 
-DECLARED = (Pool, Filesystem, Subvolume, CephxUser, S3User, Bucket, Export)
+DECLARED: Mapping[str, type[Declared]] = {
+    "pools": Pool,
+    "filesystems": Filesystem,
+    "subvolumes": Subvolume,
+    "cephx_users": CephxUser,
+    "s3_users": S3User,
+    "buckets": Bucket,
+    "nfs_exports": Export,
+}
 """Each needs only those before it."""
 
 
 def entries_of(data: Any) -> dict[str, Entry]:
     """By key, in the order of their creation. Raises Invalid."""
     storage = Storage.from_json(data)
-    if sum(len(getattr(storage, each.LIST)) for each in DECLARED) > MAX_ENTRIES:
+    if sum(len(getattr(storage, name)) for name in DECLARED) > MAX_ENTRIES:
         raise SpecInvalid(f"It has more than {MAX_ENTRIES} entries", "Create others by the API")
     found: dict[str, Entry] = {}
     cephx_users: dict[str, str] = {}
-    for declared in DECLARED:
-        for at, given in enumerate(getattr(storage, declared.LIST)):
-            with inside(field := f"{declared.LIST}[{at}]"):
+    for name, declared in DECLARED.items():
+        for at, given in enumerate(getattr(storage, name)):
+            with inside(field := f"{name}[{at}]"):
                 _refuse_secrets(given)
                 for entry in declared.from_json(given).entries():
                     _check_unique(entry, found, cephx_users)

@@ -37,8 +37,7 @@ class Users(msgspec.Struct):
         return next((user for user in self.users if user.entity == name), None)
 
     def get(self, name: str) -> User:
-        user = self.find(name)
-        if user is None:
+        if (user := self.find(name)) is None:
             raise NotFound.of("cephx_user", name)
         return user
 

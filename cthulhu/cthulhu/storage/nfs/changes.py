@@ -159,16 +159,12 @@ def _require_free(known: NfsInventory, cluster: str, wanted: str) -> None:
             )
 
 
-def access_in(held: Mapping[str, Any]) -> Access:
-    """The access in a row's fields, or that of a new export if `held` is empty."""
-    return Access(*(held[it] for it in (*values.ACCESS_FIELDS, "custom_rules") if held))
-
-
 def rules_around(
     held: Mapping[str, Any], given: Mapping[str, Any]
 ) -> tuple[list[NfsRule], list[NfsRule]]:
     """The rules before and after a change; the arguments are those of `openings`."""
-    before, rules = access_in(held), held.get("rules", [])
+    fields = (*values.ACCESS_FIELDS, "custom_rules") if held else ()  # none: a new export
+    before, rules = Access(*(held[it] for it in fields)), held.get("rules", [])
     after = values.merged(before, msgspec.convert(given, NfsAccess))
     return rules, exposure.rules_after(rules, before, after)
 

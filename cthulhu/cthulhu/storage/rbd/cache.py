@@ -133,6 +133,18 @@ def read_again(view: ClusterView, identifier: str) -> Listed:
     return found
 
 
+def ask_agent(
+    view: ClusterView, pools: dict[int, str], since: str | None, full: bool, touched: list[str]
+) -> tuple[Changes, list[Image]]:
+    """The reply of `ceph.rbd_images`, and the images that have changed. Raises as `view.call`."""
+    arguments = view.fsid, view.conf_name, [*map(list, pools.items())], since, full, touched
+    reply = typed(view.call("ceph.rbd_images", *arguments, timeout=TIMEOUT, resume=False), Changes)
+    try:
+        return reply, _decode(zlib.decompress(reply.changed))
+    except (zlib.error, msgspec.DecodeError) as error:
+        raise AgentFailed(f"The agent sent an invalid list of images: {error}") from error
+
+
 def _cache(view: ClusterView) -> QueryCache[None, Listed]:
     return view.cache("rbd images", lambda: rbd_pools(view))
 
@@ -147,24 +159,14 @@ def _fetch(view: ClusterView, old: Listed | None) -> Listed:
     touched = set(view.state(_Touched))
     view.state(_Touched).clear()
     try:
-        arguments = view.fsid, view.conf_name, [*map(list, pools.items())], last.token, full
-        answer = view.call(
-            "ceph.rbd_images", *arguments, sorted(touched), timeout=TIMEOUT, resume=False
-        )
-        changes = typed(answer, Changes)
-        changed = _decode(zlib.decompress(changes.changed))
-    except (zlib.error, msgspec.DecodeError) as error:
-        raise AgentFailed(f"The agent sent an invalid list of images: {error}") from error
+        changes, changed = ask_agent(view, pools, last.token, full, sorted(touched))
     except CalamariError:
         touch(view, list(touched))
         raise
     inventory = last.inventory
     images = mirror_copies.added_to(_merged(inventory.images, changes, changed), view, pools)
-    if (images, changes.namespaces, names) != (
-        inventory.images,
-        inventory.namespaces,
-        inventory.pools,
-    ):
+    before = inventory.images, inventory.namespaces, inventory.pools
+    if (images, changes.namespaces, names) != before:
         inventory = RbdInventory(images, changes.namespaces, names)
         _ = inventory.image_rows  # now, so that no reader waits for them
     if old and (inventory is not old.inventory or bool(changes.unread) != old.stale):

@@ -107,9 +107,7 @@ def _features(target: Target, given: list[str]) -> Iterator[Command]:
     wanted, current = validation.features(given), validation.features(target.image.features)
     added = [each for each in wanted if each not in current]
     dropped = [each for each in current if each not in wanted]
-    if fixed := {"layering", "deep-flatten"}.intersection(added) | {"layering"}.intersection(
-        dropped
-    ):
+    if fixed := ({"layering", "deep-flatten"} & {*added}) | ({"layering"} & {*dropped}):
         raise Invalid(f"{min(fixed)} can only be chosen when an image is created", field="features")
     if (added or dropped) and ("object-map" in wanted) != ("fast-diff" in wanted):
         raise Invalid("object-map and fast-diff go together", field="features")

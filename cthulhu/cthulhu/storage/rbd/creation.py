@@ -88,11 +88,8 @@ def _from_source(
     clone_format = ["--rbd-default-clone-format=2"] if snapshot and not snapshot.protected else []
     more = clone_format if is_clone else []
     _, arguments = source.command(verb, *more, snapshot=snapshot, operation=verb)
-    return (
-        f"{'Cloning' if is_clone else 'Copying'} {origin} to {spec}",
-        arguments,
-        source.image,
-    )
+    headline = f"{'Cloning' if is_clone else 'Copying'} {origin} to {spec}"
+    return headline, arguments, source.image
 
 
 def _options(view: ClusterView, new: RbdImageCreate) -> list[str]:
@@ -106,8 +103,7 @@ def _options(view: ClusterView, new: RbdImageCreate) -> list[str]:
         # A clone or copy would keep the stripe unit of its source
         options += [f"--object-size={size}B", f"--stripe-unit={size}B", "--stripe-count=1"]
     if name := new.data_pool:
-        pool = next((each for each in view.osd_map.pools if each.name == name), None)
-        if pool is None:
+        if (pool := view.osd_map.pool_by_name.get(name)) is None:
             raise NotFound(f"There is no pool {name}", field="data_pool")
         if pool.type != REPLICATED and "ec_overwrites" not in pool.flags:
             raise Conflict(f"Pool {name} needs allow_ec_overwrites", field="data_pool")

@@ -49,8 +49,7 @@ def _usage(target: Target) -> list[RbdUsage]:
 
 
 def _mirror_status(target: Target) -> list[RbdMirrorSite]:
-    if target.image.mirroring is None:
-        raise Conflict(f"{target.spec} is not mirrored")
+    target.require_mirrored()
     status = _query(target, "mirror image status")
     return typed([status, *status.get("peer_sites", ())], list[RbdMirrorSite])
 

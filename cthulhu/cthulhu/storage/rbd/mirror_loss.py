@@ -8,14 +8,12 @@ import time
 from calamari_api.resources.rbd_image import RbdMirrorLoss
 
 from ...base.clock import from_epoch
-from ...errors import Conflict
 from . import mirror_copies
 from .targets import Target
 
 
 def loss_of(target: Target) -> RbdMirrorLoss:
-    if target.image.mirroring is None:
-        raise Conflict(f"{target.spec} is not mirrored")
+    target.require_mirrored()
     copy = mirror_copies.current(target.view, target.pool.name, target.image)
     if copy is None or not copy.copy_time:
         unknown = "The age of the copy is not known: any number of writes may be lost"

@@ -13,7 +13,6 @@ from calamari_api.resources.rbd_image import (
     RbdDemote,
     RbdDisableMirroring,
     RbdEnableMirroring,
-    RbdMirroring,
     RbdPromote,
 )
 
@@ -50,7 +49,7 @@ def enabling(target: Target, mode: str, interval: int | None = None) -> list[Com
 
 
 def _reschedule(target: Target, interval: int | None) -> Plan | None:
-    if _mirroring(target).primary is False:
+    if target.require_mirrored().primary is False:
         if interval:
             raise Conflict(f"{target.spec} is not the primary: set it there", field="interval")
         return None
@@ -81,14 +80,14 @@ def disable(target: Target, arguments: RbdDisableMirroring) -> Plan | None:
 
 
 def promote(target: Target, arguments: RbdPromote) -> Plan | None:
-    if _mirroring(target).primary:
+    if target.require_mirrored().primary:
         return None
     force = ["--force"] if arguments.force else []
     command = target.command(
         "mirror image promote", *force, effect={"mirroring": {"primary": True}}
     )
     # Schedules are not mirrored: without one here, the other cluster would get no more updates
-    schedule = [_schedule(target, None)] if _mirroring(target).mode == "snapshot" else []
+    schedule = [_schedule(target, None)] if target.require_mirrored().mode == "snapshot" else []
     plan = target.plan(f"Promoting image {target.spec}", [command, *schedule])
     return _with_loss(plan, target, arguments.max_loss) if force else plan
 
@@ -111,7 +110,7 @@ class WithoutMirror(Target):
 
 
 def demote(target: Target, arguments: RbdDemote) -> Plan | None:
-    if _mirroring(target).primary is False:
+    if target.require_mirrored().primary is False:
         return None
     target = WithoutMirror(target.view, target.pool, target.image)
     if unused := not arguments.force:
@@ -123,13 +122,7 @@ def demote(target: Target, arguments: RbdDemote) -> Plan | None:
 
 def resync(target: Target) -> Plan:
     """rbd-mirror deletes this copy, and fetches the primary again."""
-    if _mirroring(target).primary is not False:
+    if target.require_mirrored().primary is not False:
         raise Conflict(f"Only a demoted copy can be resynced, and {target.spec} may be the primary")
     # It only sets a flag, so it can be repeated
     return target.plan(f"Resyncing image {target.spec}", [target.command("mirror image resync")])
-
-
-def _mirroring(target: Target) -> RbdMirroring:
-    if target.image.mirroring is None:
-        raise Conflict(f"{target.spec} is not mirrored")
-    return target.image.mirroring

@@ -16,6 +16,7 @@ import msgspec
 from calamari_agent.protocol import rbd as agent
 from calamari_agent.protocol.rbd import NEED_PASSPHRASES, place_args
 from calamari_agent.protocol.secret_rule import hidden_words
+from calamari_api.resources.rbd_image import RbdMirroring
 
 from ...cluster.client_io import Service, service_of
 from ...cluster.command_output import typed
@@ -40,13 +41,12 @@ class Watcher(msgspec.Struct):
 
 def pool_named(view: ClusterView, name: str, field: str | None = None) -> Pool:
     """One that can hold images. Raises NotFound."""
-    for pool in view.osd_map.pools:
-        if pool.name == name and pool.id in cache.rbd_pools(view):
-            return pool
-        if pool.name == name:
-            why = "it must be replicated, and have the application rbd"
-            raise NotFound(f"Pool {name} holds no images: {why}", field=field)
-    raise NotFound(f"There is no pool {name}", field=field)
+    if (pool := view.osd_map.pool_by_name.get(name)) is None:
+        raise NotFound(f"There is no pool {name}", field=field)
+    if pool.id not in cache.rbd_pools(view):
+        why = "it must be replicated, and have the application rbd"
+        raise NotFound(f"Pool {name} holds no images: {why}", field=field)
+    return pool
 
 
 def require_writable(
@@ -133,6 +133,11 @@ class Target:
                 refusal = f"Image {self.spec} cannot be {OPERATIONS[operation]}"
                 raise Conflict(f"{refusal}. {each.reason}", field=field)
 
+    def require_mirrored(self) -> RbdMirroring:
+        if self.image.mirroring is None:
+            raise Conflict(f"{self.spec} is not mirrored")
+        return self.image.mirroring
+
     def snapshot(self, name: str, field: str | None = None) -> Snapshot:
         """One that users may change. Raises NotFound, Conflict."""
         found = self.image.snapshot(name)
@@ -178,9 +183,9 @@ class Target:
             "snapshot": snapshot and {"id": snapshot.id, "name": snapshot.name},
         }
         arguments |= {name: value for name, value in optional.items() if value}
-        return agent.CHANGE, arguments | (
-            {} if effect is None else {"effect": effect, "present": present}
-        )
+        if effect is not None:
+            arguments |= {"effect": effect, "present": present}
+        return agent.CHANGE, arguments
 
     def plan(
         self,

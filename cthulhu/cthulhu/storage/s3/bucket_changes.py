@@ -25,8 +25,7 @@ from ...requests.plan import Command, Opening, Plan
 from ..confirmation import deletion_of, require_confirmed
 from . import buckets, documents, lifecycle_changes, policy_changes, users
 from .gateways import ask, has_gateway, require_gateway
-from .plans import command, plan, quota_changes, quota_warnings, quota_words
-from .restrictions import require
+from .plans import command, plan, quota_changes, quota_warnings, quota_words, require
 from .user_changes import unprotected
 
 _NAME = re.compile(r"(?!.*(\.\.|\.-|-\.))(?![0-9.]+$)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]")

@@ -2,11 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-
 from calamari_api.resources.bucket import BucketRow
 
-from ...cluster.view import ClusterView
 from .inventory import S3Inventory
 
 
@@ -26,11 +23,3 @@ class BucketInventory(S3Inventory[BucketRow]):
 
 
 inventory = BucketInventory.of
-
-
-def current(view: ClusterView) -> Sequence[BucketRow]:
-    return inventory(view).current()
-
-
-def measured(view: ClusterView, ids: Iterable[str]) -> list[BucketRow]:
-    return inventory(view).measured(ids)

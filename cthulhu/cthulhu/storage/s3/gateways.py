@@ -5,9 +5,10 @@ from __future__ import annotations
 import errno
 from typing import Any
 
+from ...cluster import agent_commands
 from ...cluster.queries import QUERY_TIMEOUT
 from ...cluster.view import ClusterView
-from ...errors import AgentFailed, CalamariError, CommandRefused, Conflict, MissingCap
+from ...errors import AgentFailed, CalamariError, CommandRefused, Conflict
 
 IN_USE_MAX_AGE = 300.0
 
@@ -48,11 +49,9 @@ def is_in_use(view: ClusterView) -> bool:
 def ask(view: ClusterView, words: str, timeout: float = QUERY_TIMEOUT, **arguments: Any) -> Any:
     """Raises S3Unavailable, MissingCap, and what `view.ask` raises."""
     try:
-        # A resumed job may have read before the change that the caller has just made
-        return view.asker.ask([(f"calamari s3 {words}", arguments)], timeout, resume=False)[0]
+        # Not resumed: an earlier job may have read before the change that the caller has just made
+        return agent_commands.ask(view, f"calamari s3 {words}", timeout, **arguments)
     except CommandRefused as error:
-        if error.errno == errno.EPERM:
-            raise MissingCap(error.detail) from error
         if error.errno == errno.EINVAL and words.endswith(" ls"):
             raise AgentFailed(
                 f"The agent cannot list object storage ({error.detail}): it may be older than "

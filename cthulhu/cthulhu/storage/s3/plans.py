@@ -5,17 +5,33 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+import msgspec
+
+from calamari_agent.protocol.s3_restrictions import refusal
 from calamari_api.inputs import UNSET
 from calamari_api.resources.bucket import BucketRow, BucketUpdate
 from calamari_api.resources.preview import Warned
-from calamari_api.resources.s3_user import S3UserRow, S3UserUpdate
+from calamari_api.resources.s3_user import S3Restriction, S3UserRow, S3UserUpdate
 
+from ...errors import Conflict
 from ...requests.plan import Command, Plan
 from ..confirmation import rounded_size
 
 QUOTA = ("quota_bytes", "quota_objects")
 Row = BucketRow | S3UserRow
 Change = BucketUpdate | S3UserUpdate
+
+
+class Restricted(Conflict):
+    code, title = "restricted", "Not possible for this object"
+
+
+def require(
+    name: str, found: list[S3Restriction], operation: str, field: str | None = None
+) -> None:
+    """Refuses a call by the restrictions that the agent has found."""
+    if message := refusal(name, msgspec.to_builtins(found), operation):
+        raise Restricted(message, field=field)
 
 
 def command(words: str, line: Sequence[str], **arguments: Any) -> Command:

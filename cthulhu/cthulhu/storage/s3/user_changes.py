@@ -21,8 +21,15 @@ from ...requests.factory import RequestFactory
 from ...requests.plan import Command, Opening, Plan
 from . import users
 from .gateways import require_gateway
-from .plans import command, dropped_limits, plan, quota_changes, quota_warnings, quota_words
-from .restrictions import require
+from .plans import (
+    command,
+    dropped_limits,
+    plan,
+    quota_changes,
+    quota_warnings,
+    quota_words,
+    require,
+)
 
 _SETTINGS = ("display_name", "email", "max_buckets", "suspended")
 _UID = re.compile(r"([A-Za-z0-9_]{1,64}\$)?[^$:/\s]([^$:/]{0,126}[^$:/\s])?")
@@ -52,7 +59,7 @@ class S3UserRequestFactory(RequestFactory):
         settings = {"display_name": users.names_of(uid)[1]} | _settings_of(new)
         require_gateway(self.view)
         # The agent's own user has the restrictions of the zone
-        for found in users.measured(self.view, [uid, AGENT]):
+        for found in users.inventory(self.view).measured([uid, AGENT]):
             if found.id == uid:
                 raise Conflict(f"The S3 user {uid} exists already", field="name")
             require(uid, found.restrictions, "create")

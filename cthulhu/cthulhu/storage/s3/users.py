@@ -2,11 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-
 from calamari_api.resources.s3_user import S3UserRow
 
-from ...cluster.view import ClusterView
 from .inventory import S3Inventory
 
 
@@ -25,11 +22,3 @@ class S3UserInventory(S3Inventory[S3UserRow]):
 
 
 inventory = S3UserInventory.of
-
-
-def current(view: ClusterView) -> Sequence[S3UserRow]:
-    return inventory(view).current()
-
-
-def measured(view: ClusterView, ids: Iterable[str]) -> list[S3UserRow]:
-    return inventory(view).measured(ids)

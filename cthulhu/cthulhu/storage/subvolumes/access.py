@@ -47,9 +47,7 @@ def authorized_for(view: ClusterView, rows: Iterable[SubvolumeRow]) -> dict[str,
 
 
 def _authorized(view: ClusterView, row: SubvolumeRow) -> dict[str, str]:
-    if row.path is None:
-        return {}
-    return typed(inventory.ask(view, "authorized", id=row.id), dict[str, str])
+    return authorized_for(view, [row]).get(row.id, {})
 
 
 def mounts(view: ClusterView, identifier: str) -> list[SubvolumeMount]:

@@ -35,11 +35,8 @@ class SubvolumeRequestFactory(RequestFactory):
         row, quota = self._complete(identifier), change.quota_bytes or None
         if change.quota_bytes is UNSET or quota == row.quota_bytes:
             return None
-        place, used, below = (
-            parse_subvolume(identifier),
-            row.used_bytes or 0,
-            change.allow_below_used,
-        )
+        place = parse_subvolume(identifier)
+        used, below = row.used_bytes or 0, change.allow_below_used
         if quota and quota < used and not below:
             raise QuotaBelowUsed(
                 f"{place} holds {rounded_size(used)}, so its clients could no longer write; "

@@ -21,13 +21,10 @@ from .plans import plan
 
 
 def rows_of(listed: inventory.SubvolumeList) -> list[SubvolumeGroupRow]:
-    places = {
-        SubvolumeId.of(identifier): count for identifier, count in sorted(listed.groups.items())
-    }
     return [
-        SubvolumeGroupRow(str(place), place.filesystem, place.group, count)
-        for place, count in places.items()
-        if place.group != NO_GROUP
+        SubvolumeGroupRow(identifier, place.filesystem, place.group, count)
+        for identifier, count in sorted(listed.groups.items())
+        if (place := SubvolumeId.of(identifier)).group != NO_GROUP
     ]
 
 

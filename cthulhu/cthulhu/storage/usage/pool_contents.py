@@ -164,7 +164,7 @@ def _buckets(view: ClusterView, pool: Pool) -> list[PoolPart]:
         return []
     if not is_in_use(view):
         return _unknown("bucket", S3_NOT_IN_USE)
-    rows, parts = buckets.current(view), []
+    rows, parts = buckets.inventory(view).current(), []
     unplaced = sum(row.placement is None for row in rows)
     problem = f"The placement of {unplaced} buckets is not known yet" if unplaced else None
     for role, target in roles:

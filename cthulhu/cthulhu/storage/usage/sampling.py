@@ -5,9 +5,11 @@ Reading a list lets it refresh some rows within its own budget. Nothing here ask
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from functools import partial
+from typing import TypeVar
 
 from calamari_api.resources.bucket import BucketRow
 from calamari_api.resources.s3_user import S3UserRow
@@ -22,6 +24,8 @@ from ..subvolumes import inventory as subvolumes
 from .presence import NO_FILESYSTEM, NO_GATEWAY, S3_NOT_IN_USE, has_filesystem
 from .samples import Sample
 
+R = TypeVar("R", BucketRow, S3UserRow, SubvolumeRow)
+
 
 @dataclass(frozen=True)
 class Listing:
@@ -35,53 +39,49 @@ class Listing:
     """How many of those without a sample have failed."""
 
 
+def _listing(
+    rows: Sequence[R], sample_of: Callable[[R, float], Sample | None], problem: str | None = None
+) -> Listing:
+    """`sample_of` gets each row that has been read, and when it was, in epoch seconds."""
+    samples: dict[str, Sample | None] = {}
+    for row in yielding(rows):
+        at = None if row.error else row.measured_at
+        samples[row.id] = sample_of(row, datetime.fromisoformat(at).timestamp()) if at else None
+    return Listing(samples, problem=problem, unreadable=sum(bool(row.error) for row in rows))
+
+
 def _subvolumes(view: ClusterView) -> Listing:
     if not has_filesystem(view):
         return Listing({}, NO_FILESYSTEM)
     found = subvolumes.listed(view)
-    samples = {row.id: _subvolume(row) for row in yielding(found.rows)}
-    failed = sum(bool(row.error) for row in found.rows)
-    return Listing(samples, problem=found.problem, unreadable=failed)
+    return _listing(found.rows, _subvolume, found.problem)
 
 
-def _subvolume(row: SubvolumeRow) -> Sample | None:
-    if row.measured_at is None or row.error:
-        return None
-    return Sample(_epoch(row.measured_at), row.path, row.used_bytes, row.quota_bytes or None)
+def _subvolume(row: SubvolumeRow, at: float) -> Sample:
+    return Sample(at, row.path, row.used_bytes, row.quota_bytes or None)
 
 
 def _users(view: ClusterView) -> Listing:
-    if without := _without_s3(view):
-        return without
-    rows = users.current(view)
-    samples = {row.id: _user(row) for row in yielding(rows)}
-    return Listing(samples, unreadable=sum(bool(row.error) for row in rows))
+    return _without_s3(view) or _listing(users.inventory(view).current(), _user)
 
 
-def _user(row: S3UserRow) -> Sample | None:
-    if row.measured_at is None or row.error:
-        return None
-    at = _epoch(row.measured_at)
+def _user(row: S3UserRow, at: float) -> Sample:
     return Sample(at, None, row.used_bytes, row.quota_bytes, row.objects, row.quota_objects)
 
 
 def _buckets(view: ClusterView) -> Listing:
     if without := _without_s3(view):
         return without
-    owners, rows = {row.id: row for row in users.current(view)}, buckets.current(view)
-    samples = {row.id: _bucket(row, owners.get(row.owner or "")) for row in yielding(rows)}
-    return Listing(samples, unreadable=sum(bool(row.error) for row in rows))
+    owners = {row.id: row for row in users.inventory(view).current()}
+    return _listing(buckets.inventory(view).current(), partial(_bucket, owners))
 
 
-def _bucket(row: BucketRow, owner: S3UserRow | None) -> Sample | None:
-    if row.measured_at is None or row.error:
-        return None
-    size, count = row.quota_bytes, row.quota_objects
+def _bucket(owners: Mapping[str, S3UserRow], row: BucketRow, at: float) -> Sample | None:
+    size, count, owner = row.quota_bytes, row.quota_objects, owners.get(row.owner or "")
     if owner and not (size or count):
         if owner.measured_at is None or owner.error:
             return None
         size, count = owner.bucket_quota_bytes, owner.bucket_quota_objects
-    at = _epoch(row.measured_at)
     return Sample(at, row.instance, row.used_bytes, size, row.objects, count, row.objects_per_shard)
 
 
@@ -98,10 +98,6 @@ def is_absent(kind: str, view: ClusterView) -> bool:
         return not (has_filesystem if kind == "subvolume" else has_gateway)(view)
     except NotReady:
         return False
-
-
-def _epoch(time: str) -> float:
-    return datetime.fromisoformat(time).timestamp()
 
 
 LISTING_OF: Mapping[str, Callable[[ClusterView], Listing]] = {

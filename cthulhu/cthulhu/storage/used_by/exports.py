@@ -23,9 +23,8 @@ def known(subject: Subject) -> inventory.NfsInventory:
 def of_pool(subject: Subject) -> Findings:
     if pool_of(subject).name == inventory.POOL:
         found = known(subject)
-        yield from (
-            Dependent("nfs_cluster", it, "data", "nfs_cluster", it) for it in found.clusters
-        )
+        for name in found.clusters:
+            yield Dependent("nfs_cluster", name, "data", "nfs_cluster", name)
         yield from _dependents(export_rows(subject.view, found), "data")
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import time
-import zlib
 from collections.abc import Iterable, Sequence
 
 import msgspec
@@ -15,10 +14,10 @@ from ...cluster.command_output import typed
 from ...cluster.dependents import Findings, Subject
 from ...cluster.osd_map import REPLICATED, Pool
 from ...cluster.view import ClusterView
-from ...errors import AgentFailed, CalamariError
+from ...errors import CalamariError
 from ..rbd import cache
 from ..rbd.inventory import RbdInventory
-from ..rbd.reports import Changes, Image
+from ..rbd.reports import Image
 from ..rbd.targets import Watcher
 from .subjects import pool_of
 
@@ -69,20 +68,15 @@ def _listed(subject: Subject) -> cache.Listed:
 
 def _read_all(view: ClusterView) -> cache.Listed:
     """Reads every header, even in pools without the application rbd, which the list skips."""
-    pools = [
-        [pool.id, pool.name]
+    pools = {
+        pool.id: pool.name
         for pool in view.osd_map.pools
         if pool.type == REPLICATED and pool.tier_of < 0 and _is_for_images(pool)
-    ]
+    }
     names = {pool.id: pool.name for pool in view.osd_map.pools}
     if not pools:
         return cache.Listed(RbdInventory({}, [], names))
-    call = "ceph.rbd_images", view.fsid, view.conf_name, pools, None, True
-    changes = typed(view.call(*call, [], timeout=cache.TIMEOUT, resume=False), Changes)
-    try:
-        images = msgspec.json.decode(zlib.decompress(changes.changed), type=list[Image])
-    except (zlib.error, msgspec.DecodeError) as error:
-        raise AgentFailed(f"The agent sent an invalid list of images: {error}") from error
+    changes, images = cache.ask_agent(view, pools, since=None, full=True, touched=[])
     inventory = RbdInventory({it.key: it for it in images}, changes.namespaces, names)
     return cache.Listed(inventory, stale=bool(changes.unread))
 

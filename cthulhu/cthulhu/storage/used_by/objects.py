@@ -42,7 +42,7 @@ def buckets_of_user(subject: Subject) -> Findings:
 
 
 def _buckets(subject: Subject, relation_of: Callable[[BucketRow], str | None]) -> Findings:
-    rows = buckets.current(subject.view)
+    rows = buckets.inventory(subject.view).current()
     for row in rows:
         if relation := relation_of(row):
             yield Dependent("bucket", row.id, relation, "bucket", row.id)

@@ -107,7 +107,6 @@ def _measure(meter: LoadMeter) -> Reading:
 
 def _top(consumers: Sequence[LoadConsumer]) -> list[LoadConsumer]:
     busy = [row for row in consumers if row.ops or row.bytes]
-    top = nlargest(MOST, busy, lambda row: row.ops) + nlargest(
-        MOST, busy, lambda row: row.bytes or 0
-    )
+    top = nlargest(MOST, busy, lambda row: row.ops)
+    top += nlargest(MOST, busy, lambda row: row.bytes or 0)
     return list({row.id: row for row in top}.values())
