@@ -56,11 +56,8 @@ class Core:
             hooks,
             lambda fsid, name: ClusterMonitor(fsid, name, *parts, hooks.on_cluster_change),
         )
-        self.cluster, self.clusters, self.forget_cluster = (
-            clusters.get,
-            clusters.all,
-            clusters.forget,
-        )
+        self.cluster, self.clusters = clusters.get, clusters.all
+        self.forget_cluster = clusters.forget
         self.requests = RequestCollection(store, stream, eventer, self.gateway, jobs, clusters.get)
         hooks.on_forget_cluster.append(self.requests.forget_cluster)
         hooks.subscribe("salt/job/*/ret/*", lambda jid, _, data: jobs.on_return(jid, data))

@@ -7,7 +7,7 @@ name in `calamari_api.resources` declares its rows, inputs and operations.
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, ClassVar
@@ -15,6 +15,7 @@ from typing import Any, ClassVar
 import msgspec
 
 from calamari_api.catalogue import declarations
+from calamari_api.common import RequestAccepted
 from calamari_api.formats import NUMBER
 
 from .cluster.sync_objects import SyncType
@@ -46,11 +47,49 @@ class Result:
     status: int
     body: Any = None
 
+    @classmethod
+    def accepted(cls, request_id: str) -> Result:
+        return cls(202, RequestAccepted(request_id))
 
-class ClusterResource(ABC):
-    """A resource whose rows are computed from one cluster's maps, and cached per map version."""
+
+class Backend:
+    """What all resources have."""
 
     name: ClassVar[str]
+    """That of its module. Only a resource outside the source tree has to state it."""
+    id_field: ClassVar[str] = "id"
+    singleton: ClassVar[bool] = False
+    """One object and no ids, such as `osd_config`. A declaration sets it."""
+
+    def __init_subclass__(cls) -> None:
+        super().__init_subclass__()
+        package, _, module = cls.__module__.rpartition(".")
+        if package == discovery.SERVICE.package:
+            cls.name = module
+            if declared := declarations().get(module):  # `discover` reports a missing one
+                cls.singleton = declared.singleton
+
+    def id_of(self, row: Any) -> Any:
+        """A row's unique key, in list order; needed for paging."""
+        return getattr(row, self.id_field)
+
+    def row_among(self, rows: Iterable[Any], identifier: Any) -> Any:
+        """Raises NotFound."""
+        for row in rows:
+            if self.id_of(row) == identifier:
+                return row
+        raise NotFound.of(self.name, identifier)
+
+    def numeric_id(self, text: str, digits: int = 10) -> int:
+        """Raises NotFound."""
+        if not (text.isascii() and text.isdigit() and len(text) <= digits):
+            raise NotFound.of(self.name, text)
+        return int(text)
+
+
+class ClusterResource(Backend, ABC):
+    """A resource whose rows are computed from one cluster's maps, and cached per map version."""
+
     maps: ClassVar[tuple[SyncType, ...]]
     """The maps that the rows depend on."""
     follows_servers: ClassVar[bool] = False
@@ -66,8 +105,6 @@ class ClusterResource(ABC):
     max_age: ClassVar[float | None] = None
     """Seconds to cache rows that need a query (`view.ask`); None if they depend only on maps. Any
     request that changes the cluster expires them."""
-    singleton: ClassVar[bool] = False
-    """One object and no ids, such as `osd_config`."""
     takes_json: ClassVar[bool] = True
     """Writes have a JSON body, so the API call can be stored and repeated."""
     queries_itself: ClassVar[bool] = False
@@ -88,12 +125,7 @@ class ClusterResource(ABC):
         `id_pattern`. Raises NotFound."""
         if (declared := declarations().get(self.name)) and declared.id_pattern != NUMBER:
             return text
-        if not text.isascii() or not text.isdigit() or len(text) > 10:
-            raise NotFound.of(self.name, text)
-        return int(text)
-
-    def id_of(self, row: Any) -> Any:
-        return row.id
+        return self.numeric_id(text)
 
     def maps_of(self, identifier: str | None) -> Sequence[SyncType]:
         """The maps whose age is that of one object, or of the list."""
@@ -140,6 +172,10 @@ class Fetched:
 class FetchedResource(ClusterResource):
     """A resource with too many rows to cache: each call fetches those that it needs."""
 
+    maps: ClassVar[tuple[SyncType, ...]] = ()
+    factory_checks: ClassVar[bool] = False
+    """The factory reads the object from the cluster itself, so `check` need not look for it."""
+
     @abstractmethod
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         """The matching rows in the order of `id_of`, ideally as a lazy sequence that can locate a
@@ -151,10 +187,7 @@ class FetchedResource(ClusterResource):
     def fetch_one(self, view: ClusterView, identifier: Any) -> Fetched:
         """One row, by default from the whole list. Raises NotFound."""
         fetched = self.fetch(view, {})
-        for row in fetched.value:
-            if self.id_of(row) == identifier:
-                return Fetched(row, fetched.age)
-        raise NotFound.of(self.name, identifier)
+        return Fetched(self.row_among(fetched.value, identifier), fetched.age)
 
     def current(self, view: ClusterView, identifier: Any) -> Any:
         """The row as it is now, for `If-Match`; it may lack its usage. The maps have just been
@@ -166,7 +199,8 @@ class FetchedResource(ClusterResource):
 
     def check(self, view: ClusterView, identifier: Any) -> None:
         """Raises NotFound unless there is such an object."""
-        self.fetch_one(view, identifier)
+        if not self.factory_checks:
+            self.fetch_one(view, identifier)
 
 
 @dataclass(frozen=True)
@@ -176,24 +210,19 @@ class LastKnown:
     value: Any
 
 
-class ServiceResource(ABC):
+class ServiceResource(Backend, ABC):
     """A resource that cthulhu itself keeps: servers, events, requests, minion keys, clusters.
 
     `fsid` is set only for URLs under `cluster/<fsid>`. A verb that is not overridden returns 405.
-    `attributes` and `arguments` are as for a RequestFactory.
+    `attributes` and `arguments` are as for a RequestFactory. A repeat of an operation that is
+    declared `WITH_KEY` gets the first request, and does not reach the verb.
     """
 
-    name: ClassVar[str]
-    commands: ClassVar[tuple[str, ...]] = ()
     maps: ClassVar[tuple[SyncType, ...]] = ()
     """The maps that the rows depend on; the stream announces their changes."""
     queries_itself: ClassVar[bool] = False
     """`list` does its own filtering, sorting, field selection and paging, as for database
     tables."""
-
-    def id_of(self, row: Any) -> Any:
-        """A row's unique key, in list order; needed for paging."""
-        return row.id
 
     @abstractmethod
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
@@ -250,7 +279,7 @@ class ServiceResource(ABC):
         """The command lines for a dry run; `rest` is the path below the resource."""
         raise MethodNotAllowed(f"{method} on {self.name} has no equivalent Ceph command")
 
-    def before_bulk(  # noqa: B027 - most have nothing to check
+    def before_bulk(
         self, manager: Manager, fsid: str | None, verb: str, objects: Sequence[dict[str, Any]]
     ) -> None:
         """Raises to reject a whole bulk PATCH or DELETE before any of it is executed."""

@@ -7,7 +7,7 @@ import types
 import typing
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from functools import cache
+from functools import cache, lru_cache
 from operator import attrgetter
 from typing import Any
 
@@ -16,7 +16,7 @@ import msgspec
 from .parameters import Path
 
 SCALARS = ("bool", "int", "float", "str")
-MAX_CACHED = 500
+MAX_CACHED = 5000
 
 
 @dataclass(frozen=True)
@@ -37,23 +37,9 @@ class UnknownField(Exception):
     """The rows have no such field; the message is its path."""
 
 
+@lru_cache(MAX_CACHED)  # clients choose the paths into dicts, so it must be bounded
 def field_of(row_type: type, path: Path) -> FieldType:
     """Raises UnknownField."""
-    found = _fields(row_type).get(path)
-    if found is None:
-        if len(_fields(row_type)) > MAX_CACHED:
-            _fields(row_type).clear()
-        found = _fields(row_type)[path] = _field_of(row_type, path)
-    return found
-
-
-@cache
-def _fields(row_type: type) -> dict[Path, FieldType]:
-    """Cache of resolved paths. Clients choose the paths into dicts, so it must be bounded."""
-    return {}
-
-
-def _field_of(row_type: type, path: Path) -> FieldType:
     annotation: Any = row_type
     many = nullable = False
     steps: list[Callable[[Any], Any]] = []
@@ -122,17 +108,11 @@ def _kind(annotation: Any) -> str:
 
 
 def _attribute(name: str) -> Callable[[Any], Any]:
-    def get(value: Any) -> Any:
-        return getattr(value, name, None)
-
-    return get
+    return lambda value: getattr(value, name, None)
 
 
 def _item(name: str) -> Callable[[Any], Any]:
-    def get(value: Any) -> Any:
-        return value.get(name) if isinstance(value, dict) else getattr(value, name, None)
-
-    return get
+    return lambda value: value.get(name) if isinstance(value, dict) else getattr(value, name, None)
 
 
 def _each(value: Any) -> Any:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import operator
+from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 from itertools import islice
@@ -314,20 +315,13 @@ def _position(
     """Number of rows that come before the cursor; the row of the key itself need not exist."""
     if len(cursor.key) != len(sort) + 1:
         raise Invalid("cursor is not valid for this list", field="cursor")
-    low, high = 0, len(rows)
     try:
         if isinstance(rows, Placed) and not sort:
             return rows.place_of(cursor.key[0]) + (not cursor.backwards)
-        while low < high:
-            middle = (low + high) // 2
-            order = _compare(key_of(rows[middle]), cursor.key, sort)
-            if order < 0 or (order == 0 and not cursor.backwards):
-                low = middle + 1
-            else:
-                high = middle
+        bisect = bisect_left if cursor.backwards else bisect_right
+        return bisect(rows, 0, key=lambda row: _compare(key_of(row), cursor.key, sort))
     except TypeError:
         raise Invalid("cursor is not valid for this list", field="cursor") from None
-    return low
 
 
 def _compare(one: tuple[Any, ...], other: tuple[Any, ...], sort: Sequence[Order]) -> int:

@@ -10,7 +10,7 @@ from calamari_api.inputs import InvalidInput
 from calamari_api.validation import decoded
 
 from ..cluster.view import ClusterView
-from ..errors import Invalid, MethodNotAllowed
+from ..errors import CommandNotValid, Invalid, MethodNotAllowed
 from .plan import Opening, Plan
 
 
@@ -67,11 +67,14 @@ class RequestFactory:
 def input_of(
     resource: str, method: str, command: str, body: Mapping[str, Any], exact: bool = False
 ) -> Any:
-    """What a backend gets for the body of a call. Every entry point passes here. Raises Invalid."""
+    """What a backend gets for the body of a call. Every entry point passes here. Raises Invalid,
+    or CommandNotValid for the arguments of an undeclared command, which would otherwise be lost."""
     declared = declarations().get(resource)
     if declared is None:
         return body
     operation = declared.operation(method, command)
+    if operation is None and command and body:
+        raise CommandNotValid(f"{resource} has no command {command} that takes arguments")
     if operation is None or operation.input is None:
         return None
     try:

@@ -16,8 +16,6 @@ from cthulhu.resources.shared.bases import ListedResource
 
 
 class AlertResource(ListedResource):
-    name = "alert"
-
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[AlertRow]:
         """The newest first."""
         views = {cluster.fsid: cluster.view for cluster in manager.clusters()}

@@ -11,8 +11,6 @@ from cthulhu.resources.shared.bases import ListedResource
 
 
 class AlertMuteResource(ListedResource):
-    name = "alert_mute"
-
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[AlertMuteRow]:
         """The newest first."""
         # While a rule is being deleted, its mutes outlast it for a moment.

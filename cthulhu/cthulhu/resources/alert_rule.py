@@ -12,8 +12,6 @@ from cthulhu.resource import Caller, Query, Result, ServiceResource
 
 
 class AlertRuleResource(ServiceResource):
-    name = "alert_rule"
-
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[AlertRuleRow]:
         return [_row(manager, rule) for rule in manager.alerts.rules()]
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import secrets
 
-from calamari_api.common import RequestAccepted
 from calamari_api.resources import async_command as api
 from cthulhu.manager import Manager
 from cthulhu.rados.command_lines import checked, parse
@@ -15,15 +14,10 @@ from cthulhu.resources.shared.bases import PostOnlyResource
 
 
 class AsyncCommandResource(PostOnlyResource):
-    name = "async_command"
-
     def create(
         self, manager: Manager, fsid: str | None, body: api.AsyncCommand, caller: Caller
     ) -> Result:
         view = manager.cluster(fsid or "").view
-        known = manager.requests.known(caller)
-        if known is not None:
-            return Result(202, RequestAccepted(known))
         program = checked(parse(body), view)
         view.asker.minion()
         options = {"args": list(program.arguments), "limit": body.timeout}
@@ -35,7 +29,7 @@ class AsyncCommandResource(PostOnlyResource):
             commands=[(program.tool, options)],
             repeatable=False,
         )
-        return Result(202, RequestAccepted(manager.requests.submit(view.fsid, plan, caller)))
+        return Result.accepted(manager.requests.submit(view.fsid, plan, caller))
 
 
 RESOURCE = AsyncCommandResource()

@@ -9,8 +9,6 @@ from cthulhu.resources.shared.bases import ListedResource
 
 
 class BlockedIoResource(ListedResource):
-    name = "blocked_io"
-
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[BlockedIoRow]:
         return sorted(manager.cluster(fsid or "").client_io.blocked, key=self.id_of)
 

@@ -11,7 +11,6 @@ from cthulhu.storage.s3 import bucket_changes, buckets
 
 
 class BucketResource(S3Resource):
-    name = "bucket"
     inventory = buckets.BucketInventory
     factory = bucket_changes.BucketRequestFactory
 

@@ -13,7 +13,6 @@ from cthulhu.resource import ClusterResource
 
 
 class CacheTierResource(ClusterResource):
-    name = "cache_tier"
     maps = (SyncType.OSD_MAP,)
     factory = CacheTierRequestFactory
 

@@ -14,8 +14,6 @@ from cthulhu.storage.cephx.protection import require_unprotected
 
 
 class CephxKeyResource(PostOnlyResource):
-    name = "cephx_key"
-
     def create(
         self, manager: Manager, fsid: str | None, asked: CephxKeyInput, caller: Caller
     ) -> Result:

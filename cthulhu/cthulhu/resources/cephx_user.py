@@ -16,8 +16,6 @@ from cthulhu.storage.cephx.protection import protection_of
 
 
 class CephxUserResource(FetchedResource):
-    name = "cephx_user"
-    maps = ()
     factory = changes.CephxUserRequestFactory
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:

@@ -22,8 +22,6 @@ class _Sealed(CliReply, omit_defaults=True):
 
 
 class CliResource(PostOnlyResource):
-    name = "cli"
-
     def create(
         self, manager: Manager, fsid: str | None, body: CliCommand, caller: Caller
     ) -> Result:

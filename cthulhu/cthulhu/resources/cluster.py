@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from calamari_api.common import RequestAccepted
 from calamari_api.resources.cluster import ClusterCreate, ClusterRow
 from cthulhu.base.clock import iso
 from cthulhu.cluster.maps import Health
@@ -16,8 +15,6 @@ from cthulhu.resources.shared.ctl_commands import CtlResource
 
 
 class ClusterListResource(CtlResource):
-    name = "cluster"
-
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[ClusterRow]:
         return [_row(manager, cluster) for cluster in manager.clusters()]
 
@@ -28,10 +25,7 @@ class ClusterListResource(CtlResource):
         self, manager: Manager, fsid: str | None, attributes: ClusterCreate, caller: Caller
     ) -> Result:
         """Bootstrap a cluster: its first monitor and manager on one host."""
-        known = manager.requests.known(caller)
-        if known is None:
-            known = bootstrap(manager.orchestrator, attributes, caller)
-        return Result(202, RequestAccepted(known))
+        return Result.accepted(bootstrap(manager.orchestrator, attributes, caller))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
         """Forget what was observed. It comes back when an agent reports it again."""

@@ -10,18 +10,7 @@ from typing import Any
 import yaml
 
 from calamari_api.inputs import UNSET
-from calamari_api.resources.cluster_spec import (
-    STATES,
-    CallerRights,
-    ClusterAdoption,
-    ClusterDeclaration,
-    ClusterDestruction,
-    ClusterDocument,
-    ClusterDraftRow,
-    ClusterReversion,
-    ClusterSpecRow,
-    ClusterVersion,
-)
+from calamari_api.resources import cluster_spec as api
 from cthulhu.base.clock import iso
 from cthulhu.base.redaction import redacted
 from cthulhu.declared import adoption, deleting
@@ -37,12 +26,12 @@ from cthulhu.resources.shared.ctl_commands import CtlResource
 
 
 class ClusterSpecResource(CtlResource):
-    name = "cluster_spec"
-
-    def list(self, manager: Manager, fsid: str | None, query: Query) -> Sequence[ClusterSpecRow]:
+    def list(
+        self, manager: Manager, fsid: str | None, query: Query
+    ) -> Sequence[api.ClusterSpecRow]:
         return [_row(manager, controller) for controller in manager.declared.all()]
 
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> ClusterSpecRow:
+    def get(self, manager: Manager, fsid: str | None, identifier: str) -> api.ClusterSpecRow:
         return _row(manager, manager.declared.get(identifier))
 
     def detail(
@@ -57,7 +46,7 @@ class ClusterSpecResource(CtlResource):
         manager: Manager,
         fsid: str | None,
         identifier: str,
-        attributes: ClusterDeclaration,
+        attributes: api.ClusterDeclaration,
         caller: Caller,
     ) -> Result:
         draft = manager.declared.draft(identifier, attributes.document, caller)
@@ -75,27 +64,27 @@ class ClusterSpecResource(CtlResource):
         fsid: str | None,
         identifier: str,
         command: str,
-        arguments: ClusterDocument
-        | ClusterVersion
-        | ClusterReversion
-        | ClusterAdoption
-        | ClusterDestruction
+        arguments: api.ClusterDocument
+        | api.ClusterVersion
+        | api.ClusterReversion
+        | api.ClusterAdoption
+        | api.ClusterDestruction
         | None,
         caller: Caller,
     ) -> Result:
         declared = manager.declared
         match arguments:
-            case ClusterDocument(document=document):
+            case api.ClusterDocument(document=document):
                 return _plan(manager, declared.draft(identifier, document, caller), arguments)
-            case ClusterVersion(version=version):
+            case api.ClusterVersion(version=version):
                 draft = declared.draft_reversion(identifier, version, caller)
-                if isinstance(arguments, ClusterReversion):
+                if isinstance(arguments, api.ClusterReversion):
                     return _declare(manager, draft, arguments)
                 return _plan(manager, draft, arguments)
-            case ClusterAdoption():
+            case api.ClusterAdoption():
                 adopted, notes = adoption.adopt(declared, identifier, arguments, caller)
                 return Result(201, _draft(manager, adopted, notes))
-            case ClusterDestruction(confirm=confirm):
+            case api.ClusterDestruction(confirm=confirm):
                 deleting.delete(declared, identifier, confirm, caller.user)
             case None:
                 cluster = manager.orchestrator.cluster(declared.get(identifier).row.fsid)
@@ -105,7 +94,7 @@ class ClusterSpecResource(CtlResource):
         return Result(204)
 
 
-def _plan(manager: Manager, draft: Draft, rights: CallerRights) -> Result:
+def _plan(manager: Manager, draft: Draft, rights: api.CallerRights) -> Result:
     plan = draft.plan
     plan.check(None, rights)
     row = _draft(manager, draft.controller.row, [*plan.notes, *draft.notes])
@@ -114,7 +103,7 @@ def _plan(manager: Manager, draft: Draft, rights: CallerRights) -> Result:
 
 
 def _declare(
-    manager: Manager, draft: Draft, given: ClusterDeclaration | ClusterReversion
+    manager: Manager, draft: Draft, given: api.ClusterDeclaration | api.ClusterReversion
 ) -> Result:
     if not manager.declared.declare(draft, given.plan_id or None, given):
         return Result(304)
@@ -122,12 +111,12 @@ def _declare(
     return Result(200 if controller.row.version > 1 else 201, _row(manager, controller))
 
 
-def _row(manager: Manager, controller: SpecController) -> ClusterSpecRow:
+def _row(manager: Manager, controller: SpecController) -> api.ClusterSpecRow:
     row, snapshot = controller.row, manager.orchestrator.snapshot(controller.row.fsid)
     left, conditions = controller.status(snapshot)
-    holds = {each.type: each.holds for each in conditions if each.type in STATES}
+    holds = {each.type: each.holds for each in conditions if each.type in api.STATES}
     state = next(name for name in holds if holds[name] or (name, holds[name]) == ("Ready", False))
-    return ClusterSpecRow(
+    return api.ClusterSpecRow(
         id=row.name,
         fsid=row.fsid,
         version=row.version,
@@ -142,14 +131,14 @@ def _row(manager: Manager, controller: SpecController) -> ClusterSpecRow:
     )
 
 
-def _draft(manager: Manager, row: Declaration, notes: Sequence[str] = ()) -> ClusterDraftRow:
+def _draft(manager: Manager, row: Declaration, notes: Sequence[str] = ()) -> api.ClusterDraftRow:
     before = [
         _text(it) for it in manager.declared.versions(row.name) if it.version == row.version - 1
     ]
     text, names = _text(row), (f"version {row.version - 1}", f"version {row.version}")
     lines = unified_diff("".join(before).splitlines(True), text.splitlines(True), *names)
     plan = stored_plan(row)
-    return ClusterDraftRow(
+    return api.ClusterDraftRow(
         row.version, iso(row.changed_at), row.changed_by, text, "".join(lines), plan, list(notes)
     )
 

@@ -12,7 +12,7 @@ from cthulhu.resource import ClusterResource
 
 
 class ConfigResource(ClusterResource):
-    name = "config"
+    id_field = "key"
     maps = (SyncType.CONFIG,)
 
     def rows(self, view: ClusterView) -> Sequence[ConfigRow]:
@@ -20,9 +20,6 @@ class ConfigResource(ClusterResource):
             # The original's text.
             raise NotReady("Cluster configuration unavailable")
         return [ConfigRow(key, str(value)) for key, value in sorted(view.config.items())]
-
-    def id_of(self, row: ConfigRow) -> str:
-        return row.key
 
 
 RESOURCE = ConfigResource()

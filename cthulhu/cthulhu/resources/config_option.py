@@ -21,7 +21,6 @@ MAX_MATCHES = 100
 
 
 class ConfigOptionResource(ClusterResource):
-    name = "config_option"
     maps = (SyncType.CONFIG,)
     # Per-daemon entries are in no map, but changing them bumps that map's version.
     max_age = 10.0

@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from typing import Any
 
 from calamari_api.resources import crash as api
-from calamari_api.resources.crash import CrashReportRow, CrashRow
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
@@ -31,23 +30,22 @@ class CrashRequestFactory(RequestFactory):
 
 
 class CrashResource(ClusterResource):
-    name = "crash"
     # A new crash raises a health check.
     maps = (SyncType.HEALTH,)
     max_age = 10.0
     factory = CrashRequestFactory
 
-    def rows(self, view: ClusterView) -> Sequence[CrashRow]:
+    def rows(self, view: ClusterView) -> Sequence[api.CrashRow]:
         (reply,) = view.ask([("crash ls", {})])
-        return typed([_with_id(crash) for crash in reply or []], list[CrashRow])
+        return typed([_with_id(crash) for crash in reply or []], list[api.CrashRow])
 
-    def one(self, view: ClusterView, row: CrashRow) -> CrashReportRow:
+    def one(self, view: ClusterView, row: api.CrashRow) -> api.CrashReportRow:
         return report_of(view, row.id)
 
 
-def report_of(view: ClusterView, crash_id: str) -> CrashReportRow:
+def report_of(view: ClusterView, crash_id: str) -> api.CrashReportRow:
     (reply,) = view.ask([("crash info", {"id": crash_id})])
-    return typed(_with_id(reply), CrashReportRow)
+    return typed(_with_id(reply), api.CrashReportRow)
 
 
 def _with_id(crash: dict[str, Any]) -> dict[str, Any]:

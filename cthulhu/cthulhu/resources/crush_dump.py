@@ -19,9 +19,7 @@ class _Held(msgspec.Struct):
 
 
 class CrushDumpResource(ClusterResource):
-    name = "crush_dump"
     maps = (SyncType.OSD_MAP,)
-    singleton = True
 
     def rows(self, view: ClusterView) -> Any:
         """`{"version", "devices", "types", "buckets", "rules", "tunables", "choose_args"}`."""

@@ -53,10 +53,8 @@ class CrushMapRequestFactory(RequestFactory):
 
 
 class CrushMapResource(ClusterResource):
-    name = "crush_map"
     maps = (SyncType.OSD_MAP,)
     factory = CrushMapRequestFactory
-    singleton = True
     takes_json = False
 
     def rows(self, view: ClusterView) -> Any:

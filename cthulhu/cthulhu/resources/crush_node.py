@@ -15,7 +15,6 @@ from cthulhu.resource import ClusterResource
 
 
 class CrushNodeResource(ClusterResource):
-    name = "crush_node"
     maps = (SyncType.OSD_MAP,)
     factory = CrushNodeRequestFactory
 

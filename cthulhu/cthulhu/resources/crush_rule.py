@@ -6,12 +6,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from calamari_api.inputs import UNSET
-from calamari_api.resources.crush_rule import (
-    CrushRuleCreate,
-    CrushRuleRow,
-    CrushRuleUpdate,
-    StepInput,
-)
+from calamari_api.resources import crush_rule as api
 from cthulhu.cluster.crush import SHADOW, CrushRule
 from cthulhu.cluster.crush_rules import MAX_SIZE, MIN_SIZE, TYPES, rule_row, type_number
 from cthulhu.cluster.crush_steps import Triple, parse, stored
@@ -30,7 +25,7 @@ EDIT = "calamari crush edit"
 class CrushRuleRequestFactory(RequestFactory):
     """Rules given as steps are edited into the compiled map; Ceph creates the simple ones."""
 
-    def create(self, body: CrushRuleCreate) -> Plan | None:
+    def create(self, body: api.CrushRuleCreate) -> Plan | None:
         osd_map, name = self.view.osd_map, body.name
         self._check_name(osd_map, name)
         expected = CrushRuleIs(name=name)
@@ -54,7 +49,7 @@ class CrushRuleRequestFactory(RequestFactory):
             expect=[expected],
         )
 
-    def update(self, rule_id: int, body: CrushRuleUpdate) -> Plan | None:
+    def update(self, rule_id: int, body: api.CrushRuleUpdate) -> Plan | None:
         osd_map = self.view.osd_map
         rule = osd_map.rule_by_id[rule_id]
         if body.ruleset not in (UNSET, _ruleset(rule)):
@@ -95,7 +90,7 @@ class CrushRuleRequestFactory(RequestFactory):
             raise Conflict(f"CRUSH rule with name {name} already exists", field="name")
 
 
-def _changes(osd_map: OsdMap, rule: CrushRule, body: CrushRuleUpdate) -> dict[str, Any]:
+def _changes(osd_map: OsdMap, rule: CrushRule, body: api.CrushRuleUpdate) -> dict[str, Any]:
     """What differs from the rule, as the agent takes it."""
     changes: dict[str, Any] = {}
     if body.name not in (UNSET, rule.rule_name):
@@ -115,14 +110,14 @@ def _changes(osd_map: OsdMap, rule: CrushRule, body: CrushRuleUpdate) -> dict[st
     return changes
 
 
-def _steps(osd_map: OsdMap, steps: Sequence[StepInput]) -> list[Triple]:
+def _steps(osd_map: OsdMap, steps: Sequence[api.StepInput]) -> list[Triple]:
     for number, step in enumerate(steps):
         if "msr" in step.op and not osd_map.is_at_least("squid"):
             raise Invalid(f"{step.op} needs Ceph 19 (squid) or later", field=f"steps.{number}.op")
     return parse(steps, osd_map.crush)
 
 
-def _sizes(body: CrushRuleUpdate, min_size: int, max_size: int) -> dict[str, int]:
+def _sizes(body: api.CrushRuleUpdate, min_size: int, max_size: int) -> dict[str, int]:
     """The sizes that were given. The arguments stand in for the others. Raises Invalid."""
     given = {name: size for name, size in body.given().items() if name.endswith("_size")}
     if given.get("min_size", min_size) > given.get("max_size", max_size):
@@ -140,7 +135,7 @@ def _check_ruleset(osd_map: OsdMap, ruleset: int) -> None:
         raise Conflict(f"Another rule already has the ruleset {ruleset}", field="ruleset")
 
 
-def _replicated(osd_map: OsdMap, body: CrushRuleCreate) -> Command:
+def _replicated(osd_map: OsdMap, body: api.CrushRuleCreate) -> Command:
     crush = osd_map.crush
     root, domain = body.root or "", body.failure_domain or ""
     if SHADOW in root or root not in crush.id_by_name or crush.id_by_name[root] >= 0:
@@ -162,11 +157,10 @@ def _erasure(osd_map: OsdMap, name: str, profile: str) -> Command:
 
 
 class CrushRuleResource(ClusterResource):
-    name = "crush_rule"
     maps = (SyncType.OSD_MAP,)
     factory = CrushRuleRequestFactory
 
-    def rows(self, view: ClusterView) -> Sequence[CrushRuleRow]:
+    def rows(self, view: ClusterView) -> Sequence[api.CrushRuleRow]:
         osd_map = view.osd_map
         rules = sorted(osd_map.crush.rules, key=lambda rule: rule.rule_id)
         return [rule_row(osd_map, rule) for rule in rules]

@@ -13,7 +13,6 @@ from cthulhu.resource import ClusterResource
 
 
 class CrushRuleSetResource(ClusterResource):
-    name = "crush_rule_set"
     maps = (SyncType.OSD_MAP,)
 
     def rows(self, view: ClusterView) -> Sequence[CrushRuleSetRow]:

@@ -59,10 +59,8 @@ class CrushTunablesRequestFactory(RequestFactory):
 
 
 class CrushTunablesResource(ClusterResource):
-    name = "crush_tunables"
     maps = (SyncType.OSD_MAP,)
     factory = CrushTunablesRequestFactory
-    singleton = True
 
     def rows(self, view: ClusterView) -> CrushTunablesRow:
         held = view.osd_map.crush.tunables

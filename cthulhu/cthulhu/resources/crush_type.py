@@ -11,7 +11,6 @@ from cthulhu.resource import ClusterResource
 
 
 class CrushTypeResource(ClusterResource):
-    name = "crush_type"
     maps = (SyncType.OSD_MAP,)
 
     def rows(self, view: ClusterView) -> Sequence[CrushTypeRow]:

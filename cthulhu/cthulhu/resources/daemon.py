@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from calamari_api.common import RequestAccepted
 from calamari_api.resources.daemon import AdmissionRow, DaemonRow, Interruption
 from cthulhu.base.clock import from_epoch, iso
 from cthulhu.base.yielding import Yielder, yielding
@@ -20,8 +19,6 @@ from cthulhu.resources.shared.ctl_commands import CtlResource
 
 
 class DaemonResource(CtlResource):
-    name = "daemon"
-
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DaemonRow]:
         return _ROWS.of(manager, fsid or "")
 
@@ -49,11 +46,9 @@ class DaemonResource(CtlResource):
             raise MethodNotAllowed("Daemons belong to a cluster")
         if command not in VERB_HEADLINES:
             raise CommandNotValid(f"{command} not valid on {identifier}")
-        known = manager.requests.known(caller)
-        if known is None:
-            force = arguments is not None and arguments.force
-            known = daemons.act(manager.orchestrator, fsid, identifier, command, caller, force)
-        return Result(202, RequestAccepted(known))
+        force = arguments is not None and arguments.force
+        request = daemons.act(manager.orchestrator, fsid, identifier, command, caller, force)
+        return Result.accepted(request)
 
 
 def _order(found: tuple[HostState, DaemonReport]) -> tuple[str, int, str]:

@@ -11,8 +11,6 @@ from cthulhu.resources.shared.bases import ListedResource
 
 
 class DaemonTypeResource(ListedResource):
-    name = "daemon_type"
-
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DaemonTypeRow]:
         return [_row(kind) for _, kind in sorted(TYPES.items())]
 

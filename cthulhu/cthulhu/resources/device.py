@@ -7,7 +7,7 @@ from typing import Any
 
 import msgspec
 
-from calamari_api.resources.device import DeviceHealthRow, DeviceRow, PlaceRow
+from calamari_api.resources.device import DeviceRow, PlaceRow
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
@@ -29,30 +29,24 @@ class _Device(msgspec.Struct):
 
 
 class DeviceResource(ClusterResource):
-    name = "device"
     maps = ()
     max_age = 60.0
     follows_servers = True
 
     def rows(self, view: ClusterView) -> Sequence[DeviceRow]:
-        (reply,) = view.ask([("device ls", {})])
-        devices = typed(reply or [], list[_Device])
-        return [_row(view, device) for device in sorted(devices, key=lambda one: one.devid)]
+        return [_row(view, device) for device in sorted(_devices(view), key=lambda one: one.devid)]
 
     def detail(self, view: ClusterView, identifier: str, name: str, query: Query) -> Any:
         """`health`: the latest SMART data, queried from the mgr."""
         if name != "health":
             raise NotFound.of(self.name, f"{identifier}/{name}")
-        return health_of(view, identifier)
+        if identifier not in {device.devid for device in _devices(view)}:
+            raise NotFound.of(self.name, identifier)
+        return last_reading(view.ask([("device get-health-metrics", {"devid": identifier})])[0])
 
 
-def health_of(view: ClusterView, devid: str) -> DeviceHealthRow:
-    """Raises NotFound for an unknown disk, and what `view.ask` raises."""
-    (reply,) = view.ask([("device ls", {})])
-    if devid not in {device.devid for device in typed(reply or [], list[_Device])}:
-        raise NotFound.of("device", devid)
-    (metrics,) = view.ask([("device get-health-metrics", {"devid": devid})])
-    return last_reading(metrics)
+def _devices(view: ClusterView) -> list[_Device]:
+    return typed(view.ask([("device ls", {})])[0] or [], list[_Device])
 
 
 def _row(view: ClusterView, device: _Device) -> DeviceRow:

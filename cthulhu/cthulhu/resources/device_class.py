@@ -72,7 +72,6 @@ class DeviceClassRequestFactory(RequestFactory):
 
 
 class DeviceClassResource(ClusterResource):
-    name = "device_class"
     maps = (SyncType.OSD_MAP,)
     factory = DeviceClassRequestFactory
     max_age = 10.0

@@ -9,10 +9,8 @@ from cthulhu.resource import ClusterResource
 
 
 class DfResource(ClusterResource):
-    name = "df"
     maps = ()
     max_age = 5.0
-    singleton = True
 
     def rows(self, view: ClusterView) -> DfRow:
         return typed(view.ask([("df", {"detail": "detail"})])[0], DfRow)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from calamari_api.common import RequestAccepted
 from calamari_api.inputs import UNSET
 from calamari_api.resources.disk import DiskContent, DiskRow, DiskUpdate, Light, MakeOsd, Zap
 from cthulhu.errors import CommandNotValid, MethodNotAllowed, NotFound
@@ -21,8 +20,6 @@ from cthulhu.resources.shared.ctl_commands import CtlResource
 
 
 class DiskResource(CtlResource):
-    name = "disk"
-
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DiskRow]:
         if fsid is not None:
             hosts = manager.orchestrator.snapshot(fsid).hosts.values()
@@ -73,9 +70,6 @@ class DiskResource(CtlResource):
     ) -> Result:
         if fsid is None:
             raise MethodNotAllowed("Disks belong to the hosts of a cluster")
-        known = manager.requests.known(caller)
-        if known is not None:
-            return Result(202, RequestAccepted(known))
         engine = manager.orchestrator
         host, disk = _find(engine.snapshot(fsid), identifier)
         seen = arguments.identity if isinstance(arguments, MakeOsd | Zap) else UNSET
@@ -90,7 +84,7 @@ class DiskResource(CtlResource):
                 request = disks.light(engine, fsid, host, disk.path, arguments, caller)
             case None:
                 raise CommandNotValid(f"{command} not valid on {identifier}")
-        return Result(202, RequestAccepted(request))
+        return Result.accepted(request)
 
 
 def _find(snapshot: ClusterSnapshot, identifier: str) -> tuple[HostState, Device]:

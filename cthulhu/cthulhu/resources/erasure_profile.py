@@ -82,7 +82,6 @@ def _pools(names: list[str]) -> str:
 
 
 class ErasureProfileResource(ClusterResource):
-    name = "erasure_profile"
     maps = (SyncType.OSD_MAP,)
     factory = ErasureProfileRequestFactory
 

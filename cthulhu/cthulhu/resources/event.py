@@ -14,8 +14,6 @@ from cthulhu.resource import ONLY_CLUSTERS, ONLY_HOSTS, Query, ServiceResource
 
 
 class EventResource(ServiceResource):
-    name = "event"
-
     queries_itself = True
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
@@ -30,9 +28,7 @@ class EventResource(ServiceResource):
         return page.reply(listing, lambda record: row_of(record.id, record))
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> EventRow:
-        if not identifier.isascii() or not identifier.isdigit() or len(identifier) > 18:
-            raise NotFound.of(self.name, identifier)
-        record = manager.store.run(table.get, int(identifier))
+        record = manager.store.run(table.get, self.numeric_id(identifier, 18))
         if record is None or fsid not in (None, record.fsid):
             raise NotFound.of(self.name, identifier)
         return row_of(record.id, record)

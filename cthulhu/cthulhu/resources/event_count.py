@@ -24,8 +24,6 @@ _FILTERS = ("service_type", "service_id")
 
 
 class EventCountResource(ServiceResource):
-    name = "event_count"
-
     def list(self, manager: Manager, fsid: str | None, query: Query) -> EventCountRow:
         """`?since=&until=&width=` (seconds), and the filters of `event`. Raises Invalid."""
         since, until = _range(query)

@@ -3,19 +3,19 @@
 from __future__ import annotations
 
 import time
+from typing import Any
 
 import gevent
 
-from calamari_api.resources.filesystem import FilesystemDeletion, FilesystemRow
+from calamari_api.resources.filesystem import FilesystemDeletion
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
-from cthulhu.errors import CalamariError, NotFound
+from cthulhu.errors import CalamariError
 from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.storage.cephfs import clients, filesystems, pools, ranks, removal
 
 
 class FilesystemResource(FetchedResource):
-    name = "filesystem"
     maps = (SyncType.MDS_MAP, SyncType.OSD_MAP)
     factory = filesystems.FilesystemRequestFactory
 
@@ -37,12 +37,9 @@ class FilesystemResource(FetchedResource):
                 row.used_bytes, row.available_bytes = pools.stored(system, space), default.max_avail
         return Fetched(rows, lambda: age)
 
-    def current(self, view: ClusterView, identifier: str) -> FilesystemRow:
+    def current(self, view: ClusterView, identifier: str) -> Any:
         """It uses only the maps: a change must not depend on a manager or MDS that is down."""
-        for row in filesystems.current(view):
-            if row.id == identifier:
-                return row
-        raise NotFound.of(self.name, identifier)
+        return self.row_among(filesystems.current(view), identifier)
 
     def check(self, view: ClusterView, identifier: str) -> None:
         ranks.named(ranks.mirrored(view), identifier)

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime, timedelta
 
-from calamari_api.common import RequestAccepted
 from calamari_api.inputs import TEN_YEARS
 from calamari_api.resources.flag import FlagCreate, FlagRow
 from cthulhu.base.clock import iso, now
@@ -23,7 +22,6 @@ from cthulhu.resources.shared.bases import ListedResource
 class FlagResource(ListedResource):
     """The flags in the OSD map, with FlagKeeper's records of them."""
 
-    name = "flag"
     maps = (SyncType.OSD_MAP,)
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[FlagRow]:
@@ -38,9 +36,6 @@ class FlagResource(ListedResource):
     ) -> Result:
         """Set a flag, or replace the reason and expiry of one that is set."""
         view, fsid = _view(manager, fsid)
-        known = manager.requests.known(caller)
-        if known is not None:
-            return Result(202, RequestAccepted(known))
         scoped = _requested(manager, view, body)
         reason, expires_at = body.reason, _expiry(body)
         hold = manager.flags.hold(fsid, scoped)
@@ -52,19 +47,13 @@ class FlagResource(ListedResource):
         ):
             return Result(304)
         view.asker.minion()
-        identifier = manager.flags.set(fsid, scoped, reason, expires_at, caller)
-        return Result(202, RequestAccepted(identifier))
+        return Result.accepted(manager.flags.set(fsid, scoped, reason, expires_at, caller))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
         view, fsid = _view(manager, fsid)
-        known = manager.requests.known(caller)
-        if known is not None:
-            return Result(202, RequestAccepted(known))
         row = self.get(manager, fsid, identifier)
         view.asker.minion()
-        return Result(
-            202, RequestAccepted(manager.flags.unset(fsid, ScopedFlag.of_id(row.id), caller))
-        )
+        return Result.accepted(manager.flags.unset(fsid, ScopedFlag.of_id(row.id), caller))
 
     def commands_for(
         self,

@@ -9,7 +9,6 @@ from cthulhu.storage.cephfs import clients, eviction
 
 
 class FsClientResource(FetchedResource):
-    name = "fs_client"
     maps = (SyncType.MDS_MAP,)
     factory = eviction.FsClientRequestFactory
 

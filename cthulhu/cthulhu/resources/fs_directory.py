@@ -10,9 +10,8 @@ from cthulhu.storage.cephfs import directories, ranks
 
 
 class FsDirectoryResource(FetchedResource):
-    name = "fs_directory"
-    maps = ()
     factory = directories.FsDirectoryRequestFactory
+    factory_checks = True
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         if "parent" in query:
@@ -26,9 +25,6 @@ class FsDirectoryResource(FetchedResource):
     def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
         cached = directories.recent(view, identifier)
         return Fetched(cached.value.directory, cached.age)
-
-    def check(self, view: ClusterView, identifier: str) -> None:
-        """The factory reads the directory itself."""
 
 
 RESOURCE = FsDirectoryResource()

@@ -11,9 +11,8 @@ from cthulhu.storage.cephfs.schedule_changes import FsScheduleRequestFactory
 
 
 class FsScheduleResource(FetchedResource):
-    name = "fs_schedule"
-    maps = ()
     factory = FsScheduleRequestFactory
+    factory_checks = True
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         systems = ranks.by_name(ranks.mirrored(view))
@@ -38,9 +37,6 @@ class FsScheduleResource(FetchedResource):
         cached = schedules.recent(view, system, path)
         room = schedule_room.recent(view, system) if cached.value.schedules else None
         return Fetched(cached.value.row(name, path, room), cached.age)
-
-    def check(self, view: ClusterView, identifier: str) -> None:
-        """The factory reads the schedule itself."""
 
 
 RESOURCE = FsScheduleResource()

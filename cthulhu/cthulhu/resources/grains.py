@@ -9,8 +9,6 @@ from cthulhu.resource import Query, ServiceResource
 
 
 class GrainsResource(ServiceResource):
-    name = "grains"
-
     def list(self, manager: Manager, fsid: str | None, query: Query) -> dict[str, Any]:
         """Raises GatewayUnavailable, GatewayError."""
         return manager.gateway.grains()

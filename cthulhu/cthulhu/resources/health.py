@@ -10,9 +10,7 @@ from cthulhu.resource import ClusterResource
 
 
 class HealthResource(ClusterResource):
-    name = "health"
     maps = (SyncType.HEALTH,)
-    singleton = True
 
     def rows(self, view: ClusterView) -> HealthRow:
         health = view.health

@@ -6,15 +6,6 @@ from collections.abc import Iterable, Sequence
 from typing import Any
 
 from calamari_api.resources import health_check as api
-from calamari_api.resources.health_check import (
-    ExplanationRow,
-    HealthCheckCreate,
-    HealthCheckRow,
-    HealthCheckUpdate,
-    MuteInput,
-    MuteRow,
-    UnmuteInput,
-)
 from cthulhu.base.clock import iso
 from cthulhu.cluster.maps import HealthCheck, HealthMute
 from cthulhu.cluster.sync_objects import SyncType
@@ -31,19 +22,19 @@ from cthulhu.resources.shared.bases import ceph_time
 class HealthCheckRequestFactory(RequestFactory):
     commands = api.RESOURCE.commands
 
-    def create(self, new: HealthCheckCreate) -> Plan:
+    def create(self, new: api.HealthCheckCreate) -> Plan:
         if new.id not in self.view.health.checks and not new.sticky:
             raise Conflict(
                 f"{new.id} is not raised now, so its mute must be sticky", field="sticky"
             )
         return self.mute(new.id, new)
 
-    def update(self, code: str, change: HealthCheckUpdate) -> Plan | None:
+    def update(self, code: str, change: api.HealthCheckUpdate) -> Plan | None:
         if change.muted:
             return self.mute(code, change)
-        return self.unmute(code, UnmuteInput()) if self._mute_of(code) else None
+        return self.unmute(code, api.UnmuteInput()) if self._mute_of(code) else None
 
-    def unmute(self, code: str, _: UnmuteInput) -> Plan:
+    def unmute(self, code: str, _: api.UnmuteInput) -> Plan:
         return Plan(
             kind="health_mute",
             headline=f"Unmuting {code} in {self.view.name}",
@@ -65,7 +56,7 @@ class HealthCheckRequestFactory(RequestFactory):
     def _mute_of(self, code: str) -> HealthMute | None:
         return next((mute for mute in self.view.health.mutes if mute.code == code), None)
 
-    def mute(self, code: str, arguments: MuteInput) -> Plan:
+    def mute(self, code: str, arguments: api.MuteInput) -> Plan:
         if self._is_nautilus():
             raise Conflict("Muting a health check needs Ceph 15 or later", field="id")
         given: dict[str, Any] = {"code": code, "sticky": arguments.sticky}
@@ -82,12 +73,11 @@ class HealthCheckRequestFactory(RequestFactory):
 
 
 class HealthCheckResource(ClusterResource):
-    name = "health_check"
     maps = (SyncType.HEALTH,)
     follows_health_log = True
     factory = HealthCheckRequestFactory
 
-    def rows(self, view: ClusterView) -> Sequence[HealthCheckRow]:
+    def rows(self, view: ClusterView) -> Sequence[api.HealthCheckRow]:
         health = view.health
         mutes = {mute.code: mute for mute in health.mutes}
         return [
@@ -95,12 +85,16 @@ class HealthCheckResource(ClusterResource):
             for code in sorted(health.checks.keys() | mutes.keys())
         ]
 
-    def detail(self, view: ClusterView, identifier: str, name: str, query: Query) -> ExplanationRow:
+    def detail(
+        self, view: ClusterView, identifier: str, name: str, query: Query
+    ) -> api.ExplanationRow:
         """`explanation`: for any known code, raised or not."""
         explanation = explain(identifier)
         if name != "explanation" or explanation is None:
             raise NotFound.of(self.name, f"{identifier}/{name}")
-        return ExplanationRow(explanation.meaning, explanation.advice, documentation(identifier))
+        return api.ExplanationRow(
+            explanation.meaning, explanation.advice, documentation(identifier)
+        )
 
 
 def _span(seconds: int) -> str:
@@ -111,12 +105,12 @@ def _span(seconds: int) -> str:
 
 def _row(
     view: ClusterView, code: str, check: HealthCheck | None, mute: HealthMute | None
-) -> HealthCheckRow:
+) -> api.HealthCheckRow:
     summary = check.summary.message if check else (mute.summary if mute else "")
     details = [item.message for item in check.detail] if check else []
     explanation = explain(code)
     since = view.health_log.since(code) if view.health_log else None
-    return HealthCheckRow(
+    return api.HealthCheckRow(
         id=code,
         active=check is not None,
         severity=check.severity if check else None,
@@ -133,9 +127,9 @@ def _row(
     )
 
 
-def _mute_row(view: ClusterView, mute: HealthMute) -> MuteRow:
+def _mute_row(view: ClusterView, mute: HealthMute) -> api.MuteRow:
     note = view.health_log.note(mute.code) if view.health_log else None
-    return MuteRow(
+    return api.MuteRow(
         until=ceph_time(mute.ttl),
         sticky=mute.sticky,
         user=note.user if note else None,

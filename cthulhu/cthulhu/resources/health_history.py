@@ -15,7 +15,6 @@ from cthulhu.resource import Query, ServiceResource
 
 
 class HealthHistoryResource(ServiceResource):
-    name = "health_history"
     queries_itself = True
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
@@ -25,9 +24,7 @@ class HealthHistoryResource(ServiceResource):
         return page.reply(listing, _row)
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> HealthHistoryRow:
-        if not identifier.isascii() or not identifier.isdigit() or len(identifier) > 18:
-            raise NotFound.of(self.name, identifier)
-        record = manager.store.run(table.get, fsid or "", int(identifier))
+        record = manager.store.run(table.get, fsid or "", self.numeric_id(identifier, 18))
         if record is None:
             raise NotFound.of(self.name, identifier)
         return _row(record)

@@ -18,10 +18,7 @@ from cthulhu.resources.shared.ctl_commands import CtlResource
 
 
 class HostResource(CtlResource):
-    name = "host"
-
-    def id_of(self, row: HostRow) -> str:
-        return row.name
+    id_field = "name"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[HostRow]:
         return [_row(manager, host) for host in manager.hosts.all(fsid)]

@@ -42,8 +42,6 @@ _NOT_ACCEPTED = {
 
 
 class KeyResource(ServiceResource):
-    name = "key"
-
     def id_of(self, row: KeyRow) -> tuple[str, str]:
         """One minion can have an accepted and a denied key."""
         return row.id, row.status

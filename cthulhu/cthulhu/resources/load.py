@@ -9,8 +9,6 @@ from cthulhu.storage.usage.scopes import visible
 
 
 class LoadResource(ServiceResource):
-    name = "load"
-
     def list(self, manager: Manager, fsid: str | None, query: Query) -> LoadRow:
         wanted = [name for name in SOURCES if name in query.get("source", SOURCES)]
         return manager.load.read(manager.cluster(fsid or "").view, visible(wanted, query))

@@ -14,8 +14,6 @@ from cthulhu.resource import LastKnown, Query, ServiceResource
 
 
 class LogResource(ServiceResource):
-    name = "log"
-
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
         """`?lines=40&channel=cluster|audit|cephadm|*&level=info&since=&until=`."""
         cluster = manager.cluster(fsid or "")

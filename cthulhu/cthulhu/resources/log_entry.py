@@ -7,27 +7,21 @@ from typing import Any
 from calamari_api.resources.log_entry import LogEntryRow
 from cthulhu.cluster.log_queries import MAX_LINES
 from cthulhu.cluster.log_range import query_lines
-from cthulhu.errors import NotFound
 from cthulhu.manager import Manager
 from cthulhu.resource import LastKnown, Query, ServiceResource
 
 
 class LogEntryResource(ServiceResource):
-    name = "log_entry"
-
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
         """The last lines, oldest first; query as for `log`. If no monitor answers, the lines
         already known are served as stale."""
         rows, confirmed = _lines(manager, fsid, query)
         return rows if confirmed else LastKnown(rows)
 
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> LogEntryRow:
+    def get(self, manager: Manager, fsid: str | None, identifier: str) -> Any:
         """Raises NotFound for a line that is no longer among the last ones."""
         query = {"lines": [str(MAX_LINES)], "channel": ["*"], "level": ["debug"]}
-        for row in _lines(manager, fsid, query)[0]:
-            if row.id == identifier:
-                return row
-        raise NotFound.of(self.name, identifier)
+        return self.row_among(_lines(manager, fsid, query)[0], identifier)
 
 
 def _lines(manager: Manager, fsid: str | None, query: Query) -> tuple[list[LogEntryRow], bool]:

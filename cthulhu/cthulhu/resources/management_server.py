@@ -9,8 +9,6 @@ from cthulhu.resources.shared.bases import ListedResource
 
 
 class ManagementServerResource(ListedResource):
-    name = "management_server"
-
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[ManagementServerRow]:
         return manager.management_servers.rows()
 

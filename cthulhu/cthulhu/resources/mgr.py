@@ -30,7 +30,7 @@ class _Metadata(msgspec.Struct):
 
 
 class MgrResource(ClusterResource):
-    name = "mgr"
+    id_field = "name"
     maps = ()
     max_age = 10.0
     follows_servers = True
@@ -41,9 +41,9 @@ class MgrResource(ClusterResource):
         known = {one.name: one for one in typed(metadata, list[_Metadata])}
         # A starting manager has no name yet.
         names = [name for name in (dump.active_name, *(one.name for one in dump.standbys)) if name]
-        return [self._row(view, dump, name, known.get(name)) for name in names]
+        return [self._row(view, dump, name, known.get(name, _Metadata())) for name in names]
 
-    def _row(self, view: ClusterView, dump: _Dump, name: str, metadata: _Metadata | None) -> MgrRow:
+    def _row(self, view: ClusterView, dump: _Dump, name: str, metadata: _Metadata) -> MgrRow:
         active = name == dump.active_name
         return MgrRow(
             name=name,
@@ -51,12 +51,9 @@ class MgrResource(ClusterResource):
             available=active and dump.available,
             server=view.servers.fqdn_of_service(view.fsid, "mgr", name),
             addr=dump.active_addr if active else None,
-            version=metadata.ceph_version_short if metadata else None,
-            hostname=metadata.hostname if metadata else None,
+            version=metadata.ceph_version_short,
+            hostname=metadata.hostname,
         )
-
-    def id_of(self, row: MgrRow) -> str:
-        return row.name
 
 
 RESOURCE = MgrResource()

@@ -75,7 +75,6 @@ class MgrModuleRequestFactory(RequestFactory):
 
 
 class MgrModuleResource(ClusterResource):
-    name = "mgr_module"
     maps = ()
     max_age = 10.0
     factory = MgrModuleRequestFactory

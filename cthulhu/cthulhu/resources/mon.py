@@ -17,7 +17,7 @@ from cthulhu.resource import ClusterResource, Query
 class MonResource(ClusterResource):
     """Without a mon map the answer is 404, as in the original."""
 
-    name = "mon"
+    id_field = "name"
     maps = (SyncType.MON_MAP, SyncType.MON_STATUS, SyncType.QUORUM_STATUS)
     follows_servers = True
 
@@ -35,9 +35,6 @@ class MonResource(ClusterResource):
             )
             for mon in sorted(mon_map.mons, key=lambda mon: mon.rank)
         ]
-
-    def id_of(self, row: MonRow) -> str:
-        return row.name
 
     def detail(self, view: ClusterView, identifier: str, name: str, query: Query) -> Any:
         """`status`: the monitor's raw mon_status, or None if unknown."""

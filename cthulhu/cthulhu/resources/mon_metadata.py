@@ -42,7 +42,7 @@ class _Clocks(msgspec.Struct):
 
 
 class MonMetadataResource(ClusterResource):
-    name = "mon_metadata"
+    id_field = "name"
     maps = ()
     max_age = 10.0
 
@@ -57,9 +57,6 @@ class MonMetadataResource(ClusterResource):
             _row(one, clocks.get(one.name), sessions.value)
             for one, sessions in zip(mons, greenlets, strict=True)
         ]
-
-    def id_of(self, row: MonMetadataRow) -> str:
-        return row.name
 
 
 def _sessions(view: ClusterView, name: str) -> int | None:

@@ -9,9 +9,6 @@ from cthulhu.storage.nfs.rows import cluster_rows
 
 
 class NfsClusterResource(FetchedResource):
-    name = "nfs_cluster"
-    maps = ()
-
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         cached = inventory.recent(view)
         return Fetched(cluster_rows(view, cached.value), cached.age)

@@ -11,8 +11,6 @@ from cthulhu.storage.nfs.rows import export_rows
 
 
 class NfsExportResource(FetchedResource):
-    name = "nfs_export"
-    maps = ()
     factory = changes.NfsExportRequestFactory
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:

@@ -4,11 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from calamari_api.resources.notification_target import (
-    NotificationTargetCreate,
-    NotificationTargetRow,
-    NotificationTargetUpdate,
-)
+from calamari_api.resources import notification_target as api
 from cthulhu.base.clock import iso
 from cthulhu.errors import MethodNotAllowed
 from cthulhu.events.event import Severity
@@ -19,19 +15,19 @@ from cthulhu.resource import Caller, Query, Result, ServiceResource
 
 
 class NotificationTargetResource(ServiceResource):
-    name = "notification_target"
-
-    def list(self, manager: Manager, fsid: str | None, query: Query) -> list[NotificationTargetRow]:
+    def list(
+        self, manager: Manager, fsid: str | None, query: Query
+    ) -> list[api.NotificationTargetRow]:
         return [_row(target) for target in manager.notifier.targets()]
 
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> NotificationTargetRow:
+    def get(self, manager: Manager, fsid: str | None, identifier: str) -> api.NotificationTargetRow:
         return _row(manager.notifier.get(identifier))
 
     def unshown(self, manager: Manager, identifier: str) -> Any:
         return manager.notifier.get(identifier).settings.get(SECRET_CHANGES)
 
     def create(
-        self, manager: Manager, fsid: str | None, new: NotificationTargetCreate, caller: Caller
+        self, manager: Manager, fsid: str | None, new: api.NotificationTargetCreate, caller: Caller
     ) -> Result:
         return Result(201, _row(manager.notifier.create(new)))
 
@@ -40,7 +36,7 @@ class NotificationTargetResource(ServiceResource):
         manager: Manager,
         fsid: str | None,
         identifier: str,
-        change: NotificationTargetUpdate,
+        change: api.NotificationTargetUpdate,
         caller: Caller,
     ) -> Result:
         return Result(200, _row(manager.notifier.update(identifier, change)))
@@ -64,9 +60,9 @@ class NotificationTargetResource(ServiceResource):
         return Result(200, _row(manager.notifier.test(identifier)))
 
 
-def _row(target: Target) -> NotificationTargetRow:
+def _row(target: Target) -> api.NotificationTargetRow:
     settings = target.settings
-    return NotificationTargetRow(
+    return api.NotificationTargetRow(
         id=target.id,
         name=target.name,
         kind=target.kind,

@@ -3,17 +3,7 @@
 from __future__ import annotations
 
 from calamari_api.inputs import UNSET
-from calamari_api.resources.orchestrator import (
-    CephVersionsRow,
-    ClusterGiveUp,
-    InstallModule,
-    LoginTicket,
-    OrchestratorRow,
-    OrchestratorUpdate,
-    StartUpgrade,
-    WaitRow,
-    WorkRow,
-)
+from calamari_api.resources import orchestrator as api
 from cthulhu.base.clock import iso
 from cthulhu.errors import CommandNotValid, NotFound
 from cthulhu.manager import Manager
@@ -26,18 +16,16 @@ from cthulhu.resources.shared.ctl_commands import CtlResource
 
 
 class OrchestratorResource(CtlResource):
-    name = "orchestrator"
-
-    def list(self, manager: Manager, fsid: str | None, query: Query) -> list[OrchestratorRow]:
+    def list(self, manager: Manager, fsid: str | None, query: Query) -> list[api.OrchestratorRow]:
         known = manager.orchestrator.desired.clusters()
         return [_row(manager, each) for each in known if manager.hosts.all(each.fsid)]
 
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> OrchestratorRow:
+    def get(self, manager: Manager, fsid: str | None, identifier: str) -> api.OrchestratorRow:
         return _row(manager, _find(manager, identifier))
 
     def detail(
         self, manager: Manager, fsid: str | None, identifier: str, name: str, query: Query
-    ) -> CephVersionsRow:
+    ) -> api.CephVersionsRow:
         """`versions`: those of Ceph that the hosts' package sources offer."""
         if name != "versions":
             raise NotFound.of(self.name, f"{identifier}/{name}")
@@ -48,7 +36,7 @@ class OrchestratorResource(CtlResource):
         manager: Manager,
         fsid: str | None,
         identifier: str,
-        attributes: OrchestratorUpdate,
+        attributes: api.OrchestratorUpdate,
         caller: Caller,
     ) -> Result:
         engine, found = manager.orchestrator, _find(manager, identifier).fsid
@@ -64,24 +52,28 @@ class OrchestratorResource(CtlResource):
         fsid: str | None,
         identifier: str,
         command: str,
-        arguments: StartUpgrade | InstallModule | ClusterGiveUp | LoginTicket | None,
+        arguments: api.StartUpgrade
+        | api.InstallModule
+        | api.ClusterGiveUp
+        | api.LoginTicket
+        | None,
         caller: Caller,
     ) -> Result:
         """`retry` ends all backoffs. `link` (calamari-ctl) and `redeem` (`/enter`) have no URL."""
-        if isinstance(arguments, LoginTicket):
+        if isinstance(arguments, api.LoginTicket):
             fsid, page = manager.modules.tickets.redeem(arguments.token)
             return Result(200, {"fsid": fsid, "page": page})
         fsid = _find(manager, identifier).fsid
         if command == "link":
             return Result(200, installing.link(manager.modules, fsid))
-        if isinstance(arguments, ClusterGiveUp):
+        if isinstance(arguments, api.ClusterGiveUp):
             clusters.give_up(manager.orchestrator, fsid, arguments.force)
             return Result(204)
-        if isinstance(arguments, InstallModule):
+        if isinstance(arguments, api.InstallModule):
             installing.install(manager.modules, fsid, arguments.replace_backend)
         elif command == "remove_module":
             installing.remove(manager.modules, fsid)
-        elif isinstance(arguments, StartUpgrade):
+        elif isinstance(arguments, api.StartUpgrade):
             upgrades.start(manager.orchestrator, fsid, arguments)
         elif command in ("pause_upgrade", "resume_upgrade", "stop_upgrade"):
             upgrades.control(
@@ -100,10 +92,10 @@ def _find(manager: Manager, fsid: str) -> DesiredCluster:
     return manager.orchestrator.cluster(fsid)
 
 
-def _row(manager: Manager, cluster: DesiredCluster) -> OrchestratorRow:
+def _row(manager: Manager, cluster: DesiredCluster) -> api.OrchestratorRow:
     snapshot = manager.orchestrator.snapshot(cluster.fsid)
     waits = manager.orchestrator.reconciler(cluster.fsid).waiting
-    return OrchestratorRow(
+    return api.OrchestratorRow(
         id=cluster.fsid,
         name=snapshot.name,
         paused=cluster.paused,
@@ -113,10 +105,10 @@ def _row(manager: Manager, cluster: DesiredCluster) -> OrchestratorRow:
         upgrade=upgrades.row_of(manager.orchestrator, snapshot),
         mgr_module=installing.row_of(manager.modules, snapshot),
         waiting=[
-            WaitRow(it.about, it.why, *waits.times(it.about), it.queued) for it in waits.current
+            api.WaitRow(it.about, it.why, *waits.times(it.about), it.queued) for it in waits.current
         ],
         working=[
-            WorkRow(
+            api.WorkRow(
                 request.id,
                 request.plan.headline,
                 request.record.status,

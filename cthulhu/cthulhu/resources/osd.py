@@ -18,20 +18,17 @@ from cthulhu.resource import ClusterResource, Query, integer_of
 
 
 class OsdResource(ClusterResource):
-    name = "osd"
     maps = (SyncType.OSD_MAP,)
     follows_servers = True
     factory = OsdRequestFactory
     more_commands = MORE
 
     def rows(self, view: ClusterView) -> Sequence[OsdRow]:
-        rows = []
         osd_map = view.osd_map  # keep this one: a newer map may arrive while we yield
         if osd_map.pools_by_osd and len(osd_map.osds) > BIG:
             yield_now()  # that was the longest part
-        for osd in yielding(sorted(osd_map.osds, key=lambda osd: osd.id)):
-            rows.append(row_of(view, osd_map, osd))
-        return rows
+        osds = sorted(osd_map.osds, key=lambda osd: osd.id)
+        return [row_of(view, osd_map, osd) for osd in yielding(osds)]
 
     def select(self, view: ClusterView, rows: Sequence[OsdRow], query: Query) -> Sequence[OsdRow]:
         """`?pool=<id>`: the OSDs that may hold this pool; `?id__in[]=2&id__in[]=3`: these."""

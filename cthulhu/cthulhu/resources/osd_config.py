@@ -34,10 +34,8 @@ class OsdConfigRequestFactory(RequestFactory):
 
 
 class OsdConfigResource(ClusterResource):
-    name = "osd_config"
     maps = (SyncType.OSD_MAP,)
     factory = OsdConfigRequestFactory
-    singleton = True
 
     def rows(self, view: ClusterView) -> OsdConfigRow:
         return _row(view)

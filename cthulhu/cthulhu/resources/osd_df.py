@@ -39,7 +39,6 @@ class _Answer(msgspec.Struct):
 
 
 class OsdDfResource(ClusterResource):
-    name = "osd_df"
     maps = ()
     max_age = 10.0
 
@@ -49,9 +48,7 @@ class OsdDfResource(ClusterResource):
         pause()  # unpacking it took a while
         found = typed(answer, _Answer)
         pause()
-        rows = {}
-        for node in yielding([*found.nodes, *found.stray], pause):
-            rows[node.id] = _row(node)
+        rows = {node.id: _row(node) for node in yielding([*found.nodes, *found.stray], pause)}
         return [rows[osd_id] for osd_id in sorted(rows)]
 
 

@@ -13,7 +13,6 @@ from cthulhu.resource import ClusterResource
 
 
 class OsdPgStateResource(ClusterResource):
-    name = "osd_pg_state"
     maps = (SyncType.PG_SUMMARY,)
 
     def rows(self, view: ClusterView) -> Sequence[OsdPgStateRow]:

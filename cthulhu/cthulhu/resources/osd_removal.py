@@ -3,12 +3,7 @@
 from __future__ import annotations
 
 from calamari_api.inputs import UNSET
-from calamari_api.resources.osd_removal import (
-    OsdRemovalCreate,
-    OsdRemovalRow,
-    OsdRemovalUpdate,
-    Phase,
-)
+from calamari_api.resources import osd_removal as api
 from cthulhu.base.clock import iso
 from cthulhu.errors import MethodNotAllowed, NotFound
 from cthulhu.manager import Manager
@@ -23,21 +18,18 @@ from cthulhu.resources.shared.ctl_commands import CtlResource
 
 
 class OsdRemovalResource(CtlResource):
-    name = "osd_removal"
+    id_field = "osd"
 
-    def id_of(self, row: OsdRemovalRow) -> int:
-        return row.osd
-
-    def list(self, manager: Manager, fsid: str | None, query: Query) -> list[OsdRemovalRow]:
+    def list(self, manager: Manager, fsid: str | None, query: Query) -> list[api.OsdRemovalRow]:
         snapshot = manager.orchestrator.snapshot(fsid or "")
         return [_row(manager, snapshot, removal) for removal in snapshot.removals]
 
-    def get(self, manager: Manager, fsid: str | None, identifier: str) -> OsdRemovalRow:
+    def get(self, manager: Manager, fsid: str | None, identifier: str) -> api.OsdRemovalRow:
         snapshot = manager.orchestrator.snapshot(fsid or "")
         return _row(manager, snapshot, _find(manager, fsid, identifier))
 
     def create(
-        self, manager: Manager, fsid: str | None, attributes: OsdRemovalCreate, caller: Caller
+        self, manager: Manager, fsid: str | None, attributes: api.OsdRemovalCreate, caller: Caller
     ) -> Result:
         if fsid is None:
             raise MethodNotAllowed("OSDs belong to a cluster")
@@ -51,7 +43,7 @@ class OsdRemovalResource(CtlResource):
         manager: Manager,
         fsid: str | None,
         identifier: str,
-        attributes: OsdRemovalUpdate,
+        attributes: api.OsdRemovalUpdate,
         caller: Caller,
     ) -> Result:
         removal = _find(manager, fsid, identifier)
@@ -75,11 +67,11 @@ def _find(manager: Manager, fsid: str | None, identifier: str) -> OsdRemoval:
     return manager.orchestrator.desired.removal(fsid or "", int(identifier))
 
 
-def _row(manager: Manager, snapshot: ClusterSnapshot, removal: OsdRemoval) -> OsdRemovalRow:
+def _row(manager: Manager, snapshot: ClusterSnapshot, removal: OsdRemoval) -> api.OsdRemovalRow:
     name = f"osd.{removal.osd_id}"
     phase = phase_of(snapshot, removal)
     waiting = manager.orchestrator.reconciler(snapshot.fsid).waiting.of("", name, queued=True)
-    return OsdRemovalRow(
+    return api.OsdRemovalRow(
         osd=removal.osd_id,
         host=removal.host,
         disk=old_disk(snapshot, removal),
@@ -89,7 +81,7 @@ def _row(manager: Manager, snapshot: ClusterSnapshot, removal: OsdRemoval) -> Os
         phase=str(phase),
         status=waiting.why,
         waiting_since=waiting.since,
-        pgs=snapshot.pgs_on(removal.osd_id) if phase is Phase.DRAINING else None,
+        pgs=snapshot.pgs_on(removal.osd_id) if phase is api.Phase.DRAINING else None,
         new_disk=removal.new_disk,
         new_disks=[disk.path for disk in new_disks(snapshot, removal)],
         started_at=iso(removal.started_at),

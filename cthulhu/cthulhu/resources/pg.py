@@ -11,7 +11,6 @@ from typing import Any
 import msgspec
 
 from calamari_api.resources import pg as api
-from calamari_api.resources.pg import PgDetail, PgListedRow, PgRow
 from cthulhu.cluster.osd_map import Pool
 from cthulhu.cluster.placement_groups import GroupList, PgBrief
 from cthulhu.cluster.sync_objects import SyncType
@@ -51,15 +50,14 @@ class PgRequestFactory(RequestFactory):
 
 
 class PgResource(FetchedResource):
-    name = "pg"
     maps = (SyncType.PG_SUMMARY,)
     factory = PgRequestFactory
 
-    def rows(self, view: ClusterView) -> Sequence[PgRow]:
+    def rows(self, view: ClusterView) -> Sequence[api.PgRow]:
         pools = sorted(view.osd_map.pools, key=lambda pool: pool.id)
         return GroupList(view.placement_groups, pools, _row)
 
-    def id_of(self, row: PgRow) -> tuple[int, int]:
+    def id_of(self, row: api.PgRow) -> tuple[int, int]:
         """Sorts numerically by pool and number."""
         pool, _, number = row.id.partition(".")
         return int(pool), int(number, 16)
@@ -73,10 +71,10 @@ class PgResource(FetchedResource):
         pools: Sequence[Pool] = sorted(view.osd_map.pools, key=lambda pool: pool.id)
         if "pool" in query:
             pools = [groups.pool(integer_of("pool", query["pool"][-1]))]
-        row_type = PgListedRow if with_stats else PgRow
+        row_type = api.PgListedRow if with_stats else api.PgRow
         listed = GroupList(groups, pools, _stats_row if with_stats else _row)
         filters = _filters(view, query)
-        rows: Sequence[PgRow] = listed
+        rows: Sequence[api.PgRow] = listed
         if filters:
             rows = listed.filtered(functools.reduce(_both, filters))
         return Fetched(rows, lambda: (listed.when, listed.unconfirmed), row_type)
@@ -89,7 +87,7 @@ class PgResource(FetchedResource):
     def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
         brief, held = view.placement_groups.one(identifier)
         row = _row(brief, view.placement_groups.pool_of(identifier))
-        detail = PgDetail(**msgspec.structs.asdict(row))
+        detail = api.PgDetail(**msgspec.structs.asdict(row))
         if brief.acting_primary < 0:
             detail.query_error = "This placement group has no primary OSD"
         else:
@@ -128,8 +126,8 @@ def _query(view: ClusterView, pgid: str, primary: int) -> Any:
     return view.ask([("query", {"pgid": pgid, "__target__": ["pg", pgid]})])[0]
 
 
-def _row(brief: PgBrief, pool: Pool) -> PgRow:
-    return PgRow(
+def _row(brief: PgBrief, pool: Pool) -> api.PgRow:
+    return api.PgRow(
         id=brief.pgid,
         pool=pool.name,
         state=brief.state,
@@ -140,8 +138,8 @@ def _row(brief: PgBrief, pool: Pool) -> PgRow:
     )
 
 
-def _stats_row(brief: PgBrief, pool: Pool) -> PgListedRow:
-    return PgListedRow(
+def _stats_row(brief: PgBrief, pool: Pool) -> api.PgListedRow:
+    return api.PgListedRow(
         **msgspec.structs.asdict(_row(brief, pool)),
         last_scrub=_moment(brief.last_scrub),
         last_deep_scrub=_moment(brief.last_deep_scrub),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from itertools import groupby
+from itertools import groupby, repeat
 
 from calamari_api.resources.pg_states import PgStatesRow, Runs
 from cthulhu.base.yielding import Yielder
@@ -18,11 +18,10 @@ UNKNOWN = "unknown"
 
 
 class PgStatesResource(FetchedResource):
-    name = "pg_states"
     maps = (SyncType.PG_SUMMARY,)
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
-        listed = _listed(view, _all_pools(view))
+        listed = _listed(view, sorted(view.osd_map.pools, key=lambda pool: pool.id))
         rows = _rows(view.placement_groups, listed)
         return Fetched(rows, lambda: (listed.when, listed.unconfirmed))
 
@@ -30,10 +29,6 @@ class PgStatesResource(FetchedResource):
         listed = _listed(view, [view.placement_groups.pool(identifier)])
         (row,) = _rows(view.placement_groups, listed)
         return Fetched(row, lambda: (listed.when, listed.unconfirmed))
-
-
-def _all_pools(view: ClusterView) -> list[Pool]:
-    return sorted(view.osd_map.pools, key=lambda pool: pool.id)
 
 
 def _listed(view: ClusterView, pools: Sequence[Pool]) -> GroupList[str]:
@@ -74,13 +69,11 @@ def _each_state(groups: PlacementGroups, pg_num: int, held: PoolGroups) -> Itera
             number = _number(brief)
             if number >= pg_num:
                 return
-            for _missing in range(expected, number):
-                yield UNKNOWN
+            yield from repeat(UNKNOWN, number - expected)
             yield brief.state
             expected = number + 1
         pause()
-    for _missing in range(expected, pg_num):
-        yield UNKNOWN
+    yield from repeat(UNKNOWN, pg_num - expected)
 
 
 def _number(brief: PgBrief) -> int:

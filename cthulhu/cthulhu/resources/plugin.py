@@ -11,8 +11,6 @@ from cthulhu.resources.shared.bases import ListedResource
 
 
 class PluginResource(ListedResource):
-    name = "plugin"
-
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[PluginRow]:
         return [_row(plugin) for plugin in manager.plugins.plugins]
 

@@ -20,7 +20,6 @@ from cthulhu.storage.used_by.reply import used_by
 
 
 class PoolResource(ClusterResource):
-    name = "pool"
     maps = (SyncType.OSD_MAP,)
     factory = PoolRequestFactory
 

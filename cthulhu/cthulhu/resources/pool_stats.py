@@ -24,7 +24,6 @@ class _Answer(msgspec.Struct):
 
 
 class PoolStatsResource(ClusterResource):
-    name = "pool_stats"
     maps = (SyncType.OSD_MAP,)
     max_age = 5.0
 

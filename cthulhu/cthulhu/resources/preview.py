@@ -8,7 +8,7 @@ from typing import Any, cast
 
 import msgspec
 
-from calamari_api.resources.preview import Preview, PreviewInput, Warned
+from calamari_api.resources.preview import PreviewInput, Warned
 from cthulhu.cluster.command_output import typed
 from cthulhu.errors import NotFound
 from cthulhu.manager import Manager
@@ -24,8 +24,6 @@ POOL = "pool"
 
 class PreviewResource(PostOnlyResource):
     """The changes are API calls. The agent applies their commands to a copy of the OSD map."""
-
-    name = "preview"
 
     def create(
         self, manager: Manager, fsid: str | None, body: PreviewInput, caller: Caller
@@ -70,8 +68,7 @@ class PreviewResource(PostOnlyResource):
             given = msgspec.to_builtins(changes)
             answer = view.call("ceph.preview", view.fsid, view.conf_name, given, timeout=TIMEOUT)
             sums = typed(answer, Sums)
-        preview: Preview = build_preview(view.osd_map, changes, sums, uncounted, warnings)
-        return Result(200, preview)
+        return Result(200, build_preview(view.osd_map, changes, sums, uncounted, warnings))
 
 
 RESOURCE = PreviewResource()

@@ -13,7 +13,6 @@ from cthulhu.storage.usage.scopes import visible
 
 
 class QuotaResource(ServiceResource):
-    name = "quota"
     queries_itself = True  # to keep the sort orders
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:

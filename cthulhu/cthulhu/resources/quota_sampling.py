@@ -11,8 +11,6 @@ from cthulhu.storage.usage.scopes import visible
 
 
 class QuotaSamplingResource(ListedResource):
-    name = "quota_sampling"
-
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[QuotaSamplingRow]:
         return manager.quotas.statuses(manager.cluster(fsid or "").view, visible(KINDS, query))
 

@@ -11,7 +11,6 @@ from cthulhu.storage.rbd.inventory import RbdInventory
 
 
 class RbdCloneTreeResource(RbdResource):
-    name = "rbd_clone_tree"
     row_type = RbdCloneTreeRow
 
     def rows_of(self, inventory: RbdInventory, query: Query) -> Sequence[RbdCloneTreeRow]:

@@ -7,17 +7,6 @@ from datetime import timedelta
 from typing import Any
 
 from calamari_api.resources import rbd_image as api
-from calamari_api.resources.rbd_image import (
-    RbdBlocklist,
-    RbdDemote,
-    RbdDisableMirroring,
-    RbdEnableMirroring,
-    RbdImageCreate,
-    RbdImageRemove,
-    RbdImageRow,
-    RbdImageUpdate,
-    RbdPromote,
-)
 from cthulhu.base.clock import now
 from cthulhu.base.yielding import yielding
 from cthulhu.cluster.view import ClusterView
@@ -36,34 +25,34 @@ from cthulhu.storage.rbd.targets import Target
 class RbdImageRequestFactory(RequestFactory):
     commands = api.RESOURCE.commands
 
-    def create(self, new: RbdImageCreate) -> Plan:
+    def create(self, new: api.RbdImageCreate) -> Plan:
         return plan_creation(self.view, new)
 
-    def update(self, identifier: str, change: RbdImageUpdate) -> Plan | None:
+    def update(self, identifier: str, change: api.RbdImageUpdate) -> Plan | None:
         return changes.update(self._find(identifier), change)
 
     def delete(self, identifier: str) -> Plan | None:
-        return self.remove(identifier, RbdImageRemove())
+        return self.remove(identifier, api.RbdImageRemove())
 
-    def remove(self, identifier: str, arguments: RbdImageRemove) -> Plan | None:
+    def remove(self, identifier: str, arguments: api.RbdImageRemove) -> Plan | None:
         return mirror_trash.remove(self._find(identifier), arguments)
 
     def flatten(self, identifier: str) -> Plan | None:
         return changes.flatten(self._find(identifier))
 
-    def blocklist(self, identifier: str, arguments: RbdBlocklist) -> Plan | None:
+    def blocklist(self, identifier: str, arguments: api.RbdBlocklist) -> Plan | None:
         return changes.blocklist(self._find(identifier), arguments)
 
-    def enable_mirroring(self, identifier: str, arguments: RbdEnableMirroring) -> Plan | None:
+    def enable_mirroring(self, identifier: str, arguments: api.RbdEnableMirroring) -> Plan | None:
         return mirroring.enable(self._find(identifier), arguments)
 
-    def disable_mirroring(self, identifier: str, arguments: RbdDisableMirroring) -> Plan | None:
+    def disable_mirroring(self, identifier: str, arguments: api.RbdDisableMirroring) -> Plan | None:
         return mirroring.disable(self._find(identifier), arguments)
 
-    def promote(self, identifier: str, arguments: RbdPromote) -> Plan | None:
+    def promote(self, identifier: str, arguments: api.RbdPromote) -> Plan | None:
         return mirroring.promote(self._find(identifier), arguments)
 
-    def demote(self, identifier: str, arguments: RbdDemote) -> Plan | None:
+    def demote(self, identifier: str, arguments: api.RbdDemote) -> Plan | None:
         return mirroring.demote(self._find(identifier), arguments)
 
     def resync(self, identifier: str) -> Plan | None:
@@ -74,12 +63,11 @@ class RbdImageRequestFactory(RequestFactory):
 
 
 class RbdImageResource(RbdResource):
-    name = "rbd_image"
-    row_type = RbdImageRow
+    row_type = api.RbdImageRow
     factory = RbdImageRequestFactory
 
-    def rows_of(self, inventory: RbdInventory, query: Query) -> Sequence[RbdImageRow]:
-        rows: Sequence[RbdImageRow] = inventory.image_rows
+    def rows_of(self, inventory: RbdInventory, query: Query) -> Sequence[api.RbdImageRow]:
+        rows: Sequence[api.RbdImageRow] = inventory.image_rows
         if words := query.get("search", [""])[-1].casefold().split():
             rows = [row for row in yielding(rows) if _matches(row, words)]
         if "unused_days" in query:
@@ -101,7 +89,7 @@ class RbdImageResource(RbdResource):
         return DETAILS[name](Target.find(view, parse_image(identifier)))
 
 
-def _matches(row: RbdImageRow, words: list[str]) -> bool:
+def _matches(row: api.RbdImageRow, words: list[str]) -> bool:
     owner = f"{row.owner.namespace or ''}/{row.owner.name}" if row.owner else ""
     text = f"{row.id} {row.image_id} {owner}".casefold()
     return all(word in text for word in words)

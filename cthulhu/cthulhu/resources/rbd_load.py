@@ -11,10 +11,8 @@ from cthulhu.storage.rbd.load import latency, measure
 
 
 class RbdLoadResource(ClusterResource):
-    name = "rbd_load"
     maps = (SyncType.OSD_MAP,)
     max_age = 4.0  # the manager has new figures every 5 s
-    singleton = True
 
     def rows(self, view: ClusterView) -> RbdLoadRow:
         state, images = measure(view)

@@ -7,11 +7,7 @@ from collections.abc import Sequence
 
 from calamari_agent.protocol.rbd import place_args
 from calamari_api.inputs import UNSET
-from calamari_api.resources.rbd_namespace import (
-    RbdNamespaceCreate,
-    RbdNamespaceRow,
-    RbdNamespaceUpdate,
-)
+from calamari_api.resources import rbd_namespace as api
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, NotFound
 from cthulhu.requests.factory import RequestFactory
@@ -28,14 +24,14 @@ from cthulhu.storage.rbd.targets import pool_command, pool_named, require_writab
 class RbdNamespaceRequestFactory(RequestFactory):
     """Its commands can be repeated, and `rbd` refuses to remove a namespace that has images."""
 
-    def create(self, new: RbdNamespaceCreate) -> Plan | None:
+    def create(self, new: api.RbdNamespaceCreate) -> Plan | None:
         pool = pool_named(self.view, new.pool, "pool")
         spec = Spec(pool.name, validation.name(new.name))
         if self._row(spec):
             raise Conflict(f"There is a namespace {spec} already", field="name")
         return self._plan(f"Creating namespace {spec}", spec, "namespace create", errno.EEXIST)
 
-    def update(self, identifier: str, change: RbdNamespaceUpdate) -> Plan | None:
+    def update(self, identifier: str, change: api.RbdNamespaceUpdate) -> Plan | None:
         spec, row = self._find(identifier)
         if (mode := change.mirroring) is UNSET or mode == row.mirroring:
             return None
@@ -63,7 +59,7 @@ class RbdNamespaceRequestFactory(RequestFactory):
         about = ["rbd_namespace", str(spec)]
         return Plan(kind=ImageChange.name, headline=headline, commands=commands, about=about)
 
-    def _find(self, identifier: str) -> tuple[Spec, RbdNamespaceRow]:
+    def _find(self, identifier: str) -> tuple[Spec, api.RbdNamespaceRow]:
         spec = parse_namespace(identifier)
         if (row := self._row(spec)) is None:
             raise NotFound.of("rbd_namespace", identifier)
@@ -71,21 +67,20 @@ class RbdNamespaceRequestFactory(RequestFactory):
             raise cache.Unreadable(row.problem.message, field="pool")
         return spec, row
 
-    def _row(self, spec: Spec) -> RbdNamespaceRow | None:
+    def _row(self, spec: Spec) -> api.RbdNamespaceRow | None:
         rows = cache.readable(self.view).inventory.namespace_rows
         return next((row for row in rows if (row.pool, row.name) == spec[:2]), None)
 
 
 class RbdNamespaceResource(RbdResource):
-    name = "rbd_namespace"
-    row_type = RbdNamespaceRow
+    row_type = api.RbdNamespaceRow
     factory = RbdNamespaceRequestFactory
 
     def listed(self, view: ClusterView) -> cache.Listed:
         """This works even if no pool can be read: the rows then say why."""
         return cache.listed(view)
 
-    def rows_of(self, inventory: RbdInventory, query: Query) -> Sequence[RbdNamespaceRow]:
+    def rows_of(self, inventory: RbdInventory, query: Query) -> Sequence[api.RbdNamespaceRow]:
         return inventory.namespace_rows
 
 

@@ -19,8 +19,6 @@ from cthulhu.storage.rbd.specs import Spec
 
 
 class RbdScheduleResource(ServiceResource):
-    name = "rbd_schedule"
-
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[RbdScheduleRow]:
         return _rows(manager, fsid or "", manager.rbd_schedules.all(fsid or ""))
 

@@ -5,12 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from calamari_api.resources import rbd_snapshot as api
-from calamari_api.resources.rbd_snapshot import (
-    RbdRollback,
-    RbdSnapshotCreate,
-    RbdSnapshotRow,
-    RbdSnapshotUpdate,
-)
 from cthulhu.errors import NotFound
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
@@ -26,17 +20,17 @@ from cthulhu.storage.rbd.targets import Target
 class RbdSnapshotRequestFactory(RequestFactory):
     commands = api.RESOURCE.commands
 
-    def create(self, new: RbdSnapshotCreate) -> Plan | None:
+    def create(self, new: api.RbdSnapshotCreate) -> Plan | None:
         spec = parse_image(new.image, "image")
         return snapshots.create(Target.find(self.view, spec, field="image"), new.name)
 
-    def update(self, identifier: str, change: RbdSnapshotUpdate) -> Plan | None:
+    def update(self, identifier: str, change: api.RbdSnapshotUpdate) -> Plan | None:
         return snapshots.update(*self._find(identifier), change)
 
     def delete(self, identifier: str) -> Plan | None:
         return snapshots.remove(*self._find(identifier))
 
-    def rollback(self, identifier: str, arguments: RbdRollback) -> Plan | None:
+    def rollback(self, identifier: str, arguments: api.RbdRollback) -> Plan | None:
         return snapshots.rollback(*self._find(identifier), arguments.force)
 
     def _find(self, identifier: str) -> tuple[Target, Snapshot]:
@@ -46,11 +40,10 @@ class RbdSnapshotRequestFactory(RequestFactory):
 
 
 class RbdSnapshotResource(RbdResource):
-    name = "rbd_snapshot"
-    row_type = RbdSnapshotRow
+    row_type = api.RbdSnapshotRow
     factory = RbdSnapshotRequestFactory
 
-    def rows_of(self, inventory: RbdInventory, query: Query) -> Sequence[RbdSnapshotRow]:
+    def rows_of(self, inventory: RbdInventory, query: Query) -> Sequence[api.RbdSnapshotRow]:
         if "image" not in query:
             return inventory.snapshot_rows
         if (image := inventory.by_id.get(query["image"][-1])) is None:

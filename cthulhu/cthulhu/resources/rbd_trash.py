@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from calamari_api.resources import rbd_trash as api
-from calamari_api.resources.rbd_trash import RbdPurge, RbdRestore, RbdTrashRow
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query
@@ -20,12 +19,12 @@ class RbdTrashRequestFactory(RequestFactory):
     commands = api.RESOURCE.commands
 
     def delete(self, identifier: str) -> Plan:
-        return self.purge(identifier, RbdPurge())
+        return self.purge(identifier, api.RbdPurge())
 
-    def restore(self, identifier: str, arguments: RbdRestore) -> Plan:
+    def restore(self, identifier: str, arguments: api.RbdRestore) -> Plan:
         return mirror_trash.restore(self._find(identifier), arguments)
 
-    def purge(self, identifier: str, arguments: RbdPurge) -> Plan:
+    def purge(self, identifier: str, arguments: api.RbdPurge) -> Plan:
         return trash.purge(self._find(identifier), arguments)
 
     def _find(self, identifier: str) -> Target:
@@ -33,11 +32,10 @@ class RbdTrashRequestFactory(RequestFactory):
 
 
 class RbdTrashResource(RbdResource):
-    name = "rbd_trash"
-    row_type = RbdTrashRow
+    row_type = api.RbdTrashRow
     factory = RbdTrashRequestFactory
 
-    def rows_of(self, inventory: RbdInventory, query: Query) -> Sequence[RbdTrashRow]:
+    def rows_of(self, inventory: RbdInventory, query: Query) -> Sequence[api.RbdTrashRow]:
         return inventory.trash_rows
 
 

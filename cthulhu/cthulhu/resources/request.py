@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from calamari_api.resources.request import STATES, OutputRow, RequestListedRow, RequestRow
+from calamari_api.resources.request import STATES, OutputRow, RequestRow
 from cthulhu.errors import Invalid, NotFound
 from cthulhu.listing.parameters import between, parse
 from cthulhu.manager import Manager
@@ -13,7 +13,6 @@ from cthulhu.resource import ONLY_CLUSTERS, Caller, Query, Result, ServiceResour
 
 
 class RequestResource(ServiceResource):
-    name = "request"
     queries_itself = True
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
@@ -24,8 +23,7 @@ class RequestResource(ServiceResource):
         finished = None if state is None else state == "complete"
         listing = parse(between(query, "requested_at"))
         page = manager.requests.page(fsid, finished, listing, query.get(ONLY_CLUSTERS))
-        reply: list[RequestListedRow] | dict[str, Any] = page.reply(listing, row_of)
-        return reply
+        return page.reply(listing, row_of)
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> RequestRow:
         return manager.requests.detail(identifier, fsid)

@@ -14,8 +14,6 @@ from cthulhu.storage.s3.user_changes import unprotected
 
 
 class S3KeyResource(PostOnlyResource):
-    name = "s3_key"
-
     def create(
         self, manager: Manager, fsid: str | None, asked: S3KeyInput, caller: Caller
     ) -> Result:

@@ -7,7 +7,6 @@ from cthulhu.storage.s3 import user_changes, users
 
 
 class S3UserResource(S3Resource):
-    name = "s3_user"
     inventory = users.S3UserInventory
     factory = user_changes.S3UserRequestFactory
 

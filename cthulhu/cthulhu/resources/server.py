@@ -7,7 +7,6 @@ from typing import Any
 
 import msgspec
 
-from calamari_api.common import RequestAccepted
 from calamari_api.resources.log import Lines
 from calamari_api.resources.server import DebugJob, Doctor, HostRow, PluginResultRow, ServerRow
 from cthulhu.cluster.osd_map import OsdMap
@@ -40,10 +39,7 @@ class _KnownAddresses(dict[str, Addresses]):
 
 
 class ServerResource(ServiceResource):
-    name = "server"
-
-    def id_of(self, row: HostRow) -> str:
-        return row.fqdn
+    id_field = "fqdn"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[Any]:
         if fsid is None:
@@ -107,7 +103,7 @@ class ServerResource(ServiceResource):
                 note={"minion": server.minion_id},
             )
             known = manager.requests.submit(None, plan, caller)
-        return Result(202, RequestAccepted(known))
+        return Result.accepted(known)
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
         """Forget a server. One whose agent still reports comes back with its next heartbeat."""

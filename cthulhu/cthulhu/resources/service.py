@@ -21,8 +21,6 @@ MAX_REASONS = 10
 
 
 class ServiceSpecResource(ListedResource, CtlResource):
-    name = "service"
-
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DaemonServiceRow]:
         return _ROWS.of(manager, fsid or "")
 

@@ -10,8 +10,6 @@ from cthulhu.resources.shared.bases import PostOnlyResource
 
 
 class ServiceFileResource(PostOnlyResource):
-    name = "service_file"
-
     def create(
         self, manager: Manager, fsid: str | None, attributes: ServiceFileInput, caller: Caller
     ) -> Result:

@@ -13,8 +13,6 @@ from cthulhu.resources.shared.bases import PostOnlyResource
 
 
 class ServicePlanResource(PostOnlyResource):
-    name = "service_plan"
-
     def create(
         self, manager: Manager, fsid: str | None, attributes: ServicePlanInput, caller: Caller
     ) -> Result:

@@ -65,7 +65,6 @@ def _pool(view: ClusterView, pool_id: int) -> Pool:
 
 
 class SnapshotResource(ClusterResource):
-    name = "snapshot"
     maps = (SyncType.OSD_MAP,)
     factory = SnapshotRequestFactory
 

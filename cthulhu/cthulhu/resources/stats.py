@@ -10,10 +10,8 @@ from cthulhu.resource import ClusterResource
 
 
 class StatsResource(ClusterResource):
-    name = "stats"
     maps = ()
     max_age = 5.0
-    singleton = True
 
     def rows(self, view: ClusterView) -> StatsRow:
         found = typed(view.ask([("df", {})])[0], DfRow)

@@ -10,11 +10,9 @@ from cthulhu.resource import ClusterResource
 
 
 class StatusResource(ClusterResource):
-    name = "status"
     maps = (SyncType.PG_SUMMARY,)
     """Without this map, a cached reply could contradict the PG states that the stream has just announced."""
     max_age = 2.0
-    singleton = True
 
     def rows(self, view: ClusterView) -> StatusRow:
         return typed(view.ask([("status", {})])[0], StatusRow)

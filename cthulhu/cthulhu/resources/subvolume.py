@@ -24,9 +24,9 @@ _DETAILS: dict[str, Callable[[ClusterView, str], Any]] = {
 
 
 class SubvolumeResource(FetchedResource):
-    name = "subvolume"
     maps = ()  # the inventory announces its own changes
     factory = changes.SubvolumeRequestFactory
+    factory_checks = True
 
     def parse_id(self, text: str) -> str:
         return str(parse_subvolume(text))
@@ -51,9 +51,6 @@ class SubvolumeResource(FetchedResource):
         cache = view.cache("subvolume rows")
         cached = cache.get(identifier, lambda: inventory.one(view, identifier), max_age=1)
         return Fetched(cached.value, cached.age)
-
-    def check(self, view: ClusterView, identifier: str) -> None:
-        """The factory looks at the cluster itself."""
 
     def detail(self, view: ClusterView, identifier: str, name: str, query: Query) -> Any:
         if name not in _DETAILS:

@@ -9,9 +9,9 @@ from cthulhu.storage.subvolumes import groups, inventory
 
 
 class SubvolumeGroupResource(FetchedResource):
-    name = "subvolume_group"
     maps = ()  # the inventory announces its own changes
     factory = groups.SubvolumeGroupRequestFactory
+    factory_checks = True
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         found = inventory.listed(view)
@@ -25,9 +25,6 @@ class SubvolumeGroupResource(FetchedResource):
         if found.problem:
             raise inventory.Unreadable(found.problem)
         raise NotFound.of(self.name, identifier)
-
-    def check(self, view: ClusterView, identifier: str) -> None:
-        """The factory looks at the cluster itself."""
 
 
 RESOURCE = SubvolumeGroupResource()

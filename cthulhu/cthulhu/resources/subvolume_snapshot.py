@@ -13,9 +13,8 @@ MAX_SUBVOLUMES = 20
 
 
 class SubvolumeSnapshotResource(FetchedResource):
-    name = "subvolume_snapshot"
-    maps = ()
     factory = snapshots.SubvolumeSnapshotRequestFactory
+    factory_checks = True
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         ids = tuple(query.get("subvolume", [])[-1:] or (it.id for it in inventory.current(view)))
@@ -29,9 +28,6 @@ class SubvolumeSnapshotResource(FetchedResource):
         cache = view.cache(self.name)
         cached = cache.get(identifier, lambda: snapshots.one(view, identifier), MAX_AGE)
         return Fetched(cached.value, cached.age)
-
-    def check(self, view: ClusterView, identifier: str) -> None:
-        """The factory looks at the cluster itself."""
 
 
 RESOURCE = SubvolumeSnapshotResource()

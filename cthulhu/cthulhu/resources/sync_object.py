@@ -12,7 +12,6 @@ from cthulhu.resource import ClusterResource
 
 
 class SyncObjectResource(ClusterResource):
-    name = "sync_object"
     maps = tuple(SyncType)
 
     def rows(self, view: ClusterView) -> Sequence[Any]:

@@ -11,7 +11,6 @@ from cthulhu.storage.used_by.reply import used_by
 
 
 class UsedByResource(ClusterResource):
-    name = "used_by"
     maps = ()
 
     def rows(self, view: ClusterView) -> Sequence[UsedBy]:

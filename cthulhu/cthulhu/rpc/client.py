@@ -130,7 +130,7 @@ class RpcClient:
         """`coverage` gives the members that the ETag of a resource's object covers; none: all."""
         self._coverage = coverage
         self.socket_path = os.fspath(socket_path)
-        self._timeout = urllib3.Timeout(connect=CONNECT_TIMEOUT, read=timeout)
+        self._timeout = timeout
         self._pool = _UnixConnectionPool(
             "cthulhu", maxsize=64, block=False, retries=False, socket_path=self.socket_path
         )
@@ -251,10 +251,10 @@ class RpcClient:
         target = "/v1/" + "/".join(quote(part, safe="") for part in (*scope, *parts))
         if query:
             target += f"?{urlencode(query)}"
-        limits = self._timeout
-        if timeout is not None:
-            limits = urllib3.Timeout(connect=CONNECT_TIMEOUT, read=timeout)
-        response = self._send(method, target, encoded, headers, limits)
+        limits = urllib3.Timeout(
+            connect=CONNECT_TIMEOUT, read=self._timeout if timeout is None else timeout
+        )
+        response = self._send(method, target, body=encoded, headers=headers, timeout=limits)
         if response.status >= 400:
             raise RpcError(_problem(response.status, response.data))
         kept = {
@@ -264,23 +264,8 @@ class RpcClient:
         }
         return Reply(response.status, response.data, kept)
 
-    def _send(
-        self,
-        method: str,
-        target: str,
-        body: bytes | None,
-        headers: dict[str, str],
-        timeout: urllib3.Timeout,
-    ) -> BaseHTTPResponse:
-        send = partial(
-            self._pool.urlopen,
-            method,
-            target,
-            body=body,
-            headers=headers,
-            timeout=timeout,
-            retries=False,
-        )
+    def _send(self, method: str, target: str, **request: Any) -> BaseHTTPResponse:
+        send = partial(self._pool.urlopen, method, target, retries=False, **request)
         try:
             try:
                 return send()

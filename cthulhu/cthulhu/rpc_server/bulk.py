@@ -54,15 +54,10 @@ def run_bulk(call: BulkCall, path: str, caller: Caller, write: Write) -> Answer:
         own_caller = caller_for(caller, call.verb, path, each)
         results.append(_result(identifier, partial(write, str(identifier), attributes, own_caller)))
         pause()
-    kinds = Counter(_kind(result.status) for result in results)
-    summary = BulkSummary(
-        count=len(results),
-        accepted=kinds["accepted"],
-        unchanged=kinds["unchanged"],
-        failed=kinds["failed"],
-        results=results,
-    )
-    return Answer.of(summary, 202)
+    statuses = Counter(result.status for result in results)
+    accepted = sum(count for status, count in statuses.items() if status < 300)
+    failed = len(results) - accepted - statuses[304]
+    return Answer.of(BulkSummary(len(results), accepted, statuses[304], failed, results), 202)
 
 
 def _result(identifier: int | str, write: Callable[[], Answer]) -> BulkResult:
@@ -75,12 +70,6 @@ def _result(identifier: int | str, write: Callable[[], Answer]) -> BulkResult:
     if reply.status == 202 and isinstance(reply.body, bytes):
         request_id = msgspec.json.decode(reply.body)["request_id"]
     return BulkResult(id=identifier, status=reply.status, request_id=request_id)
-
-
-def _kind(status: int) -> str:
-    if status == 304:
-        return "unchanged"
-    return "accepted" if status < 300 else "failed"
 
 
 def _attributes(each: dict[str, Any]) -> dict[str, Any]:

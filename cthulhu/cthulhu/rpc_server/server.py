@@ -18,25 +18,13 @@ import msgspec
 from gevent import socket
 from gevent.pywsgi import WSGIHandler, WSGIServer
 
-from .. import __version__
+from .. import __version__, wire
 from ..base.clock import iso, now
 from ..config import Config
 from ..errors import GatewayError, GatewayUnavailable, Invalid, NotFound, TooLarge
 from ..manager import Manager
 from ..remote.gateway import Gateway
 from ..resource import AnyResource, Caller, ClusterResource, Query
-from ..wire import (
-    CLUSTERS,
-    DRY_RUN,
-    ETAG_FIELDS,
-    IDEMPOTENCY_KEY,
-    IF_MATCH,
-    REMOTE,
-    USER,
-    GatewayStatus,
-    MasterStatus,
-    ServiceStatus,
-)
 from .bulk import parse_bulk
 from .call_times import CallTimes
 from .cluster_calls import Answer, ClusterCalls, problem_of
@@ -160,27 +148,27 @@ class RpcServer:
         yield b"\n"
         yield from self._manager.stream.subscribe(after)
 
-    def _status(self) -> ServiceStatus:
+    def _status(self) -> wire.ServiceStatus:
         gateway = self._manager.gateway
-        return ServiceStatus(
+        return wire.ServiceStatus(
             version=__version__,
             started=iso(self._started) or "",
             instance=self._manager.stream.instance,
-            gateway=GatewayStatus(gateway.error is None, gateway.error),
+            gateway=wire.GatewayStatus(gateway.error is None, gateway.error),
             hub=self.hub_watch.status(),
             resources=sorted(self._manager.resources),
             master=_master_status(gateway),
         )
 
 
-def _master_status(gateway: Gateway) -> MasterStatus | None:
+def _master_status(gateway: Gateway) -> wire.MasterStatus | None:
     try:
         state = gateway.call("master") or {}
     except (GatewayError, GatewayUnavailable):
         return None
     if not state.get("fingerprint"):
         return None
-    return MasterStatus(state["fingerprint"], state["publish_port"], state["ret_port"])
+    return wire.MasterStatus(state["fingerprint"], state["publish_port"], state["ret_port"])
 
 
 def _body(environ: dict[str, Any], method: str, path: str) -> bytes:
@@ -210,17 +198,17 @@ def _caller(environ: dict[str, Any], call: str, body: bytes) -> Caller:
         return value
 
     digest = hashlib.sha256(call.encode() + b"\n" + body).hexdigest()
-    user = unquote(header(USER) or "")[:150]
-    key = header(IDEMPOTENCY_KEY)
+    user = unquote(header(wire.USER) or "")[:150]
+    key = header(wire.IDEMPOTENCY_KEY)
     if key is not None and not 0 < len(key) <= 255:
-        raise Invalid("Must have 1 to 255 characters", field=IDEMPOTENCY_KEY)
-    dry_run = header(DRY_RUN) is not None
-    limit = header(CLUSTERS)
+        raise Invalid("Must have 1 to 255 characters", field=wire.IDEMPOTENCY_KEY)
+    dry_run = header(wire.DRY_RUN) is not None
+    limit = header(wire.CLUSTERS)
     try:
         clusters = None if limit is None else msgspec.json.decode(limit, type=frozenset[str])
     except msgspec.DecodeError:
-        raise Invalid("Must be a JSON list of fsids", field=CLUSTERS) from None
-    remote = (header(REMOTE) or "")[:64]
+        raise Invalid("Must be a JSON list of fsids", field=wire.CLUSTERS) from None
+    remote = (header(wire.REMOTE) or "")[:64]
     return Caller(
         user,
         remote,
@@ -228,8 +216,8 @@ def _caller(environ: dict[str, Any], call: str, body: bytes) -> Caller:
         digest,
         dry_run=dry_run,
         clusters=clusters,
-        if_match=header(IF_MATCH),
-        covered=tuple(filter(None, (header(ETAG_FIELDS) or "").split(","))),
+        if_match=header(wire.IF_MATCH),
+        covered=tuple(filter(None, (header(wire.ETAG_FIELDS) or "").split(","))),
     )
 
 

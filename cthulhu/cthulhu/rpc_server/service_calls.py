@@ -6,6 +6,9 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any
 
+from calamari_api.catalogue import declarations
+from calamari_api.declaration import WITH_KEY
+
 from ..errors import MethodNotAllowed, StateUnknown
 from ..listing.parameters import parse
 from ..listing.rows import query_rows
@@ -114,6 +117,10 @@ class ServiceCalls:
         if caller.dry_run:
             commands = resource.commands_for(manager, fsid, method, rest, given)
             return Answer.of(DryRun(list(commands)))
+        declared = declarations().get(resource.name)
+        operation = declared.operation(method, command) if declared else None
+        if operation and operation.retry is WITH_KEY and (known := manager.requests.known(caller)):
+            return _reply(Result.accepted(known))
         # Their commands have URLs without "command": `server/<fqdn>/debug_job`.
         parts = [resource.name, *(part for part in rest if part != "command")]
         scope = [] if fsid is None else ["cluster", fsid]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Annotated
 
 import msgspec
@@ -107,6 +108,8 @@ class NotificationTargetCreate(NotificationTargetUpdate, kw_only=True):
     kind: TargetKind
 
 
+_change = partial(Operation, retry=NEVER, replies={200: NotificationTargetRow}, superuser=True)
+
 RESOURCE = Resource(
     name="notification_target",
     scope=Scope.HEALTH,
@@ -126,25 +129,8 @@ RESOURCE = Resource(
         replies={201: NotificationTargetRow},
         superuser=True,
     ),
-    update=Operation(
-        "Change the notification target",
-        UPDATE,
-        NEVER,
-        NotificationTargetUpdate,
-        replies={200: NotificationTargetRow},
-        superuser=True,
-    ),
-    delete=Operation(
-        "Delete the notification target", DELETE, NEVER, replies={204: None}, superuser=True
-    ),
-    commands={
-        "test": Operation(
-            "Send a test notification",
-            UPDATE,
-            NEVER,
-            replies={200: NotificationTargetRow},
-            superuser=True,
-        )
-    },
+    update=_change("Change the notification target", UPDATE, input=NotificationTargetUpdate),
+    delete=_change("Delete the notification target", DELETE, replies={204: None}),
+    commands={"test": _change("Send a test notification", UPDATE)},
     own_urls=True,
 )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Annotated, Any
 
 import msgspec
@@ -49,6 +50,9 @@ class ServiceSpecInput(Input):
     `{"service_type": "mds", "service_id": "cephfs", "placement": {"count": 2}}`"""
 
 
+_STORED = {200: DaemonServiceRow, 201: DaemonServiceRow}
+_apply = partial(Operation, retry=NEVER, input=ServiceSpecInput, replies=_STORED)
+
 RESOURCE = Resource(
     name="service",
     scope=Scope.ORCHESTRATOR,
@@ -60,20 +64,8 @@ RESOURCE = Resource(
     id_pattern=r"[a-z-]{1,32}(?:\.[a-zA-Z0-9_.-]{1,255})?",
     identity="created_at",
     written="placement unmanaged changed_at",
-    create=Operation(
-        "Apply a service spec",
-        CREATE,
-        NEVER,
-        ServiceSpecInput,
-        replies={200: DaemonServiceRow, 201: DaemonServiceRow},
-    ),
-    replace=Operation(
-        "Apply the spec of this service",
-        (CREATE, UPDATE),
-        NEVER,
-        ServiceSpecInput,
-        replies={200: DaemonServiceRow, 201: DaemonServiceRow},
-    ),
+    create=_apply("Apply a service spec", CREATE),
+    replace=_apply("Apply the spec of this service", (CREATE, UPDATE)),
     delete=Operation(
         "Delete the service and remove its daemons, except OSDs", DELETE, NEVER, replies={204: None}
     ),

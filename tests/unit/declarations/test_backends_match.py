@@ -14,7 +14,8 @@ from calamari_api.docstrings import texts_of
 from calamari_api.fields import fields_of
 from calamari_api.inputs import Input
 from calamari_api.validation import decoded
-from cthulhu.requests.factory import RequestFactory
+from cthulhu.errors import CommandNotValid
+from cthulhu.requests.factory import RequestFactory, input_of
 from cthulhu.resource import Caller, ClusterResource, ServiceResource, discover
 from cthulhu.rpc_server.cluster_calls import ClusterCalls
 from cthulhu.rpc_server.service_calls import ServiceCalls
@@ -98,3 +99,9 @@ def test_an_operation_that_may_be_retried_with_its_key_returns_the_first_request
         fsid, method = FSID if resource.in_cluster else None, METHODS.get(name, "POST")
         answer = calls.write(backend, fsid, method, rest, valid_body(resource, name), caller)
         assert (answer.status, json.loads(answer.body)) == (202, {"request_id": "the first"})
+
+
+def test_the_body_of_an_undeclared_command_is_refused_instead_of_dropped():
+    with pytest.raises(CommandNotValid, match="no command link that takes arguments"):
+        input_of("orchestrator", "POST", "link", {"force": True})
+    assert input_of("orchestrator", "POST", "link", {}) is None

@@ -3,17 +3,13 @@
 from __future__ import annotations
 
 import errno
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from calamari_api.resources.osd import OkToStopRow, SafeToDestroyRow
 
 from ...cluster.command_output import typed
+from ...cluster.view import ClusterView
 from ...errors import CommandRefused
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from ...cluster.view import ClusterView
 
 REFUSALS = (errno.EBUSY, errno.EAGAIN)
 """How the mgr says no: the OSD holds data, or its statistics are missing."""

@@ -67,13 +67,11 @@ class PoolRequestFactory(RequestFactory):
             grows = changes["pg_num"] > pool.pg_num_goal
             verb, kind = ("Growing", "pg_create") if grows else ("Shrinking", "pg_merge")
             headline = f"{verb} pool '{pool.name}' to {changes['pg_num']} PGs"
-            return Plan(
-                kind=kind, headline=headline, commands=commands, expect=expect, warnings=warnings
-            )
-        listed = ", ".join(f"{name}={_listed(value)}" for name, value in changes.items())
-        headline = f"Modifying pool '{pool.name}' ({listed})"
+        else:
+            listed = ", ".join(f"{name}={_listed(value)}" for name, value in changes.items())
+            kind, headline = "osd_map", f"Modifying pool '{pool.name}' ({listed})"
         return Plan(
-            kind="osd_map", headline=headline, commands=commands, expect=expect, warnings=warnings
+            kind=kind, headline=headline, commands=commands, expect=expect, warnings=warnings
         )
 
     def delete(self, pool_id: int) -> Plan | None:

@@ -77,9 +77,8 @@ def commands_for(
     the pool's current attributes."""
     cleared = [flag for flag in FLAGS if changes.get(flag) is False]
     raised = [flag for flag in FLAGS if changes.get(flag) is True]
-    plain = [*PERMANENT, "fast_read", *OPTIONS]
     bounds = [bound for bound in BOUNDS if bound in changes]
-    plain = [key for key in plain if key not in BOUNDS]
+    plain = [key for key in (*PERMANENT, "fast_read", *OPTIONS) if key not in BOUNDS]
     commands = [_set(name, flag, "0", _is_risky(flag, False)) for flag in cleared]
     sizes = [
         _set(name, key, str(changes[key]), _is_risky(key, changes[key]))

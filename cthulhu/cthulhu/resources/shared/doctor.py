@@ -61,19 +61,13 @@ def examine(manager: Manager, minion_id: str) -> Doctor:
     links = _Diagnosis(manager, minion_id).links()
     server = manager.servers.of_minion(minion_id)
     broken = next((link for link in links if link.state == FAILED), None)
-    unknown = next((link for link in links if link.state == UNKNOWN), None)
-    if broken is not None:
-        verdict, summary = FAILED, f"{broken.name}: {broken.message}"
-    elif unknown is not None:
-        verdict, summary = UNKNOWN, f"{unknown.name}: {unknown.message}"
-    else:
-        verdict, summary = OK, "All checks passed"
+    worst = broken or next((link for link in links if link.state == UNKNOWN), None)
     return Doctor(
         id=minion_id,
         server=server.fqdn if server else None,
-        verdict=verdict,
+        verdict=worst.state if worst else OK,
         broken=broken.name if broken else None,
-        summary=summary,
+        summary=f"{worst.name}: {worst.message}" if worst else "All checks passed",
         links=links,
         checked_at=iso(now()),
         took=round(time.monotonic() - began, 3),

@@ -20,6 +20,7 @@ from cthulhu.storage.rbd.inventory import RbdInventory
 class RbdResource(FetchedResource):
     maps = ()  # the cache announces its own changes
     row_type: ClassVar[type[msgspec.Struct]]
+    factory_checks = True
 
     @abstractmethod
     def rows_of(self, inventory: RbdInventory, query: Query) -> Sequence[Any]:
@@ -47,6 +48,3 @@ class RbdResource(FetchedResource):
             unknown = f"It is not known if {identifier} exists: the list is stale"
             raise cache.Unreadable(f"{unknown}. {found.cause}" if found.cause else unknown)
         raise NotFound.of(self.name, identifier)
-
-    def check(self, view: ClusterView, identifier: str) -> None:
-        """The factories look at the cluster itself."""

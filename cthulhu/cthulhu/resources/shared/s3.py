@@ -12,6 +12,7 @@ from cthulhu.storage.s3.inventory import S3Inventory
 class S3Resource(FetchedResource):
     maps = ()  # the inventory announces its own changes
     inventory: ClassVar[type[S3Inventory[Any]]]
+    factory_checks = True
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         held = self.inventory.of(view)
@@ -19,6 +20,3 @@ class S3Resource(FetchedResource):
 
     def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:
         return Fetched(*self.inventory.of(view).one(identifier))
-
-    def check(self, view: ClusterView, identifier: str) -> None:
-        """The factory looks at the cluster itself."""
