@@ -1,8 +1,8 @@
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import Literal
+from typing import Any, Literal
 
 from cthulhu.metrics.measures import Scope
 
@@ -44,6 +44,21 @@ class Graph:
     """A prerequisite that not every cluster or host has."""
 
 
-def pairs(*given: tuple[str, str]) -> tuple[Target, ...]:
-    """Targets of (legend, expression)."""
-    return tuple(Target(legend, expression) for legend, expression in given)
+@dataclass(frozen=True)
+class Family:
+    """The graphs of one scope, whose series are below one prefix."""
+
+    scope: Scope
+    prefix: str
+
+    def graph(self, id: str, title: str, unit: str, lines: Mapping[str, str], **more: Any) -> Graph:
+        """`lines` maps each legend to a series below the prefix, or to a whole function call."""
+        targets = tuple(Target(legend, self._expression(it)) for legend, it in lines.items())
+        return Graph(id=id, scope=self.scope, title=title, unit=unit, targets=targets, **more)
+
+    def _expression(self, series: str) -> str:
+        if "(" in series:
+            return series
+        name = f"{self.prefix}.{series}"
+        # Each match of a wildcard is a line, which is named after that part of its name.
+        return f"aliasByNode({name},{name.split('.').index('*')})" if "*" in name else name

@@ -5,10 +5,10 @@ from __future__ import annotations
 from calamari_agent.protocol.rbd_load import SERIES, id_of_component
 from cthulhu.metrics.measures import Scope
 
-from .graph import Graph, Target, pairs
+from .graph import Family, Graph, Target
 
 _IMAGES = SERIES + ".{fsid}"
-_IMAGE = _IMAGES + ".{rbd_image}"
+_IMAGE = Family(Scope.RBD_IMAGE, _IMAGES + ".{rbd_image}")
 _RATES = (("ops", "operations", "ops/s"), ("bytes", "throughput", "bytes/s"))
 
 OF_BUSIEST_IMAGES = tuple(
@@ -26,12 +26,11 @@ OF_BUSIEST_IMAGES = tuple(
     for rate, title, unit in _RATES
 )
 OF_IMAGE = tuple(
-    Graph(
-        id=f"rbd_image_{rate}",
-        scope=Scope.RBD_IMAGE,
-        title=title.capitalize(),
-        unit=unit,
-        targets=pairs(("read", f"{_IMAGE}.read_{rate}"), ("write", f"{_IMAGE}.write_{rate}")),
+    _IMAGE.graph(
+        f"rbd_image_{rate}",
+        title.capitalize(),
+        unit,
+        {"read": f"read_{rate}", "write": f"write_{rate}"},
         sparse=True,
         needs="the image to be among the ten busiest",
     )

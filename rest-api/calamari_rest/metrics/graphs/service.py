@@ -4,70 +4,49 @@ from __future__ import annotations
 
 from cthulhu.metrics.measures import Scope
 
-from .graph import Graph, pairs
+from .graph import Family
 
-_SERVICE = "calamari.cthulhu"
+_SERVICE = Family(Scope.CALAMARI, "calamari.cthulhu")
 
 OF_CALAMARI = (
-    Graph(
-        id="calamari_age",
-        scope=Scope.CALAMARI,
-        title="Age of the cluster state",
-        unit="seconds",
-        targets=pairs(("cluster", f"{_SERVICE}.cluster.{{fsid}}.age_seconds")),
+    _SERVICE.graph(
+        "calamari_age",
+        "Age of the cluster state",
+        "seconds",
+        {"cluster": "cluster.{fsid}.age_seconds"},
     ),
-    Graph(
-        id="calamari_calls",
-        scope=Scope.CALAMARI,
-        title="RPC calls from the REST API",
-        unit="calls/s",
-        targets=pairs(("calls", f"scaleToSeconds({_SERVICE}.rpc.requests,1)")),
+    _SERVICE.graph(
+        "calamari_calls",
+        "RPC calls from the REST API",
+        "calls/s",
+        {"calls": f"scaleToSeconds({_SERVICE.prefix}.rpc.requests,1)"},
     ),
-    Graph(
-        id="calamari_stall",
-        scope=Scope.CALAMARI,
-        title="Longest event loop stall",
-        unit="milliseconds",
-        targets=pairs(
-            ("waited", f"{_SERVICE}.hub.longest_stall_ms"),
-            ("of that, own computing", f"{_SERVICE}.hub.longest_computing_ms"),
-        ),
+    _SERVICE.graph(
+        "calamari_stall",
+        "Longest event loop stall",
+        "milliseconds",
+        {"waited": "hub.longest_stall_ms", "of that, own computing": "hub.longest_computing_ms"},
     ),
-    Graph(
-        id="calamari_requests",
-        scope=Scope.CALAMARI,
-        title="Requests in progress",
-        unit="requests",
-        targets=pairs(
-            ("new", f"{_SERVICE}.requests.new"),
-            ("submitted", f"{_SERVICE}.requests.submitted"),
-            ("running", f"{_SERVICE}.requests.running"),
-        ),
+    _SERVICE.graph(
+        "calamari_requests",
+        "Requests in progress",
+        "requests",
+        {"new": "requests.new", "submitted": "requests.submitted", "running": "requests.running"},
     ),
-    Graph(
-        id="calamari_memory",
-        scope=Scope.CALAMARI,
-        title="Service memory",
-        unit="bytes",
-        targets=pairs(("resident", f"{_SERVICE}.rss_bytes")),
+    _SERVICE.graph("calamari_memory", "Service memory", "bytes", {"resident": "rss_bytes"}),
+    _SERVICE.graph(
+        "calamari_queues",
+        "Service queues",
+        "entries",
+        {"gateway": "gateway.queue", "journal": "journal.queue"},
     ),
-    Graph(
-        id="calamari_queues",
-        scope=Scope.CALAMARI,
-        title="Service queues",
-        unit="entries",
-        targets=pairs(
-            ("gateway", f"{_SERVICE}.gateway.queue"), ("journal", f"{_SERVICE}.journal.queue")
-        ),
-    ),
-    Graph(
-        id="calamari_store",
-        scope=Scope.CALAMARI,
-        title="Data points received and written",
-        unit="points",
-        targets=pairs(
-            ("{} received", "aliasByNode(carbon.agents.*.metricsReceived,2)"),
-            ("{} written", "aliasByNode(carbon.agents.*.committedPoints,2)"),
-        ),
+    _SERVICE.graph(
+        "calamari_store",
+        "Data points received and written",
+        "points",
+        {
+            "{} received": "aliasByNode(carbon.agents.*.metricsReceived,2)",
+            "{} written": "aliasByNode(carbon.agents.*.committedPoints,2)",
+        },
     ),
 )
