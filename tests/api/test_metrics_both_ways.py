@@ -16,6 +16,7 @@ from calamari_rest.metrics import direct, source
 from calamari_rest.metrics.catalogue import GRAPHS
 from calamari_rest.metrics.graph_data import filled, graph_data
 from calamari_rest.metrics.graphs.graph import Graph
+from calamari_rest.metrics.times import TimeRange
 from calamari_web.graphite.pool import pool
 from calamari_web.graphite.wire import EngineSettings
 from cthulhu.metrics.carbon_cache import merged
@@ -78,7 +79,7 @@ def store(settings: Any, engines: EngineSettings) -> None:
 
 
 def answer(graph: Graph, span: int, most: int) -> bytes:
-    data = graph_data(graph, OBJECT, None, UNTIL - span, UNTIL, most, UNTIL)
+    data = graph_data(graph, OBJECT, None, TimeRange(UNTIL - span, UNTIL, most, UNTIL))
     return msgspec.json.encode(data)
 
 
@@ -115,7 +116,7 @@ def test_very_many_points_are_left_to_graphite_web(
 
 def test_a_day_is_of_the_finest_archive_also_when_it_is_read_a_moment_later(store: None) -> None:
     now = int(time.time())
-    data = graph_data(GRAPHS[0], OBJECT, None, now - 5 - 86400, now - 4, 10_000, now)
+    data = graph_data(GRAPHS[0], OBJECT, None, TimeRange(now - 5 - 86400, now - 4, 10_000, now))
     assert {line["step"] for line in data["series"]} == {STEP}
 
 

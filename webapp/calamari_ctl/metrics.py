@@ -58,13 +58,6 @@ def write_carbon_files(config: Config) -> list[Path]:
     return written
 
 
-def write_missing_carbon_files(config: Config) -> list[Path]:
-    """For a new server: nothing that is there is touched."""
-    if (config.carbon_config / "carbon.conf").exists():
-        return []
-    return write_carbon_files(config)
-
-
 def _replace(path: Path, text: str) -> None:
     descriptor, temporary = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
     with os.fdopen(descriptor, "w") as file:
@@ -134,10 +127,8 @@ def top(options: argparse.Namespace, config: Config) -> None:
     for subtree, one in rows[: options.limit]:
         age = max(0.0, time.time() - one.newest)
         print(f"{one.bytes:>16,} {one.series:>9,} {age:>9.0f} s  {subtree}")
-    count, size = (
-        sum(one.series for one in found.values()),
-        sum(one.bytes for one in found.values()),
-    )
+    count = sum(one.series for one in found.values())
+    size = sum(one.bytes for one in found.values())
     print(f"{size:>16,} {count:>9,} series in {len(found)} subtrees")
 
 

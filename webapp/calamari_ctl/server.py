@@ -21,7 +21,7 @@ from cthulhu.rpc.client import LostRemote, RpcClient, RpcError
 from .config_file import write_private
 from .errors import CommandError
 from .failures import hidden, real_user
-from .metrics import write_missing_carbon_files
+from .metrics import write_carbon_files
 from .users import ask_name, ask_password
 
 
@@ -37,7 +37,8 @@ def initialize(options: argparse.Namespace, config: Config) -> None:
     if config.has_sqlite:
         Path(config.database_url.partition("///")[2]).chmod(0o640)
     print("The database is up to date")
-    if write_missing_carbon_files(config):
+    # Only for a new server: an operator's files are not touched
+    if not (config.carbon_config / "carbon.conf").exists() and write_carbon_files(config):
         print(f"Wrote carbon's configuration to {config.carbon_config}")
     hand_over(config)
     with audited_command(real_user(), "initialize", shlex.join(hidden(sys.argv[1:]))):

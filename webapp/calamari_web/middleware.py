@@ -128,8 +128,7 @@ class CompressedBodies:
 
 def compress(body: bytes) -> bytes:
     """gzip at its fastest level; the header holds no time, so equal bodies stay equal."""
-    compressor = zlib.compressobj(level=1, wbits=31)
-    return compressor.compress(body) + compressor.flush()
+    return zlib.compress(body, level=1, wbits=31)
 
 
 def accepts_gzip(request: HttpRequest) -> bool:

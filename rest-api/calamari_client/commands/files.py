@@ -10,17 +10,12 @@ from pathlib import Path
 from ..errors import BadSettings, CommandError
 
 
-def read_file(name: str) -> bytes:
-    """Raises CommandError."""
-    try:
-        return sys.stdin.buffer.read() if name == "-" else Path(name).read_bytes()
-    except OSError as error:
-        raise CommandError(f"{name}: {error.strerror}") from error
-
-
 def read_text(name: str) -> str:
     """However it was saved. Raises CommandError."""
-    data = read_file(name)
+    try:
+        data = sys.stdin.buffer.read() if name == "-" else Path(name).read_bytes()
+    except OSError as error:
+        raise CommandError(f"{name}: {error.strerror}") from error
     encoding = json.detect_encoding(data)
     try:
         return data.decode(encoding)

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any, Final
 
 from django.http.response import HttpResponseBase
-from drf_spectacular.utils import extend_schema
 from rest_framework import serializers
 from rest_framework.exceptions import ValidationError
 from rest_framework.request import Request
@@ -21,7 +19,7 @@ from cthulhu.rpc.client import LostRemote, RpcError
 from . import forecast, schemas
 from .objects import Objects
 from .times import RANGE_PARAMETERS, read_range
-from .views import LIMIT, MetricsView, described, graph_of, points_of, top_of, unavailable
+from .views import LIMIT, MetricsView, documented, graph_of, top_of, unavailable
 
 MAX_PARTS: Final = 60
 _TEXT: Final = 8000
@@ -43,29 +41,30 @@ class BatchView(MetricsView):
     """Several graphs over one time range, top lists and the forecast in one call. Each part has
     either `data` or its own `problem`."""
 
-    @extend_schema(
-        operation_id="cluster_metrics_batch",
-        parameters=described(_graphs, *RANGE_PARAMETERS, _lists, LIMIT, _forecast),
-        responses=schemas.BatchSerializer,
-        summary="Batch query",
+    @documented(
+        "cluster_metrics_batch",
+        "Batch query",
+        schemas.BatchSerializer,
+        _graphs,
+        *RANGE_PARAMETERS,
+        _lists,
+        LIMIT,
+        _forecast,
     )
     def get(self, request: Request, fsid: str) -> HttpResponseBase:
         parameters = (_graphs, _lists, _forecast, LIMIT, *RANGE_PARAMETERS)
         params = dict(read_parameters(request, parameters))
-        now = time.time()
-        start, until = read_range(params, now)
+        times = read_range(params)
         graphs = _names(params, "graphs")
         lists = _names(params, "lists")
         if len(graphs) + len(lists) > MAX_PARTS:
             raise ValidationError({"graphs": [f"More than {MAX_PARTS} parts in one request"]})
-        objects = Objects(request, fsid)
-        objects.check_cluster()
+        objects = Objects.of_known_cluster(request, fsid)
 
         def graph(text: str) -> dict[str, Any]:
             id, colon, object_id = text.partition(":")
             given = object_id if colon else None
-            points = points_of(params)
-            work = partial(graph_of, objects, id, given, start, until, points, now)
+            work = partial(graph_of, objects, id, given, times)
             return {"graph": id, "object": given, **_part(request, work)}
 
         found: dict[str, Any] = {

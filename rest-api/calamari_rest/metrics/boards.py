@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from datetime import datetime
 from typing import Any, Final
 
@@ -116,7 +115,7 @@ class BoardCreate(_Board, InputSerializer):
         params = {
             name: attrs.get(name, known.get(name, DEFAULTS[name])) for name in ("from", "until")
         }
-        read_range(params, time.time())
+        read_range(params)
         return attrs
 
 

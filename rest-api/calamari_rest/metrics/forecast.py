@@ -99,7 +99,7 @@ def forecast(objects: Objects) -> dict[str, Any]:
     }
     if not past.points:
         return found
-    history = past.points[-1][0] - past.points[0][0]
+    history = _reach(past.points)
     found["used_bytes"] = int(past.points[-1][1])
     found["age"] = max(0.0, round(time.time() - past.points[-1][0], 1))
     found["history_seconds"] = history
@@ -146,7 +146,7 @@ def _reach(points: Sequence[Point]) -> int:
 
 def _fullest(objects: Objects) -> tuple[str, float] | None:
     ids = objects.ids(Scope.OSD)
-    found = readings(objects.fsid, MEASURE[Scope.OSD, "fill"], ids, 0).value
+    found = readings(objects.fsid, MEASURE[Scope.OSD, "fill"], ids, 0)
     there = set(ids)
     fullest = next((each for each in found.ranked if each in there), None)
     return None if fullest is None else (fullest, found.values[fullest])

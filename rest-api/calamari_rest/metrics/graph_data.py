@@ -10,30 +10,25 @@ from django.conf import settings
 
 from cthulhu.metrics.readings import check_store
 
+from .direct import Line
 from .graphs.graph import Graph
-from .source import Series, series
-from .times import DEFAULT_POINTS
+from .source import series
+from .times import TimeRange
 
 LATE: Final = 3
 """Intervals after which the newest point is late."""
 
 
 def graph_data(
-    graph: Graph,
-    names: Mapping[str, str],
-    identifier: str | None,
-    start: int,
-    until: int,
-    max_points: int | None,
-    now: float,
+    graph: Graph, names: Mapping[str, str], identifier: str | None, times: TimeRange
 ) -> dict[str, Any]:
     """Raises StoreUnavailable, ProblemError."""
     check_store(Path(settings.CALAMARI_WHISPER_PATH))
-    most = max_points or DEFAULT_POINTS
+    start, until, most, now = times
     expressions = [filled(target.expression, names) for target in graph.targets]
     lines = [
-        _line(graph.targets[place].legend_of(name), found, until)
-        for place, name, found in series(expressions, start, until, most)
+        _line(graph.targets[place].legend_of(found.name), found, until)
+        for place, found in series(expressions, start, until, most)
     ]
     if graph.most is not None:
         lines = [line for line in lines if line["newest"] is not None]
@@ -82,7 +77,7 @@ def freshness_state(
     return "ok", ""
 
 
-def _line(legend: str, found: Series, until: int) -> dict[str, Any]:
+def _line(legend: str, found: Line, until: int) -> dict[str, Any]:
     values = list(found.values)
     last = next((i for i in range(len(values) - 1, -1, -1) if values[i] is not None), None)
     return {

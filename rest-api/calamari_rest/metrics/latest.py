@@ -14,7 +14,7 @@ from django.conf import settings
 from cthulhu.metrics.measures import Measure, Scope, TopList
 from cthulhu.metrics.readings import Readings, check_store, read_measure
 
-from .computed import Cached, computed
+from .computed import computed
 from .graph_data import freshness_state
 from .objects import Objects
 
@@ -33,13 +33,12 @@ def table(
     ids = list(objects.ids(scope))
     shown = {}
     for measure in measures:
-        cached = readings(objects.fsid, measure, ids, window)
-        values = cached.value.values
+        found = readings(objects.fsid, measure, ids, window)
         shown[measure.name] = {
             "unit": measure.unit,
             "title": measure.title,
-            **_freshness(cached.value),
-            "values": [values.get(each) for each in ids],
+            **_freshness(found),
+            "values": [found.values.get(each) for each in ids],
         }
     return {
         "scope": scope,
@@ -54,7 +53,7 @@ def top(objects: Objects, top_list: TopList, window: int, limit: int) -> dict[st
     """Raises StoreUnavailable."""
     measure = top_list.measure
     ids = objects.ids(measure.scope)
-    found = readings(objects.fsid, measure, ids, window).value
+    found = readings(objects.fsid, measure, ids, window)
     # Skip objects removed since the values were computed.
     existing = found.values.keys() & set(ids)
     highest = list(islice((each for each in found.ranked if each in existing), limit))
@@ -83,14 +82,14 @@ def top(objects: Objects, top_list: TopList, window: int, limit: int) -> dict[st
     }
 
 
-def readings(fsid: str, measure: Measure, ids: Sequence[str], window: int) -> Cached[Readings]:
+def readings(fsid: str, measure: Measure, ids: Sequence[str], window: int) -> Readings:
     """The values of all objects, at most one interval old. Raises StoreUnavailable."""
     root = Path(settings.CALAMARI_WHISPER_PATH)
     check_store(root)
     interval: int = settings.CALAMARI_METRICS_INTERVAL
     key = (str(root), fsid, measure.scope, measure.name, window)
     read = partial(read_measure, root, measure, fsid, ids, window, interval, int(time.time()))
-    return computed.get(key, interval, read)
+    return computed.get(key, interval, read).value
 
 
 def _freshness(found: Readings) -> dict[str, Any]:

@@ -33,14 +33,6 @@ class _Pool(msgspec.Struct):
     name: str = ""
 
 
-class _Server(msgspec.Struct):
-    fqdn: str
-
-
-class _Mon(msgspec.Struct):
-    name: str
-
-
 class _Mds(msgspec.Struct):
     name: str = ""
 
@@ -76,14 +68,19 @@ class Objects:
     def forget(cls) -> None:
         cls._decoded.entries.clear()
 
-    def check_cluster(self) -> None:
-        rpc().get("cluster", self.fsid, caller=self._caller)
+    @classmethod
+    def of_known_cluster(cls, request: Request, fsid: str) -> Objects:
+        rpc().get("cluster", fsid, caller=caller_of(request))
+        return cls(request, fsid)
 
     def checked(self, scope: Scope, identifier: str) -> str:
         """The id as used in series names. Raises RpcError (404) for an unknown object."""
         if scope is Scope.MDS:
             if identifier not in self.mdss():
-                raise _not_found("mds", identifier)
+                words = f"Object of type mds with id {identifier} not found"
+                raise RpcError(
+                    wire.Problem(status=404, code="not_found", title="Not found", detail=words)
+                )
         elif scope.has_objects:
             resource = {Scope.HOST: "server"}.get(scope, str(scope))
             rpc().get(resource, identifier, fsid=self.fsid, caller=self._caller)
@@ -116,12 +113,12 @@ class Objects:
         return found
 
     def hosts(self) -> list[str]:
-        return [server.fqdn for server in self._list("server", "fqdn", list[_Server])]
+        return self._column("server", "fqdn")
 
     def mons(self) -> list[str]:
         """Empty while there is no mon map yet."""
         try:
-            return [mon.name for mon in self._list("mon", "name", list[_Mon])]
+            return self._column("mon", "name")
         except RpcError as error:
             if error.problem.status != 404:
                 raise
@@ -146,6 +143,9 @@ class Objects:
         found = self._map("osd_map", _OsdRatios) or _OsdRatios()
         return found.nearfull_ratio, found.full_ratio
 
+    def _column(self, resource: str, field: str) -> list[str]:
+        return [row[field] for row in self._list(resource, field, list[dict[str, Any]])]
+
     def _list(
         self, resource: str, fields: str, kind: Any, shape: Callable[[Any], Any] = lambda rows: rows
     ) -> Any:
@@ -169,8 +169,3 @@ def _counted(osds: list[_OsdState]) -> dict[str, int]:
         "up": sum(osd.up for osd in osds),
         "in": sum(osd.in_ for osd in osds),
     }
-
-
-def _not_found(kind: str, identifier: str) -> RpcError:
-    words = f"Object of type {kind} with id {identifier} not found"
-    return RpcError(wire.Problem(status=404, code="not_found", title="Not found", detail=words))

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from importlib import import_module
 from pathlib import Path
-from typing import Any, Protocol
+from typing import Any
 
 from django.conf import settings
 
@@ -18,21 +18,10 @@ from calamari_rest.problems import ProblemError
 from . import direct
 
 
-class Series(Protocol):
-    """`values` are `step` seconds apart from `start` on; None where there is no point."""
-
-    @property
-    def start(self) -> int: ...
-    @property
-    def step(self) -> int: ...
-    @property
-    def values(self) -> list[float | None]: ...
-
-
 def series(
     expressions: Sequence[str], start: int, end: int, max_points: int
-) -> list[tuple[int, str, Series]]:
-    """The series of each expression, as (index in `expressions`, name, series).
+) -> list[tuple[int, direct.Line]]:
+    """The series of each expression, each with the index of its expression.
 
     An expression that matches nothing adds nothing. Raises ProblemError.
     """
@@ -41,13 +30,13 @@ def series(
         root = Path(settings.CALAMARI_WHISPER_PATH)
         found = direct.lines(root, store.carbon_query, expressions, start, end, max_points)
         if found is not None:
-            return [(place, line.name, line) for place, line in found]
+            return found
     return through_graphite(expressions, start, end, max_points)
 
 
 def through_graphite(
     expressions: Sequence[str], start: int, end: int, max_points: int
-) -> list[tuple[int, str, Series]]:
+) -> list[tuple[int, direct.Line]]:
     """The same through graphite-web, which can also read remote stores."""
     module: Any = import_module(settings.CALAMARI_METRICS_EVALUATE)
     # One query for all; a name prefix maps each series to its expression.
@@ -64,5 +53,5 @@ def through_graphite(
     result = []
     for each in found:
         place, _, name = each.name.partition(":")
-        result.append((int(place), name, each))
+        result.append((int(place), direct.Line(name, name, each.start, each.step, each.values)))
     return result

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
@@ -25,7 +26,7 @@ def stored_space(fsid: str) -> tuple[dict[str, int], float] | None:
     root = Path(settings.CALAMARI_WHISPER_PATH)
     prefix = f"ceph.cluster.{component(fsid)}.df"
     now = int(time.time())
-    try:
+    with suppress(StoreUnavailable):
         for span in SPANS:
             found = {
                 name: read_points(root, f"{prefix}.{series}", span, now)
@@ -35,6 +36,4 @@ def stored_space(fsid: str) -> tuple[dict[str, int], float] | None:
                 oldest = min(points[-1][0] for points in found.values())
                 values = {name: int(points[-1][1]) for name, points in found.items()}
                 return values, max(0.0, time.time() - oldest)
-    except StoreUnavailable:
-        return None
     return None

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import math
 import re
+import time
 from datetime import UTC, datetime
-from typing import Final
+from typing import Final, NamedTuple
 
 from rest_framework import serializers
 from rest_framework.exceptions import ValidationError
@@ -44,15 +45,26 @@ RANGE_PARAMETERS: Final = (
 )
 
 
-def read_range(params: dict[str, str], now: float) -> tuple[int, int]:
-    """`(from, until)` in seconds since 1970. Raises ValidationError with the parameter's name."""
+class TimeRange(NamedTuple):
+    """Times are seconds since 1970."""
+
+    start: int
+    until: int
+    max_points: int
+    now: float
+
+
+def read_range(params: dict[str, str]) -> TimeRange:
+    """Raises ValidationError with the parameter's name."""
+    now = time.time()
     until = _moment(params["until"], "until", now) if "until" in params else now
     start = _moment(params["from"], "from", now) if "from" in params else until - DEFAULT_SPAN
     if start >= until:
         raise ValidationError({"from": ["Must be before `until`"]})
     if until - start > LONGEST_SPAN:
         raise ValidationError({"from": ["The range is longer than five years"]})
-    return int(start), math.ceil(until)
+    max_points = int(params.get("max_points", DEFAULT_POINTS))
+    return TimeRange(int(start), math.ceil(until), max_points, now)
 
 
 def _moment(text: str, name: str, now: float) -> float:

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-import time
-from typing import Any, Final
+from collections.abc import Callable
+from typing import Any, Final, TypeVar
 
 import msgspec
 from django.conf import settings
@@ -38,7 +38,9 @@ from .catalogue import GRAPH, GRAPHS
 from .graph_data import filled, graph_data
 from .graphs.graph import Graph
 from .objects import Objects
-from .times import RANGE_PARAMETERS, read_range
+from .times import RANGE_PARAMETERS, TimeRange, read_range
+
+F = TypeVar("F", bound=Callable[..., Any])
 
 MAX_ROWS: Final = 1000
 DEFAULT_ROWS: Final = 10
@@ -72,12 +74,10 @@ _names = Parameter(
 )
 
 
-def described(*parameters: Parameter) -> list[OpenApiParameter]:
-    """The query parameters, for OpenAPI."""
-    return [
-        OpenApiParameter(each.name, _schema_of(each), OpenApiParameter.QUERY, description=each.help)
-        for each in parameters
-    ]
+def documented(id: str, summary: str, reply: Any, *parameters: Parameter) -> Callable[[F], F]:
+    """Describes a GET and its query parameters for OpenAPI."""
+    query = [OpenApiParameter(it.name, _schema_of(it), description=it.help) for it in parameters]
+    return extend_schema(operation_id=id, summary=summary, responses=reply, parameters=query)
 
 
 def _schema_of(parameter: Parameter) -> dict[str, Any]:
@@ -111,24 +111,16 @@ class MetricsView(CalamariView):
 class CatalogueView(MetricsView):
     """All graphs of this cluster and its objects, and the list of those objects."""
 
-    @extend_schema(
-        operation_id="cluster_metrics", responses=schemas.CatalogueSerializer, summary="Catalogue"
-    )
+    @documented("cluster_metrics", "Catalogue", schemas.CatalogueSerializer)
     def get(self, request: Request, fsid: str) -> HttpResponseBase:
-        objects = Objects(request, fsid)
-        objects.check_cluster()
+        objects = Objects.of_known_cluster(request, fsid)
         return self.respond(
             request,
             {
                 "interval": settings.CALAMARI_METRICS_INTERVAL,
                 "graphs": [_row(graph, {"fsid": component(fsid)}) for graph in GRAPHS],
                 "measures": [
-                    {
-                        "name": measure.name,
-                        "scope": measure.scope,
-                        "unit": measure.unit,
-                        "title": measure.title,
-                    }
+                    {name: getattr(measure, name) for name in ("name", "scope", "unit", "title")}
                     for measure in MEASURES
                 ],
                 "objects": {
@@ -145,21 +137,18 @@ class CatalogueView(MetricsView):
 class GraphView(MetricsView):
     """The data of one graph. `state` and `message` explain missing data."""
 
-    @extend_schema(
-        operation_id="cluster_metrics_graph",
-        parameters=described(_object, *RANGE_PARAMETERS),
-        responses=schemas.GraphDataSerializer,
-        summary="Graph data",
+    @documented(
+        "cluster_metrics_graph",
+        "Graph data",
+        schemas.GraphDataSerializer,
+        _object,
+        *RANGE_PARAMETERS,
     )
     def get(self, request: Request, fsid: str, id: str) -> HttpResponseBase:
         params = dict(read_parameters(request, (_object, *RANGE_PARAMETERS)))
-        now = time.time()
-        start, until = read_range(params, now)
-        objects = Objects(request, fsid)
-        objects.check_cluster()
-        given = params.get("object")
-        data = graph_of(objects, id, given, start, until, points_of(params), now)
-        return self.respond(request, data)
+        times = read_range(params)
+        objects = Objects.of_known_cluster(request, fsid)
+        return self.respond(request, graph_of(objects, id, params.get("object"), times))
 
 
 class HostCatalogueView(MetricsView):
@@ -167,21 +156,13 @@ class HostCatalogueView(MetricsView):
 
     serves_limited = True
 
-    @extend_schema(
-        operation_id="server_metrics",
-        responses=schemas.HostCatalogueSerializer,
-        summary="Catalogue",
-    )
+    @documented("server_metrics", "Catalogue", schemas.HostCatalogueSerializer)
     def get(self, request: Request, parent: str) -> HttpResponseBase:
         rpc().get("server", parent, caller=caller_of(request))
-        graphs = [graph for graph in GRAPHS if graph.scope is Scope.HOST]
-        return self.respond(
-            request,
-            {
-                "interval": settings.CALAMARI_METRICS_INTERVAL,
-                "graphs": [_row(graph, {"host": component(parent)}) for graph in graphs],
-            },
-        )
+        names = {"host": component(parent)}
+        graphs = [_row(graph, names) for graph in GRAPHS if graph.scope is Scope.HOST]
+        interval = settings.CALAMARI_METRICS_INTERVAL
+        return self.respond(request, {"interval": interval, "graphs": graphs})
 
 
 class HostGraphView(MetricsView):
@@ -189,34 +170,23 @@ class HostGraphView(MetricsView):
 
     serves_limited = True
 
-    @extend_schema(
-        operation_id="server_metrics_graph",
-        parameters=described(*RANGE_PARAMETERS),
-        responses=schemas.GraphDataSerializer,
-        summary="Graph data",
+    @documented(
+        "server_metrics_graph", "Graph data", schemas.GraphDataSerializer, *RANGE_PARAMETERS
     )
     def get(self, request: Request, parent: str, id: str) -> HttpResponseBase:
         params = dict(read_parameters(request, RANGE_PARAMETERS))
-        now = time.time()
-        start, until = read_range(params, now)
+        times = read_range(params)
         rpc().get("server", parent, caller=caller_of(request))
-        graph = _graph(id)
-        if graph.scope is not Scope.HOST:
-            raise _no_graph(id)
-        names = {"host": component(parent)}
-        data = graph_data(graph, names, parent, start, until, points_of(params), now)
-        return self.respond(request, data)
+        graph, names = _graph(id, Scope.HOST), {"host": component(parent)}
+        return self.respond(request, graph_data(graph, names, parent, times))
 
 
 class LatestView(MetricsView):
     """The latest values of all objects of a scope, as one list per measure, compact enough for
     10,000 OSDs."""
 
-    @extend_schema(
-        operation_id="cluster_metrics_latest",
-        parameters=described(_scope, _names, _window),
-        responses=schemas.LatestSerializer,
-        summary="Latest values",
+    @documented(
+        "cluster_metrics_latest", "Latest values", schemas.LatestSerializer, _scope, _names, _window
     )
     def get(self, request: Request, fsid: str) -> HttpResponseBase:
         params = dict(read_parameters(request, (_scope, _names, _window)))
@@ -228,8 +198,7 @@ class LatestView(MetricsView):
             raise ValidationError(
                 {"measures": [f"There is no {unknown[0]!r} of {scope}: {', '.join(known)}"]}
             )
-        objects = Objects(request, fsid)
-        objects.check_cluster()
+        objects = Objects.of_known_cluster(request, fsid)
         window = latest.rounded(int(params.get("window", "0")))
         measures = [known[name] for name in dict.fromkeys(names)]
         return self.respond(request, latest.table(objects, scope, measures, window))
@@ -238,43 +207,28 @@ class LatestView(MetricsView):
 class TopListsView(MetricsView):
     """The available top lists."""
 
-    @extend_schema(
-        operation_id="cluster_metrics_top_lists",
-        responses=schemas.TopListSerializer(many=True),
-        summary="Top lists",
-    )
+    @documented("cluster_metrics_top_lists", "Top lists", schemas.TopListSerializer(many=True))
     def get(self, request: Request, fsid: str) -> HttpResponseBase:
-        Objects(request, fsid).check_cluster()
+        Objects.of_known_cluster(request, fsid)
         return self.respond(request, [_top_row(each) for each in TOP_LISTS])
 
 
 class TopView(MetricsView):
     """The objects with the highest values, such as the slowest OSDs; computed once per interval."""
 
-    @extend_schema(
-        operation_id="cluster_metrics_top",
-        parameters=described(LIMIT, _window),
-        responses=schemas.TopSerializer,
-        summary="Top list",
-    )
+    @documented("cluster_metrics_top", "Top list", schemas.TopSerializer, LIMIT, _window)
     def get(self, request: Request, fsid: str, id: str) -> HttpResponseBase:
         params = dict(read_parameters(request, (LIMIT, _window)))
-        objects = Objects(request, fsid)
-        objects.check_cluster()
+        objects = Objects.of_known_cluster(request, fsid)
         return self.respond(request, top_of(objects, id, params))
 
 
 class ForecastView(MetricsView):
     """When the cluster will be nearfull, from a linear fit of past usage."""
 
-    @extend_schema(
-        operation_id="cluster_metrics_forecast",
-        responses=schemas.ForecastSerializer,
-        summary="Capacity forecast",
-    )
+    @documented("cluster_metrics_forecast", "Capacity forecast", schemas.ForecastSerializer)
     def get(self, request: Request, fsid: str) -> HttpResponseBase:
-        objects = Objects(request, fsid)
-        objects.check_cluster()
+        objects = Objects.of_known_cluster(request, fsid)
         return self.respond(request, forecast.forecast(objects))
 
 
@@ -282,15 +236,7 @@ def unavailable(error: StoreUnavailable) -> ProblemError:
     return ProblemError(503, "metrics_unavailable", str(error), headers={"Retry-After": "10"})
 
 
-def graph_of(
-    objects: Objects,
-    id: str,
-    given: str | None,
-    start: int,
-    until: int,
-    points: int | None,
-    now: float,
-) -> dict[str, Any]:
+def graph_of(objects: Objects, id: str, given: str | None, times: TimeRange) -> dict[str, Any]:
     """The data of a graph; `given` is the object that the caller names.
 
     Raises ProblemError and RpcError (404), ValidationError, StoreUnavailable.
@@ -307,7 +253,7 @@ def graph_of(
     elif identifier is not None:
         identifier = objects.checked(graph.scope, identifier)
         names[str(graph.scope)] = component(identifier)
-    return graph_data(graph, names, identifier, start, until, points, now)
+    return graph_data(graph, names, identifier, times)
 
 
 def top_of(objects: Objects, id: str, params: dict[str, str]) -> dict[str, Any]:
@@ -326,17 +272,8 @@ def _row(graph: Graph, names: dict[str, str]) -> dict[str, Any]:
         {"legend": target.legend, "target": filled(target.expression, names)}
         for target in graph.targets
     ]
-    return {
-        "id": graph.id,
-        "scope": graph.scope,
-        "title": graph.title,
-        "unit": graph.unit,
-        "kind": graph.kind,
-        "targets": targets,
-        "help": graph.help,
-        "sparse": graph.sparse,
-        "needs": graph.needs,
-    }
+    shown = "id", "scope", "title", "unit", "kind", "targets", "help", "sparse", "needs"
+    return {name: getattr(graph, name) for name in shown} | {"targets": targets}
 
 
 def _top_row(found: TopList) -> dict[str, Any]:
@@ -350,15 +287,11 @@ def _top_row(found: TopList) -> dict[str, Any]:
     }
 
 
-def _graph(identifier: str) -> Graph:
+def _graph(identifier: str, scope: Scope | None = None) -> Graph:
     found = GRAPH.get(identifier)
-    if found is None:
-        raise _no_graph(identifier)
+    if found is None or scope not in (None, found.scope):
+        raise ProblemError(404, "not_found", f"There is no graph {identifier}")
     return found
-
-
-def _no_graph(identifier: str) -> ProblemError:
-    return ProblemError(404, "not_found", f"There is no graph {identifier}")
 
 
 def _identifier(graph: Graph, given: str | None) -> str | None:
@@ -372,7 +305,3 @@ def _identifier(graph: Graph, given: str | None) -> str | None:
             {"object": [f"Required: the {graph.scope} that {graph.id} should show"]}
         )
     return given
-
-
-def points_of(params: dict[str, str]) -> int | None:
-    return int(params["max_points"]) if "max_points" in params else None

@@ -8,6 +8,7 @@ module, so it must not import Django.
 from __future__ import annotations
 
 import mmap
+from itertools import accumulate
 from typing import Final
 
 METHODS: Final = ("GET", "POST", "PATCH", "DELETE", "other")
@@ -56,10 +57,8 @@ class WebCounters:
 
     def durations(self) -> tuple[list[float], float]:
         """How many took at most each of BUCKETS, then all; and the sum of their seconds."""
-        counts: list[float] = []
-        for place in range(len(BUCKETS) + 1):
-            counts.append((counts[-1] if counts else 0) + self._total(_TABLE + place))
-        return counts, self._total(_SUM)
+        counts = accumulate(self._total(cell) for cell in range(_TABLE, _SUM))
+        return list(counts), self._total(_SUM)
 
     def _total(self, cell: int) -> float:
         return sum(self._cells[slot * _WIDTH + cell] for slot in range(self._slots))

@@ -1,7 +1,7 @@
 """The 1.x dashboard's classes of PG states: ok, warn and critical.
 
-A PG has several states at once ("active+clean"); the worst counts. Unknown states are critical, as
-in the original. Newer Ceph states are classified here, so that a backfill or a snaptrim is not.
+A PG has several states at once ("active+clean"); the worst counts. States that are not listed are
+critical, as in the original. Newer Ceph states are listed, so that a backfill or a snaptrim is not.
 """
 
 from __future__ import annotations
@@ -9,10 +9,6 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-CRITICAL: Final = frozenset(
-    {"stale", "down", "peering", "inconsistent", "incomplete", "inactive"}
-    | {"unknown", "recovery_unfound", "backfill_unfound", "failed_repair"}
-)
 WARN: Final = frozenset(
     {"creating", "recovery_wait", "recovering", "replay", "splitting", "degraded", "remapped"}
     | {"scrubbing", "repair", "wait_backfill", "backfilling", "backfill_toofull"}

@@ -117,10 +117,5 @@ def stale_header(row: dict[str, Any]) -> dict[str, str]:
 def update_times(row: dict[str, Any]) -> dict[str, Any]:
     """`cluster_update_time`, and the same in milliseconds since 1970."""
     text = row["update_time"]
-    return {"cluster_update_time": text, "cluster_update_time_unix": milliseconds(text)}
-
-
-def milliseconds(text: str | None) -> int | None:
-    if text is None:
-        return None
-    return round(datetime.fromisoformat(text).timestamp() * 1000)
+    unix = None if text is None else round(datetime.fromisoformat(text).timestamp() * 1000)
+    return {"cluster_update_time": text, "cluster_update_time_unix": unix}

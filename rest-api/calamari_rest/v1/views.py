@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from typing import Any
 
+import msgspec
 from rest_framework.request import Request
 from rest_framework.response import Response
 
 from calamari_rest.base import CalamariView
-from calamari_rest.metrics.space import stored_space
+from calamari_rest.metrics.space import SERIES, stored_space
 from calamari_rest.problems import ProblemError
 from calamari_rest.remote import caller_of, rpc
 from cthulhu import wire
@@ -84,15 +86,7 @@ class SpaceView(V1View):
             headers = {wire.AGE: f"{age:.1f}", wire.STALE: "true"}
             return Response({"space": space}, headers=headers)
         stats = df["stats"] if df else {}
-        return Response(
-            {
-                "space": {
-                    "used_bytes": stats.get("total_used_raw_bytes"),
-                    "capacity_bytes": stats.get("total_bytes"),
-                    "free_bytes": stats.get("total_avail_bytes"),
-                }
-            }
-        )
+        return Response({"space": {name: stats.get(field) for name, field in SERIES.items()}})
 
 
 class OsdsView(V1View):
@@ -114,25 +108,16 @@ class OsdsView(V1View):
         hosts = {row["fqdn"]: row["hostname"] for row in cluster.rows("server")}
         pools = {pool.id: pool.name for pool in osd_map.pools}
         osds: list[dict[str, Any]] = []
-        counts: dict[str, int] = {}
+        counts: Counter[str] = Counter()
         for entry in osd_map.osds:
             states = _single_states(summary.by_osd.get(str(entry.id), {}))
-            for state in states:
-                counts[state] = counts.get(state, 0) + 1
+            counts.update(states.keys())
             row = known.get(entry.id, {})
             fqdn = row.get("server")
             osds.append(
                 {
                     "id": entry.id,
-                    "osd": entry.id,
-                    "uuid": entry.uuid,
-                    "up": entry.up,
-                    "in": entry.in_,
-                    "up_from": entry.up_from,
-                    "public_addr": entry.public_addr,
-                    "cluster_addr": entry.cluster_addr,
-                    "heartbeat_back_addr": entry.heartbeat_back_addr,
-                    "heartbeat_front_addr": entry.heartbeat_front_addr,
+                    **msgspec.to_builtins(entry),
                     "host": hosts.get(fqdn),
                     "fqdn": fqdn,
                     "pg_states": states,
@@ -248,17 +233,9 @@ def _counter(states: dict[str, tuple[str, int]]) -> dict[str, Any]:
 
 
 def _osd_counter(osds: list[OsdEntry]) -> dict[str, Any]:
-    def number(up: int, in_: int) -> int:
-        return sum(1 for osd in osds if bool(osd.up) == bool(up) and bool(osd.in_) == bool(in_))
-
-    return _counter(
-        {
-            "up/in": ("ok", number(1, 1)),
-            "up/out": ("warn", number(1, 0)),
-            "down/in": ("warn", number(0, 1)),
-            "down/out": ("critical", number(0, 0)),
-        }
-    )
+    classes = {"up/in": "ok", "up/out": "warn", "down/in": "warn", "down/out": "critical"}
+    found = Counter(f"{'up' if osd.up else 'down'}/{'in' if osd.in_ else 'out'}" for osd in osds)
+    return _counter({state: (name, found[state]) for state, name in classes.items()})
 
 
 def _mon_counter(cluster: Cluster) -> dict[str, Any]:

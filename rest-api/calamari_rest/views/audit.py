@@ -39,7 +39,8 @@ PARAMETERS = (
     Parameter("since", _time, "Not before this time (ISO 8601)"),
     Parameter("until", _time, "Before this time"),
 )
-_EXACT = ("user", "method", "remote_address")
+_PLAIN = ("user", "method", "remote_address", "path__contains")
+_LOOKUPS = {name: name for name in _PLAIN} | {"since": "when__gte", "until": "when__lt"}
 
 
 class OutcomeSerializer(serializers.Serializer[Any]):
@@ -134,17 +135,17 @@ class AuditView(CalamariView):
 
 
 def _matching(asked: dict[str, str]) -> QuerySet[AuditRecord]:
-    found = AuditRecord.objects.all()
-    for name in _EXACT:
-        if name in asked:
-            value = asked[name].upper() if name == "method" else asked[name]
-            found = found.filter(**{name: "" if name == "user" and value == "-" else value})
+    if "method" in asked:
+        asked["method"] = asked["method"].upper()
+    if asked.get("user") == "-":
+        asked["user"] = ""
+    found = AuditRecord.objects.filter(
+        **{it: asked[name] for name, it in _LOOKUPS.items() if name in asked}
+    )
     if "request_id" in asked:
         made = asked["request_id"]
         # A bulk call has made several, which its summary names.
         found = found.filter(Q(request_id=made) | Q(summary__contains=made))
-    if "path__contains" in asked:
-        found = found.filter(path__contains=asked["path__contains"])
     status = asked.get("status")
     if status == "unknown":
         found = found.filter(status=None)
@@ -153,21 +154,12 @@ def _matching(asked: dict[str, str]) -> QuerySet[AuditRecord]:
         found = found.filter(status__gte=lowest, status__lt=lowest + 100)
     elif status is not None:
         found = found.filter(status=int(status))
-    if "since" in asked:
-        found = found.filter(when__gte=asked["since"])
-    if "until" in asked:
-        found = found.filter(when__lt=asked["until"])
     return found
 
 
 def _rows(records: Sequence[AuditRecord]) -> list[dict[str, Any]]:
-    outcomes = _outcomes(records)
-    return [_row(record, outcomes) for record in records]
-
-
-def _outcomes(records: Sequence[AuditRecord]) -> dict[str, dict[str, Any]]:
     ids = [record.request_id for record in records if record.request_id]
-    return {
+    outcomes = {
         request.id: {
             "phase": request.state,
             "status": request.status,
@@ -177,6 +169,7 @@ def _outcomes(records: Sequence[AuditRecord]) -> dict[str, dict[str, Any]]:
         }
         for request in UserRequestRecord.objects.filter(id__in=ids)
     }
+    return [_row(record, outcomes) for record in records]
 
 
 def _row(record: AuditRecord, outcomes: dict[str, dict[str, Any]]) -> dict[str, Any]:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import ipaddress
 from importlib.metadata import version
 from pathlib import Path
-from typing import Any
 
 import msgspec
 from django.conf import settings
@@ -73,10 +72,6 @@ def _host(request: HttpRequest) -> str:
         return name
 
 
-def _text(text: str, **keywords: Any) -> HttpResponse:
-    return HttpResponse(
-        text,
-        content_type="text/plain; charset=utf-8",
-        headers={"Cache-Control": "no-store"},
-        **keywords,
-    )
+def _text(text: str, status: int = 200) -> HttpResponse:
+    headers = {"Cache-Control": "no-store"}
+    return HttpResponse(text, "text/plain; charset=utf-8", status, headers=headers)

@@ -48,7 +48,7 @@ def as_json(
         first, last = min(each.start for each in found), max(each.end for each in found)
         for each in found:
             start, step, values = bounded(each, first, last, most)
-            points = list(zip(values, _times(each, start, step), strict=False))
+            points = list(zip(values, range(start, int(each.end) + 1, step), strict=False))
             if no_nulls:
                 points = [(v, at) for v, at in points if v is not None and not math.isnan(v)]
                 if not points:
@@ -58,11 +58,7 @@ def as_json(
             head = _encode({"target": each.name, "tags": dict(each.tags)})
             parts.append(head[:-1] + b',"datapoints":' + body + b"}")
     text = b"[" + b",".join(parts) + b"]"
-    return text if not pretty else _pretty(text)
-
-
-def _times(series: Any, start: int, step: int) -> range:
-    return range(start, int(series.end) + 1, step)
+    return msgspec.json.format(text, indent=2) if pretty else text
 
 
 def as_json_array(found: Sequence[Any], most: int | None = None) -> bytes:
@@ -104,7 +100,3 @@ def _has_infinity(values: Sequence[Any]) -> bool:
     except TypeError:
         pass  # there are Nones
     return math.inf in values or -math.inf in values
-
-
-def _pretty(text: bytes) -> bytes:
-    return msgspec.json.format(text, indent=2)

@@ -21,33 +21,21 @@ from graphite.functions.views import jsonInfinityEncoder
 from graphite.metrics import views
 from graphite.storage import STORE
 
-from . import encode
+from . import encode, wire
 from .engine_settings import ENGINE
 from .expressions import check_targets, evaluate
 from .problems import Refused, invalid, too_much
-from .render import last_of, query_of
+from .render import last_of, query_of, refuse_jsonp
 from .store import check_pattern
 from .times import time_of, zone_of
-from .wire import (
-    Answer,
-    Expand,
-    Find,
-    Functions,
-    Index,
-    Node,
-    NodesAnswer,
-    NodesOf,
-    Series,
-    SeriesAnswer,
-    SeriesOf,
-)
+from .wire import Answer
 
 _JSON = "application/json"
 FIND_FORMATS = ("treejson", "json", "nodelist", "completer", "pickle", "msgpack")
 MAX_PATTERN = 20_000
 
 
-def find(job: Find) -> Answer:
+def find(job: wire.Find) -> Answer:
     """`/metrics/find`: graphite-web's find_view without its database profiles."""
     query = query_of(job.pairs)
     chosen = query.get("format") or "treejson"
@@ -56,18 +44,13 @@ def find(job: Find) -> Answer:
     pattern = query.get("query", "")
     if not pattern:
         raise invalid("query", "Required")
-    _no_jsonp(query)
+    refuse_jsonp(query)
     wildcards, position = _number(query, "wildcards"), _number(query, "position", -1)
     start, end = _times(query)
     if chosen == "completer":
         pattern = _completed(pattern, bool(_number(query, "automatic_variants")))
-    nodes = _nodes(
-        pattern,
-        start,
-        end,
-        local=bool(_number(query, "local")),
-        leaves_only=bool(_number(query, "leavesOnly")),
-    )
+    local, leaves_only = bool(_number(query, "local")), bool(_number(query, "leavesOnly"))
+    nodes = _nodes(pattern, start, end, local, leaves_only)
     nodes.sort(key=lambda node: node.name)
     if chosen == "pickle":
         return Answer("application/pickle", views.pickle_nodes(nodes))
@@ -88,10 +71,10 @@ def find(job: Find) -> Answer:
     return _json(content, query)
 
 
-def expand(job: Expand) -> Answer:
+def expand(job: wire.Expand) -> Answer:
     """`/metrics/expand`."""
     query = query_of(job.pairs)
-    _no_jsonp(query)
+    refuse_jsonp(query)
     leaves_only = bool(_number(query, "leavesOnly"))
     local = bool(_number(query, "local"))
     by_query = {
@@ -106,7 +89,7 @@ def expand(job: Expand) -> Answer:
     return _json({"results": sorted(set().union(*by_query.values()))}, query)
 
 
-def index(_: Index) -> Answer:
+def index(_: wire.Index) -> Answer:
     """`/metrics/index.json`: the names of all series."""
     names = STORE.get_index({"localOnly": False, "forwardHeaders": {}})
     if len(names) > ENGINE.max_nodes:
@@ -114,7 +97,7 @@ def index(_: Index) -> Answer:
     return Answer(_JSON, msgspec.json.encode(names))
 
 
-def functions(job: Functions) -> Answer:
+def functions(job: wire.Functions) -> Answer:
     """`/functions` and `/functions/<name>`."""
     query = query_of(job.pairs)
     is_pie = query.get("type") == "pie"
@@ -134,7 +117,7 @@ def functions(job: Functions) -> Answer:
     return _json(result, query, jsonInfinityEncoder)
 
 
-def series(job: SeriesOf) -> SeriesAnswer:
+def series(job: wire.SeriesOf) -> wire.SeriesAnswer:
     """Values for the API."""
     check_targets(job.targets)
     if job.start >= job.end:
@@ -164,21 +147,21 @@ def series(job: SeriesOf) -> SeriesAnswer:
     if job.max_points is not None and job.max_points < 1:
         raise invalid("max_points", "Must be 1 or more")
     shapes = encode.all_bounded(found, job.max_points)
-    return SeriesAnswer(
+    return wire.SeriesAnswer(
         [
-            Series(each.name, start, start + step * len(values), step, values)
+            wire.Series(each.name, start, start + step * len(values), step, values)
             for each, (start, step, values) in zip(found, shapes, strict=True)
         ]
     )
 
 
-def nodes_of(job: NodesOf) -> NodesAnswer:
+def nodes_of(job: wire.NodesOf) -> wire.NodesAnswer:
     """Names for the API, in their order."""
     if not job.pattern:
         raise invalid("query", "Required")
     found = {node.path: node for node in _nodes(job.pattern)}
-    return NodesAnswer(
-        [Node(path, node.name, bool(node.is_leaf)) for path, node in sorted(found.items())]
+    return wire.NodesAnswer(
+        [wire.Node(path, node.name, bool(node.is_leaf)) for path, node in sorted(found.items())]
     )
 
 
@@ -249,11 +232,6 @@ def _number(query: QueryDict, name: str, default: int = 0) -> int:
         return int(query.get(name) or default)
     except ValueError as error:
         raise invalid(name, "Must be a whole number") from error
-
-
-def _no_jsonp(query: QueryDict) -> None:
-    if "jsonp" in query:
-        raise invalid("jsonp", "Not supported: it would expose the data to other sites")
 
 
 def _json(content: Any, query: QueryDict, encoder: type[json.JSONEncoder] | None = None) -> Answer:

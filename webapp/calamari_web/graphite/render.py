@@ -76,9 +76,13 @@ def _format_of(query: QueryDict) -> str:
         raise invalid("graphType", f"One of {', '.join(sorted(GraphTypes))}")
     if query.get("graphType") == "pie" and chosen not in PICTURES:
         raise invalid("format", f"A pie is one of {', '.join(PICTURES)}")
+    refuse_jsonp(query)
+    return chosen
+
+
+def refuse_jsonp(query: QueryDict) -> None:
     if "jsonp" in query:
         raise invalid("jsonp", "Not supported: it would expose the data to other sites")
-    return chosen
 
 
 def _options(query: QueryDict, chosen: str) -> tuple[dict[str, Any], dict[str, Any]]:
@@ -114,9 +118,7 @@ def _whole_number(
 ) -> int | None:
     """None if absent. Unless `strict`, non-numbers are left to graphite-web."""
     text = query.get(name)
-    if text is None or (not strict and not text.isdecimal()):
-        return None
-    if strict and text == "":
+    if not text or (not strict and not text.isdecimal()):
         return None
     try:
         value = int(text)
@@ -193,6 +195,4 @@ def _compressed(answer: Answer) -> Answer:
     """Compress in the engine, where it blocks nobody: 5 MB of JSON take 50 ms."""
     if len(answer.body) < COMPRESS_FROM or answer.content_type.startswith("image/png"):
         return answer
-    compressor = zlib.compressobj(level=1, wbits=31)
-    body = compressor.compress(answer.body) + compressor.flush()
-    return Answer(answer.content_type, body, "gzip")
+    return Answer(answer.content_type, zlib.compress(answer.body, level=1, wbits=31), "gzip")

@@ -12,7 +12,7 @@ import os
 import re
 import time
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from functools import cache
 from itertools import islice
 from typing import Any
@@ -43,7 +43,7 @@ class Budget:
     would treat an exception in a finder as a disk failure."""
 
     points: int
-    refusal: Refused | None = field(default=None)
+    refusal: Refused | None = None
 
     def take(self, points: int) -> bool:
         self.points -= points
