@@ -10,9 +10,10 @@ import logging
 import os
 import pwd
 import re
-from collections.abc import Mapping
-from dataclasses import astuple, dataclass, field, fields, replace
+from collections.abc import Iterator, Mapping
+from dataclasses import astuple, dataclass, field, fields
 from pathlib import Path
+from typing import Annotated, Any, NamedTuple, get_args, get_origin, get_type_hints
 
 from .base.old_config import RENAMED, renamed_warning, warning_of
 
@@ -24,6 +25,16 @@ SIGN_ON_SECTIONS = ("ldap", "oidc")
 
 class ConfigError(Exception):
     """The configuration file cannot be read or holds an invalid value."""
+
+
+class Key(NamedTuple):
+    """The key in the file from which a field of Config is read."""
+
+    section: str
+    default: str = ""
+    """As the file would give it. `{state_dir}` is the value of that earlier field."""
+    name: str = ""
+    """Empty if the key has the name of the field."""
 
 
 @dataclass(frozen=True)
@@ -42,68 +53,70 @@ class Config:
     """Every setting, typed. Paths are absolute; times are in seconds."""
 
     path: Path
-    state_dir: Path
-    run_dir: Path
-    log_dir: Path
-    user: str
+    state_dir: Annotated[Path, Key("calamari", "/var/lib/calamari")]
+    run_dir: Annotated[Path, Key("calamari", "/run/calamari")]
+    log_dir: Annotated[Path, Key("calamari", "/var/log/calamari")]
+    user: Annotated[str, Key("calamari")]
     """The user that cthulhu and the web process run as; empty: whoever starts them."""
-    resource_path: tuple[Path, ...]
-    rpc_socket: Path
-    rpc_allowed_users: tuple[str, ...]
-    mgr_bind: tuple[str, int] | None
+    resource_path: Annotated[tuple[Path, ...], Key("calamari")]
+    rpc_socket: Annotated[Path, Key("cthulhu", "{run_dir}/cthulhu.sock")]
+    rpc_allowed_users: Annotated[tuple[str, ...], Key("cthulhu")]
+    mgr_bind: Annotated[tuple[str, int] | None, Key("cthulhu")]
     """The listener for the mgr module; None: salt-master's address, on the port after its two."""
-    log_level: str
-    favorite_timeout_factor: float
-    server_timeout_factor: float
-    cluster_contact_threshold: float
-    cluster_map_retention: float
-    crush_host_type: str
-    emit_events_to_salt_event_bus: bool
-    event_tag_prefix: str
-    request_retention_days: float
-    event_retention_days: float
-    health_retention_days: float
-    plugin_path: tuple[Path, ...]
-    gateway_socket: Path
-    salt_config: Path
-    master_address: str
+    log_level: Annotated[str, Key("cthulhu", "INFO")]
+    favorite_timeout_factor: Annotated[float, Key("cthulhu", "3")]
+    server_timeout_factor: Annotated[float, Key("cthulhu", "3")]
+    cluster_contact_threshold: Annotated[float, Key("cthulhu", "60")]
+    cluster_map_retention: Annotated[float, Key("cthulhu", "3600")]
+    crush_host_type: Annotated[str, Key("cthulhu", "host")]
+    emit_events_to_salt_event_bus: Annotated[bool, Key("cthulhu", "false")]
+    event_tag_prefix: Annotated[str, Key("cthulhu", "calamari/")]
+    request_retention_days: Annotated[float, Key("cthulhu", "30")]
+    event_retention_days: Annotated[float, Key("cthulhu", "365")]
+    health_retention_days: Annotated[float, Key("cthulhu", "365")]
+    plugin_path: Annotated[tuple[Path, ...], Key("cthulhu")]
+    gateway_socket: Annotated[
+        Path, Key("salt_gateway", "{run_dir}/salt-gateway.sock", name="socket")
+    ]
+    salt_config: Annotated[Path, Key("salt_gateway", "/etc/salt/master")]
+    master_address: Annotated[str, Key("salt_gateway")]
     """The address of salt-master for minions; empty: the host name in the call to /bootstrap."""
-    lean_master: bool
+    lean_master: Annotated[bool, Key("salt_gateway", "false")]
     """salt-master runs with the replacements of `salt_gateway.lean_master`."""
-    database_url: str
-    web_bind: str
-    web_workers: int
-    secret_key_path: Path
-    allowed_hosts: tuple[str, ...]
-    static_root: Path
-    audit_retention_days: float
-    audit_max_rows: int
-    graphite_path: Path
+    database_url: Annotated[str, Key("database", "sqlite:///{state_dir}/calamari.db", name="url")]
+    web_bind: Annotated[str, Key("calamari_web", "127.0.0.1:8000", name="bind")]
+    web_workers: Annotated[int, Key("calamari_web", "2", name="workers")]
+    secret_key_path: Annotated[Path, Key("calamari_web", "{state_dir}/secret.key")]
+    allowed_hosts: Annotated[tuple[str, ...], Key("calamari_web", "localhost,127.0.0.1,[::1]")]
+    static_root: Annotated[Path, Key("calamari_web", "{state_dir}/static")]
+    audit_retention_days: Annotated[float, Key("calamari_web", "365")]
+    audit_max_rows: Annotated[int, Key("calamari_web", "1000000")]
+    graphite_path: Annotated[Path, Key("graphite", "{state_dir}/graphite", name="storage_path")]
     """Parent of `whisper_path` and `archive_path`."""
-    carbon_config: Path
+    carbon_config: Annotated[Path, Key("graphite", "{path.parent}/carbon")]
     """Directory of carbon's own files, which `calamari-ctl metrics configure` writes."""
-    carbon_bind: str
+    carbon_bind: Annotated[str, Key("graphite", "127.0.0.1")]
     """Address on which carbon receives points from hosts; its other ports are on loopback."""
-    carbon_line: tuple[str, int] | None
+    carbon_line: Annotated[tuple[str, int] | None, Key("graphite", "127.0.0.1:2003")]
     """Where points are sent to; None: nowhere."""
-    carbon_query: tuple[str, ...]
+    carbon_query: Annotated[tuple[str, ...], Key("graphite", "127.0.0.1:7002")]
     """`host:port` or `host:port:instance` of each carbon-cache that has points not yet on disk."""
-    graphite_cluster_servers: tuple[str, ...]
+    graphite_cluster_servers: Annotated[tuple[str, ...], Key("graphite", name="cluster_servers")]
     """`host:port` of graphite-webs over other stores."""
-    render_processes: int
+    render_processes: Annotated[int, Key("graphite", "2")]
     """Renderer processes per web process; each serves one API call at a time."""
-    render_seconds: float
-    render_targets: int
-    render_points: int
+    render_seconds: Annotated[float, Key("graphite", "20")]
+    render_targets: Annotated[int, Key("graphite", "1000")]
+    render_points: Annotated[int, Key("graphite", "4000000")]
     """Limits of one API call: time, targets and points read."""
-    metrics_interval: int
+    metrics_interval: Annotated[int, Key("graphite", "60", name="interval")]
     """Seconds between two points of a series."""
-    install_diamond: bool
+    install_diamond: Annotated[bool, Key("graphite", "true")]
     """Managed hosts get and update Diamond by themselves."""
-    preallocate: bool
+    preallocate: Annotated[bool, Key("graphite", "true")]
     """Allocate whisper files in full, so that a full disk blocks only new series."""
-    archive_after_days: float
-    delete_after_days: float
+    archive_after_days: Annotated[float, Key("graphite", "7")]
+    delete_after_days: Annotated[float, Key("graphite", "90")]
     """Age at which archived series are deleted; 0: never."""
     warnings: tuple[str, ...]
     """One message for each obsolete, renamed, unknown or repeated key."""
@@ -112,7 +125,7 @@ class Config:
     """[ldap] and [oidc] as written, for calamari_rest.sso.options."""
     sign_on_bad_lines: tuple[tuple[str, int], ...] = ()
     """Section and number of each line of theirs that cannot be read."""
-    public_url: str = ""
+    public_url: Annotated[str, Key("calamari_web")] = ""
     """The address that users open, without a final slash; empty: a call's headers tell it."""
 
     @classmethod
@@ -135,101 +148,32 @@ class Config:
             read.add((section, key))
             return parser.get(section, key, fallback=default).strip()
 
-        def number(section: str, key: str, default: float) -> float:
-            raw = text(section, key, str(default))
-            try:
-                return float(raw)
-            except ValueError as error:
-                raise ConfigError(
-                    f"{location}: [{section}] {key} = {raw!r} is not a number"
-                ) from error
-
-        def boolean(section: str, key: str, default: str) -> bool:
-            raw = text(section, key, default).lower()
-            if raw not in parser.BOOLEAN_STATES:
-                raise ConfigError(f"{location}: [{section}] {key} = {raw!r} is not true or false")
-            return parser.BOOLEAN_STATES[raw]
-
-        def strings(section: str, key: str, default: str, separator: str = ",") -> tuple[str, ...]:
-            raw = text(section, key, default)
-            return tuple(word.strip() for word in raw.split(separator) if word.strip())
-
-        state_dir = Path(text("calamari", "state_dir", "/var/lib/calamari"))
-        run_dir = Path(text("calamari", "run_dir", "/run/calamari"))
+        values: dict[str, Any] = {"path": location}
+        for name, hint in get_type_hints(cls, include_extras=True).items():
+            if get_origin(hint) is Annotated:
+                kind, (section, default, key) = get_args(hint)
+                key = key or name
+                raw = text(section, key, default.format_map(values | {"path": location.absolute()}))
+                values[name] = _typed(kind, raw, f"{location}: [{section}] {key}")
+        values["log_level"] = values["log_level"].upper()
+        values["public_url"] = _public_url(location, values["public_url"])
         standby = Standby(*(text("standby", key.name, "") for key in fields(Standby)))
-        config = cls(
-            path=location,
-            state_dir=state_dir,
-            run_dir=run_dir,
-            log_dir=Path(text("calamari", "log_dir", "/var/log/calamari")),
-            user=text("calamari", "user", ""),
-            resource_path=tuple(Path(p) for p in strings("calamari", "resource_path", "", ":")),
-            rpc_socket=Path(text("cthulhu", "rpc_socket", str(run_dir / "cthulhu.sock"))),
-            rpc_allowed_users=strings("cthulhu", "rpc_allowed_users", ""),
-            mgr_bind=parse_address(
-                location, "mgr_bind", text("cthulhu", "mgr_bind", ""), "cthulhu"
-            ),
-            log_level=text("cthulhu", "log_level", "INFO").upper(),
-            favorite_timeout_factor=number("cthulhu", "favorite_timeout_factor", 3),
-            server_timeout_factor=number("cthulhu", "server_timeout_factor", 3),
-            cluster_contact_threshold=number("cthulhu", "cluster_contact_threshold", 60),
-            cluster_map_retention=number("cthulhu", "cluster_map_retention", 3600),
-            crush_host_type=text("cthulhu", "crush_host_type", "host"),
-            emit_events_to_salt_event_bus=boolean(
-                "cthulhu", "emit_events_to_salt_event_bus", "false"
-            ),
-            event_tag_prefix=text("cthulhu", "event_tag_prefix", "calamari/"),
-            request_retention_days=number("cthulhu", "request_retention_days", 30),
-            event_retention_days=number("cthulhu", "event_retention_days", 365),
-            health_retention_days=number("cthulhu", "health_retention_days", 365),
-            plugin_path=tuple(Path(p) for p in strings("cthulhu", "plugin_path", "", ":")),
-            gateway_socket=Path(text("salt_gateway", "socket", str(run_dir / "salt-gateway.sock"))),
-            salt_config=Path(text("salt_gateway", "salt_config", "/etc/salt/master")),
-            master_address=text("salt_gateway", "master_address", ""),
-            lean_master=boolean("salt_gateway", "lean_master", "false"),
-            database_url=text("database", "url", f"sqlite:///{state_dir / 'calamari.db'}"),
-            web_bind=text("calamari_web", "bind", "127.0.0.1:8000"),
-            web_workers=int(number("calamari_web", "workers", 2)),
-            secret_key_path=Path(
-                text("calamari_web", "secret_key_path", str(state_dir / "secret.key"))
-            ),
-            allowed_hosts=strings("calamari_web", "allowed_hosts", "localhost,127.0.0.1,[::1]"),
-            static_root=Path(text("calamari_web", "static_root", str(state_dir / "static"))),
-            audit_retention_days=number("calamari_web", "audit_retention_days", 365),
-            audit_max_rows=int(number("calamari_web", "audit_max_rows", 1_000_000)),
-            graphite_path=Path(text("graphite", "storage_path", str(state_dir / "graphite"))),
-            carbon_config=Path(
-                text("graphite", "carbon_config", str(location.absolute().parent / "carbon"))
-            ),
-            carbon_bind=text("graphite", "carbon_bind", "127.0.0.1"),
-            carbon_line=parse_address(
-                location, "carbon_line", text("graphite", "carbon_line", "127.0.0.1:2003")
-            ),
-            carbon_query=strings("graphite", "carbon_query", "127.0.0.1:7002"),
-            graphite_cluster_servers=strings("graphite", "cluster_servers", ""),
-            render_processes=int(number("graphite", "render_processes", 2)),
-            render_seconds=number("graphite", "render_seconds", 20),
-            render_targets=int(number("graphite", "render_targets", 1000)),
-            render_points=int(number("graphite", "render_points", 4_000_000)),
-            metrics_interval=int(number("graphite", "interval", 60)),
-            install_diamond=boolean("graphite", "install_diamond", "true"),
-            preallocate=boolean("graphite", "preallocate", "true"),
-            archive_after_days=number("graphite", "archive_after_days", 7),
-            delete_after_days=number("graphite", "delete_after_days", 90),
-            warnings=(),
-            standby=standby if any(astuple(standby)) else None,
-            sign_on=sign_on.sections,
-            sign_on_bad_lines=tuple(sign_on.bad_lines),
-            public_url=_public_url(location, text("calamari_web", "public_url", "")),
-        )
-        _check(config)
-        unread = [
-            (section, key)
+        warnings += [
+            warning_of((section, key))
             for section in parser.sections()
             for key in parser.options(section)
             if (section, key) not in read and section not in SIGN_ON_SECTIONS
         ]
-        return replace(config, warnings=(*warnings, *(warning_of(key) for key in unread)))
+        config = cls(
+            **values,
+            warnings=tuple(warnings),
+            standby=standby if any(astuple(standby)) else None,
+            sign_on=sign_on.sections,
+            sign_on_bad_lines=tuple(sign_on.bad_lines),
+        )
+        for problem in _problems(config):
+            raise ConfigError(f"{location}: {problem}")
+        return config
 
     def log_warnings(self) -> None:
         for warning in self.warnings:
@@ -311,15 +255,31 @@ def _rename_old_keys(parser: configparser.ConfigParser) -> list[str]:
     return warnings
 
 
-def parse_address(
-    location: Path, key: str, text: str, section: str = "graphite"
-) -> tuple[str, int] | None:
+def _typed(kind: Any, text: str, where: str) -> Any:
+    """The text as a value of that type. `where` begins the message of a ConfigError."""
+    if kind in (int, float):
+        try:
+            return kind(float(text))
+        except (ValueError, OverflowError) as error:
+            raise ConfigError(f"{where} = {text!r} is not a number") from error
+    if kind is bool:
+        if (text := text.lower()) not in configparser.ConfigParser.BOOLEAN_STATES:
+            raise ConfigError(f"{where} = {text!r} is not true or false")
+        return configparser.ConfigParser.BOOLEAN_STATES[text]
+    if get_origin(kind) is tuple:
+        item = get_args(kind)[0]
+        words = text.split(":" if item is Path else ",")
+        return tuple(item(word.strip()) for word in words if word.strip())
+    return kind(text) if kind in (str, Path) else _address(text, where)
+
+
+def _address(text: str, where: str) -> tuple[str, int] | None:
     """`host:port`; None for nothing. Raises ConfigError."""
     if not text:
         return None
     host, _, port = text.rpartition(":")
     if not host or not port.isdigit() or not 0 < int(port) < 65536:
-        raise ConfigError(f"{location}: [{section}] {key} = {text!r} is not host:port")
+        raise ConfigError(f"{where} = {text!r} is not host:port")
     return host.strip("[]"), int(port)
 
 
@@ -344,45 +304,45 @@ def is_free_tag(tag: str) -> bool:
     return re.fullmatch(r"(?!(salt|ceph|minion)[/_])[\w.-]+(/[\w.-]+)+", tag) is not None
 
 
-def _check(config: Config) -> None:
-    """Raises ConfigError for values that would fail later and less clearly."""
+def _problems(config: Config) -> Iterator[str]:
+    """Values that would fail later and less clearly. Raises ConfigError for a bad address."""
     if not isinstance(logging.getLevelName(config.log_level), int):
-        raise ConfigError(
-            f"{config.path}: [cthulhu] log_level = {config.log_level!r} is not one of "
+        yield (
+            f"[cthulhu] log_level = {config.log_level!r} is not one of "
             "DEBUG, INFO, WARNING, ERROR, CRITICAL"
         )
     if not is_free_tag(f"{config.event_tag_prefix}ceph"):
-        raise ConfigError(
-            f"{config.path}: [cthulhu] event_tag_prefix = {config.event_tag_prefix!r} must look "
+        yield (
+            f"[cthulhu] event_tag_prefix = {config.event_tag_prefix!r} must look "
             "like calamari/ and must not be a prefix of Salt or of Calamari's agent"
         )
     if config.standby and not all(astuple(config.standby)):
-        raise ConfigError(f"{config.path}: [standby] needs name, address and virtual_address")
+        yield "[standby] needs name, address and virtual_address"
     if config.standby and config.has_sqlite:
-        raise ConfigError(f"{config.path}: [standby] needs PostgreSQL in [database] url")
+        yield "[standby] needs PostgreSQL in [database] url"
     if config.web_workers < 1:
-        raise ConfigError(f"{config.path}: [calamari_web] workers must be at least 1")
+        yield "[calamari_web] workers must be at least 1"
     interval = config.metrics_interval
     if not (0 < interval <= 3600 and (60 % interval == 0 or interval % 60 == 0)):
-        raise ConfigError(
-            f"{config.path}: [graphite] interval = {interval} must be a divisor or a multiple "
-            "of 60, at most 3600"
+        yield (
+            f"[graphite] interval = {interval} must be a divisor or a multiple of 60, at most 3600"
         )
+    where = f"{config.path}: [graphite]"
     for query in config.carbon_query:
         address, _, instance = query.rpartition(":")
-        parse_address(config.path, "carbon_query", query if instance.isdigit() else address)
+        _address(query if instance.isdigit() else address, f"{where} carbon_query")
     instances = [query.rpartition(":")[2] for query in config.carbon_query]
     if len(instances) > 1 and (
         len(set(instances)) < len(instances) or any(name.isdigit() for name in instances)
     ):
-        raise ConfigError(
-            f"{config.path}: [graphite] carbon_query: several carbon-caches need distinct "
+        yield (
+            "[graphite] carbon_query: several carbon-caches need distinct "
             "instance names: host:port:instance"
         )
     for server in config.graphite_cluster_servers:
-        parse_address(config.path, "cluster_servers", server)
+        _address(server, f"{where} cluster_servers")
     for name in ("render_processes", "render_seconds", "render_targets", "render_points"):
         if getattr(config, name) <= 0:
-            raise ConfigError(f"{config.path}: [graphite] {name} must be greater than 0")
+            yield f"[graphite] {name} must be greater than 0"
     if min(config.archive_after_days, config.delete_after_days) < 0:
-        raise ConfigError(f"{config.path}: [graphite] days must not be negative")
+        yield "[graphite] days must not be negative"
