@@ -70,91 +70,22 @@ class ServiceMethods:
         raise NotImplementedError
 
     @through("add_daemon")
-    def add_mon(self, spec: ServiceSpec) -> Completion[list[str]]:
-        return self.add_daemon(spec)
-
-    @through("add_daemon")
-    def add_mgr(self, spec: ServiceSpec) -> Completion[list[str]]:
-        return self.add_daemon(spec)
-
-    @through("add_daemon")
-    def add_mds(self, spec: ServiceSpec) -> Completion[list[str]]:
-        return self.add_daemon(spec)
-
-    @through("add_daemon")
-    def add_rbd_mirror(self, spec: ServiceSpec) -> Completion[list[str]]:
-        return self.add_daemon(spec)
-
-    @through("add_daemon")
-    def add_rgw(self, spec: ServiceSpec) -> Completion[list[str]]:
-        return self.add_daemon(spec)
-
-    @through("add_daemon")
-    def add_nfs(self, spec: ServiceSpec) -> Completion[list[str]]:
+    def _add_one(self, spec: ServiceSpec) -> Completion[list[str]]:
         return self.add_daemon(spec)
 
     @through("apply")
-    def apply_mon(self, spec: ServiceSpec) -> Completion[str]:
-        return self._apply_one(spec)
+    def _apply_one(self, spec: ServiceSpec) -> Completion[str]:
+        return self.apply([spec]).then(lambda told: told[0])
 
-    @through("apply")
-    def apply_mgr(self, spec: ServiceSpec) -> Completion[str]:
-        return self._apply_one(spec)
-
-    @through("apply")
-    def apply_mds(self, spec: ServiceSpec) -> Completion[str]:
-        return self._apply_one(spec)
-
-    @through("apply")
-    def apply_rgw(self, spec: ServiceSpec) -> Completion[str]:
-        return self._apply_one(spec)
-
-    @through("apply")
-    def apply_rbd_mirror(self, spec: ServiceSpec) -> Completion[str]:
-        return self._apply_one(spec)
-
-    @through("apply")
-    def apply_nfs(self, spec: ServiceSpec) -> Completion[str]:
-        return self._apply_one(spec)
-
-    @through("apply")
-    def apply_iscsi(self, spec: ServiceSpec) -> Completion[str]:
-        return self._apply_one(spec)
-
-    @through("apply")
-    def apply_ingress(self, spec: ServiceSpec) -> Completion[str]:
-        return self._apply_one(spec)
-
-    @through("apply")
-    def apply_crash(self, spec: ServiceSpec) -> Completion[str]:
-        return self._apply_one(spec)
-
-    @through("apply")
-    def apply_prometheus(self, spec: ServiceSpec) -> Completion[str]:
-        return self._apply_one(spec)
-
-    @through("apply")
-    def apply_node_exporter(self, spec: ServiceSpec) -> Completion[str]:
-        return self._apply_one(spec)
-
-    @through("apply")
-    def apply_alertmanager(self, spec: ServiceSpec) -> Completion[str]:
-        return self._apply_one(spec)
-
-    @through("apply")
-    def apply_grafana(self, spec: ServiceSpec) -> Completion[str]:
-        return self._apply_one(spec)
-
-    @through("apply")
-    def apply_snmp_gateway(self, spec: ServiceSpec) -> Completion[str]:
-        return self._apply_one(spec)
+    # Ceph has a method for each type, although the spec names its type
+    add_mon = add_mgr = add_mds = add_rbd_mirror = add_rgw = add_nfs = _add_one
+    apply_mon = apply_mgr = apply_mds = apply_rgw = apply_rbd_mirror = apply_nfs = _apply_one
+    apply_iscsi = apply_ingress = apply_crash = apply_prometheus = apply_node_exporter = _apply_one
+    apply_alertmanager = apply_grafana = apply_snmp_gateway = _apply_one
 
     def apply_cephadm_exporter(self, spec: ServiceSpec) -> Completion[str]:
         """cephadm's own."""
         raise NotImplementedError
-
-    def _apply_one(self, spec: ServiceSpec) -> Completion[str]:
-        return self.apply([spec]).then(lambda told: told[0])
 
 
 def daemon_named(
