@@ -71,12 +71,10 @@ def assemble(parts: Parts, kind: type[S], pause: Pause, former: tuple[Parts, S] 
         if part is None:
             continue
         known = former[0].get(field.encode_name) if former else None
-        if former is None or known is None:
-            values[field.name] = _value(part, field.type, field.name, pause, None)
-        elif known == part:
-            values[field.name] = getattr(former[1], field.name)
+        before = (known, getattr(former[1], field.name)) if former and known is not None else None
+        if before and known == part:
+            values[field.name] = before[1]
         else:
-            before = known, getattr(former[1], field.name)
             values[field.name] = _value(part, field.type, field.name, pause, before)
         pause()
     try:

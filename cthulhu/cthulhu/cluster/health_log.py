@@ -29,9 +29,9 @@ class HealthLog:
         self._messages = {active.code: active.message for active in checks}
         self._notes = {note.code: note for note in notes}
 
-    def on_health(self, health: Health, when: datetime | None = None) -> None:
+    def on_health(self, health: Health) -> None:
         """A check whose severity changed counts as cleared and raised again."""
-        when = when or now()
+        when = now()
         cleared = [
             (code, self._messages.get(code, active.message))
             for code, active in self._open.items()

@@ -35,12 +35,6 @@ class Finding:
     matter: str | None = None
 
 
-def findings_of_map(view: ClusterView, old: SyncObject, new: SyncObject) -> Iterator[Finding]:
-    rule = _RULES.get(new.type)
-    if rule is not None:
-        yield from rule(view, old.data, new.data)
-
-
 def _osd_map(view: ClusterView, old: OsdMap, new: OsdMap) -> Iterator[Finding]:
     yield from _osds(view, old, new)
     yield from _pools(view, old, new)
@@ -162,28 +156,17 @@ def _health(view: ClusterView, old: Health, new: Health) -> Iterator[Finding]:
 
 def _checks(view: ClusterView, old: Health, new: Health) -> Iterator[Finding]:
     """Checks that were raised, worsened, unmuted or cleared. Muted checks emit no event."""
-    before, after = _unmuted(old), _unmuted(new)
-    for code, level in sorted(after.items()):
-        if HEALTH_LEVELS.get(level, 0) > HEALTH_LEVELS.get(before.get(code, ""), 0):
-            summary = new.checks[code].summary.message
-            message = f"Health check {code} of cluster '{view.name}': {summary}"
+    before = {code: check.severity for code, check in old.unmuted.items()}
+    for code, check in sorted(new.unmuted.items()):
+        if HEALTH_LEVELS.get(check.severity, 0) > HEALTH_LEVELS.get(before.get(code, ""), 0):
+            message = f"Health check {code} of cluster '{view.name}': {check.summary.message}"
             matter = f"health.{code}.worse" if code in before else f"health.{code}"
-            yield Finding(_severity_of_level(level), message, matter=matter)
+            yield Finding(_severity_of_level(check.severity), message, matter=matter)
     for code, level in sorted(before.items()):
         if code not in new.checks:
             message = f"Health check {code} of cluster '{view.name}' is over"
             ends = _severity_of_level(level)
             yield Finding(Severity.RECOVERY, message, ends=ends, matter=f"health.{code}")
-
-
-def _unmuted(health: Health) -> dict[str, str]:
-    """Code to severity."""
-    muted = {mute.code for mute in health.mutes}
-    return {
-        code: check.severity
-        for code, check in health.checks.items()
-        if not check.muted and code not in muted
-    }
 
 
 def _severity_of_level(level: str) -> Severity:
@@ -210,8 +193,8 @@ def emit_changes(
     pause: Pause = no_yield,
 ) -> bool:
     """Emit what `new` changed; returns whether that was anything. A first map changes nothing."""
-    found = False
-    for finding in yielding(findings_of_map(view, old, new), pause) if old is not None else ():
+    rule, found = _RULES.get(new.type), False
+    for finding in yielding(rule(view, old.data, new.data), pause) if rule and old else ():
         eventer.emit(fsid=view.fsid, **vars(finding))
         found = True
     return found

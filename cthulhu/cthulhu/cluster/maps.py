@@ -64,8 +64,6 @@ class MdsInfo(msgspec.Struct):
     state: str = ""
     laggy_since: str = ""
     rank: int = -1
-    join_fscid: int = -1
-    """The file system that a standby prefers; -1: none."""
 
 
 class RankMap(msgspec.Struct):
@@ -166,6 +164,11 @@ class Health(msgspec.Struct):
     def level(self) -> str:
         """HEALTH_OK, HEALTH_WARN or HEALTH_ERR."""
         return self.status or self.overall_status
+
+    @property
+    def unmuted(self) -> dict[str, HealthCheck]:
+        muted = {mute.code for mute in self.mutes}
+        return {code: it for code, it in self.checks.items() if code not in muted and not it.muted}
 
 
 Config = dict[str, Any]

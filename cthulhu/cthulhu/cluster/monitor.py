@@ -262,14 +262,10 @@ class ClusterMonitor:
         self.health_log.restore()
         for row in stored.maps:
             try:
-                self._restore_map(row)
+                kind, when = SyncType(row.sync_type), row.when.timestamp()
+                self.sync_objects.accept(SyncObject.from_raw(kind, row.version, row.raw, when))
             except (BadSyncObject, ValueError) as error:
                 log.warning("Stored %s of %s is invalid: %s", row.sync_type, self.name, error)
-
-    def _restore_map(self, row: table.StoredMap) -> None:
-        sync_type = SyncType(row.sync_type)
-        candidate = SyncObject.from_raw(sync_type, row.version, row.raw, row.when.timestamp())
-        self.sync_objects.accept(candidate)
 
     def forget(self) -> None:
         """A fetch in flight would otherwise bring the cluster's services and rows back."""

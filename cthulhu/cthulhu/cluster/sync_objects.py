@@ -161,6 +161,3 @@ class SyncObjects:
             return False
         self._held[candidate.type] = candidate
         return True
-
-    def held(self) -> list[SyncObject]:
-        return list(self._held.values())

@@ -15,6 +15,7 @@ from typing import NoReturn
 import whisper
 from carbon.hashing import ConsistentHashRing
 
+from .carbon_files import query_parts
 from .whisper_fetch import Fetched
 
 log = logging.getLogger(__name__)
@@ -33,7 +34,10 @@ class CarbonLink:
     """The carbon-caches behind this server, each with one connection."""
 
     def __init__(self, hosts: Iterable[str]) -> None:
-        self._ports = dict(map(_parsed, hosts))
+        self._ports: dict[Host, int] = {
+            (server.strip("[]"), instance or None): port
+            for server, port, instance in map(query_parts, hosts)
+        }
         self._ring = ConsistentHashRing(self._ports, hash_type="carbon_ch")
         self._connections: dict[Host, socket.socket] = {}
         self._skip_until: dict[Host, float] = {}
@@ -111,14 +115,6 @@ class _Unpickler(pickle.Unpickler):
 
     def find_class(self, module: str, name: str) -> NoReturn:
         raise pickle.UnpicklingError(f"{module}.{name} in an answer")
-
-
-def _parsed(text: str) -> tuple[Host, int]:
-    """`host:port` or `host:port:instance`, as `Config.carbon_query` has it."""
-    address, _, last = text.rpartition(":")
-    instance = None if last.isdigit() else last
-    server, _, port = (address if instance else text).rpartition(":")
-    return (server.strip("[]"), instance), int(port)
 
 
 def merged(fetched: Fetched, fresh: Points | None) -> list[float | None]:

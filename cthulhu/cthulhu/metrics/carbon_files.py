@@ -126,7 +126,7 @@ def caches(config: Config) -> tuple[Cache, ...]:
     receivers listen on loopback 100, 200, … ports above it.
     """
     line = line_port(config)
-    hosts = [_query_parts(text) for text in config.carbon_query]
+    hosts = [query_parts(text) for text in config.carbon_query]
     if len(hosts) <= 1:
         host, query, instance = hosts[0] if hosts else (LOOPBACK, line + 4999, "")
         return (Cache(instance or "a", host, config.carbon_bind, line, line + 1, query),)
@@ -137,7 +137,7 @@ def caches(config: Config) -> tuple[Cache, ...]:
     return tuple(found)
 
 
-def _query_parts(text: str) -> tuple[str, int, str]:
+def query_parts(text: str) -> tuple[str, int, str]:
     """`host:port[:instance]` → host, port, instance."""
     address, _, last = text.rpartition(":")
     if last.isdigit():
@@ -178,13 +178,7 @@ def _carbon(config: Config, members: tuple[Cache, ...]) -> str:
 
 
 def _ports(cache: Cache) -> str:
-    return PORTS.format(
-        bind=cache.bind,
-        loopback=LOOPBACK,
-        line=cache.line,
-        pickle=cache.pickle,
-        query=cache.query,
-    )
+    return PORTS.format(loopback=LOOPBACK, **vars(cache))
 
 
 def _schemas(interval: int) -> str:

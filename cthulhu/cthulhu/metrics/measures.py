@@ -6,6 +6,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
+from functools import partial
 from typing import Final
 
 
@@ -76,90 +77,68 @@ class Measure:
         return {"ratio": 1.0, "percent": 100.0}.get(self.unit)
 
 
-def _measures(
-    scope: Scope, prefix: str, *rows: tuple[str, str, str, tuple[str, ...], Combine]
-) -> tuple[Measure, ...]:
-    return tuple(
-        Measure(name, scope, unit, title, tuple(f"{prefix}.{each}" for each in series), combine)
-        for name, unit, title, series, combine in rows
-    )
+def _measure(
+    scope: Scope, prefix: str, name: str, unit: str, title: str, *series: str, by: Combine = _first
+) -> Measure:
+    return Measure(name, scope, unit, title, tuple(f"{prefix}.{each}" for each in series), by)
 
+
+_cluster = partial(_measure, Scope.CLUSTER, "ceph.cluster.{fsid}")
+_pool = partial(_measure, Scope.POOL, "ceph.cluster.{fsid}.pool.{object}")
+_osd = partial(_measure, Scope.OSD, "ceph.cluster.{fsid}.osd.{object}")
+_host = partial(_measure, Scope.HOST, "servers.{object}")
 
 MEASURES: Final[tuple[Measure, ...]] = (
-    *_measures(
-        Scope.CLUSTER,
-        "ceph.cluster.{fsid}",
-        ("read_ops", "ops/s", "Client reads", ("client_io.read_op_per_sec",), _first),
-        ("write_ops", "ops/s", "Client writes", ("client_io.write_op_per_sec",), _first),
-        ("read_bytes", "bytes/s", "Read by clients", ("client_io.read_bytes_sec",), _first),
-        ("write_bytes", "bytes/s", "Written by clients", ("client_io.write_bytes_sec",), _first),
-        ("recovery_bytes", "bytes/s", "Recovered", ("recovery.bytes_sec",), _first),
-        ("recovery_objects", "objects/s", "Objects recovered", ("recovery.objects_sec",), _first),
-        ("total_bytes", "bytes", "Raw space", ("df.total_bytes",), _first),
-        ("used_bytes", "bytes", "Raw space used", ("df.total_used_raw_bytes",), _first),
-        ("free_bytes", "bytes", "Raw space free", ("df.total_avail_bytes",), _first),
-        ("fill", "ratio", "Raw space used", ("df.total_used_raw_bytes", "df.total_bytes"), _ratio),
-        ("degraded", "objects", "Degraded objects", ("pg.objects_degraded",), _first),
-        ("misplaced", "objects", "Misplaced objects", ("pg.objects_misplaced",), _first),
-        ("unfound", "objects", "Unfound objects", ("pg.objects_unfound",), _first),
+    _cluster("read_ops", "ops/s", "Client reads", "client_io.read_op_per_sec"),
+    _cluster("write_ops", "ops/s", "Client writes", "client_io.write_op_per_sec"),
+    _cluster("read_bytes", "bytes/s", "Read by clients", "client_io.read_bytes_sec"),
+    _cluster("write_bytes", "bytes/s", "Written by clients", "client_io.write_bytes_sec"),
+    _cluster("recovery_bytes", "bytes/s", "Recovered", "recovery.bytes_sec"),
+    _cluster("recovery_objects", "objects/s", "Objects recovered", "recovery.objects_sec"),
+    _cluster("total_bytes", "bytes", "Raw space", "df.total_bytes"),
+    _cluster("used_bytes", "bytes", "Raw space used", "df.total_used_raw_bytes"),
+    _cluster("free_bytes", "bytes", "Raw space free", "df.total_avail_bytes"),
+    _cluster(
+        "fill", "ratio", "Raw space used", "df.total_used_raw_bytes", "df.total_bytes", by=_ratio
     ),
-    *_measures(
-        Scope.POOL,
-        "ceph.cluster.{fsid}.pool.{object}",
-        ("ops", "ops/s", "Operations", ("num_read", "num_write"), _sum),
-        ("read_ops", "ops/s", "Reads", ("num_read",), _first),
-        ("write_ops", "ops/s", "Writes", ("num_write",), _first),
-        ("bytes", "bytes/s", "Throughput", ("num_read_kb", "num_write_kb"), _kib_to_bytes),
-        ("read_bytes", "bytes/s", "Read", ("num_read_kb",), _kib_to_bytes),
-        ("write_bytes", "bytes/s", "Written", ("num_write_kb",), _kib_to_bytes),
-        ("stored_bytes", "bytes", "Stored, without replicas", ("stored",), _first),
-        ("used_bytes", "bytes", "Used, with replicas", ("bytes_used",), _first),
-        ("free_bytes", "bytes", "Available", ("max_avail",), _first),
-        ("fill", "ratio", "Space used", ("percent_used",), _first),
-        ("objects", "objects", "Objects", ("objects",), _first),
+    _cluster("degraded", "objects", "Degraded objects", "pg.objects_degraded"),
+    _cluster("misplaced", "objects", "Misplaced objects", "pg.objects_misplaced"),
+    _cluster("unfound", "objects", "Unfound objects", "pg.objects_unfound"),
+    _pool("ops", "ops/s", "Operations", "num_read", "num_write", by=_sum),
+    _pool("read_ops", "ops/s", "Reads", "num_read"),
+    _pool("write_ops", "ops/s", "Writes", "num_write"),
+    _pool("bytes", "bytes/s", "Throughput", "num_read_kb", "num_write_kb", by=_kib_to_bytes),
+    _pool("read_bytes", "bytes/s", "Read", "num_read_kb", by=_kib_to_bytes),
+    _pool("write_bytes", "bytes/s", "Written", "num_write_kb", by=_kib_to_bytes),
+    _pool("stored_bytes", "bytes", "Stored, without replicas", "stored"),
+    _pool("used_bytes", "bytes", "Used, with replicas", "bytes_used"),
+    _pool("free_bytes", "bytes", "Available", "max_avail"),
+    _pool("fill", "ratio", "Space used", "percent_used"),
+    _pool("objects", "objects", "Objects", "objects"),
+    _osd("latency", "seconds", "Latency", "osd.op_latency.last_interval_avg"),
+    _osd("read_latency", "seconds", "Read latency", "osd.op_r_latency.last_interval_avg"),
+    _osd("write_latency", "seconds", "Write latency", "osd.op_w_latency.last_interval_avg"),
+    _osd("fill", "ratio", "Space used", "osd.stat_bytes_used", "osd.stat_bytes", by=_ratio),
+    _osd("used_bytes", "bytes", "Space used", "osd.stat_bytes_used"),
+    _osd("ops", "ops/s", "Operations", "osd.op"),
+    _osd("read_bytes", "bytes/s", "Read", "osd.op_out_bytes"),
+    _osd("write_bytes", "bytes/s", "Written", "osd.op_in_bytes"),
+    _osd("pgs", "groups", "Placement groups", "osd.numpg"),
+    _host("cpu", "percent", "CPU usage", "cpu.total.idle", by=_busy),
+    _host("load", "processes", "Load average (1 min)", "loadavg.01"),
+    _host(
+        "memory",
+        "ratio",
+        "Memory in use",
+        "memory.MemAvailable",
+        "memory.MemTotal",
+        by=_one_minus_ratio,
     ),
-    *_measures(
-        Scope.OSD,
-        "ceph.cluster.{fsid}.osd.{object}",
-        ("latency", "seconds", "Latency", ("osd.op_latency.last_interval_avg",), _first),
-        (
-            "read_latency",
-            "seconds",
-            "Read latency",
-            ("osd.op_r_latency.last_interval_avg",),
-            _first,
-        ),
-        (
-            "write_latency",
-            "seconds",
-            "Write latency",
-            ("osd.op_w_latency.last_interval_avg",),
-            _first,
-        ),
-        ("fill", "ratio", "Space used", ("osd.stat_bytes_used", "osd.stat_bytes"), _ratio),
-        ("used_bytes", "bytes", "Space used", ("osd.stat_bytes_used",), _first),
-        ("ops", "ops/s", "Operations", ("osd.op",), _first),
-        ("read_bytes", "bytes/s", "Read", ("osd.op_out_bytes",), _first),
-        ("write_bytes", "bytes/s", "Written", ("osd.op_in_bytes",), _first),
-        ("pgs", "groups", "Placement groups", ("osd.numpg",), _first),
-    ),
-    *_measures(
-        Scope.HOST,
-        "servers.{object}",
-        ("cpu", "percent", "CPU usage", ("cpu.total.idle",), _busy),
-        ("load", "processes", "Load average (1 min)", ("loadavg.01",), _first),
-        (
-            "memory",
-            "ratio",
-            "Memory in use",
-            ("memory.MemAvailable", "memory.MemTotal"),
-            _one_minus_ratio,
-        ),
-        # A bond repeats the traffic of its members, so a sum would count it twice.
-        ("received", "bytes/s", "Received, busiest interface", ("network.*.rx_byte",), _first),
-        ("sent", "bytes/s", "Sent, busiest interface", ("network.*.tx_byte",), _first),
-    ),
+    # A bond repeats the traffic of its members, so a sum would count it twice.
+    _host("received", "bytes/s", "Received, busiest interface", "network.*.rx_byte"),
+    _host("sent", "bytes/s", "Sent, busiest interface", "network.*.tx_byte"),
 )
+
 MEASURE: Final[Mapping[tuple[Scope, str], Measure]] = {
     (measure.scope, measure.name): measure for measure in MEASURES
 }

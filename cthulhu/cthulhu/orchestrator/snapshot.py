@@ -195,10 +195,9 @@ class ClusterSnapshot:
     @cached_property
     def _by_service(self) -> dict[str | None, list[tuple[HostState, DaemonReport]]]:
         found: dict[str | None, list[tuple[HostState, DaemonReport]]] = {}
-        for host in self.hosts.values():
-            for daemon in host.daemons(self.fsid):
-                service = DISMISSED if self._is_dismissed(daemon) else service_of(daemon)
-                found.setdefault(service, []).append((host, daemon))
+        for host, daemon in self.all_daemons():
+            service = DISMISSED if self._is_dismissed(daemon) else service_of(daemon)
+            found.setdefault(service, []).append((host, daemon))
         return found
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from datetime import datetime, timedelta
 
 from django.db import transaction
@@ -52,17 +52,12 @@ def record(
             HealthCheckRecord.objects.filter(fsid=fsid, code=code, until=None).update(
                 until=when, message=message
             )
-        HealthCheckRecord.objects.bulk_create(
-            HealthCheckRecord(
-                fsid=fsid, code=c.code, severity=c.severity, message=c.message, since=c.since
-            )
-            for c in raised
-        )
+        records = [HealthCheckRecord(fsid=fsid, **asdict(check)) for check in raised]
+        HealthCheckRecord.objects.bulk_create(records)
 
 
 def keep_note(fsid: str, note: MuteNote) -> None:
-    values = {"user": note.user, "reason": note.reason, "since": note.since}
-    HealthMuteRecord.objects.update_or_create(fsid=fsid, code=note.code, defaults=values)
+    HealthMuteRecord.objects.update_or_create(fsid=fsid, code=note.code, defaults=asdict(note))
 
 
 def drop_notes(fsid: str, codes: list[str]) -> None:

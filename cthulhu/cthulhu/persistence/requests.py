@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime, timedelta
+from datetime import timedelta
 from typing import Any
 
 from django.db import IntegrityError, transaction
@@ -118,7 +118,7 @@ def page(
     return query_table(listing, TABLE, found)
 
 
-def forget_before(days: float, today: datetime | None = None) -> int:
+def forget_before(days: float) -> int:
     """Delete requests that ended more than `days` ago; returns their number."""
-    limit = (today or now()) - timedelta(days=days)
+    limit = now() - timedelta(days=days)
     return UserRequestRecord.objects.filter(state__in=FINISHED, completed_at__lt=limit).delete()[0]

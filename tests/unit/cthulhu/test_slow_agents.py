@@ -114,7 +114,7 @@ class Cluster:
         self.monitor.forget()
 
     def held(self) -> set[SyncType]:
-        return {held.type for held in self.monitor.sync_objects.held()}
+        return {kind for kind in SyncType if self.monitor.sync_objects.peek(kind)}
 
     def wait_until_shown(self) -> None:
         with gevent.Timeout(20):

@@ -14,8 +14,7 @@ _decode = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 def with_legacy_fields(view: ClusterView, raw: bytes, health: Health) -> bytes:
     """Adds `summary`, `detail` and `timechecks` (the last election epoch). Muted checks are left
     out, as they are from `overall_status`."""
-    muted = {mute.code for mute in health.mutes}
-    checks = [c for code, c in health.checks.items() if code not in muted and not c.muted]
+    checks = health.unmuted.values()
     epoch = view.version(SyncType.QUORUM_STATUS)
     old = {
         "summary": [{"severity": c.severity, "summary": c.summary.message} for c in checks],

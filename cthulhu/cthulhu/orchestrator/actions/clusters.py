@@ -83,9 +83,8 @@ def _member(engine: Engine, name: str, caller: Caller) -> DesiredHost:
 def forget(engine: Engine, fsid: str) -> None:
     """Discard what was observed, until it reports again; its desired state stays. Raises
     NotFound."""
-    is_orchestrated = any(cluster.fsid == fsid for cluster in engine.desired.clusters())
     # A pass that has seen the maps must not submit its steps afterwards
-    with engine.reconciler(fsid).passing if is_orchestrated else nullcontext():
+    with engine.reconciler(fsid).passing if fsid in engine.desired else nullcontext():
         engine.monitors.forget(fsid)
     engine.wake([fsid])
 
