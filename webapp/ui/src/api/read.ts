@@ -1,5 +1,6 @@
 import { type QueryKey, queryOptions } from "@tanstack/react-query";
 import { api, type Reply, reply } from "./client";
+import { keys } from "./keys";
 import { ApiProblem } from "./problem";
 import type { paths } from "./schema";
 
@@ -64,5 +65,20 @@ export function read<P extends Readable>(path: P, { params = {}, query, key, eve
           refetchInterval: ({ state: { error } }: { state: { error: Error | null } }) =>
             error instanceof ApiProblem && error.temporary ? RETRY : every,
         }),
+  });
+}
+
+type Resource<P = Readable> = P extends `/api/v2/cluster/{fsid}/${infer R}` ? R : never;
+
+/** The same for one of a cluster's resources. By default it has that resource's key. */
+export function readResource<R extends Resource>(
+  fsid: string,
+  resource: R,
+  options?: Partial<Omit<Options, "params">>,
+) {
+  return read(`/api/v2/cluster/{fsid}/${resource}`, {
+    params: { fsid },
+    key: keys.resource(fsid, resource),
+    ...options,
   });
 }

@@ -1,5 +1,4 @@
-import { keys } from "./keys";
-import { read } from "./read";
+import { readResource } from "./read";
 
 /** Of `ceph status`, what is shown; sections come as Ceph prints them. */
 export interface Status {
@@ -30,5 +29,4 @@ export interface Status {
 /** Polling interval for data that the stream does not cover, such as space; ms. */
 export const SELDOM = 300_000;
 
-export const statusQuery = (fsid: string) =>
-  read("/api/v2/cluster/{fsid}/status", { params: { fsid }, key: keys.resource(fsid, "status"), every: SELDOM });
+export const statusQuery = (fsid: string) => readResource(fsid, "status", { every: SELDOM });

@@ -30,14 +30,15 @@ interface Props extends Place {
   className?: string;
   /** Besides going there. */
   onClick?: () => void;
-  children: ReactNode;
+  /** By default the id. */
+  children?: ReactNode;
 }
 
 /**
  * A link to a page or an object. If the page does not exist, or the user's role may not read it, only the
  * text is shown.
  */
-export function PageLink({ page, id, fsid, search, className, onClick, children }: Props) {
+export function PageLink({ page, id, fsid, search, className, onClick, children = id }: Props) {
   const current = useFsid();
   const definition = useReadablePages().find(({ name }) => name === page);
   const below = id === undefined ? undefined : String(id);

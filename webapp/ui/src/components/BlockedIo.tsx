@@ -3,8 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { Fragment } from "react";
 import { useTranslation } from "react-i18next";
 import { useCluster } from "@/api/clusters";
-import { keys } from "@/api/keys";
-import { read, type Row } from "@/api/read";
+import { readResource, type Row } from "@/api/read";
 import { PageLink } from "@/app/links";
 import { useFormat } from "@/format/useFormat";
 import { Icon } from "@/icons";
@@ -21,9 +20,7 @@ export function BlockedIo({ fsid }: { fsid: string }) {
 
 function Causes({ fsid }: { fsid: string }) {
   const { t } = useTranslation();
-  const causes = useQuery(
-    read("/api/v2/cluster/{fsid}/blocked_io", { params: { fsid }, key: keys.resource(fsid, "blocked_io") }),
-  ).data?.data;
+  const causes = useQuery(readResource(fsid, "blocked_io")).data?.data;
   return (
     <Alert
       color="red"

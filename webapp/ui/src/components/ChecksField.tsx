@@ -1,4 +1,5 @@
-import { Checkbox, Input, Text } from "@mantine/core";
+import { Checkbox, Input } from "@mantine/core";
+import { Hint } from "./Hint";
 import classes from "./Sheet.module.css";
 import type { FormField } from "./sheets";
 
@@ -31,11 +32,7 @@ export function ChecksField({ field, value, error, onChange }: ChoiceProps) {
     >
       {groups.map((group) => (
         <div key={group} role="group" aria-label={group || label} className={classes.choices}>
-          {group && (
-            <Text size="sm" className="calamari-quiet">
-              {group}
-            </Text>
-          )}
+          {group && <Hint>{group}</Hint>}
           {options
             .filter((option) => (option.group ?? "") === group)
             .map((option) => (

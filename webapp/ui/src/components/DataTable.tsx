@@ -381,3 +381,28 @@ export function serverColumn<T>(
 ): Column<T> {
   return { key: field, field, title, cell, optional: true, ...more };
 }
+
+/** A column that shows a value as it is, and is sorted and filtered by it. */
+export function plainColumn<T>(
+  key: string,
+  title: string,
+  value: (row: T) => string | number | null | undefined,
+  more?: Partial<Column<T>>,
+): Column<T> {
+  return { key, title, cell: value, sort: (row) => value(row) ?? "", ...more };
+}
+
+/** A column of amounts, which `write` formats. An unknown one leaves its cell empty, and sorts before zero. */
+export function numberColumn<T>(
+  key: string,
+  title: string,
+  value: (row: T) => number | null | undefined,
+  write: (value: number) => string,
+  more?: Partial<Column<T>>,
+): Column<T> {
+  const cell = (row: T) => {
+    const known = value(row);
+    return known == null ? null : write(known);
+  };
+  return { key, title, cell, sort: (row) => value(row) ?? -1, end: true, ...more };
+}

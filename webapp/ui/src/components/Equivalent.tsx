@@ -7,6 +7,7 @@ import { withoutSecrets } from "@/api/recorder";
 import { serverUrl } from "@/base";
 import { Icon } from "@/icons";
 import classes from "./Equivalent.module.css";
+import { Hint } from "./Hint";
 import { problemText } from "./problemText";
 
 type Way = "cli" | "curl" | "python";
@@ -49,9 +50,9 @@ export function Equivalent({ actions, ran }: Props) {
         (commands?.length && !asked?.error ? (
           <CodeBlock text={commands.join("\n")} label={t("confirm.cli")} />
         ) : (
-          <Text size="sm" className="calamari-quiet" role="status">
+          <Hint role="status">
             {asked?.error ? problemText(asked.error, t) : t(commands ? "confirm.noCommand" : "loading")}
-          </Text>
+          </Hint>
         ))}
     </section>
   );

@@ -1,9 +1,10 @@
-import { Button, Group, Text } from "@mantine/core";
+import { Group, Text } from "@mantine/core";
 import { type QueryKey, useMutation, useQueryClient } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { api, type Reply } from "@/api/client";
 import { ApiProblem } from "@/api/problem";
 import { useFormat } from "@/format/useFormat";
+import { PageButton } from "./buttons";
 import { problemText } from "./problemText";
 import { toasts } from "./toasts";
 
@@ -29,9 +30,9 @@ export function FreshRead({ path, queryKey, details }: Props) {
   });
   return (
     <Group gap="xs">
-      <Button size="xs" variant="default" loading={read.isPending} onClick={() => read.mutate()}>
+      <PageButton loading={read.isPending} run={() => read.mutate()}>
         {t("table.readAll")}
-      </Button>
+      </PageButton>
       {details && details.known < details.total && (
         <Text size="sm" c="dimmed">
           {t("table.detailsOf", { known: format.number(details.known), total: format.number(details.total) })}

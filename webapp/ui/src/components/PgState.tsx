@@ -1,9 +1,8 @@
 import { PageLink } from "@/app/links";
-import type { IconName } from "@/icons";
 import { pgLevel, type PgLevel } from "@/maps/pgLook";
-import { StateMark, type Tone } from "./StateMark";
+import { type Look, StateMark } from "./StateMark";
 
-const LOOK: Record<PgLevel, { tone: Tone; icon: IconName }> = {
+const LOOK: Record<PgLevel, Look> = {
   clean: { tone: "ok", icon: "ok" },
   busy: { tone: "ok", icon: "running" },
   working: { tone: "info", icon: "running" },

@@ -1,6 +1,7 @@
-import { Alert, Button, Text } from "@mantine/core";
+import { Alert, Text } from "@mantine/core";
 import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
+import { CardButton } from "./buttons";
 import classes from "./Card.module.css";
 import { isForbidden, problemText } from "./problemText";
 
@@ -28,9 +29,7 @@ export function ProblemNote({ error, title, refetch, children }: Props) {
       <div className={classes.problem}>
         <Text size="sm">{text}</Text>
         {children}
-        <Button size="compact-sm" variant="default" onClick={() => void refetch()}>
-          {t("retry")}
-        </Button>
+        <CardButton run={() => void refetch()}>{t("retry")}</CardButton>
       </div>
     </Alert>
   );

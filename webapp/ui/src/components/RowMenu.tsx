@@ -17,8 +17,21 @@ export interface RowAction {
 /** An action that is offered only `when` it applies, and only to a role with the permission that it `needs`. */
 export type Offer = RowAction & { needs?: Permission; when?: boolean };
 
+/** For menus whose `when` includes the permissions. */
+export function applicable(offers: Omit<Offer, "needs">[]): RowAction[] {
+  return offers.filter(({ when = true }) => when);
+}
+
 export function offered({ may }: { may: (permission: Permission) => boolean }, offers: Offer[]): RowAction[] {
-  return offers.filter(({ needs, when = true }) => when && (!needs || may(needs)));
+  return applicable(offers.filter(({ needs }) => !needs || may(needs)));
+}
+
+export function editAction(label: string, run: RowAction["run"], more?: Pick<Offer, "needs" | "when">): Offer {
+  return { key: "edit", label, icon: "edit", run, ...more };
+}
+
+export function removeAction(label: string, run: RowAction["run"], more?: Pick<Offer, "needs" | "when">): Offer {
+  return { key: "remove", label, icon: "trash", danger: true, run, ...more };
 }
 
 /** The action menu of a row or object. */

@@ -2,6 +2,7 @@ import { Text } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import type { Seen } from "@/api/seen";
 import { Equivalent } from "./Equivalent";
+import { Hint } from "./Hint";
 import { isForced, SheetEnd, useChecks } from "./SheetEnd";
 import type { Sheet } from "./sheets";
 import { useSend } from "./useSend";
@@ -25,9 +26,7 @@ export function SheetBody({ sheet, seen }: { sheet: Sheet; seen: Seen }) {
         {text && <Text component="div">{text}</Text>}
         {facts?.map(({ label, value }) => (
           <div key={label}>
-            <Text size="sm" className="calamari-quiet">
-              {label}
-            </Text>
+            <Hint>{label}</Hint>
             <Text ff="monospace" size="sm" className="calamari-break">
               {value}
             </Text>

@@ -7,20 +7,12 @@ import type { Action } from "@/api/action";
 import { usePlanOf } from "@/api/commands";
 import { impactOf } from "@/api/impact";
 import { ApiProblem } from "@/api/problem";
-import type { IconName } from "@/icons";
 import { OutdatedNote } from "./OutdatedNote";
 import { problemText } from "./problemText";
 import classes from "./Sheet.module.css";
-import { type Check, type CheckTone, closeSheet, type Form, type Sheet } from "./sheets";
-import { StateMark, type Tone } from "./StateMark";
+import { type Check, closeSheet, type Form, type Sheet } from "./sheets";
+import { StateMark } from "./StateMark";
 import type { Sending } from "./useSend";
-
-const LOOK: Record<CheckTone, { tone: Tone; icon: IconName }> = {
-  ok: { tone: "ok", icon: "ok" },
-  warn: { tone: "warn", icon: "warning" },
-  err: { tone: "err", icon: "error" },
-  unknown: { tone: "quiet", icon: "question" },
-};
 
 /** Milliseconds. */
 const TYPING = 500;
@@ -235,7 +227,7 @@ export function Checks({
 export function CheckLine({ check: { tone, text, detail } }: { check: Omit<Check, "key"> }) {
   return (
     <>
-      <StateMark {...LOOK[tone]} wrap>
+      <StateMark tone={tone === "unknown" ? "quiet" : tone} wrap>
         {text}
       </StateMark>
       {detail && <div className={classes.detail}>{detail}</div>}

@@ -4,9 +4,17 @@ import classes from "./StateMark.module.css";
 
 export type Tone = "ok" | "warn" | "err" | "info" | "quiet";
 
-interface Props {
+export interface Look {
   tone: Tone;
   icon: IconName;
+}
+
+const ICONS: Record<Tone, IconName> = { ok: "ok", warn: "warning", err: "error", info: "info", quiet: "question" };
+
+interface Props {
+  tone: Tone;
+  /** By default the usual one of the tone. */
+  icon?: IconName;
   children: ReactNode;
   strong?: boolean;
   /** For sentences: may take several lines. */
@@ -14,7 +22,7 @@ interface Props {
 }
 
 /** A state in colour, shape and words, so that none of the three is needed alone. */
-export function StateMark({ tone, icon, children, strong, wrap }: Props) {
+export function StateMark({ tone, icon = ICONS[tone], children, strong, wrap }: Props) {
   return (
     <span className={classes.mark} data-tone={tone} data-strong={strong || undefined} data-wrap={wrap || undefined}>
       <Icon name={icon} size={strong ? 18 : 14} />

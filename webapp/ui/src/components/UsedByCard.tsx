@@ -67,7 +67,7 @@ function Loaded({ fsid, kind, id }: Props) {
             {more > 0 && <p className="calamari-quiet">{t("more", { number: more })}</p>}
             {unknown.map((each) => (
               <p key={each.kind + each.message}>
-                <StateMark tone="warn" icon="warning" wrap>
+                <StateMark tone="warn" wrap>
                   {t("unknown", { message: each.message })}
                 </StateMark>
               </p>

@@ -1,22 +1,27 @@
-import { Button, Group } from "@mantine/core";
+import { Button, type ButtonProps, Group } from "@mantine/core";
 import type { ReactNode } from "react";
 import { Icon, type IconName } from "@/icons";
 import type { RowAction } from "./RowMenu";
 
-interface Props {
+interface Props extends Pick<ButtonProps, "disabled" | "loading"> {
   icon?: IconName;
   run: RowAction["run"];
   children: ReactNode;
 }
 
-function props({ icon, run, children }: Props) {
+function props({ icon, run, ...rest }: Props) {
   const onClick = (event: { currentTarget: HTMLElement }) => run(event.currentTarget);
-  return { leftSection: icon && <Icon name={icon} size={14} />, onClick, children };
+  return { leftSection: icon && <Icon name={icon} size={14} />, onClick, ...rest };
 }
 
 /** A small button in the head of a card, or in a row. */
 export function CardButton(given: Props) {
   return <Button size="compact-sm" variant="default" {...props(given)} />;
+}
+
+/** A button beside a page's title, or in a toolbar. */
+export function PageButton(given: Props) {
+  return <Button size="xs" variant="default" {...props(given)} />;
 }
 
 /** The button beside a page's title that creates an object. */
@@ -29,7 +34,9 @@ export function ActionButtons({ actions, children }: { actions: RowAction[]; chi
   return (
     <Group gap="xs">
       {actions.map(({ key, label, icon, run }) => (
-        <Button key={key} size="xs" variant="default" {...props({ icon, run, children: label })} />
+        <PageButton key={key} icon={icon} run={run}>
+          {label}
+        </PageButton>
       ))}
       {children}
     </Group>

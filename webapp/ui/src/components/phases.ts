@@ -1,9 +1,8 @@
 import type { RequestRow } from "@/api/types";
-import type { IconName } from "@/icons";
-import type { Tone } from "./StateMark";
+import type { Look } from "./StateMark";
 
 /** How the phases of a request look wherever one is shown. */
-export const PHASES: Record<RequestRow["phase"], { tone: Tone; icon: IconName }> = {
+export const PHASES: Record<RequestRow["phase"], Look> = {
   new: { tone: "info", icon: "clock" },
   submitted: { tone: "info", icon: "running" },
   verifying: { tone: "info", icon: "running" },

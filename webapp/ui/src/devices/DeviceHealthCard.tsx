@@ -3,7 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, plainColumn } from "@/components/DataTable";
 import { Facts } from "@/components/Facts";
 import { StateMark } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
@@ -28,7 +28,7 @@ function Health({ health }: { health: DeviceHealth }) {
   const { read_at: at, error, temperature, power_on_hours: hours, model, serial, firmware, attributes } = health;
   const columns = useMemo<Column<Attribute>[]>(
     () => [
-      { key: "name", title: t("attribute.name"), cell: ({ name }) => name, sort: ({ name }) => name },
+      plainColumn("name", t("attribute.name"), ({ name }) => name),
       { key: "value", title: t("attribute.value"), cell: ({ value }) => value, end: true },
       {
         key: "rating",
@@ -88,20 +88,12 @@ function Health({ health }: { health: DeviceHealth }) {
 function SmartStatus({ passed }: { passed: boolean | null }) {
   const { t } = useTranslation("devices");
   if (passed === null) return <span className="calamari-quiet">{t("notReported")}</span>;
-  return (
-    <StateMark tone={passed ? "ok" : "err"} icon={passed ? "ok" : "error"}>
-      {t(passed ? "health.passed" : "health.failing")}
-    </StateMark>
-  );
+  return <StateMark tone={passed ? "ok" : "err"}>{t(passed ? "health.passed" : "health.failing")}</StateMark>;
 }
 
 function Failed({ failed }: { failed: string | null }) {
   const { t } = useTranslation("devices");
   if (!failed) return null;
   const now = failed === "now";
-  return (
-    <StateMark tone={now ? "err" : "warn"} icon={now ? "error" : "warning"}>
-      {t(now ? "attribute.now" : "attribute.past")}
-    </StateMark>
-  );
+  return <StateMark tone={now ? "err" : "warn"}>{t(now ? "attribute.now" : "attribute.past")}</StateMark>;
 }

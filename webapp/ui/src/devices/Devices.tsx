@@ -5,16 +5,15 @@ import { useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
+import { Hint } from "@/components/Hint";
 import { Meter } from "@/components/Meter";
 import { HostLink, Links } from "@/components/ObjectLink";
 import { openSheet } from "@/components/sheets";
 import { StateMark } from "@/components/StateMark";
 import { useCanWrite } from "@/components/useCan";
-import { useFormat } from "@/format/useFormat";
+import { type Format, useFormat } from "@/format/useFormat";
 import { type DeviceRow, deviceQueries, isMonitored, switchMonitoring } from "./data";
 import { DeviceHealthCard } from "./DeviceHealthCard";
-
-type Format = ReturnType<typeof useFormat>;
 
 interface Props {
   fsid: string;
@@ -61,11 +60,7 @@ function Monitoring({ fsid }: { fsid: string }) {
   const on = isMonitored(useQuery(deviceQueries.module(fsid)).data?.data);
   if (on === undefined) return null;
   if (on) {
-    return (
-      <Text size="sm" mb="xs" className="calamari-quiet">
-        {t("monitoring.on")}
-      </Text>
-    );
+    return <Hint mb="xs">{t("monitoring.on")}</Hint>;
   }
   const ask = (returnTo: HTMLElement) =>
     openSheet({
@@ -79,7 +74,7 @@ function Monitoring({ fsid }: { fsid: string }) {
     });
   return (
     <Text size="sm" mb="xs" component="div">
-      <StateMark tone="warn" icon="warning" wrap>
+      <StateMark tone="warn" wrap>
         {t("monitoring.off")}
       </StateMark>{" "}
       {canWrite && (

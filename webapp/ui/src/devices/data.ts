@@ -1,6 +1,6 @@
 import type { Action } from "@/api/action";
 import { keys } from "@/api/keys";
-import { type Data, read, type Row } from "@/api/read";
+import { type Data, read, readResource, type Row } from "@/api/read";
 import { create } from "@/api/resources";
 
 export type DeviceRow = Row<"/api/v2/cluster/{fsid}/device">;
@@ -12,8 +12,7 @@ const MODULE = "devicehealth";
 const MONITORING = "enable_monitoring";
 
 export const deviceQueries = {
-  all: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/device", { params: { fsid }, key: keys.resource(fsid, "device"), every: SLOW }),
+  all: (fsid: string) => readResource(fsid, "device", { every: SLOW }),
   health: (fsid: string, id: string) =>
     read("/api/v2/cluster/{fsid}/device/{id}/health", {
       params: { fsid, id },

@@ -6,21 +6,21 @@ import { useTranslation } from "react-i18next";
 import type { Reply } from "@/api/client";
 import { CodeBlock } from "@/components/Equivalent";
 import { problemText } from "@/components/problemText";
-import { StateMark, type Tone } from "@/components/StateMark";
+import { type Look, StateMark } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
-import { Icon, type IconName } from "@/icons";
+import { Icon } from "@/icons";
 import classes from "./Doctor.module.css";
 import type { Link, Report } from "./queries";
 
-const LINKS: Record<Link["state"], { tone: Tone; icon: IconName }> = {
+const LINKS: Record<Link["state"], Look> = {
   ok: { tone: "ok", icon: "ok" },
   failed: { tone: "err", icon: "error" },
   unknown: { tone: "warn", icon: "question" },
   skipped: { tone: "quiet", icon: "clock" },
 };
 
-const VERDICTS: Record<Report["verdict"], { tone: Tone; icon: IconName }> = {
+const VERDICTS: Record<Report["verdict"], Look> = {
   ok: { tone: "ok", icon: "ok" },
   failed: { tone: "err", icon: "error" },
   unknown: { tone: "warn", icon: "question" },

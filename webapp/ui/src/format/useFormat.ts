@@ -5,6 +5,8 @@ import { formatBytes, formatRate } from "./bytes";
 import { dateFormat } from "./intl";
 import { formatNumber, formatPercent } from "./numbers";
 
+export type Format = ReturnType<typeof useFormat>;
+
 /** All formats in the language of the page. */
 export function useFormat() {
   const { i18n } = useTranslation();

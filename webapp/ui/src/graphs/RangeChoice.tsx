@@ -1,5 +1,6 @@
-import { Button, SegmentedControl } from "@mantine/core";
+import { SegmentedControl } from "@mantine/core";
 import { useTranslation } from "react-i18next";
+import { CardButton } from "@/components/buttons";
 import classes from "./RangeBar.module.css";
 import { isLive, PRESETS, seconds, shifted, type TimeRange, widened } from "./range";
 
@@ -21,20 +22,11 @@ export function RangeChoice({ range, choose }: { range: TimeRange; choose: (rang
         data={PRESETS.map((one) => ({ value: one, label: t(`range.preset.${one.slice(1) as "1h"}`) }))}
       />
       <div className={classes.steps}>
-        <Button size="compact-sm" variant="default" onClick={() => choose(shifted(range, seconds(), -1))}>
-          {t("range.earlier")}
-        </Button>
-        <Button
-          size="compact-sm"
-          variant="default"
-          disabled={isLive(range)}
-          onClick={() => choose(shifted(range, seconds(), 1))}
-        >
+        <CardButton run={() => choose(shifted(range, seconds(), -1))}>{t("range.earlier")}</CardButton>
+        <CardButton disabled={isLive(range)} run={() => choose(shifted(range, seconds(), 1))}>
           {t("range.later")}
-        </Button>
-        <Button size="compact-sm" variant="default" onClick={() => choose(widened(range, seconds()))}>
-          {t("range.wider")}
-        </Button>
+        </CardButton>
+        <CardButton run={() => choose(widened(range, seconds()))}>{t("range.wider")}</CardButton>
       </div>
     </>
   );

@@ -2,7 +2,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { keys } from "@/api/keys";
 import { type GraphBody, metrics } from "@/api/metrics";
-import { type Data, read } from "@/api/read";
+import { type Data, read, readResource } from "@/api/read";
 import type { EventRow } from "@/api/types";
 import type { GraphData } from "./data";
 import type { Mark } from "./plot";
@@ -21,8 +21,7 @@ const MARKS = 100;
 const named = (fsid: string, ...what: unknown[]) => [...keys.resource(fsid, "metrics"), ...what];
 
 export const graphQueries = {
-  catalogue: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/metrics", { params: { fsid }, key: named(fsid, "catalogue") }),
+  catalogue: (fsid: string) => readResource(fsid, "metrics", { key: named(fsid, "catalogue") }),
 
   graph: (fsid: string, graph: string, object: string | null, range: TimeRange, live: boolean, now: number) => {
     const known = resolve(range, now);

@@ -17,9 +17,7 @@ export function Consequences({ checks }: { checks: readonly CheckRow[] }) {
             <StateMark {...look(check)} wrap>
               {check.summary}
             </StateMark>{" "}
-            <PageLink page="health" id={check.id}>
-              {check.id}
-            </PageLink>
+            <PageLink page="health" id={check.id} />
           </li>
         ))}
       </ul>

@@ -45,11 +45,7 @@ export function useObjectLinks(objects: readonly AffectedRow[]): (object: Affect
           </PageLink>
         );
       case "pg":
-        return (
-          <PageLink page="pgs" id={id}>
-            {id}
-          </PageLink>
-        );
+        return <PageLink page="pgs" id={id} />;
       case "pool": {
         const pool = pools?.find(({ name }) => name === id);
         const name = t("object.pool", { pool: id });

@@ -1,5 +1,5 @@
 import type { TFunction } from "i18next";
-import { type Row, read } from "@/api/read";
+import { read, readResource, type Row } from "@/api/read";
 
 export type AlertRow = Row<"/api/v2/cluster/{fsid}/alert">;
 export type RuleRow = Row<"/api/v2/alert_rule">;
@@ -18,8 +18,7 @@ export const refresh = [RULES, ALERTS, MUTES];
 
 export const rulesQuery = () => read("/api/v2/alert_rule", { key: RULES, every });
 export const mutesQuery = () => read("/api/v2/alert_mute", { key: MUTES, every });
-export const alertsQuery = (fsid: string) =>
-  read("/api/v2/cluster/{fsid}/alert", { params: { fsid }, key: [...ALERTS, fsid], every });
+export const alertsQuery = (fsid: string) => readResource(fsid, "alert", { key: [...ALERTS, fsid], every });
 
 /** A measure in the language of the page; one that we do not know by the name that the API gives it. */
 export function measureName(

@@ -1,12 +1,11 @@
 import { keys } from "@/api/keys";
-import { type Data, type Row, read } from "@/api/read";
+import { type Data, read, readResource, type Row } from "@/api/read";
 
 export type CheckRow = Row<"/api/v2/cluster/{fsid}/health_check">;
 export type AffectedRow = CheckRow["objects"][number];
 export type HistoryRow = Data<"/api/v2/cluster/{fsid}/health_history"> extends { results: (infer R)[] } ? R : never;
 
-export const checksQuery = (fsid: string) =>
-  read("/api/v2/cluster/{fsid}/health_check", { params: { fsid }, key: keys.resource(fsid, "health_check") });
+export const checksQuery = (fsid: string) => readResource(fsid, "health_check");
 
 /** The server's explanation of any check, active or not. It never changes. */
 export const explanationQuery = (fsid: string, code: string) =>

@@ -1,6 +1,6 @@
 import { keys } from "@/api/keys";
 import { queries } from "@/api/queries";
-import { read, type Row } from "@/api/read";
+import { read, readResource, type Row } from "@/api/read";
 import type { FlagRow, OsdRow, ServerRow } from "@/api/types";
 import type { HostRow } from "@/orchestrator/data";
 
@@ -28,33 +28,18 @@ export const hostKeys = { flags: (fsid: string) => keys.resource(fsid, "flag") }
 
 export const hostQueries = {
   servers: () => ({ ...queries.allServers(), refetchInterval: CONTACTS }),
-  flags: (fsid: string) => read("/api/v2/cluster/{fsid}/flag", { params: { fsid }, key: hostKeys.flags(fsid) }),
-  df: (fsid: string, draining = false) =>
-    read("/api/v2/cluster/{fsid}/osd_df", {
-      params: { fsid },
-      key: keys.resource(fsid, "osd_df"),
-      every: draining ? DRAINING : SLOW,
-    }),
+  flags: (fsid: string) => readResource(fsid, "flag", { key: hostKeys.flags(fsid) }),
+  df: (fsid: string, draining = false) => readResource(fsid, "osd_df", { every: draining ? DRAINING : SLOW }),
   load: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/metrics/latest", {
-      params: { fsid },
+    readResource(fsid, "metrics/latest", {
       query: { scope: "host", measures: "cpu,load,memory,received,sent", window: 300 },
       key: [...keys.resource(fsid, "metrics"), "latest", "host"],
       every: SLOW,
     }),
   // These keys start with the monitors' key: the results depend on the quorum.
-  mgrs: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/mgr", {
-      params: { fsid },
-      key: [...keys.resource(fsid, "mon"), "mgr"],
-      every: CONTACTS,
-    }),
+  mgrs: (fsid: string) => readResource(fsid, "mgr", { key: [...keys.resource(fsid, "mon"), "mgr"], every: CONTACTS }),
   monMetadata: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/mon_metadata", {
-      params: { fsid },
-      key: [...keys.resource(fsid, "mon"), "metadata"],
-      every: CONTACTS,
-    }),
+    readResource(fsid, "mon_metadata", { key: [...keys.resource(fsid, "mon"), "metadata"], every: CONTACTS }),
   grains: (fqdn: string) => read("/api/v2/server/{id}/grains", { params: { id: fqdn }, key: ["host", fqdn, "grains"] }),
   plugins: (fqdn: string) =>
     read("/api/v2/server/{id}/plugin", { params: { id: fqdn }, key: ["host", fqdn, "plugin"], every: SLOW }),

@@ -3,7 +3,7 @@ import type { TFunction } from "i18next";
 import { acceptKey } from "@/api/actions";
 import type { KeyRow } from "@/api/types";
 import { CodeBlock } from "@/components/Equivalent";
-import type { RowAction } from "@/components/RowMenu";
+import { applicable, type RowAction } from "@/components/RowMenu";
 import { type Focus, openSheet } from "@/components/sheets";
 import { acceptKeys, deleteKey, rejectKey } from "./actions";
 
@@ -51,37 +51,31 @@ export function waits({ status, fingerprint }: KeyRow): boolean {
 export function keyActions(row: KeyRow, t: T): RowAction[] {
   const { id, fingerprint, status } = row;
   const facts = [{ label: t("keys.fingerprintOf", { host: id }), value: fingerprint || t("keys.noFingerprint") }];
-  return [
-    ...(waits(row)
-      ? [
-          {
-            key: "accept",
-            label: t("keys.accept"),
-            icon: "ok" as const,
-            run: (from: Focus) => acceptWaiting([row], t, from),
-          },
-        ]
-      : []),
-    ...(status === "pre"
-      ? [
-          {
-            key: "reject",
-            label: t("keys.reject"),
-            icon: "cancel" as const,
-            run: (returnTo: Focus) =>
-              openSheet({
-                actions: [rejectKey(row)],
-                title: t("keys.rejectTitle", { host: id }),
-                text: t("keys.rejectText"),
-                facts,
-                button: t("keys.reject"),
-                headline: t("keys.rejectHeadline", { host: id }),
-                danger: true,
-                returnTo,
-              }),
-          },
-        ]
-      : []),
+  return applicable([
+    {
+      key: "accept",
+      label: t("keys.accept"),
+      icon: "ok",
+      when: waits(row),
+      run: (from) => acceptWaiting([row], t, from),
+    },
+    {
+      key: "reject",
+      label: t("keys.reject"),
+      icon: "cancel",
+      when: status === "pre",
+      run: (returnTo) =>
+        openSheet({
+          actions: [rejectKey(row)],
+          title: t("keys.rejectTitle", { host: id }),
+          text: t("keys.rejectText"),
+          facts,
+          button: t("keys.reject"),
+          headline: t("keys.rejectHeadline", { host: id }),
+          danger: true,
+          returnTo,
+        }),
+    },
     {
       key: "delete",
       label: t("keys.delete"),
@@ -101,7 +95,7 @@ export function keyActions(row: KeyRow, t: T): RowAction[] {
           returnTo,
         }),
     },
-  ];
+  ]);
 }
 
 /** Several at once: only those whose fingerprints the sheet can show. */

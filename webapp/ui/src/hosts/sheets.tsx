@@ -4,7 +4,7 @@ import { useTranslation } from "react-i18next";
 import { osdAction, together } from "@/api/actions";
 import type { FlagRow, ServerRow } from "@/api/types";
 import { CodeBlock } from "@/components/Equivalent";
-import type { RowAction } from "@/components/RowMenu";
+import { applicable, removeAction, type RowAction } from "@/components/RowMenu";
 import { closeSheet, type Focus, openForm, openSheet } from "@/components/sheets";
 import { useCan } from "@/components/useCan";
 import { flagId } from "@/api/configuration";
@@ -152,46 +152,43 @@ export function useHostSheets(fsid: string) {
       flag: FlagRow | undefined,
       drained: Drain | undefined,
       onGone?: () => void,
-    ): RowAction[] => [
-      ...(osdsOf(row, fsid).length > 0 && can("config", "create")
-        ? [
-            {
-              key: "maintenance",
-              label: t(flag ? "maintenance.changeAction" : "maintenance.action"),
-              icon: "clock" as const,
-              run: (from: Focus) => start(row, flag, from),
-            },
-          ]
-        : []),
-      ...(drained && can("osd", "update")
-        ? [
-            {
+    ): RowAction[] => {
+      const hasOsds = osdsOf(row, fsid).length > 0;
+      // One that reports comes back at once.
+      const reports = row.agent.state === "ok" || row.agent.state === "error";
+      return applicable([
+        {
+          key: "maintenance",
+          label: t(flag ? "maintenance.changeAction" : "maintenance.action"),
+          icon: "clock",
+          when: hasOsds && can("config", "create"),
+          run: (from) => start(row, flag, from),
+        },
+        drained
+          ? {
               key: "undrain",
               label: t("undrain.action"),
-              icon: "undo" as const,
-              run: (from: Focus) => undrain(row, drained, from),
+              icon: "undo",
+              when: can("osd", "update"),
+              run: (from) => undrain(row, drained, from),
+            }
+          : {
+              key: "drain",
+              label: t("drain.start"),
+              icon: "recovery",
+              when: hasOsds && can("osd", "update"),
+              run: (from) => drain(row, from),
             },
-          ]
-        : []),
-      ...(!drained && osdsOf(row, fsid).length > 0 && can("osd", "update")
-        ? [{ key: "drain", label: t("drain.start"), icon: "recovery" as const, run: (from: Focus) => drain(row, from) }]
-        : []),
-      ...(flag && can("config", "delete")
-        ? [{ key: "end", label: t("end.action"), icon: "play" as const, run: (from: Focus) => end(row, flag, from) }]
-        : []),
-      // One that reports comes back at once.
-      ...(row.agent.state === "ok" || row.agent.state === "error" || !can("host", "delete")
-        ? []
-        : [
-            {
-              key: "forget",
-              label: t("forget.action"),
-              icon: "trash" as const,
-              danger: true,
-              run: (from: Focus) => forget(row, from, onGone),
-            },
-          ]),
-    ];
+        ...(flag && can("config", "delete")
+          ? [{ key: "end", label: t("end.action"), icon: "play" as const, run: (from: Focus) => end(row, flag, from) }]
+          : []),
+        {
+          ...removeAction(t("forget.action"), (from) => forget(row, from, onGone)),
+          key: "forget",
+          when: !reports && can("host", "delete"),
+        },
+      ]);
+    };
 
     return { start, end, undrain, forget, actionsOf };
   }, [fsid, t, can]);

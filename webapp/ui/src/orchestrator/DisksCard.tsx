@@ -8,7 +8,7 @@ import { choice, useUrlState } from "@/app/urlState";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { StateMark } from "@/components/StateMark";
-import { useFormat } from "@/format/useFormat";
+import { type Format, useFormat } from "@/format/useFormat";
 import { type DiskRow, orchestrator } from "./data";
 import { isFree, useDiskSheets } from "./diskSheets";
 
@@ -62,7 +62,6 @@ function Disks({ fsid, rows, ofOne }: { fsid: string; rows: DiskRow[]; ofOne: bo
       columns={columns}
       rows={of(show)}
       rowKey={({ id }) => id}
-      rowName={({ id }) => id}
       actions={sheets.actionsOf}
       bulk={sheets.bulk}
       empty={t(rows.length === 0 ? "disk.empty" : "disk.noneSo")}
@@ -88,7 +87,7 @@ function diskColumns(
   fsid: string,
   fqdns: ReadonlyMap<string, string>,
   t: TFunction<"orchestrator">,
-  format: ReturnType<typeof useFormat>,
+  format: Format,
 ): Column<DiskRow>[] {
   return [
     {
@@ -154,9 +153,7 @@ function Holds({ fsid, disk }: { fsid: string; disk: DiskRow }) {
         {content.kind === "osd" ? (
           <OsdPart fsid={fsid} part={content} />
         ) : content.kind === "unreadable" ? (
-          <StateMark tone="warn" icon="warning">
-            {t("disk.unreadable", { why: content.text })}
-          </StateMark>
+          <StateMark tone="warn">{t("disk.unreadable", { why: content.text })}</StateMark>
         ) : (
           content.text
         )}

@@ -1,7 +1,8 @@
-import { Alert, Button } from "@mantine/core";
+import { Alert } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { PageLink } from "@/app/links";
+import { CardButton } from "@/components/buttons";
 import type { RowAction } from "@/components/RowMenu";
 import { Icon } from "@/icons";
 import classes from "@/hosts/Hosts.module.css";
@@ -39,9 +40,9 @@ export function HostState({ fsid, host, actions }: Props) {
           {actions
             .filter(({ key }) => WAYS.includes(key))
             .map(({ key, label, run }) => (
-              <Button key={key} size="compact-sm" variant="default" onClick={(event) => run(event.currentTarget)}>
+              <CardButton key={key} run={run}>
                 {label}
-              </Button>
+              </CardButton>
             ))}
         </div>
       </div>

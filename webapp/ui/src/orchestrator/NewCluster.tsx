@@ -11,7 +11,7 @@ import { PHASES } from "@/components/phases";
 import { asOptions, type Check, openForm } from "@/components/sheets";
 import { StateMark } from "@/components/StateMark";
 import { useCanWrite } from "@/components/useCan";
-import { useFormat } from "@/format/useFormat";
+import { type Format, useFormat } from "@/format/useFormat";
 import type { DiskRow } from "./data";
 import { newCluster } from "./newClusters";
 
@@ -64,7 +64,7 @@ function ask(
   servers: readonly ServerRow[],
   rows: readonly DiskRow[],
   t: TFunction<"orchestrator">,
-  format: ReturnType<typeof useFormat>,
+  format: Format,
   returnTo: HTMLElement,
 ): void {
   const free = rows.filter(({ available }) => available);

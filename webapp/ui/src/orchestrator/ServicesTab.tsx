@@ -1,19 +1,19 @@
-import { Alert, Button, Text } from "@mantine/core";
+import { Alert, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import type { TFunction } from "i18next";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import type { Action } from "@/api/action";
 import { type Command, useCommands } from "@/app/commands";
-import { CardButton, NewButton } from "@/components/buttons";
+import { CardButton, NewButton, PageButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, plainColumn } from "@/components/DataTable";
 import { HostLink, Links } from "@/components/ObjectLink";
 import { type RowAction, RowMenu } from "@/components/RowMenu";
 import { openSheet } from "@/components/sheets";
 import { useCan } from "@/components/useCan";
 import { secondsSince } from "@/format/age";
-import { useFormat } from "@/format/useFormat";
+import { type Format, useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import { Icon, type IconName } from "@/icons";
 import classes from "@/hosts/Hosts.module.css";
@@ -84,7 +84,6 @@ function Services({
       columns={columns}
       rows={rows}
       rowKey={({ id }) => id}
-      rowName={({ id }) => id}
       onOpen={(row) =>
         hasSpec(row) && can("orchestrator", "update") && sheets?.edit(row, document.activeElement as HTMLElement | null)
       }
@@ -95,9 +94,7 @@ function Services({
           {mayAdd && (
             <>
               <NewButton run={(from) => sheets.add(from)}>{t("service.add.button")}</NewButton>
-              <Button size="xs" variant="default" onClick={(event) => sheets.addText(event.currentTarget)}>
-                {t("service.addText")}
-              </Button>
+              <PageButton run={(from) => sheets.addText(from)}>{t("service.addText")}</PageButton>
             </>
           )}
           {managed && can("orchestrator", "update") && (
@@ -175,9 +172,9 @@ function Waiting({ fsid, state: { paused, waiting, working } }: { fsid: string; 
   );
 }
 
-function serviceColumns(t: TFunction<"orchestrator">, format: ReturnType<typeof useFormat>): Column<ServiceRow>[] {
+function serviceColumns(t: TFunction<"orchestrator">, format: Format): Column<ServiceRow>[] {
   return [
-    { key: "name", title: t("service.column.name"), cell: ({ id }) => id, sort: ({ id }) => id },
+    plainColumn("name", t("service.column.name"), ({ id }) => id),
     {
       key: "running",
       title: t("service.column.running"),

@@ -1,6 +1,6 @@
 import { useQuery } from "@tanstack/react-query";
 import { keys } from "@/api/keys";
-import { type Data, read, type Row } from "@/api/read";
+import { type Data, read, readResource, type Row } from "@/api/read";
 import { useOrchestrated } from "./useOrchestrated";
 
 /** A managed host; a `ServerRow` is any host that reports. */
@@ -14,14 +14,11 @@ export type Orchestrator = Data<"/api/v2/orchestrator/{id}">;
 
 /** A cluster's desired and reported state. The stream names each resource that changes. */
 export const orchestrator = {
-  hosts: (fsid: string) => read("/api/v2/cluster/{fsid}/host", { params: { fsid }, key: keys.resource(fsid, "host") }),
-  disks: (fsid: string) => read("/api/v2/cluster/{fsid}/disk", { params: { fsid }, key: keys.resource(fsid, "disk") }),
-  daemons: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/daemon", { params: { fsid }, key: keys.resource(fsid, "daemon") }),
-  services: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/service", { params: { fsid }, key: keys.resource(fsid, "service") }),
-  removals: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/osd_removal", { params: { fsid }, key: keys.resource(fsid, "osd_removal") }),
+  hosts: (fsid: string) => readResource(fsid, "host"),
+  disks: (fsid: string) => readResource(fsid, "disk"),
+  daemons: (fsid: string) => readResource(fsid, "daemon"),
+  services: (fsid: string) => readResource(fsid, "service"),
+  removals: (fsid: string) => readResource(fsid, "osd_removal"),
   state: (fsid: string) =>
     read("/api/v2/orchestrator/{id}", { params: { id: fsid }, key: keys.resource(fsid, "orchestrator") }),
   types: () => read("/api/v2/daemon_type", { key: ["daemon_type"] }),

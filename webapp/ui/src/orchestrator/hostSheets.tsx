@@ -9,7 +9,7 @@ import { impactOf } from "@/api/impact";
 import { queries } from "@/api/queries";
 import type { ServerRow } from "@/api/types";
 import { CodeBlock } from "@/components/Equivalent";
-import type { RowAction } from "@/components/RowMenu";
+import { removeAction, type RowAction } from "@/components/RowMenu";
 import { type Check, type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
 import { useCan } from "@/components/useCan";
 import { osdsOf } from "@/hosts/data";
@@ -169,13 +169,7 @@ export function useManagedHostSheets(fsid: string) {
       }
       if (can("orchestrator", "delete") && status !== "leaving") {
         if (host.daemons.length === 0) {
-          actions.push({
-            key: "remove",
-            label: t("host.remove.button"),
-            icon: "trash",
-            danger: true,
-            run: (from) => remove(host, from),
-          });
+          actions.push(removeAction(t("host.remove.button"), (from) => remove(host, from)));
         } else if (silent) {
           actions.push({
             key: "giveUp",

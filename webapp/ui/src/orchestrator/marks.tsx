@@ -1,13 +1,7 @@
 import { useTranslation } from "react-i18next";
 import type { ServerRow } from "@/api/types";
-import { StateMark, type Tone } from "@/components/StateMark";
-import type { IconName } from "@/icons";
+import { type Look, StateMark } from "@/components/StateMark";
 import type { DaemonRow, HostRow, ServiceRow } from "./data";
-
-interface Look {
-  tone: Tone;
-  icon: IconName;
-}
 
 const HOSTS: Record<HostRow["status"], Look> = {
   ok: { tone: "ok", icon: "ok" },

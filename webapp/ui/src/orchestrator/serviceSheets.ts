@@ -1,6 +1,6 @@
 import type { TFunction } from "i18next";
 import type { Action } from "@/api/action";
-import type { RowAction } from "@/components/RowMenu";
+import { applicable, editAction, removeAction, type RowAction } from "@/components/RowMenu";
 import { type Focus, openForm, openSheet } from "@/components/sheets";
 import type { Can } from "@/components/useCan";
 import { removeService, type Spec, applyService } from "./actions";
@@ -91,35 +91,21 @@ export function serviceSheets(fsid: string, choices: Choices, t: TFunction<"orch
     (fitsForm(service.spec as Members, fields, fixed) ? form : text)(service, returnTo);
   };
 
-  const actionsOf = (service: ServiceRow): RowAction[] => [
-    ...(can("orchestrator", "update")
-      ? [
-          {
-            key: "edit",
-            label: t("service.edit.action"),
-            icon: "edit" as const,
-            run: (from: Focus) => edit(service, from),
-          },
-          {
-            key: "text",
-            label: t("service.asText"),
-            icon: "configuration" as const,
-            run: (from: Focus) => text(service, from),
-          },
-        ]
-      : []),
-    ...(can("orchestrator", "delete") && !ALWAYS.includes(service.id) && service.status !== "leaving"
-      ? [
-          {
-            key: "remove",
-            label: t("service.remove.button"),
-            icon: "trash" as const,
-            danger: true,
-            run: (from: Focus) => remove(service, from),
-          },
-        ]
-      : []),
-  ];
+  const actionsOf = (service: ServiceRow): RowAction[] => {
+    const mayEdit = can("orchestrator", "update");
+    const mayRemove = can("orchestrator", "delete") && !ALWAYS.includes(service.id) && service.status !== "leaving";
+    return applicable([
+      editAction(t("service.edit.action"), (from) => edit(service, from), { when: mayEdit }),
+      {
+        key: "text",
+        label: t("service.asText"),
+        icon: "configuration",
+        when: mayEdit,
+        run: (from) => text(service, from),
+      },
+      removeAction(t("service.remove.button"), (from) => remove(service, from), { when: mayRemove }),
+    ]);
+  };
 
   return {
     add: (from: Focus) => form(undefined, from),

@@ -15,13 +15,7 @@ export function bucketColumns(context: Context): Column<BucketRow>[] {
   const onOff = (value: boolean | null | undefined) => (value == null ? null : t(value ? "on" : "off"));
   const perShard = ({ objects_per_shard: count }: BucketRow) => {
     if (count == null) return null;
-    return count > FULL_SHARD ? (
-      <StateMark tone="warn" icon="warning">
-        {format.number(count)}
-      </StateMark>
-    ) : (
-      format.number(count)
-    );
+    return count > FULL_SHARD ? <StateMark tone="warn">{format.number(count)}</StateMark> : format.number(count);
   };
   const lock = ({ object_lock: locked, retention }: BucketRow) =>
     retention
@@ -36,7 +30,7 @@ export function bucketColumns(context: Context): Column<BucketRow>[] {
         </StateMark>
       );
     return (
-      <StateMark tone="warn" icon="warning" wrap>
+      <StateMark tone="warn" wrap>
         {t("public.yes", { by: by.map((each) => t(`public.${each as "acl"}`)).join(", ") })}
       </StateMark>
     );

@@ -1,7 +1,7 @@
 /** Queries of both pages of object storage. */
 
 import { keys } from "@/api/keys";
-import { read, type Row } from "@/api/read";
+import { read, readResource, type Row } from "@/api/read";
 import { type StorageContext, useStorageContext } from "@/storage/context";
 
 export type BucketRow = Row<"/api/v2/cluster/{fsid}/bucket">;
@@ -30,8 +30,7 @@ export const s3Queries = {
   }),
   /** With a gateway there is always one user: the agent's own. */
   users: (fsid: string) => ({
-    ...read("/api/v2/cluster/{fsid}/s3_user", {
-      params: { fsid },
+    ...readResource(fsid, "s3_user", {
       query: { fields: "id,protected" },
       key: [...keys.resource(fsid, "s3_user"), "ids"],
     }),

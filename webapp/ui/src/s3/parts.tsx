@@ -51,9 +51,7 @@ const TYPING = 150;
 export function NameLink({ resource, id }: { resource: Resource; id: string }) {
   return (
     <Cut title={id}>
-      <PageLink page={PAGES[resource]} id={id}>
-        {id}
-      </PageLink>
+      <PageLink page={PAGES[resource]} id={id} />
     </Cut>
   );
 }
@@ -82,7 +80,7 @@ export function usageColumns<T extends Measured>({ t, format }: Context): [Colum
     }),
     serverColumn("measured_at", t("column.measured"), ({ error, measured_at: time }) =>
       error ? (
-        <StateMark tone="err" icon="error">
+        <StateMark tone="err">
           <Cut title={error} />
         </StateMark>
       ) : (

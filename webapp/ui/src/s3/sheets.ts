@@ -1,7 +1,7 @@
 import { api } from "@/api/client";
 import { command, create, type Creation, type Update, update } from "@/api/resources";
 import { askToDelete, type Deletable, deletionItem } from "@/components/deletion";
-import { offered, type RowAction } from "@/components/RowMenu";
+import { editAction, offered, removeAction, type RowAction } from "@/components/RowMenu";
 import { type Focus, type FormField, type FormValues, openBulk, openForm } from "@/components/sheets";
 import { writeBytes } from "@/format/bytes";
 import { type BucketRow, type Context, s3Queries } from "./data";
@@ -200,13 +200,7 @@ export function bucketActions(context: Context, bucket: BucketRow, leave?: () =>
   const { t, can } = context;
   const changeable = can("s3", "update") && !!bucket.measured_at;
   return offered(context, [
-    {
-      key: "edit",
-      label: t("edit.menu"),
-      icon: "edit",
-      when: changeable,
-      run: (from) => void edit(context, bucket, from),
-    },
+    editAction(t("edit.menu"), (from) => void edit(context, bucket, from), { when: changeable }),
     {
       key: "retention",
       label: t("retention.menu"),
@@ -214,14 +208,7 @@ export function bucketActions(context: Context, bucket: BucketRow, leave?: () =>
       when: changeable && !!bucket.object_lock,
       run: (from) => editRetention(context, bucket, from),
     },
-    {
-      key: "remove",
-      label: t("remove.button"),
-      icon: "trash",
-      danger: true,
-      needs: "delete",
-      run: (from) => void removeBucket(context, bucket.id, from, leave),
-    },
+    removeAction(t("remove.button"), (from) => void removeBucket(context, bucket.id, from, leave), { needs: "delete" }),
   ]);
 }
 

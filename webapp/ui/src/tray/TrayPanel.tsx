@@ -1,4 +1,4 @@
-import { Button, Text } from "@mantine/core";
+import { Button } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode, RefObject } from "react";
 import { useTranslation } from "react-i18next";
@@ -7,6 +7,7 @@ import { type Status, statusQuery } from "@/api/status";
 import type { RequestRow } from "@/api/types";
 import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
+import { Hint } from "@/components/Hint";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
@@ -91,12 +92,7 @@ export default function TrayPanel({ fsid, seen, returnTo, onClose }: Props) {
           const unseen = new Set(failed.map(({ id }) => id));
           const others = results.filter(({ id, state }) => state === "complete" && !unseen.has(id));
           const rows = [...failed, ...others.toSorted(lastEnded).slice(0, ENDED)];
-          if (rows.length === 0)
-            return (
-              <Text size="sm" className="calamari-quiet">
-                {t("empty")}
-              </Text>
-            );
+          if (rows.length === 0) return <Hint>{t("empty")}</Hint>;
           return (
             <ul className="calamari-plain">
               {rows.map((row) => (

@@ -1,7 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { keys } from "@/api/keys";
 import { queries } from "@/api/queries";
-import { read } from "@/api/read";
+import { readResource } from "@/api/read";
 import type { RequestRow } from "@/api/types";
 import { useCustomGrants } from "@/components/useCan";
 import { Store, useStore } from "@/store";
@@ -16,8 +16,7 @@ const STORED = "calamari-failures-seen";
  * failed. The stream keeps it (`stream/apply.ts`).
  */
 export const openRequests = (fsid: string) =>
-  read("/api/v2/cluster/{fsid}/request", {
-    params: { fsid },
+  readResource(fsid, "request", {
     query: { phase__in: "new,submitted,verifying,unknown,failed", sort: "-phase", page_size: 100 },
     key: keys.tray(fsid),
   });

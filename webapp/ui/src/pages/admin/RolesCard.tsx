@@ -6,8 +6,8 @@ import { useTranslation } from "react-i18next";
 import { action } from "@/api/action";
 import { NewButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
-import type { RowAction } from "@/components/RowMenu";
+import { type Column, DataTable, plainColumn } from "@/components/DataTable";
+import { editAction, removeAction, type RowAction } from "@/components/RowMenu";
 import { type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
 import type { Permission, Scope } from "@/components/useCan";
 import { type Chooser, limitValues, type LimitValues, useClusterChooser, withClusters } from "./clusterChooser";
@@ -26,12 +26,7 @@ export function RolesCard({ superuser }: { superuser: boolean }) {
   const chooser = useClusterChooser();
   const columns = useMemo<Column<RoleRow>[]>(
     () => [
-      {
-        key: "name",
-        title: t("roles.name"),
-        cell: (row) => roleName(row.name, t),
-        sort: (row) => roleName(row.name, t),
-      },
+      plainColumn("name", t("roles.name"), (row) => roleName(row.name, t)),
       {
         key: "description",
         title: t("roles.description"),
@@ -44,13 +39,8 @@ export function RolesCard({ superuser }: { superuser: boolean }) {
         cell: (row) => t(row.built_in ? "roles.builtIn" : "roles.made"),
         sort: (row) => Number(row.built_in),
       },
-      {
-        key: "clusters",
-        title: t("limit.clusters"),
-        cell: (row) => chooser.label(row.clusters),
-        sort: (row) => chooser.label(row.clusters),
-      },
-      { key: "users", title: t("roles.users"), cell: (row) => row.users, sort: (row) => row.users, end: true },
+      plainColumn("clusters", t("limit.clusters"), (row) => chooser.label(row.clusters)),
+      plainColumn("users", t("roles.users"), (row) => row.users, { end: true }),
     ],
     [t, chooser],
   );
@@ -161,43 +151,34 @@ function roleActions(row: RoleRow, roles: RoleRow[], chooser: Chooser, t: T): Ro
   };
   if (row.built_in) return [copy];
   return [
-    {
-      key: "edit",
-      label: t("roles.edit"),
-      icon: "edit",
-      run: (returnTo) =>
-        openForm<Partial<RoleValues>>({
-          title: t("roles.editTitle", { name }),
-          text: row.users > 0 ? t("roles.editText", { count: row.users }) : undefined,
-          button: t("roles.save"),
-          fields: fields(roles, chooser.fields(row.clusters), t),
-          initial: { name, description: row.description, grants: written(row.grants), ...limitValues(row.clusters) },
-          changesOnly: true,
-          action: (parsed) =>
-            action("patch", "/api/v2/role/{id}", {
-              params: { id: name },
-              body: { ...withClusters(parsed), grants: parsed.grants && grantsOf(parsed.grants) },
-              refresh,
-            }),
-          headline: () => t("roles.editHeadline", { name }),
-          returnTo,
-        }),
-    },
+    editAction(t("roles.edit"), (returnTo) =>
+      openForm<Partial<RoleValues>>({
+        title: t("roles.editTitle", { name }),
+        text: row.users > 0 ? t("roles.editText", { count: row.users }) : undefined,
+        button: t("roles.save"),
+        fields: fields(roles, chooser.fields(row.clusters), t),
+        initial: { name, description: row.description, grants: written(row.grants), ...limitValues(row.clusters) },
+        changesOnly: true,
+        action: (parsed) =>
+          action("patch", "/api/v2/role/{id}", {
+            params: { id: name },
+            body: { ...withClusters(parsed), grants: parsed.grants && grantsOf(parsed.grants) },
+            refresh,
+          }),
+        headline: () => t("roles.editHeadline", { name }),
+        returnTo,
+      }),
+    ),
     copy,
-    {
-      key: "remove",
-      label: t("roles.remove"),
-      icon: "trash",
-      danger: true,
-      run: (returnTo) =>
-        openSheet({
-          actions: [action("delete", "/api/v2/role/{id}", { params: { id: name }, refresh })],
-          title: t("roles.removeTitle", { name }),
-          text: t("roles.removeText"),
-          button: t("roles.removeButton"),
-          danger: true,
-          returnTo,
-        }),
-    },
+    removeAction(t("roles.remove"), (returnTo) =>
+      openSheet({
+        actions: [action("delete", "/api/v2/role/{id}", { params: { id: name }, refresh })],
+        title: t("roles.removeTitle", { name }),
+        text: t("roles.removeText"),
+        button: t("roles.removeButton"),
+        danger: true,
+        returnTo,
+      }),
+    ),
   ];
 }

@@ -1,10 +1,11 @@
-import { Stack, Text } from "@mantine/core";
+import { Stack } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { read, type Row } from "@/api/read";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
+import { Hint } from "@/components/Hint";
 import { StateMark } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
 
@@ -31,7 +32,7 @@ export function ServersCard() {
         cell: (row) => {
           const fine = row.state !== "no_contact" && !row.problem;
           return (
-            <StateMark tone={fine ? "ok" : "warn"} icon={fine ? "ok" : "warning"} wrap>
+            <StateMark tone={fine ? "ok" : "warn"} wrap>
               {t(`servers.${row.state}`)}
               {row.problem && `: ${row.problem}`}
             </StateMark>
@@ -49,9 +50,7 @@ export function ServersCard() {
       {(rows) => (
         <Stack gap="sm">
           <DataTable caption={t("servers.caption")} columns={columns} rows={rows} rowKey={(row) => row.id} empty="" />
-          <Text size="sm" className="calamari-quiet">
-            {t(rows.length > 1 ? "servers.switchover" : "servers.alone")}
-          </Text>
+          <Hint>{t(rows.length > 1 ? "servers.switchover" : "servers.alone")}</Hint>
         </Stack>
       )}
     </Card>

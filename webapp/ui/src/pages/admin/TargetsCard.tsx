@@ -1,14 +1,14 @@
-import { Button, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { queries } from "@/api/queries";
+import { NewButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, plainColumn } from "@/components/DataTable";
+import { Hint } from "@/components/Hint";
 import { StateMark } from "@/components/StateMark";
 import { formatDuration, secondsSince } from "@/format/age";
 import { useNow } from "@/format/useNow";
-import { Icon } from "@/icons";
 import { adminQueries, type TargetRow } from "./data";
 import { createTarget, targetActions } from "./targetSheets";
 
@@ -19,7 +19,7 @@ export function TargetsCard({ superuser }: { superuser: boolean }) {
   const clusters = useQuery(queries.clusters()).data?.data;
   const columns = useMemo<Column<TargetRow>[]>(
     () => [
-      { key: "name", title: t("targets.name"), cell: (row) => row.name, sort: (row) => row.name },
+      plainColumn("name", t("targets.name"), (row) => row.name),
       {
         key: "to",
         title: t("targets.to"),
@@ -44,22 +44,15 @@ export function TargetsCard({ superuser }: { superuser: boolean }) {
       actions={
         superuser &&
         (["email", "webhook"] as const).map((kind) => (
-          <Button
-            key={kind}
-            size="xs"
-            leftSection={<Icon name="plus" size={14} />}
-            onClick={(event) => createTarget(kind, clusters ?? [], t, event.currentTarget)}
-          >
+          <NewButton key={kind} run={(from) => createTarget(kind, clusters ?? [], t, from)}>
             {t(kind === "email" ? "targets.createMail" : "targets.createWebhook")}
-          </Button>
+          </NewButton>
         ))
       }
     >
       {(rows) => (
         <>
-          <Text size="sm" mb="xs" className="calamari-quiet">
-            {t("targets.lead")}
-          </Text>
+          <Hint mb="xs">{t("targets.lead")}</Hint>
           <DataTable
             main="targets"
             caption={t("targets.caption")}
@@ -93,20 +86,20 @@ function State({ row }: { row: TargetRow }) {
   }
   if (row.failing_since) {
     return (
-      <StateMark tone="err" icon="error" wrap>
+      <StateMark tone="err" wrap>
         {t("targets.failing", { age: age(row.failing_since), error: row.error })}
       </StateMark>
     );
   }
   if (row.error) {
     return (
-      <StateMark tone="warn" icon="warning" wrap>
+      <StateMark tone="warn" wrap>
         {t("targets.partly", { error: row.error })}
       </StateMark>
     );
   }
   return (
-    <StateMark tone={row.last_sent ? "ok" : "quiet"} icon={row.last_sent ? "ok" : "question"}>
+    <StateMark tone={row.last_sent ? "ok" : "quiet"}>
       {row.last_sent ? t("targets.sent", { age: age(row.last_sent) }) : t("targets.never")}
     </StateMark>
   );

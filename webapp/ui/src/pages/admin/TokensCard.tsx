@@ -4,13 +4,13 @@ import { useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { action, type BodyOf } from "@/api/action";
 import { queries } from "@/api/queries";
+import { NewButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, plainColumn } from "@/components/DataTable";
 import { Dialog } from "@/components/Dialog";
 import { CodeBlock } from "@/components/Equivalent";
-import { openForm, openSheet } from "@/components/sheets";
+import { type Focus, openForm, openSheet } from "@/components/sheets";
 import { useFormat } from "@/format/useFormat";
-import { Icon } from "@/icons";
 import { limitValues, type LimitValues, useClusterChooser, withClusters } from "./clusterChooser";
 import { adminKeys, adminQueries, type TokenRow } from "./data";
 
@@ -28,8 +28,8 @@ export function TokensCard({ superuser }: { superuser: boolean }) {
   const columns = useMemo<Column<TokenRow>[]>(() => {
     const moment = (time: string | null | undefined) => (time ? format.full(time) : t("tokens.never"));
     return [
-      { key: "name", title: t("tokens.name"), cell: (row) => row.name || row.id, sort: (row) => row.name || row.id },
-      { key: "user", title: t("tokens.user"), cell: (row) => row.user, sort: (row) => row.user },
+      plainColumn("name", t("tokens.name"), (row) => row.name || row.id),
+      plainColumn("user", t("tokens.user"), (row) => row.user),
       {
         key: "kind",
         title: t("tokens.kind"),
@@ -59,7 +59,7 @@ export function TokensCard({ superuser }: { superuser: boolean }) {
     ];
   }, [t, format, chooser]);
 
-  function create(returnTo: HTMLElement) {
+  function create(returnTo: Focus) {
     openForm<LimitValues & Omit<BodyOf<"/api/v2/auth/token", "post">, "username" | "clusters">>({
       title: t("tokens.createTitle"),
       button: t("tokens.createButton"),
@@ -96,14 +96,9 @@ export function TokensCard({ superuser }: { superuser: boolean }) {
       summary={<Text size="sm">{t("tokens.lead")}</Text>}
       titleHidden
       actions={
-        <Button
-          size="xs"
-          disabled={!me}
-          leftSection={<Icon name="plus" size={14} />}
-          onClick={(event) => create(event.currentTarget)}
-        >
+        <NewButton disabled={!me} run={create}>
           {t("tokens.create")}
-        </Button>
+        </NewButton>
       }
     >
       {(rows) => (

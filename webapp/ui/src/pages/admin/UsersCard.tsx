@@ -1,15 +1,14 @@
-import { Button } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import type { TFunction } from "i18next";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { action, type BodyOf } from "@/api/action";
 import { queries } from "@/api/queries";
-import { NewButton } from "@/components/buttons";
+import { NewButton, PageButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, plainColumn } from "@/components/DataTable";
 import { type Focus, openForm, openSheet } from "@/components/sheets";
-import type { RowAction } from "@/components/RowMenu";
+import { editAction, removeAction, type RowAction } from "@/components/RowMenu";
 import { StateMark } from "@/components/StateMark";
 import { adminKeys, adminQueries, isBuiltIn, type RoleRow, type UserRow } from "./data";
 import { roleName } from "./RolesCard";
@@ -25,9 +24,9 @@ export function UsersCard({ superuser }: { superuser: boolean }) {
   const me = useQuery(queries.me()).data?.data;
   const columns = useMemo<Column<UserRow>[]>(
     () => [
-      { key: "name", title: t("users.name"), cell: (row) => row.username, sort: (row) => row.username },
+      plainColumn("name", t("users.name"), (row) => row.username),
       { key: "role", title: t("users.role"), cell: (row) => roleName(row.role, t), sort: (row) => row.role },
-      { key: "source", title: t("users.source"), cell: (row) => sourceName(row, t), sort: (row) => sourceName(row, t) },
+      plainColumn("source", t("users.source"), (row) => sourceName(row, t)),
       {
         key: "state",
         title: t("users.state"),
@@ -38,13 +37,7 @@ export function UsersCard({ superuser }: { superuser: boolean }) {
         ),
         sort: (row) => Number(row.active),
       },
-      {
-        key: "email",
-        title: t("users.email"),
-        cell: (row) => row.email,
-        sort: (row) => row.email ?? "",
-        optional: true,
-      },
+      plainColumn("email", t("users.email"), (row) => row.email, { optional: true }),
     ],
     [t],
   );
@@ -55,11 +48,7 @@ export function UsersCard({ superuser }: { superuser: boolean }) {
       titleHidden
       actions={
         <>
-          {me?.source === "local" && (
-            <Button size="xs" variant="default" onClick={(event) => ownPassword(t, event.currentTarget)}>
-              {t("users.own")}
-            </Button>
-          )}
+          {me?.source === "local" && <PageButton run={(from) => ownPassword(t, from)}>{t("users.own")}</PageButton>}
           {superuser && roles && <NewButton run={(from) => create(roles, t, from)}>{t("users.create")}</NewButton>}
         </>
       }
@@ -129,27 +118,23 @@ function userActions(row: UserRow, roles: RoleRow[], t: T, own: boolean): RowAct
   const name = row.username;
   const change = (body: UserChange) =>
     action("patch", "/api/v2/user/{id}", { params: { id: row.id }, body: body, refresh });
-  const edit: RowAction = {
-    key: "edit",
-    label: t("users.edit"),
-    icon: "edit",
-    run: (returnTo) =>
-      openForm<UserChange>({
-        title: t("users.editTitle", { name }),
-        button: t("users.save"),
-        fields: [
-          { name: "username", label: t("users.name"), required: true },
-          { name: "role", label: t("users.role"), kind: "select", options: choices(roles, t) },
-          { name: "email", label: t("users.email"), whenEmpty: "" },
-          { name: "password", label: t("users.newPassword"), help: t("users.newPasswordHelp"), kind: "password" },
-        ],
-        initial: { username: name, role: row.role, email: row.email ?? "", password: "" },
-        changesOnly: true,
-        action: change,
-        headline: () => t("users.editHeadline", { name }),
-        returnTo,
-      }),
-  };
+  const edit = editAction(t("users.edit"), (returnTo) =>
+    openForm<UserChange>({
+      title: t("users.editTitle", { name }),
+      button: t("users.save"),
+      fields: [
+        { name: "username", label: t("users.name"), required: true },
+        { name: "role", label: t("users.role"), kind: "select", options: choices(roles, t) },
+        { name: "email", label: t("users.email"), whenEmpty: "" },
+        { name: "password", label: t("users.newPassword"), help: t("users.newPasswordHelp"), kind: "password" },
+      ],
+      initial: { username: name, role: row.role, email: row.email ?? "", password: "" },
+      changesOnly: true,
+      action: change,
+      headline: () => t("users.editHeadline", { name }),
+      returnTo,
+    }),
+  );
   // The identity provider decides on all that the form has.
   const edits = row.source === "local" ? [edit] : [];
   // Users cannot lock themselves out.
@@ -171,20 +156,15 @@ function userActions(row: UserRow, roles: RoleRow[], t: T, own: boolean): RowAct
           returnTo,
         }),
     },
-    {
-      key: "remove",
-      label: t("users.remove"),
-      icon: "trash",
-      danger: true,
-      run: (returnTo) =>
-        openSheet({
-          actions: [action("delete", "/api/v2/user/{id}", { params: { id: row.id }, refresh })],
-          title: t("users.removeTitle", { name }),
-          text: t(row.source === "local" ? "users.removeText" : "users.removeExternalText"),
-          button: t("users.removeButton"),
-          danger: true,
-          returnTo,
-        }),
-    },
+    removeAction(t("users.remove"), (returnTo) =>
+      openSheet({
+        actions: [action("delete", "/api/v2/user/{id}", { params: { id: row.id }, refresh })],
+        title: t("users.removeTitle", { name }),
+        text: t(row.source === "local" ? "users.removeText" : "users.removeExternalText"),
+        button: t("users.removeButton"),
+        danger: true,
+        returnTo,
+      }),
+    ),
   ];
 }

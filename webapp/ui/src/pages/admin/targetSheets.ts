@@ -3,7 +3,7 @@ import { action, type BodyOf } from "@/api/action";
 import { clusterLabel } from "@/api/clusters";
 import type { ClusterRow } from "@/api/types";
 import { serverUrl } from "@/base";
-import type { RowAction } from "@/components/RowMenu";
+import { editAction, removeAction, type RowAction } from "@/components/RowMenu";
 import { type Focus, type FormField, type FormValues, openForm, openSheet } from "@/components/sheets";
 import { adminKeys, type TargetRow } from "./data";
 
@@ -160,22 +160,18 @@ export function targetActions(row: TargetRow, clusters: ClusterRow[], t: T): Row
     action("patch", "/api/v2/notification_target/{id}", { params: { id }, body: body, refresh });
   const verb = row.enabled ? "disable" : "enable";
   return [
-    {
-      key: "edit",
-      label: t("targets.edit"),
-      icon: "edit",
-      run: (returnTo) =>
-        openForm<Partial<Values>>({
-          title: t("targets.editTitle", { name }),
-          button: t("targets.save"),
-          fields: fields(kind, clusters, t, true),
-          initial: initial(kind, row),
-          changesOnly: true,
-          action: (parsed) => change(bodyOf(parsed)),
-          headline: () => t("targets.editHeadline", { name }),
-          returnTo,
-        }),
-    },
+    editAction(t("targets.edit"), (returnTo) =>
+      openForm<Partial<Values>>({
+        title: t("targets.editTitle", { name }),
+        button: t("targets.save"),
+        fields: fields(kind, clusters, t, true),
+        initial: initial(kind, row),
+        changesOnly: true,
+        action: (parsed) => change(bodyOf(parsed)),
+        headline: () => t("targets.editHeadline", { name }),
+        returnTo,
+      }),
+    ),
     {
       key: "test",
       label: t("targets.test"),
@@ -204,20 +200,15 @@ export function targetActions(row: TargetRow, clusters: ClusterRow[], t: T): Row
           returnTo,
         }),
     },
-    {
-      key: "remove",
-      label: t("targets.remove"),
-      icon: "trash",
-      danger: true,
-      run: (returnTo) =>
-        openSheet({
-          actions: [action("delete", "/api/v2/notification_target/{id}", { params: { id }, refresh })],
-          title: t("targets.removeTitle", { name }),
-          text: t("targets.removeText"),
-          button: t("targets.removeButton"),
-          danger: true,
-          returnTo,
-        }),
-    },
+    removeAction(t("targets.remove"), (returnTo) =>
+      openSheet({
+        actions: [action("delete", "/api/v2/notification_target/{id}", { params: { id }, refresh })],
+        title: t("targets.removeTitle", { name }),
+        text: t("targets.removeText"),
+        button: t("targets.removeButton"),
+        danger: true,
+        returnTo,
+      }),
+    ),
   ];
 }

@@ -7,6 +7,7 @@ import { queries } from "@/api/queries";
 import { PREFIX, serverUrl } from "@/base";
 import { Card } from "@/components/Card";
 import { CodeBlock } from "@/components/Equivalent";
+import { Hint } from "@/components/Hint";
 import { useFormat } from "@/format/useFormat";
 import type { Operation } from "./schema";
 
@@ -109,9 +110,7 @@ export function CallForm({ operation }: { operation: Operation }) {
             {t("explorer.send")}
           </Button>
         ) : (
-          <Text size="sm" className="calamari-quiet">
-            {t("explorer.sendHelp")}
-          </Text>
+          <Hint>{t("explorer.sendHelp")}</Hint>
         )}
         {answer && (
           <section aria-label={t("explorer.answer")}>

@@ -4,7 +4,7 @@ import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { text, useUrlState } from "@/app/urlState";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, plainColumn } from "@/components/DataTable";
 import { CallForm } from "./CallForm";
 import { type Operation, schemaQuery } from "./schema";
 
@@ -37,13 +37,7 @@ export function Explorer() {
         cell: (row) => <span className="calamari-code">{row.method}</span>,
         sort: (row) => row.method,
       },
-      {
-        key: "summary",
-        title: t("explorer.summary"),
-        cell: (row) => row.summary,
-        sort: (row) => row.summary,
-        optional: true,
-      },
+      plainColumn("summary", t("explorer.summary"), (row) => row.summary, { optional: true }),
     ],
     [t, set],
   );

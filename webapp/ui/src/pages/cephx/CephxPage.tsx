@@ -1,4 +1,4 @@
-import { Button, Switch, Text } from "@mantine/core";
+import { Switch, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -6,7 +6,7 @@ import { ApiProblem } from "@/api/problem";
 import { useFsid } from "@/app/links";
 import { flag, useUrlState } from "@/app/urlState";
 import { Ago } from "@/components/Ago";
-import { NewButton } from "@/components/buttons";
+import { NewButton, PageButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { Cut } from "@/components/Cut";
 import { type Column, DataTable } from "@/components/DataTable";
@@ -14,7 +14,7 @@ import { Dialog } from "@/components/Dialog";
 import { CodeBlock } from "@/components/Equivalent";
 import { HostLink } from "@/components/ObjectLink";
 import { Page } from "@/components/Page";
-import { ifOffered, offered, type RowAction } from "@/components/RowMenu";
+import { editAction, ifOffered, offered, removeAction, type RowAction } from "@/components/RowMenu";
 import { StateMark } from "@/components/StateMark";
 import { useCanWrite } from "@/components/useCan";
 import { useStorageContext } from "@/storage/context";
@@ -46,9 +46,7 @@ export default function CephxPage() {
             <CodeBlock text={missing["command"]?.[0] ?? ""} label={t("missing.command")} />
             <Text size="sm">{t("missing.consequence")}</Text>
             <div>
-              <Button size="xs" variant="default" onClick={() => void query.refetch()}>
-                {t("missing.retry")}
-              </Button>
+              <PageButton run={() => void query.refetch()}>{t("missing.retry")}</PageButton>
             </div>
           </div>
         </Card>
@@ -89,7 +87,7 @@ function Users({ fsid, rows }: { fsid: string; rows: UserRow[] }) {
     return offered(context, [
       { key: "sessions", label: t("sessions.menu"), icon: "user", run: open("sessions") },
       { key: "key", label: t("key.menu"), icon: "download", when: may("cephx_key", "update"), run: open("key") },
-      { key: "edit", label: t("edit.menu"), icon: "edit", when: update, run: (from) => sheets.edit(user, from) },
+      editAction(t("edit.menu"), (from) => sheets.edit(user, from), { when: update }),
       {
         key: "rotate",
         label: t("rotate.button"),
@@ -116,14 +114,9 @@ function Users({ fsid, rows }: { fsid: string; rows: UserRow[] }) {
         when: update,
         run: (from) => sheets.guarded("replace", "rotate", user, from),
       },
-      {
-        key: "remove",
-        label: t("remove.button"),
-        icon: "trash",
-        danger: true,
+      removeAction(t("remove.button"), (from) => sheets.guarded("remove", "remove", user, from), {
         when: may("cephx", "delete"),
-        run: (from) => sheets.guarded("remove", "remove", user, from),
-      },
+      }),
     ]);
   }
 
@@ -136,7 +129,6 @@ function Users({ fsid, rows }: { fsid: string; rows: UserRow[] }) {
         columns={columns}
         rows={shown}
         rowKey={(user) => user.id}
-        rowName={(user) => user.id}
         onOpen={(user) => setOpened({ kind: "sessions", user, returnTo: null })}
         actions={actions}
         bulk={ifOffered((users: UserRow[]) =>
@@ -213,13 +205,7 @@ function useColumns(): Column<UserRow>[] {
         key: "sessions",
         title: t("column.sessions"),
         cell: ({ in_use: used, sessions }) =>
-          used === null ? (
-            <StateMark tone="quiet" icon="question">
-              {t("unknown")}
-            </StateMark>
-          ) : (
-            sessions.length
-          ),
+          used === null ? <StateMark tone="quiet">{t("unknown")}</StateMark> : sessions.length,
         sort: ({ sessions }) => sessions.length,
         end: true,
       },

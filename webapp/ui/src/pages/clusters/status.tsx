@@ -1,7 +1,6 @@
 import { useTranslation } from "react-i18next";
-import { StateMark, type Tone } from "@/components/StateMark";
+import { type Look, StateMark } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
-import type { IconName } from "@/icons";
 import { pgLevel } from "@/maps/pgLook";
 
 /** What a row needs of `ceph status`, whose sections the API passes on as Ceph prints them. */
@@ -57,11 +56,7 @@ export function readStatus(reply: { osdmap?: unknown; pgmap?: unknown; monmap?: 
   };
 }
 
-const HEALTH: Record<string, { tone: Tone; icon: IconName }> = {
-  HEALTH_OK: { tone: "ok", icon: "ok" },
-  HEALTH_WARN: { tone: "warn", icon: "warning" },
-  HEALTH_ERR: { tone: "err", icon: "error" },
-};
+const HEALTH = { HEALTH_OK: "ok", HEALTH_WARN: "warn", HEALTH_ERR: "err", unknown: "quiet" } as const;
 
 export function HealthMark({ level, blocked, stale }: { level: string | null; blocked: boolean; stale: boolean }) {
   const { t } = useTranslation("clusters");
@@ -74,16 +69,12 @@ export function HealthMark({ level, blocked, stale }: { level: string | null; bl
     );
   }
   if (blocked) {
-    return (
-      <StateMark tone="err" icon="error">
-        {t("blocked.short", { ns: "common" })}
-      </StateMark>
-    );
+    return <StateMark tone="err">{t("blocked.short", { ns: "common" })}</StateMark>;
   }
-  return <StateMark {...(HEALTH[known] ?? { tone: "quiet", icon: "question" })}>{t(`health.${known}`)}</StateMark>;
+  return <StateMark tone={HEALTH[known]}>{t(`health.${known}`)}</StateMark>;
 }
 
-const PGS: Record<Status["pgs"], { tone: Tone; icon: IconName }> = {
+const PGS: Record<Status["pgs"], Look> = {
   clean: { tone: "ok", icon: "ok" },
   recovering: { tone: "info", icon: "recovery" },
   degraded: { tone: "warn", icon: "warning" },

@@ -8,11 +8,12 @@ import { type Command, useCommands } from "@/app/commands";
 import { PageLink } from "@/app/links";
 import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
-import type { RowAction } from "@/components/RowMenu";
+import { type Column, DataTable, plainColumn } from "@/components/DataTable";
+import { Moment } from "@/components/Moment";
+import { applicable } from "@/components/RowMenu";
 import { StateMark } from "@/components/StateMark";
 import { useCanWrite } from "@/components/useCan";
-import { useFormat } from "@/format/useFormat";
+import { type Format, useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import classes from "./Configuration.module.css";
 import { configurationQueries } from "./data";
@@ -89,7 +90,7 @@ function FlagsSet({ fsid, rows }: { fsid: string; rows: FlagRow[] }) {
         cell: (row) => <Left row={row} />,
         sort: (row) => row.expires_at ?? "~",
       },
-      { key: "reason", title: t("flag.column.reason"), cell: (row) => row.reason, sort: (row) => row.reason ?? "" },
+      plainColumn("reason", t("flag.column.reason"), (row) => row.reason),
       {
         key: "by",
         title: t("flag.column.by"),
@@ -100,26 +101,24 @@ function FlagsSet({ fsid, rows }: { fsid: string; rows: FlagRow[] }) {
       {
         key: "since",
         title: t("flag.column.since"),
-        cell: (row) => <Since row={row} />,
+        cell: (row) => <Moment time={row.since} />,
         sort: (row) => row.since ?? "",
         optional: true,
       },
     ],
     [t],
   );
-  const actions = (row: FlagRow): RowAction[] => [
-    { key: "change", label: t("flag.change"), icon: "edit", run: (from) => sheets.change(row, from) },
-    ...(row.state === "unsetting"
-      ? []
-      : [
-          {
-            key: "unset",
-            label: t("flag.unset"),
-            icon: "cancel" as const,
-            run: (from: HTMLElement | null) => sheets.unset(row, from),
-          },
-        ]),
-  ];
+  const actions = (row: FlagRow) =>
+    applicable([
+      { key: "change", label: t("flag.change"), icon: "edit", run: (from) => sheets.change(row, from) },
+      {
+        key: "unset",
+        label: t("flag.unset"),
+        icon: "cancel",
+        when: row.state !== "unsetting",
+        run: (from) => sheets.unset(row, from),
+      },
+    ]);
   return (
     <DataTable
       main="flags"
@@ -127,7 +126,6 @@ function FlagsSet({ fsid, rows }: { fsid: string; rows: FlagRow[] }) {
       columns={columns}
       rows={rows}
       rowKey={(row) => row.id}
-      rowName={(row) => row.id}
       actions={canWrite ? actions : undefined}
       empty={t("flag.none")}
     />
@@ -241,19 +239,8 @@ function Left({ row }: { row: FlagRow }) {
 }
 
 /** Hours with their minutes: "1 h" for nearly two would be half of it. */
-function leftText(seconds: number, t: TFunction<"configuration">, format: ReturnType<typeof useFormat>): string {
+function leftText(seconds: number, t: TFunction<"configuration">, format: Format): string {
   if (seconds <= 0) return t("flag.over");
   if (seconds < 3600 || seconds >= 36 * 3600) return t("flag.left", { time: format.duration(seconds) });
   return t("flag.leftHours", { hours: Math.floor(seconds / 3600), minutes: Math.floor((seconds % 3600) / 60) });
-}
-
-function Since({ row }: { row: FlagRow }) {
-  const format = useFormat();
-  const now = useNow();
-  if (!row.since) return null;
-  return (
-    <time dateTime={row.since} title={format.full(row.since)}>
-      {format.moment(row.since, now)}
-    </time>
-  );
 }

@@ -56,7 +56,6 @@ export function ModulesTab({ fsid }: { fsid: string }) {
           columns={columns}
           rows={rows}
           rowKey={(row) => row.id}
-          rowName={(row) => row.id}
           actions={canWrite ? actionsOf : undefined}
           empty={t("module.none")}
         />
@@ -79,12 +78,7 @@ function State({ row: { enabled, always_on: always, can_run: can } }: { row: Mod
         {t("module.state.always")}
       </StateMark>
     );
-  if (enabled)
-    return (
-      <StateMark tone="ok" icon="ok">
-        {t("module.state.enabled")}
-      </StateMark>
-    );
+  if (enabled) return <StateMark tone="ok">{t("module.state.enabled")}</StateMark>;
   return (
     <StateMark tone="quiet" icon="cancel">
       {t("module.state.disabled")}

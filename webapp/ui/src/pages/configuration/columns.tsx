@@ -1,7 +1,6 @@
 import type { TFunction } from "i18next";
 import type { Column } from "@/components/DataTable";
-import { StateMark, type Tone } from "@/components/StateMark";
-import type { IconName } from "@/icons";
+import { type Look, StateMark } from "@/components/StateMark";
 import classes from "./Configuration.module.css";
 import { type OptionRow, whoOf } from "./data";
 
@@ -69,7 +68,7 @@ export function Value({ row, t }: { row: OptionRow; t: T }) {
   return <Code>{row.value}</Code>;
 }
 
-const SOURCES: Record<string, { tone: Tone; icon: IconName }> = {
+const SOURCES: Record<string, Look> = {
   default: { tone: "quiet", icon: "ok" },
   database: { tone: "info", icon: "edit" },
   mon: { tone: "info", icon: "edit" },

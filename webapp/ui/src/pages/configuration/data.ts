@@ -1,5 +1,5 @@
 import { keys } from "@/api/keys";
-import { read, type Row } from "@/api/read";
+import { read, readResource, type Row } from "@/api/read";
 
 export type OptionRow = Row<"/api/v2/cluster/{fsid}/config_option">;
 export type ModuleRow = Row<"/api/v2/cluster/{fsid}/mgr_module">;
@@ -14,16 +14,13 @@ export const configurationQueries = {
     }),
   /** One option: a row for each place where it is set, or one that says that it is not. */
   option: (fsid: string, name: string) =>
-    read("/api/v2/cluster/{fsid}/config_option", {
-      params: { fsid },
+    readResource(fsid, "config_option", {
       query: { all: true, name },
       key: [...keys.resource(fsid, "config_option"), "one", name],
     }),
-  flags: (fsid: string) => read("/api/v2/cluster/{fsid}/flag", { params: { fsid }, key: keys.resource(fsid, "flag") }),
-  classes: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/device_class", { params: { fsid }, key: keys.resource(fsid, "device_class") }),
-  nodes: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/crush_node", { params: { fsid }, key: keys.resource(fsid, "crush_node") }),
+  flags: (fsid: string) => readResource(fsid, "flag"),
+  classes: (fsid: string) => readResource(fsid, "device_class"),
+  nodes: (fsid: string) => readResource(fsid, "crush_node"),
 };
 
 /** Whom an option is set for, as Ceph's commands write it: `osd/class:hdd`. Empty: it is not set. */

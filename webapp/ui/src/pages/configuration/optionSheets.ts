@@ -2,7 +2,7 @@ import { type QueryClient, useQueryClient } from "@tanstack/react-query";
 import type { TFunction } from "i18next";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
-import type { RowAction } from "@/components/RowMenu";
+import { applicable, removeAction, type RowAction } from "@/components/RowMenu";
 import { asOptions, type Check, type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
 import { removeOption, setOption } from "@/api/configuration";
 import { configurationQueries, type OptionRow, whoOf } from "./data";
@@ -79,31 +79,22 @@ export function useOptionSheets(fsid: string) {
       if (row.settable === false) return [];
       const who = whoOf(row);
       const stored = row.source === "database";
-      return [
+      return applicable([
         {
           key: "set",
           label: t(stored ? "option.change" : "option.set"),
           icon: "edit",
           run: (from) => void set(row, who, from),
         },
-        ...(stored
-          ? [
-              {
-                key: "other",
-                label: t("option.setElsewhere"),
-                icon: "plus" as const,
-                run: (from: Focus) => void set(row, "", from),
-              },
-              {
-                key: "remove",
-                label: t("option.remove"),
-                icon: "trash" as const,
-                danger: true,
-                run: (from: Focus) => remove(row, from),
-              },
-            ]
-          : []),
-      ];
+        {
+          key: "other",
+          label: t("option.setElsewhere"),
+          icon: "plus",
+          when: stored,
+          run: (from) => void set(row, "", from),
+        },
+        removeAction(t("option.remove"), (from) => remove(row, from), { when: stored }),
+      ]);
     };
 
     return { set, remove, actionsOf };

@@ -1,6 +1,6 @@
-import { Button } from "@mantine/core";
 import { useCallback, useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
+import { CardButton } from "@/components/buttons";
 import { useFormat } from "@/format/useFormat";
 import { CellMap } from "@/maps/CellMap";
 import { type MapTheme, mix } from "@/maps/colors";
@@ -82,11 +82,7 @@ export function CrushIcicle({ tree, rows, top, onTop }: Props) {
         <i style={{ background: `linear-gradient(90deg, ${fillColor(0, theme)}, ${fillColor(1, theme)})` }} />
         <span>{format.percent(1)}</span>
       </p>
-      {top !== undefined && (
-        <Button size="compact-sm" variant="default" onClick={() => onTop(undefined)}>
-          {t("whole")}
-        </Button>
-      )}
+      {top !== undefined && <CardButton run={() => onTop(undefined)}>{t("whole")}</CardButton>}
     </div>
   );
 }

@@ -1,14 +1,13 @@
-import { Button } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { useFsid } from "@/app/links";
-import { CardButton } from "@/components/buttons";
+import { CardButton, PageButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, plainColumn } from "@/components/DataTable";
 import { Facts } from "@/components/Facts";
 import { Page } from "@/components/Page";
-import type { RowAction } from "@/components/RowMenu";
+import { editAction, removeAction, type RowAction } from "@/components/RowMenu";
 import { TabbedView } from "@/components/TabbedView";
 import { useCanWrite } from "@/components/useCan";
 import { type CrushBucket, crushTree } from "@/maps/crushTree";
@@ -53,16 +52,10 @@ function Rules({ fsid }: { fsid: string }) {
   const columns = useMemo<Column<RuleRow>[]>(() => {
     const steps = (rule: RuleRow) => rule.steps.map(writeStep).join(" → ");
     return [
-      { key: "id", title: t("column.id"), cell: (rule) => rule.id, sort: (rule) => rule.id, end: true },
-      { key: "name", title: t("column.name"), cell: (rule) => rule.name, sort: (rule) => rule.name },
-      { key: "type", title: t("column.type"), cell: (rule) => rule.type, sort: (rule) => rule.type },
-      {
-        key: "osds",
-        title: t("column.osds"),
-        cell: (rule) => rule.osd_count,
-        sort: (rule) => rule.osd_count,
-        end: true,
-      },
+      plainColumn("id", t("column.id"), (rule) => rule.id, { end: true }),
+      plainColumn("name", t("column.name"), (rule) => rule.name),
+      plainColumn("type", t("column.type"), (rule) => rule.type),
+      plainColumn("osds", t("column.osds"), (rule) => rule.osd_count, { end: true }),
       {
         key: "steps",
         title: t("column.steps"),
@@ -72,8 +65,8 @@ function Rules({ fsid }: { fsid: string }) {
     ];
   }, [t]);
   const actions = (rule: RuleRow): RowAction[] => [
-    { key: "edit", label: t("rule.edit"), icon: "edit", run: (from) => sheets.edit(rule, from) },
-    { key: "remove", label: t("rule.remove"), icon: "trash", danger: true, run: (from) => sheets.remove(rule, from) },
+    editAction(t("rule.edit"), (from) => sheets.edit(rule, from)),
+    removeAction(t("rule.remove"), (from) => sheets.remove(rule, from)),
   ];
   return (
     <Card title={t("tab.rules")} query={query} titleHidden>
@@ -87,13 +80,7 @@ function Rules({ fsid }: { fsid: string }) {
           rowName={({ name }) => name}
           empty={t("noRules")}
           actions={canWrite ? actions : undefined}
-          toolbar={
-            canWrite && (
-              <Button size="xs" variant="default" onClick={(event) => sheets.create(choices, event.currentTarget)}>
-                {t("rule.create")}
-              </Button>
-            )
-          }
+          toolbar={canWrite && <PageButton run={(from) => sheets.create(choices, from)}>{t("rule.create")}</PageButton>}
         />
       )}
     </Card>

@@ -1,12 +1,13 @@
-import { Button } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { PageLink } from "@/app/links";
 import { list, number, useUrlState } from "@/app/urlState";
+import { PageButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, numberColumn, plainColumn } from "@/components/DataTable";
 import { Meter } from "@/components/Meter";
+import { applicable, removeAction, type RowAction } from "@/components/RowMenu";
 import type { Tree } from "@/components/tree";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
@@ -58,30 +59,10 @@ function CrushTable({ fsid, nodes }: { fsid: string; nodes: CrushBucket[] }) {
           ),
         sort: (row) => row.name,
       },
-      { key: "type", title: t("column.type"), cell: (row) => row.type, sort: (row) => row.type },
-      {
-        key: "weight",
-        title: t("column.weight"),
-        cell: (row) => format.number(row.weight),
-        sort: (row) => row.weight,
-        end: true,
-      },
-      {
-        key: "osds",
-        title: t("column.osds"),
-        cell: (row) => format.number(row.osds),
-        sort: (row) => row.osds,
-        end: true,
-        optional: true,
-      },
-      {
-        key: "size",
-        title: t("column.size"),
-        cell: (row) => row.size !== null && format.bytes(row.size),
-        sort: (row) => row.size ?? -1,
-        end: true,
-        optional: true,
-      },
+      plainColumn("type", t("column.type"), (row) => row.type),
+      numberColumn("weight", t("column.weight"), (row) => row.weight, format.number),
+      numberColumn("osds", t("column.osds"), (row) => row.osds, format.number, { optional: true }),
+      numberColumn("size", t("column.size"), (row) => row.size, format.bytes, { optional: true }),
       {
         key: "used",
         title: t("column.used"),
@@ -93,7 +74,7 @@ function CrushTable({ fsid, nodes }: { fsid: string; nodes: CrushBucket[] }) {
         sort: (row) => (row.size ? (row.used ?? 0) / row.size : -1),
         optional: true,
       },
-      { key: "id", title: t("column.id"), cell: (row) => row.id, sort: (row) => row.id, end: true, extra: true },
+      plainColumn("id", t("column.id"), (row) => row.id, { end: true, extra: true }),
     ],
     [t, format],
   );
@@ -111,6 +92,21 @@ function CrushTable({ fsid, nodes }: { fsid: string; nodes: CrushBucket[] }) {
     [rows],
   );
   const names = types?.filter(({ id }) => id > 0).map(({ name }) => name) ?? [];
+  const actions = (row: TreeRow): RowAction[] => {
+    if (row.id >= 0) return [{ key: "move", label: t("move.button"), run: (from) => sheets.moveOsd(row, tree, from) }];
+    const isEmpty = tree.buckets.get(row.id)?.items.length === 0;
+    return applicable([
+      { key: "move", label: t("move.button"), run: (from) => sheets.move(row, tree, from) },
+      {
+        key: "reweight",
+        label: t("reweight.button"),
+        when: row.osds > 0,
+        run: (from) => sheets.reweight(row, tree, from),
+      },
+      { key: "rename", label: t("rename.button"), icon: "edit", run: (from) => sheets.rename(row, from) },
+      removeAction(t("remove.button"), (from) => sheets.remove(row, from), { when: isEmpty }),
+    ]);
+  };
   return (
     <div className="calamari-stack">
       <CrushIcicle tree={tree} rows={rows} top={top === 1 ? undefined : top} onTop={(id) => set({ top: id ?? 1 })} />
@@ -125,52 +121,13 @@ function CrushTable({ fsid, nodes }: { fsid: string; nodes: CrushBucket[] }) {
         tree={folding}
         toolbar={
           <>
-            <Button size="xs" variant="default" onClick={() => set({ fold: fold.length ? [] : hosts })}>
+            <PageButton run={() => set({ fold: fold.length ? [] : hosts })}>
               {t(fold.length ? "unfoldAll" : "foldHosts")}
-            </Button>
-            {canWrite && (
-              <Button size="xs" variant="default" onClick={(event) => sheets.create(tree, names, event.currentTarget)}>
-                {t("create.button")}
-              </Button>
-            )}
+            </PageButton>
+            {canWrite && <PageButton run={(from) => sheets.create(tree, names, from)}>{t("create.button")}</PageButton>}
           </>
         }
-        actions={
-          canWrite
-            ? (row) =>
-                row.id >= 0
-                  ? [{ key: "move", label: t("move.button"), run: (from) => sheets.moveOsd(row, tree, from) }]
-                  : [
-                      { key: "move", label: t("move.button"), run: (from) => sheets.move(row, tree, from) },
-                      ...(row.osds
-                        ? [
-                            {
-                              key: "reweight",
-                              label: t("reweight.button"),
-                              run: (from: HTMLElement | null) => sheets.reweight(row, tree, from),
-                            },
-                          ]
-                        : []),
-                      {
-                        key: "rename",
-                        label: t("rename.button"),
-                        icon: "edit" as const,
-                        run: (from: HTMLElement | null) => sheets.rename(row, from),
-                      },
-                      ...(tree.buckets.get(row.id)?.items.length === 0
-                        ? [
-                            {
-                              key: "remove",
-                              label: t("remove.button"),
-                              icon: "trash" as const,
-                              danger: true,
-                              run: (from: HTMLElement | null) => sheets.remove(row, from),
-                            },
-                          ]
-                        : []),
-                    ]
-            : undefined
-        }
+        actions={canWrite ? actions : undefined}
       />
     </div>
   );

@@ -1,16 +1,13 @@
-import { keys } from "@/api/keys";
-import { read } from "@/api/read";
+import { readResource } from "@/api/read";
 import { childrenOf, type CrushTree } from "@/maps/crushTree";
 
-const list = (fsid: string, name: string) => ({ params: { fsid }, key: keys.resource(fsid, name) });
-
 export const crushQueries = {
-  nodes: (fsid: string) => read("/api/v2/cluster/{fsid}/crush_node", list(fsid, "crush_node")),
-  types: (fsid: string) => read("/api/v2/cluster/{fsid}/crush_type", list(fsid, "crush_type")),
-  rules: (fsid: string) => read("/api/v2/cluster/{fsid}/crush_rule", list(fsid, "crush_rule")),
-  classes: (fsid: string) => read("/api/v2/cluster/{fsid}/device_class", list(fsid, "device_class")),
-  tunables: (fsid: string) => read("/api/v2/cluster/{fsid}/crush_tunables", list(fsid, "crush_tunables")),
-  df: (fsid: string) => read("/api/v2/cluster/{fsid}/osd_df", { ...list(fsid, "osd_df"), every: 60_000 }),
+  nodes: (fsid: string) => readResource(fsid, "crush_node"),
+  types: (fsid: string) => readResource(fsid, "crush_type"),
+  rules: (fsid: string) => readResource(fsid, "crush_rule"),
+  classes: (fsid: string) => readResource(fsid, "device_class"),
+  tunables: (fsid: string) => readResource(fsid, "crush_tunables"),
+  df: (fsid: string) => readResource(fsid, "osd_df", { every: 60_000 }),
 };
 
 /** A bucket or an OSD, as a line of the tree. */

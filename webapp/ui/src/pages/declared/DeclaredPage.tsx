@@ -22,16 +22,7 @@ export default function DeclaredPage() {
   const mayWrite = useCanWrite("orchestrator", "create");
   const columns = useMemo<Column<Declared>[]>(
     () => [
-      {
-        key: "name",
-        title: t("name"),
-        cell: ({ id }) => (
-          <PageLink page="declared" id={id}>
-            {id}
-          </PageLink>
-        ),
-        sort: ({ id }) => id,
-      },
+      { key: "name", title: t("name"), cell: ({ id }) => <PageLink page="declared" id={id} />, sort: ({ id }) => id },
       {
         key: "state",
         title: t("state"),
@@ -77,7 +68,6 @@ export default function DeclaredPage() {
             columns={columns}
             rows={rows}
             rowKey={({ id }) => id}
-            rowName={({ id }) => id}
             empty={t("empty")}
           />
         )}

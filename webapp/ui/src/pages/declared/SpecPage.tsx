@@ -129,11 +129,7 @@ function Plan({ steps }: { steps: Planned[] }) {
               {t(step.done ? "plan.isDone" : "plan.toDo")}
             </StateMark>{" "}
             {step.headline}{" "}
-            {!step.done && step.risks.length > 0 && (
-              <StateMark tone="warn" icon="warning">
-                {risksOf(step, t)}
-              </StateMark>
-            )}{" "}
+            {!step.done && step.risks.length > 0 && <StateMark tone="warn">{risksOf(step, t)}</StateMark>}{" "}
             {!step.done && <span className="calamari-quiet">{step.effect}</span>}
           </li>
         ))}

@@ -2,7 +2,7 @@ import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { keys } from "@/api/keys";
-import { read } from "@/api/read";
+import { readResource } from "@/api/read";
 import { useFsid } from "@/app/links";
 import { Card } from "@/components/Card";
 import { RangeChoice } from "@/graphs/RangeChoice";
@@ -33,10 +33,7 @@ function TimelineCard({ state: { bounds, words, choose, range } }: { state: Even
   const query = useMemo(() => ({ ...words, width: bounds.width }), [words, bounds.width]);
   // Below the lists of events: each event that comes reads it again.
   const key = [...keys.events(fsid), "list", "counts", query];
-  const counts = useQuery({
-    ...read("/api/v2/cluster/{fsid}/event_count", { params: { fsid }, query, key }),
-    placeholderData: keepPreviousData,
-  });
+  const counts = useQuery({ ...readResource(fsid, "event_count", { query, key }), placeholderData: keepPreviousData });
   return (
     <Card title={t("timeline.title")} query={counts} lines={4}>
       {({ slots }) => (

@@ -113,12 +113,7 @@ function useColumns(): Column<EventRow>[] {
       {
         key: "host",
         title: t("column.host"),
-        cell: ({ fqdn }) =>
-          fqdn && (
-            <PageLink page="hosts" id={fqdn}>
-              {fqdn}
-            </PageLink>
-          ),
+        cell: ({ fqdn }) => fqdn && <PageLink page="hosts" id={fqdn} />,
         optional: true,
       },
     ],
@@ -150,40 +145,21 @@ function useActions({ set }: EventState): (event: EventRow) => RowAction[] {
   const { t } = useTranslation("events");
   const fsid = useFsid();
   const navigate = useNavigate();
+  const only = (key: string, name: string, run: () => void): RowAction => ({
+    key,
+    label: t("filter.only", { name }),
+    icon: "filter",
+    run,
+  });
+  const graphs = (when: string): RowAction => {
+    const at = Math.floor(Date.parse(when) / 1000);
+    const search = { from: String(at - AROUND), until: String(at + AROUND) };
+    const run = () => void navigate({ to: `/cluster/${fsid}/graphs`, search: () => search });
+    return { key: "graphs", label: t("graphs"), icon: "graphs", run };
+  };
   return ({ when, service_type: type, service_id: id, fqdn }) => [
-    ...(type && id
-      ? [
-          {
-            key: "object",
-            label: t("filter.only", { name: `${type}.${id}` }),
-            icon: "filter" as const,
-            run: () => set({ object: `${type}.${id}`, kind: "all" }),
-          },
-        ]
-      : []),
-    ...(fqdn
-      ? [
-          {
-            key: "host",
-            label: t("filter.only", { name: fqdn }),
-            icon: "filter" as const,
-            run: () => set({ host: fqdn }),
-          },
-        ]
-      : []),
-    ...(when && pageNamed("graphs")
-      ? [
-          {
-            key: "graphs",
-            label: t("graphs"),
-            icon: "graphs" as const,
-            run: () => {
-              const at = Math.floor(Date.parse(when) / 1000);
-              const search = { from: String(at - AROUND), until: String(at + AROUND) };
-              void navigate({ to: `/cluster/${fsid}/graphs`, search: () => search });
-            },
-          },
-        ]
-      : []),
+    ...(type && id ? [only("object", `${type}.${id}`, () => set({ object: `${type}.${id}`, kind: "all" }))] : []),
+    ...(fqdn ? [only("host", fqdn, () => set({ host: fqdn }))] : []),
+    ...(when && pageNamed("graphs") ? [graphs(when)] : []),
   ];
 }

@@ -1,6 +1,7 @@
-import { Button, TextInput } from "@mantine/core";
+import { TextInput } from "@mantine/core";
 import { type ChangeEvent, useEffect, useRef } from "react";
 import { useTranslation } from "react-i18next";
+import { CardButton } from "@/components/buttons";
 import classes from "./Events.module.css";
 
 /** Without it a year has six digits, and whoever types goes on in it. */
@@ -20,11 +21,7 @@ export function LogRange({ since, until, choose }: Props) {
     <div className={classes.moments} role="group" aria-label={t("log.range")}>
       <Moment label={t("log.since")} moment={since} onMoment={(next) => choose({ since: next })} />
       <Moment label={t("log.until")} moment={until} onMoment={(next) => choose({ until: next })} />
-      {(since || until) && (
-        <Button size="compact-sm" variant="default" onClick={() => choose({ since: "", until: "" })}>
-          {t("log.allTimes")}
-        </Button>
-      )}
+      {(since || until) && <CardButton run={() => choose({ since: "", until: "" })}>{t("log.allTimes")}</CardButton>}
     </div>
   );
 }

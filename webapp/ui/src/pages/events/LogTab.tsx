@@ -4,6 +4,7 @@ import { useCallback, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { PageLink, useFsid } from "@/app/links";
 import { choice, text, useUrlState } from "@/app/urlState";
+import { PageButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { FilterInput } from "@/components/FilterInput";
 import { Icon } from "@/icons";
@@ -57,14 +58,9 @@ function Log({ rows, refetch }: { rows: LogRow[]; refetch: () => void }) {
     <>
       <div className={classes.tools}>
         <Filters />
-        <Button
-          size="xs"
-          variant="default"
-          leftSection={<Icon name={held ? "play" : "clock"} size={14} />}
-          onClick={() => (held ? run() : setHeld(rows))}
-        >
+        <PageButton icon={held ? "play" : "clock"} run={() => (held ? run() : setHeld(rows))}>
           {t(held ? "log.resume" : "log.pause")}
-        </Button>
+        </PageButton>
         <CopyButton value={asText(shown)}>
           {({ copied, copy }) => (
             <Button
@@ -77,15 +73,9 @@ function Log({ rows, refetch }: { rows: LogRow[]; refetch: () => void }) {
             </Button>
           )}
         </CopyButton>
-        <Button
-          size="xs"
-          variant="default"
-          leftSection={<Icon name="download" size={14} />}
-          disabled={shown.length === 0}
-          onClick={() => download(shown, channel)}
-        >
+        <PageButton icon="download" disabled={shown.length === 0} run={() => download(shown, channel)}>
           {t("log.download")}
-        </Button>
+        </PageButton>
         <span className={classes.count} role="status">
           {held ? t("log.waiting", { count: waiting }) : t("log.lines", { count: shown.length })}
         </span>

@@ -1,5 +1,5 @@
 import { keys } from "@/api/keys";
-import { type Row, read } from "@/api/read";
+import { readResource, type Row } from "@/api/read";
 
 export type LogRow = Row<"/api/v2/cluster/{fsid}/log_entry">;
 
@@ -16,8 +16,7 @@ export const MOST_LINES = 1000;
  * it (`stream/logLines.ts`), except where it has an end: that has another key.
  */
 export const logQuery = (fsid: string, channel: Channel, level: Level, since: string, until: string) =>
-  read("/api/v2/cluster/{fsid}/log_entry", {
-    params: { fsid },
+  readResource(fsid, "log_entry", {
     query: {
       channel,
       level,

@@ -3,7 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { Card } from "@/components/Card";
 import { Cut } from "@/components/Cut";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, numberColumn, plainColumn } from "@/components/DataTable";
 import { DirectoryLink, HostLink, ObjectLink } from "@/components/ObjectLink";
 import { StateMark } from "@/components/StateMark";
 import { Icon } from "@/icons";
@@ -18,34 +18,25 @@ export function ClientsCard({ filesystem }: { filesystem?: string }) {
   const { t, fsid, format } = context;
   const query = useQuery(fsQueries.clients(fsid, filesystem));
   const columns = useMemo<Column<ClientRow>[]>(() => {
-    const words = (key: string, title: string, of: (row: ClientRow) => string | null | undefined) => ({
-      key,
-      title,
-      cell: of,
-      sort: (row: ClientRow) => of(row) ?? "",
-    });
+    const column = plainColumn<ClientRow>;
     const root = (row: ClientRow) => `${row.filesystem}:${row.root ?? ""}`;
     return [
       {
-        ...words("client", t("column.client"), nameOf),
+        ...column("client", t("column.client"), nameOf),
         cell: (row) =>
-          row.state === "open" ? (
-            nameOf(row)
-          ) : (
-            <StateMark tone="warn" icon="warning">{`${nameOf(row)} (${row.state})`}</StateMark>
-          ),
+          row.state === "open" ? nameOf(row) : <StateMark tone="warn">{`${nameOf(row)} (${row.state})`}</StateMark>,
       },
       {
-        ...words("host", t("column.host"), (row) => row.hostname ?? row.address),
+        ...column("host", t("column.host"), (row) => row.hostname ?? row.address),
         cell: (row) => <HostLink name={row.hostname ?? row.address} />,
       },
       {
-        ...words("user", t("column.user"), (row) => row.user),
+        ...column("user", t("column.user"), (row) => row.user),
         cell: (row) => <ObjectLink kind="cephx_user" id={row.user} />,
         optional: true,
       },
       {
-        ...words("root", t("column.root"), (row) => row.subvolume ?? root(row)),
+        ...column("root", t("column.root"), (row) => row.subvolume ?? root(row)),
         cell: (row) =>
           row.subvolume ? (
             <ObjectLink kind="subvolume" id={row.subvolume} />
@@ -54,27 +45,14 @@ export function ClientsCard({ filesystem }: { filesystem?: string }) {
           ),
       },
       {
-        ...words("mount", t("column.mountPoint"), (row) => row.mount_point),
+        ...column("mount", t("column.mountPoint"), (row) => row.mount_point),
         cell: (row) => <Cut title={row.mount_point ?? ""} />,
         optional: true,
       },
-      { ...words("version", t("column.version"), (row) => `${row.type} ${row.version ?? ""}`), extra: true },
-      { ...words("address", t("column.address"), (row) => row.address), extra: true },
-      {
-        key: "caps",
-        title: t("column.caps"),
-        end: true,
-        optional: true,
-        cell: (row) => format.number(row.caps),
-        sort: (row) => row.caps,
-      },
-      {
-        key: "load",
-        title: t("column.load"),
-        end: true,
-        cell: (row) => format.number(row.request_load),
-        sort: (row) => row.request_load,
-      },
+      { ...column("version", t("column.version"), (row) => `${row.type} ${row.version ?? ""}`), extra: true },
+      { ...column("address", t("column.address"), (row) => row.address), extra: true },
+      numberColumn("caps", t("column.caps"), (row) => row.caps, format.number, { optional: true }),
+      numberColumn("load", t("column.load"), (row) => row.request_load, format.number),
     ];
   }, [t, format]);
   return (

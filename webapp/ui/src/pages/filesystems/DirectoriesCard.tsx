@@ -4,7 +4,7 @@ import { Fragment, useMemo } from "react";
 import { text, useUrlState } from "@/app/urlState";
 import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, numberColumn } from "@/components/DataTable";
 import { Facts } from "@/components/Facts";
 import { Meter } from "@/components/Meter";
 import { Ago } from "@/components/Ago";
@@ -68,21 +68,8 @@ export function DirectoriesCard({ filesystem }: { filesystem: string }) {
         ),
         sort: nameOf,
       },
-      {
-        key: "size",
-        title: t("column.size"),
-        end: true,
-        cell: (row) => format.bytes(row.used_bytes),
-        sort: (row) => row.used_bytes,
-      },
-      {
-        key: "files",
-        title: t("column.files"),
-        end: true,
-        optional: true,
-        cell: (row) => format.number(row.files),
-        sort: (row) => row.files,
-      },
+      numberColumn("size", t("column.size"), (row) => row.used_bytes, format.bytes),
+      numberColumn("files", t("column.files"), (row) => row.files, format.number, { optional: true }),
       { key: "quota", title: t("column.quota"), cell: (row) => quotaOf(context, row), sort: (row) => row.quota_bytes },
       {
         key: "fileQuota",

@@ -119,13 +119,9 @@ function Summary({ context: { t, format }, row }: { context: Context; row: Files
             title: t("column.state"),
             cell: ({ state }) =>
               state === "active" ? (
-                <StateMark tone="ok" icon="ok">
-                  {state}
-                </StateMark>
+                <StateMark tone="ok">{state}</StateMark>
               ) : (
-                <StateMark tone="warn" icon="warning">
-                  {state}
-                </StateMark>
+                <StateMark tone="warn">{state}</StateMark>
               ),
           },
           {

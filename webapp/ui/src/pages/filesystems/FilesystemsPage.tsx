@@ -5,7 +5,7 @@ import { PageLink } from "@/app/links";
 import { text, useUrlState } from "@/app/urlState";
 import { NewButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, plainColumn } from "@/components/DataTable";
 import { Page } from "@/components/Page";
 import { type Tab, TabbedView } from "@/components/TabbedView";
 import { State, Unknown } from "./cells";
@@ -62,11 +62,7 @@ function Filesystems({ context }: { context: Context }) {
       {
         key: "name",
         title: t("column.name"),
-        cell: ({ id }) => (
-          <PageLink page="filesystems" id={id}>
-            {id}
-          </PageLink>
-        ),
+        cell: ({ id }) => <PageLink page="filesystems" id={id} />,
         sort: ({ id }) => id,
       },
       { key: "state", title: t("column.state"), cell: (row) => <State row={row} />, sort: ({ state }) => state },
@@ -78,14 +74,7 @@ function Filesystems({ context }: { context: Context }) {
         cell: (row) => t("activeOf", { active: active(row), wanted: row.max_mds }),
         sort: active,
       },
-      {
-        key: "standbys",
-        title: t("column.standbys"),
-        end: true,
-        optional: true,
-        cell: ({ standbys }) => standbys.length,
-        sort: ({ standbys }) => standbys.length,
-      },
+      plainColumn("standbys", t("column.standbys"), ({ standbys }) => standbys.length, { end: true, optional: true }),
       {
         key: "clients",
         title: t("tab.clients"),
@@ -119,7 +108,6 @@ function Filesystems({ context }: { context: Context }) {
           columns={columns}
           rows={rows}
           rowKey={({ id }) => id}
-          rowName={({ id }) => id}
           onOpen={({ id }) => context.go(id)}
           actions={(row) => filesystemActions(context, row)}
           empty={t("empty.filesystems")}

@@ -3,7 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, plainColumn } from "@/components/DataTable";
 import { DirectoryLink, ObjectLink } from "@/components/ObjectLink";
 import { StateMark } from "@/components/StateMark";
 import { Ago } from "@/components/Ago";
@@ -37,13 +37,9 @@ export function SchedulesCard({ filesystem, subvolume }: { filesystem?: string; 
         return (
           <>
             {word === "stopped" ? (
-              <StateMark tone="err" icon="error">
-                {t("schedule.stopped")}
-              </StateMark>
+              <StateMark tone="err">{t("schedule.stopped")}</StateMark>
             ) : (
-              <StateMark tone="warn" icon="warning">
-                {t("schedule.willStop")}
-              </StateMark>
+              <StateMark tone="warn">{t("schedule.willStop")}</StateMark>
             )}
             <Text size="xs" maw={360} className="calamari-quiet" style={{ whiteSpace: "normal" }}>
               {problem.message}
@@ -53,13 +49,9 @@ export function SchedulesCard({ filesystem, subvolume }: { filesystem?: string; 
       }
       if (active === null) return <Unknown />;
       return active ? (
-        <StateMark tone="ok" icon="ok">
-          {t("schedule.active")}
-        </StateMark>
+        <StateMark tone="ok">{t("schedule.active")}</StateMark>
       ) : (
-        <StateMark tone="warn" icon="warning">
-          {t("schedule.paused")}
-        </StateMark>
+        <StateMark tone="warn">{t("schedule.paused")}</StateMark>
       );
     };
     return [
@@ -74,8 +66,8 @@ export function SchedulesCard({ filesystem, subvolume }: { filesystem?: string; 
           ),
         sort: targetOf,
       },
-      { key: "every", title: t("schedule.interval"), cell: every, sort: every },
-      { key: "kept", title: t("schedule.keeps"), optional: true, cell: kept, sort: kept },
+      plainColumn("every", t("schedule.interval"), every),
+      plainColumn("kept", t("schedule.keeps"), kept, { optional: true }),
       {
         key: "last",
         title: t("schedule.last"),

@@ -1,6 +1,6 @@
 import { api, reply } from "@/api/client";
 import { keys } from "@/api/keys";
-import { read, type Row } from "@/api/read";
+import { read, readResource, type Row } from "@/api/read";
 import { type StorageContext, useStorageContext } from "@/storage/context";
 
 export type FilesystemRow = Row<"/api/v2/cluster/{fsid}/filesystem">;
@@ -12,33 +12,21 @@ export type ScheduleRow = Row<"/api/v2/cluster/{fsid}/fs_schedule">;
 const EVERY = 60_000;
 
 export const fsQueries = {
-  filesystems: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/filesystem", {
-      params: { fsid },
-      key: keys.resource(fsid, "filesystem"),
-      every: EVERY,
-    }),
+  filesystems: (fsid: string) => readResource(fsid, "filesystem", { every: EVERY }),
   clients: (fsid: string, filesystem?: string) =>
-    read("/api/v2/cluster/{fsid}/fs_client", {
-      params: { fsid },
+    readResource(fsid, "fs_client", {
       query: { filesystem },
       key: [...keys.resource(fsid, "fs_client"), "of", filesystem],
       every: EVERY,
     }),
-  schedules: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/fs_schedule", {
-      params: { fsid },
-      key: keys.resource(fsid, "fs_schedule"),
-      every: EVERY,
-    }),
+  schedules: (fsid: string) => readResource(fsid, "fs_schedule", { every: EVERY }),
   directory: (fsid: string, id: string) =>
     read("/api/v2/cluster/{fsid}/fs_directory/{id}", {
       params: { fsid, id },
       key: [...keys.resource(fsid, "fs_directory"), "one", id],
     }),
   subdirectories: (fsid: string, parent: string) =>
-    read("/api/v2/cluster/{fsid}/fs_directory", {
-      params: { fsid },
+    readResource(fsid, "fs_directory", {
       query: { parent },
       key: [...keys.resource(fsid, "fs_directory"), "below", parent],
     }),

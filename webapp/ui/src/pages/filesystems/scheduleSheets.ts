@@ -1,5 +1,5 @@
 import { create, type Creation, remove, type Update, update } from "@/api/resources";
-import { offered, type RowAction } from "@/components/RowMenu";
+import { editAction, offered, removeAction, type RowAction } from "@/components/RowMenu";
 import { asOptions, type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
 import { readStart, writeStart } from "@/format/startTime";
 import type { Context, ScheduleRow } from "./data";
@@ -106,15 +106,9 @@ export function scheduleActions(context: Context, schedule: ScheduleRow): RowAct
       returnTo,
     });
   return offered(context, [
-    {
-      key: "edit",
-      label: t("button.edit"),
-      icon: "edit",
-      needs: "update",
-      run: (from) => edit(context, schedule, from),
-    },
+    editAction(t("button.edit"), (from) => edit(context, schedule, from), { needs: "update" }),
     { key: verb, label: t(`schedule.${verb}.label`), needs: "update", run: toggle },
-    { key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "delete", run: removeIt },
+    removeAction(t("button.delete"), removeIt, { needs: "delete" }),
   ]);
 }
 

@@ -1,6 +1,6 @@
 import { command, create, type Creation, type Update, update } from "@/api/resources";
 import { askToDelete } from "@/components/deletion";
-import { offered, type RowAction } from "@/components/RowMenu";
+import { editAction, offered, removeAction, type RowAction } from "@/components/RowMenu";
 import { type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
 import { writeBytes } from "@/format/bytes";
 import { type ClientRow, type Context, type DirectoryRow, type FilesystemRow, readDeletion } from "./data";
@@ -65,15 +65,8 @@ export function filesystemActions(context: Context, row: FilesystemRow): RowActi
       returnTo,
     });
   return offered(context, [
-    { key: "edit", label: t("button.edit"), icon: "edit", needs: "update", run: edit },
-    {
-      key: "remove",
-      label: t("button.delete"),
-      icon: "trash",
-      danger: true,
-      needs: "delete",
-      run: (from) => removeFilesystem(context, row.id, from),
-    },
+    editAction(t("button.edit"), edit, { needs: "update" }),
+    removeAction(t("button.delete"), (from) => removeFilesystem(context, row.id, from), { needs: "delete" }),
   ]);
 }
 

@@ -1,9 +1,10 @@
-import { Button, NativeSelect } from "@mantine/core";
+import { NativeSelect } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { useFsid } from "@/app/links";
 import { text, useUrlState } from "@/app/urlState";
+import { PageButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { Page } from "@/components/Page";
 import { type RowAction, RowMenu } from "@/components/RowMenu";
@@ -156,13 +157,7 @@ function BoardView({ fsid, catalogue, boards, saved }: Props) {
           />
         ))}
         {canWrite && (
-          <Button
-            size="xs"
-            variant="default"
-            onClick={(event) => sheets.save(graphs, now, catalogue, event.currentTarget, select)}
-          >
-            {t("board.save")}
-          </Button>
+          <PageButton run={(from) => sheets.save(graphs, now, catalogue, from, select)}>{t("board.save")}</PageButton>
         )}
         {saved && boardActions.length > 0 && <RowMenu name={saved.name} actions={boardActions} />}
       </div>

@@ -1,7 +1,7 @@
-import { Button } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { useFsid } from "@/app/links";
+import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { Missing } from "@/components/Missing";
@@ -118,14 +118,9 @@ function MutedAlertsCard() {
                 </StateMark>
                 {canWrite && (
                   <span className={classes.end}>
-                    <Button
-                      size="compact-sm"
-                      variant="default"
-                      aria-label={t("unmute.code", { code })}
-                      onClick={(event) => unmute(mute, t, event.currentTarget)}
-                    >
+                    <CardButton aria-label={t("unmute.code", { code })} run={(from) => unmute(mute, t, from)}>
                       {t("unmute.short")}
-                    </Button>
+                    </CardButton>
                   </span>
                 )}
               </div>

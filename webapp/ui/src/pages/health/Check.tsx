@@ -59,9 +59,7 @@ export function Check({ check, consequences, open, onOpen }: Props) {
       </div>
       <div className={classes.body}>
         <p className={classes.code}>
-          <PageLink page="health" id={code}>
-            {code}
-          </PageLink>
+          <PageLink page="health" id={code} />
           <a className="calamari-link" href={documentation} target="_blank" rel="noreferrer">
             {t("manual")}
           </a>

@@ -71,7 +71,7 @@ function Explained({ code, check }: { code: string; check: CheckRow | undefined 
         </div>
       ) : (
         <p>
-          <StateMark tone="ok" icon="ok" wrap>
+          <StateMark tone="ok" wrap>
             {t("check.notRaised")}
           </StateMark>
         </p>

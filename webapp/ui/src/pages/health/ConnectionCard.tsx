@@ -29,10 +29,8 @@ export function ConnectionCard() {
                 {hosts.map(({ fqdn, agent }) => (
                   <li key={fqdn} className={classes.check}>
                     <div className={classes.head}>
-                      <StateMark tone="warn" icon="warning" wrap>
-                        <PageLink page="hosts" id={fqdn}>
-                          {fqdn}
-                        </PageLink>
+                      <StateMark tone="warn" wrap>
+                        <PageLink page="hosts" id={fqdn} />
                       </StateMark>
                     </div>
                     <Problems problems={agent.problems} />
@@ -42,7 +40,7 @@ export function ConnectionCard() {
             )}
             {hosts.length === 0 && !contact?.stale && (
               <p className={classes.plain}>
-                <StateMark tone="ok" icon="ok" wrap>
+                <StateMark tone="ok" wrap>
                   {t("connection.none", { count: managed })}
                 </StateMark>
               </p>
@@ -60,7 +58,7 @@ function Stale({ since, error }: { since: number; error: string | null }) {
   const now = useNow();
   return (
     <p className={classes.plain}>
-      <StateMark tone="err" icon="error" wrap>
+      <StateMark tone="err" wrap>
         {t("connection.stale", { age: format.age(since, now), error: error ?? "" })}
       </StateMark>
     </p>

@@ -7,24 +7,17 @@ import { useFsid } from "@/app/links";
 import { list, useUrlState } from "@/app/urlState";
 import { Card } from "@/components/Card";
 import { Page } from "@/components/Page";
-import { StateMark, type Tone } from "@/components/StateMark";
+import { StateMark } from "@/components/StateMark";
 import { TabbedView } from "@/components/TabbedView";
 import { useCanWrite } from "@/components/useCan";
-import type { IconName } from "@/icons";
 import { AlertsTab } from "./AlertsTab";
 import { Check } from "./Check";
-import { type CheckRow, checksQuery, incidents, type Level, sorted } from "@/health/data";
+import { type CheckRow, checksQuery, incidents, sorted } from "@/health/data";
 import classes from "@/health/Health.module.css";
 import { HistoryCard } from "./HistoryCard";
 import { MutedCard } from "./MutedCard";
 import { useMuteSheets } from "@/health/sheets";
 import { ConnectionCard } from "./ConnectionCard";
-
-const LOOK: Record<Level, { tone: Tone; icon: IconName }> = {
-  ok: { tone: "ok", icon: "ok" },
-  warn: { tone: "warn", icon: "warning" },
-  err: { tone: "err", icon: "error" },
-};
 
 export default function HealthPage() {
   const { t } = useTranslation("health");
@@ -45,7 +38,7 @@ export default function HealthPage() {
       lead={t("lead")}
       summary={
         level && (
-          <StateMark {...LOOK[blocked ? "err" : level]} strong>
+          <StateMark tone={blocked ? "err" : level} strong>
             {blocked ? t("blocked.short", { ns: "common" }) : t(`level.${level}`)}
           </StateMark>
         )

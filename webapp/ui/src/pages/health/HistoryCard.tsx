@@ -5,6 +5,7 @@ import { PageLink, useFsid } from "@/app/links";
 import { choice, text, useUrlState } from "@/app/urlState";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
+import { Moment } from "@/components/Moment";
 import { StateMark } from "@/components/StateMark";
 import { useServerList } from "@/components/useServerList";
 import { useFormat } from "@/format/useFormat";
@@ -59,11 +60,7 @@ function useColumns(withCode: boolean): Column<HistoryRow>[] {
             {
               key: "code",
               title: t("column.code"),
-              cell: (row: HistoryRow) => (
-                <PageLink page="health" id={row.code}>
-                  {row.code}
-                </PageLink>
-              ),
+              cell: (row: HistoryRow) => <PageLink page="health" id={row.code} />,
             },
           ]
         : []),
@@ -73,22 +70,18 @@ function useColumns(withCode: boolean): Column<HistoryRow>[] {
         title: t("column.severity"),
         cell: (row) =>
           row.severity === "HEALTH_ERR" ? (
-            <StateMark tone="err" icon="error">
-              {t("severity.err")}
-            </StateMark>
+            <StateMark tone="err">{t("severity.err")}</StateMark>
           ) : (
-            <StateMark tone="warn" icon="warning">
-              {t("severity.warn")}
-            </StateMark>
+            <StateMark tone="warn">{t("severity.warn")}</StateMark>
           ),
       },
-      { key: "from", title: t("column.from"), cell: (row) => <Moment time={row.from} /> },
+      { key: "from", title: t("column.from"), cell: (row) => <Moment time={row.from} className={classes.since} /> },
       {
         key: "to",
         title: t("column.to"),
         cell: (row) =>
           row.to ? (
-            <Moment time={row.to} />
+            <Moment time={row.to} className={classes.since} />
           ) : (
             <StateMark tone="info" icon="clock">
               {t("history.there")}
@@ -98,18 +91,6 @@ function useColumns(withCode: boolean): Column<HistoryRow>[] {
       { key: "lasted", title: t("column.lasted"), cell: (row) => <Lasted row={row} />, end: true, optional: true },
     ],
     [t, withCode],
-  );
-}
-
-function Moment({ time }: { time: string | null }) {
-  const format = useFormat();
-  const now = useNow();
-  return (
-    time && (
-      <time dateTime={time} title={format.full(time)} className={classes.since}>
-        {format.moment(time, now)}
-      </time>
-    )
   );
 }
 

@@ -27,9 +27,7 @@ export function MutedCard({ checks }: { checks: CheckRow[] }) {
             </div>
             <div className={classes.body}>
               <p className={classes.code}>
-                <PageLink page="health" id={check.id}>
-                  {check.id}
-                </PageLink>
+                <PageLink page="health" id={check.id} />
                 {!check.active && <span>{t("muted.notRaised")}</span>}
               </p>
               <Muted check={check} />

@@ -1,4 +1,3 @@
-import { Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
@@ -7,7 +6,8 @@ import type { ClusterRow } from "@/api/types";
 import { useFsid } from "@/app/links";
 import { NewButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, plainColumn } from "@/components/DataTable";
+import { Hint } from "@/components/Hint";
 import { Missing } from "@/components/Missing";
 import { StateMark } from "@/components/StateMark";
 import { useCanWrite, useIsLimited } from "@/components/useCan";
@@ -41,7 +41,7 @@ export function RulesCard() {
   const measures = catalogue.data?.data.measures;
   const columns = useMemo<Column<RuleRow>[]>(
     () => [
-      { key: "name", title: t("alerts.name"), cell: (row) => row.name, sort: (row) => row.name },
+      plainColumn("name", t("alerts.name"), (row) => row.name),
       {
         key: "condition",
         title: t("alerts.condition"),
@@ -86,9 +86,7 @@ export function RulesCard() {
     >
       {(rows) => (
         <>
-          <Text size="sm" mb="xs" className="calamari-quiet">
-            {t("alerts.rulesLead")}
-          </Text>
+          <Hint mb="xs">{t("alerts.rulesLead")}</Hint>
           <Missing parts={[{ what: t("alerts.create"), query: catalogue }]} />
           <DataTable
             main="rules"

@@ -2,7 +2,7 @@ import type { TFunction } from "i18next";
 import { action, type BodyOf } from "@/api/action";
 import { clusterLabel } from "@/api/clusters";
 import type { ClusterRow } from "@/api/types";
-import type { RowAction } from "@/components/RowMenu";
+import { editAction, removeAction, type RowAction } from "@/components/RowMenu";
 import { type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
 import type { Catalogue } from "@/graphs/queries";
 import { readTyped, typedIn, writeTyped } from "@/graphs/units";
@@ -151,29 +151,25 @@ export function ruleActions(row: RuleRow, clusters: Choices, t: T): RowAction[] 
     action("patch", "/api/v2/alert_rule/{id}", { params: { id }, body: body, refresh });
   const verb = enabled ? "switchOff" : "switchOn";
   return [
-    {
-      key: "edit",
-      label: t("alerts.edit"),
-      icon: "edit",
-      run: (returnTo) =>
-        openForm<Partial<Values>>({
-          title: t("alerts.editTitle", { name }),
-          button: t("alerts.save"),
-          fields: fields(clusters, t, [condition(t), threshold(unit, t)]),
-          initial: {
-            name,
-            condition: row.condition,
-            threshold: writeTyped(row.threshold, unit),
-            lasting: String(Math.round(row.lasting / 60)),
-            severity: row.severity,
-            fsid: row.fsid ?? ALL,
-          },
-          changesOnly: true,
-          action: (parsed) => change(bodyOf(parsed, unit)),
-          headline: () => t("alerts.editHeadline", { name }),
-          returnTo,
-        }),
-    },
+    editAction(t("alerts.edit"), (returnTo) =>
+      openForm<Partial<Values>>({
+        title: t("alerts.editTitle", { name }),
+        button: t("alerts.save"),
+        fields: fields(clusters, t, [condition(t), threshold(unit, t)]),
+        initial: {
+          name,
+          condition: row.condition,
+          threshold: writeTyped(row.threshold, unit),
+          lasting: String(Math.round(row.lasting / 60)),
+          severity: row.severity,
+          fsid: row.fsid ?? ALL,
+        },
+        changesOnly: true,
+        action: (parsed) => change(bodyOf(parsed, unit)),
+        headline: () => t("alerts.editHeadline", { name }),
+        returnTo,
+      }),
+    ),
     muteAction(String(id), name, row.mute, t),
     {
       key: verb,
@@ -188,20 +184,15 @@ export function ruleActions(row: RuleRow, clusters: Choices, t: T): RowAction[] 
           returnTo,
         }),
     },
-    {
-      key: "remove",
-      label: t("alerts.remove"),
-      icon: "trash",
-      danger: true,
-      run: (returnTo) =>
-        openSheet({
-          actions: [action("delete", "/api/v2/alert_rule/{id}", { params: { id }, refresh })],
-          title: t("alerts.removeTitle", { name }),
-          text: t("alerts.removeText"),
-          button: t("alerts.removeButton"),
-          danger: true,
-          returnTo,
-        }),
-    },
+    removeAction(t("alerts.remove"), (returnTo) =>
+      openSheet({
+        actions: [action("delete", "/api/v2/alert_rule/{id}", { params: { id }, refresh })],
+        title: t("alerts.removeTitle", { name }),
+        text: t("alerts.removeText"),
+        button: t("alerts.removeButton"),
+        danger: true,
+        returnTo,
+      }),
+    ),
   ];
 }

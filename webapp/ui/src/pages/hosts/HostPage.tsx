@@ -1,16 +1,17 @@
-import { Alert, Button, Text } from "@mantine/core";
+import { Alert, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
-import { lazy, Suspense, useMemo } from "react";
+import { type ComponentProps, lazy, Suspense, useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { keys } from "@/api/keys";
 import { queries } from "@/api/queries";
 import type { FlagRow, KeyRow, ServerRow } from "@/api/types";
 import { type Command, useCommands } from "@/app/commands";
 import { useFsid, useObjectId } from "@/app/links";
-import { CardButton } from "@/components/buttons";
+import { CardButton, PageButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { Facts } from "@/components/Facts";
+import { Hint } from "@/components/Hint";
 import { ObjectGate } from "@/components/ObjectGate";
 import { ObjectHistory } from "@/components/ObjectHistory";
 import { Page } from "@/components/Page";
@@ -131,14 +132,9 @@ function Actions({ fsid, host }: { fsid: string; host: HostContext }) {
   if (!first) return null;
   return (
     <>
-      <Button
-        size="xs"
-        variant="default"
-        leftSection={first.icon && <Icon name={first.icon} size={14} />}
-        onClick={(event) => first.run(event.currentTarget)}
-      >
+      <PageButton icon={first.icon} run={first.run}>
         {first.label}
-      </Button>
+      </PageButton>
       {rest.length > 0 && <RowMenu name={row.fqdn} actions={rest} />}
     </>
   );
@@ -149,15 +145,9 @@ function KeyButtons({ row }: { row: KeyRow }) {
   const canWrite = useCanWrite("key");
   if (!canWrite) return null;
   return keyActions(row, t).map(({ key, label, icon, run }) => (
-    <Button
-      key={key}
-      size="xs"
-      variant="default"
-      leftSection={icon && <Icon name={icon} size={14} />}
-      onClick={(event) => run(event.currentTarget)}
-    >
+    <PageButton key={key} icon={icon} run={run}>
       {label}
-    </Button>
+    </PageButton>
   ));
 }
 
@@ -269,21 +259,22 @@ function Parts({ fsid, row, managed, fetchedAt }: PartsProps) {
 }
 
 function ServerDoctor({ fqdn }: { fqdn: string }) {
-  const { t } = useTranslation(["hosts", "doctor"]);
-  const query = useQuery(serverDoctor(fqdn));
+  return <DoctorCard query={useQuery(serverDoctor(fqdn))} host={fqdn} />;
+}
+
+function DoctorCard(props: ComponentProps<typeof Doctor>) {
+  const { t } = useTranslation("doctor");
   return (
-    <Card title={t("title", { ns: "doctor" })}>
-      <Text size="sm" mb="xs" className="calamari-quiet">
-        {t("lead", { ns: "doctor" })}
-      </Text>
-      <Doctor query={query} host={fqdn} />
+    <Card title={t("title")}>
+      <Hint mb="xs">{t("lead")}</Hint>
+      <Doctor {...props} />
     </Card>
   );
 }
 
 /** A host with only a minion key: it has never reported, so it has no `server` row. */
 function OnlyKey({ row }: { row: KeyRow }) {
-  const { t } = useTranslation(["hosts", "doctor"]);
+  const { t } = useTranslation("hosts");
   const query = useQuery(keyDoctor(row.id));
   return (
     <div className="calamari-stack">
@@ -299,12 +290,7 @@ function OnlyKey({ row }: { row: KeyRow }) {
           ]}
         />
       </Card>
-      <Card title={t("title", { ns: "doctor" })}>
-        <Text size="sm" mb="xs" className="calamari-quiet">
-          {t("lead", { ns: "doctor" })}
-        </Text>
-        <Doctor query={query} host={row.id} />
-      </Card>
+      <DoctorCard query={query} host={row.id} />
     </div>
   );
 }

@@ -6,7 +6,7 @@ import type { Data } from "@/api/read";
 import type { ServerRow } from "@/api/types";
 import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, numberColumn, plainColumn } from "@/components/DataTable";
 import { CodeBlock } from "@/components/Equivalent";
 import { Facts } from "@/components/Facts";
 import { Meter } from "@/components/Meter";
@@ -40,7 +40,7 @@ export function HostSummary({ fsid, row, managed, fetchedAt }: Props) {
           <ul className="calamari-plain">
             {row.agent.problems.map(({ code, message, fix }) => (
               <li key={`${code} ${message}`}>
-                <StateMark tone="warn" icon="warning" wrap>
+                <StateMark tone="warn" wrap>
                   {message}
                 </StateMark>
                 {fix && <CodeBlock text={fix} label={t("fixOf", { problem: code })} />}
@@ -129,13 +129,7 @@ function DaemonTable({ fsid, row, managed }: Omit<Props, "fetchedAt">) {
           ),
         sort: ({ service }) => Number(service.running),
       },
-      {
-        key: "class",
-        title: t("daemon.class"),
-        cell: ({ deviceClass }) => deviceClass,
-        sort: ({ deviceClass }) => deviceClass ?? "",
-        optional: true,
-      },
+      plainColumn("class", t("daemon.class"), ({ deviceClass }) => deviceClass, { optional: true }),
       {
         key: "fill",
         title: t("column.fill"),
@@ -152,14 +146,7 @@ function DaemonTable({ fsid, row, managed }: Omit<Props, "fetchedAt">) {
         end: true,
         optional: true,
       },
-      {
-        key: "pgs",
-        title: t("daemon.pgs"),
-        cell: ({ use }) => use && format.number(use.pgs),
-        sort: ({ use }) => use?.pgs ?? -1,
-        end: true,
-        optional: true,
-      },
+      numberColumn("pgs", t("daemon.pgs"), ({ use }) => use?.pgs, format.number, { optional: true }),
     ],
     [t, format],
   );
@@ -188,17 +175,9 @@ function StoppedBy({ stop }: { stop: DaemonRow["stopped"] }) {
 function DaemonMark({ running, out }: { running: boolean; out: boolean }) {
   const { t } = useTranslation("hosts");
   if (!running) {
-    return (
-      <StateMark tone="err" icon="error">
-        {t(out ? "daemon.stoppedOut" : "daemon.stopped")}
-      </StateMark>
-    );
+    return <StateMark tone="err">{t(out ? "daemon.stoppedOut" : "daemon.stopped")}</StateMark>;
   }
-  return (
-    <StateMark tone={out ? "warn" : "ok"} icon={out ? "warning" : "ok"}>
-      {t(out ? "daemon.runningOut" : "daemon.running")}
-    </StateMark>
-  );
+  return <StateMark tone={out ? "warn" : "ok"}>{t(out ? "daemon.runningOut" : "daemon.running")}</StateMark>;
 }
 
 function Host({ fsid, row, managed, fetchedAt }: Props) {
@@ -361,7 +340,7 @@ function Plugins({ fqdn }: { fqdn: string }) {
             value: (
               <>
                 {error && (
-                  <StateMark tone="warn" icon="warning" wrap>
+                  <StateMark tone="warn" wrap>
                     {error}
                   </StateMark>
                 )}

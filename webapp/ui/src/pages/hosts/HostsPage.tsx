@@ -1,14 +1,13 @@
-import { Button } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { lazy, Suspense } from "react";
 import { useTranslation } from "react-i18next";
 import { queries } from "@/api/queries";
 import { useFsid } from "@/app/links";
+import { NewButton } from "@/components/buttons";
 import { Page } from "@/components/Page";
 import { TabbedView } from "@/components/TabbedView";
 import { useCanWrite } from "@/components/useCan";
-import { Icon } from "@/icons";
 import { useOrchestrated } from "@/orchestrator/useOrchestrated";
 import { AddHost } from "./AddHost";
 import { HostsTab } from "./HostsTab";
@@ -64,13 +63,9 @@ export default function HostsPage() {
       lead={t("lead")}
       actions={
         canAdd && (
-          <Button
-            size="xs"
-            leftSection={<Icon name="plus" size={14} />}
-            onClick={() => void navigate({ to: ".", search: () => ({ tab: "keys" }) })}
-          >
+          <NewButton run={() => void navigate({ to: ".", search: () => ({ tab: "keys" }) })}>
             {t("add.title")}
-          </Button>
+          </NewButton>
         )
       }
     >

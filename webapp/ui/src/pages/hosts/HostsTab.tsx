@@ -108,7 +108,6 @@ function Hosts({ fsid, rows, fetchedAt, known }: Props) {
       columns={columns}
       rows={shown}
       rowKey={({ row }) => row.fqdn}
-      rowName={({ row }) => row.fqdn}
       onOpen={({ row }) => open(row)}
       actions={actions}
       bulk={

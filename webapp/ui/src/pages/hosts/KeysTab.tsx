@@ -11,7 +11,7 @@ import type { RowAction } from "@/components/RowMenu";
 import { useCanWrite } from "@/components/useCan";
 import classes from "@/hosts/Hosts.module.css";
 import { bulkKeys, keyActions } from "@/hosts/keySheets";
-import { KeyAgentMark, KeyMark } from "./marks";
+import { AgentMark, KeyMark } from "./marks";
 
 /** Waiting ones first: somebody has to decide. */
 const ORDER: Record<KeyRow["status"], number> = { pre: 0, denied: 1, rejected: 2, accepted: 3 };
@@ -66,7 +66,7 @@ function Keys({ rows }: { rows: KeyRow[] }) {
       {
         key: "agent",
         title: t("column.agent"),
-        cell: ({ agent }) => <KeyAgentMark agent={agent} />,
+        cell: ({ agent }) => <AgentMark agent={agent} />,
         sort: ({ agent }) => agent.state,
         optional: true,
       },
@@ -90,7 +90,6 @@ function Keys({ rows }: { rows: KeyRow[] }) {
       columns={columns}
       rows={sorted}
       rowKey={({ id }) => id}
-      rowName={({ id }) => id}
       onOpen={(row) => open(row)}
       actions={actions}
       bulk={canWrite ? (chosen) => bulkKeys(chosen, t) : undefined}

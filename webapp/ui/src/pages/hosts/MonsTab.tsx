@@ -1,4 +1,3 @@
-import { Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import type { TFunction } from "i18next";
 import { useMemo } from "react";
@@ -7,17 +6,16 @@ import { queries } from "@/api/queries";
 import type { MonRow } from "@/api/types";
 import { PageLink, useFsid } from "@/app/links";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, numberColumn, plainColumn } from "@/components/DataTable";
+import { Hint } from "@/components/Hint";
 import type { RowAction } from "@/components/RowMenu";
 import { StateMark } from "@/components/StateMark";
 import { useCanWrite } from "@/components/useCan";
-import { useFormat } from "@/format/useFormat";
+import { type Format, useFormat } from "@/format/useFormat";
 import { daemonActions } from "@/orchestrator/daemons";
 import { orchestrator } from "@/orchestrator/data";
 import { useOrchestrated } from "@/orchestrator/useOrchestrated";
 import { hostQueries, type MgrRow, type MonMetadataRow } from "@/hosts/data";
-
-type Format = ReturnType<typeof useFormat>;
 
 /** A monitor with its metadata. */
 interface MonView {
@@ -64,17 +62,11 @@ function Quorum({ rows }: { rows: MonRow[] }) {
   const inside = rows.filter((mon) => mon.in_quorum).length;
   const values = { inside, total: rows.length };
   if (inside * 2 <= rows.length) {
-    return (
-      <StateMark tone="err" icon="error">
-        {t("mons.noMajority", values)}
-      </StateMark>
-    );
+    return <StateMark tone="err">{t("mons.noMajority", values)}</StateMark>;
   }
   const spare = inside - Math.floor(rows.length / 2) - 1;
   return (
-    <StateMark tone={inside < rows.length ? "warn" : "ok"} icon={inside < rows.length ? "warning" : "ok"}>
-      {t("mons.quorum", { ...values, count: spare })}
-    </StateMark>
+    <StateMark tone={inside < rows.length ? "warn" : "ok"}>{t("mons.quorum", { ...values, count: spare })}</StateMark>
   );
 }
 
@@ -107,20 +99,13 @@ function monColumns(t: TFunction<"hosts">, format: Format): Column<MonView>[] {
       key: "state",
       title: t("mons.state"),
       cell: ({ row }) => (
-        <StateMark tone={row.in_quorum ? "ok" : "err"} icon={row.in_quorum ? "ok" : "error"}>
+        <StateMark tone={row.in_quorum ? "ok" : "err"}>
           {t(row.leader ? "mons.leader" : row.in_quorum ? "mons.inside" : "mons.outside")}
         </StateMark>
       ),
       sort: ({ row }) => (row.leader ? 0 : row.in_quorum ? 1 : 2),
     },
-    {
-      key: "rank",
-      title: t("mons.rank"),
-      cell: ({ row }) => row.rank,
-      sort: ({ row }) => row.rank,
-      end: true,
-      optional: true,
-    },
+    plainColumn("rank", t("mons.rank"), ({ row }) => row.rank, { end: true, optional: true }),
     {
       key: "host",
       title: t("column.host"),
@@ -145,21 +130,10 @@ function monColumns(t: TFunction<"hosts">, format: Format): Column<MonView>[] {
       end: true,
       optional: true,
     },
-    {
-      key: "sessions",
-      title: t("mons.sessions"),
-      cell: ({ metadata }) => metadata && metadata.sessions !== null && format.number(metadata.sessions),
-      sort: ({ metadata }) => metadata?.sessions ?? -1,
-      end: true,
+    numberColumn("sessions", t("mons.sessions"), ({ metadata }) => metadata?.sessions, format.number, {
       optional: true,
-    },
-    {
-      key: "version",
-      title: t("column.version"),
-      cell: ({ metadata }) => metadata?.version,
-      sort: ({ metadata }) => metadata?.version ?? "",
-      optional: true,
-    },
+    }),
+    plainColumn("version", t("column.version"), ({ metadata }) => metadata?.version, { optional: true }),
     {
       key: "addresses",
       title: t("mons.addresses"),
@@ -167,28 +141,9 @@ function monColumns(t: TFunction<"hosts">, format: Format): Column<MonView>[] {
       sort: ({ row }) => row.addr,
       optional: true,
     },
-    {
-      key: "os",
-      title: t("fact.os"),
-      cell: ({ metadata }) => metadata?.os,
-      sort: ({ metadata }) => metadata?.os ?? "",
-      extra: true,
-    },
-    {
-      key: "kernel",
-      title: t("fact.kernel"),
-      cell: ({ metadata }) => metadata?.kernel,
-      sort: ({ metadata }) => metadata?.kernel ?? "",
-      extra: true,
-    },
-    {
-      key: "memory",
-      title: t("fact.memory"),
-      cell: ({ metadata }) => metadata && metadata.memory !== null && format.bytes(metadata.memory),
-      sort: ({ metadata }) => metadata?.memory ?? -1,
-      end: true,
-      extra: true,
-    },
+    plainColumn("os", t("fact.os"), ({ metadata }) => metadata?.os, { extra: true }),
+    plainColumn("kernel", t("fact.kernel"), ({ metadata }) => metadata?.kernel, { extra: true }),
+    numberColumn("memory", t("fact.memory"), ({ metadata }) => metadata?.memory, format.bytes, { extra: true }),
   ];
 }
 
@@ -209,11 +164,7 @@ function Clock({ metadata: { skew, clock } }: { metadata: MonMetadataRow }) {
 /** A host without an agent has only the name that its daemon calls it. */
 function HostLink({ server, name }: { server: string | null; name: string | null | undefined }) {
   if (!server) return name ?? null;
-  return (
-    <PageLink page="hosts" id={server}>
-      {server}
-    </PageLink>
-  );
+  return <PageLink page="hosts" id={server} />;
 }
 
 function Mgrs({ rows, actions }: { rows: MgrRow[] } & Menus) {
@@ -248,11 +199,7 @@ function Mgrs({ rows, actions }: { rows: MgrRow[] } & Menus) {
         actions={actions && (({ name }) => actions(`mgr.${name}`))}
         empty={t("mgrs.empty")}
       />
-      {rows.length === 1 && (
-        <Text size="sm" mt="xs" className="calamari-quiet">
-          {t("mgrs.alone")}
-        </Text>
-      )}
+      {rows.length === 1 && <Hint mt="xs">{t("mgrs.alone")}</Hint>}
     </>
   );
 }

@@ -1,16 +1,14 @@
 import type { TFunction } from "i18next";
 import { PageLink } from "@/app/links";
-import type { Column } from "@/components/DataTable";
+import { type Column, plainColumn } from "@/components/DataTable";
 import { Meter } from "@/components/Meter";
 import { StateMark } from "@/components/StateMark";
-import type { useFormat } from "@/format/useFormat";
+import type { Format } from "@/format/useFormat";
 import { labelsOf } from "@/orchestrator/data";
 import { HostMark } from "@/orchestrator/marks";
 import { BUSY, type HostView, rounded, type Traffic } from "@/hosts/data";
 import classes from "@/hosts/Hosts.module.css";
 import { AgentMark, Contact, Daemons, DrainMark, HostClock, MaintenanceMark } from "./marks";
-
-type Format = ReturnType<typeof useFormat>;
 
 /** Only in a cluster with managed hosts. */
 export function managedColumns(t: TFunction<"orchestrator">): Column<HostView>[] {
@@ -42,11 +40,7 @@ export function hostColumns(t: TFunction<"hosts">, format: Format, fetchedAt: nu
     {
       key: "host",
       title: t("column.host"),
-      cell: ({ row }) => (
-        <PageLink page="hosts" id={row.fqdn}>
-          {row.fqdn}
-        </PageLink>
-      ),
+      cell: ({ row }) => <PageLink page="hosts" id={row.fqdn} />,
       sort: ({ row }) => row.fqdn,
     },
     {
@@ -132,20 +126,8 @@ export function hostColumns(t: TFunction<"hosts">, format: Format, fetchedAt: nu
       end: true,
       optional: true,
     },
-    {
-      key: "version",
-      title: t("column.version"),
-      cell: ({ row }) => row.ceph_version,
-      sort: ({ row }) => row.ceph_version ?? "",
-      extra: true,
-    },
-    {
-      key: "agentVersion",
-      title: t("column.agentVersion"),
-      cell: ({ row }) => row.agent.version,
-      sort: ({ row }) => row.agent.version ?? "",
-      extra: true,
-    },
+    plainColumn("version", t("column.version"), ({ row }) => row.ceph_version, { extra: true }),
+    plainColumn("agentVersion", t("column.agentVersion"), ({ row }) => row.agent.version, { extra: true }),
     {
       key: "boot",
       title: t("column.boot"),
@@ -159,11 +141,7 @@ export function hostColumns(t: TFunction<"hosts">, format: Format, fetchedAt: nu
 /** A number is enough as long as it is no reason to worry; bars would push the menu off a laptop's screen. */
 function Busy({ ratio, format }: { ratio: number; format: Format }) {
   if (ratio < BUSY.warn) return format.percent(ratio);
-  return (
-    <StateMark tone="warn" icon="warning">
-      {format.percent(ratio)}
-    </StateMark>
-  );
+  return <StateMark tone="warn">{format.percent(ratio)}</StateMark>;
 }
 
 export function trafficText({ received, sent }: Traffic, t: TFunction<"hosts">, format: Format): string {

@@ -1,24 +1,22 @@
 import { useTranslation } from "react-i18next";
 import type { FlagRow, KeyRow, ServerRow } from "@/api/types";
 import { PageLink } from "@/app/links";
-import { StateMark, type Tone } from "@/components/StateMark";
+import { type Look, StateMark } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
-import type { IconName } from "@/icons";
 import type { Drain, Service } from "@/hosts/data";
 import classes from "@/hosts/Hosts.module.css";
 
-interface Look {
-  tone: Tone;
-  icon: IconName;
-}
+type Agent = ServerRow["agent"] | KeyRow["agent"];
 
-const AGENTS: Record<ServerRow["agent"]["state"], Look> = {
+const AGENTS: Record<Agent["state"], Look> = {
   ok: { tone: "ok", icon: "ok" },
   error: { tone: "warn", icon: "warning" },
   late: { tone: "err", icon: "clock" },
   unknown: { tone: "quiet", icon: "question" },
   unmanaged: { tone: "quiet", icon: "question" },
+  silent: { tone: "err", icon: "clock" },
+  not_accepted: { tone: "quiet", icon: "question" },
 };
 
 const STATUS: Record<KeyRow["status"], Look> = {
@@ -28,16 +26,7 @@ const STATUS: Record<KeyRow["status"], Look> = {
   denied: { tone: "err", icon: "error" },
 };
 
-const OF_KEY: Record<KeyRow["agent"]["state"], Look> = {
-  ok: { tone: "ok", icon: "ok" },
-  error: { tone: "warn", icon: "warning" },
-  late: { tone: "err", icon: "clock" },
-  unknown: { tone: "quiet", icon: "question" },
-  silent: { tone: "err", icon: "clock" },
-  not_accepted: { tone: "quiet", icon: "question" },
-};
-
-export function AgentMark({ agent }: { agent: ServerRow["agent"] }) {
+export function AgentMark({ agent }: { agent: Agent }) {
   const { t } = useTranslation("hosts");
   return (
     <StateMark {...AGENTS[agent.state]}>
@@ -49,15 +38,6 @@ export function AgentMark({ agent }: { agent: ServerRow["agent"] }) {
 export function KeyMark({ status }: { status: KeyRow["status"] }) {
   const { t } = useTranslation("hosts");
   return <StateMark {...STATUS[status]}>{t(`status.${status}`)}</StateMark>;
-}
-
-export function KeyAgentMark({ agent }: { agent: KeyRow["agent"] }) {
-  const { t } = useTranslation("hosts");
-  return (
-    <StateMark {...OF_KEY[agent.state]}>
-      {agent.state === "error" ? t("agent.problems", { count: agent.problems.length }) : t(`agent.${agent.state}`)}
-    </StateMark>
-  );
 }
 
 /**
@@ -152,7 +132,7 @@ export function Daemons({ services }: { services: readonly Service[] }) {
           .join(", ")}
       </span>
       {stopped.length > 0 && (
-        <StateMark tone="err" icon="error">
+        <StateMark tone="err">
           {stopped.length === 1
             ? t("daemon.oneDown", { daemon: `${stopped[0]!.type}.${stopped[0]!.id}` })
             : t("daemon.down", { count: stopped.length })}

@@ -1,7 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, numberColumn } from "@/components/DataTable";
 import { ObjectGraphs } from "@/graphs/ObjectGraphs";
 import { sharedColumns } from "./cells";
 import { type Context, imageQueries, type LoadRow } from "./data";
@@ -17,14 +17,7 @@ export function BusiestTab({ context }: { context: Context }) {
       key: Exclude<keyof LoadRow, "id" | "pool" | "namespace" | "name">,
       write: (value: number) => string,
       optional = true,
-    ): Column<LoadRow> => ({
-      key,
-      title: t(`busiest.${key}`),
-      end: true,
-      optional,
-      cell: (row) => (row[key] === null ? null : write(row[key])),
-      sort: (row) => row[key] ?? -1,
-    });
+    ) => numberColumn<LoadRow>(key, t(`busiest.${key}`), (row) => row[key], write, { optional });
     const whole = (value: number) => format.number(Math.ceil(value));
     const latency = (seconds: number) => t("busiest.ms", { value: format.number(Math.round(seconds * 10_000) / 10) });
     return [

@@ -5,7 +5,7 @@ import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { Facts } from "@/components/Facts";
 import { ObjectLink, PoolLink } from "@/components/ObjectLink";
-import { offered } from "@/components/RowMenu";
+import { editAction, offered, removeAction } from "@/components/RowMenu";
 import { StateMark } from "@/components/StateMark";
 import { Ago } from "@/components/Ago";
 import { mirroringText, parentLink } from "./cells";
@@ -139,7 +139,7 @@ function Clients({ context, image }: Props) {
       key: "state",
       title: t("column.state"),
       cell: ({ watching, locked }) => (
-        <StateMark tone={watching ? "ok" : "warn"} icon={watching ? "ok" : "warning"} wrap>
+        <StateMark tone={watching ? "ok" : "warn"} wrap>
           {t(watching ? (locked ? "clients.writing" : "clients.watching") : "clients.silent")}
         </StateMark>
       ),
@@ -200,21 +200,8 @@ function Metadata({ context, image }: Props) {
         rowKey={([key]) => key}
         actions={([key]) =>
           offered(context, [
-            {
-              key: "edit",
-              label: t("button.edit"),
-              icon: "edit",
-              needs: "update",
-              run: (from) => setMetadata(context, image, key, from),
-            },
-            {
-              key: "remove",
-              label: t("button.delete"),
-              icon: "trash",
-              danger: true,
-              needs: "update",
-              run: (from) => removeMetadata(context, image, key, from),
-            },
+            editAction(t("button.edit"), (from) => setMetadata(context, image, key, from), { needs: "update" }),
+            removeAction(t("button.delete"), (from) => removeMetadata(context, image, key, from), { needs: "update" }),
           ])
         }
         empty={t("empty.metadata")}

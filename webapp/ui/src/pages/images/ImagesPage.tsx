@@ -102,9 +102,7 @@ function Rollbacks({ context: { t, fsid } }: { context: Context }) {
       <ul className="calamari-plain calamari-break">
         {rows.slice(0, NAMED).map(({ id }) => (
           <li key={id}>
-            <PageLink page="images" id={id} search={{ tab: "snapshots" }} className="calamari-inlink">
-              {id}
-            </PageLink>
+            <PageLink page="images" id={id} search={{ tab: "snapshots" }} className="calamari-inlink" />
           </li>
         ))}
       </ul>

@@ -4,8 +4,8 @@ import { create, type Creation, remove, type Update, update } from "@/api/resour
 import { PageLink } from "@/app/links";
 import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
-import { offered, type RowAction } from "@/components/RowMenu";
+import { type Column, DataTable, plainColumn } from "@/components/DataTable";
+import { offered, removeAction, type RowAction } from "@/components/RowMenu";
 import { asOptions, type Focus, openForm, openSheet } from "@/components/sheets";
 import { StateMark } from "@/components/StateMark";
 import { type Context, imageQueries, type NamespaceRow } from "./data";
@@ -49,13 +49,13 @@ export function NamespacesTab({ context }: { context: Context }) {
       total("used_bytes", t("column.used"), format.bytes),
       total("trash_images", t("namespace.trashImages"), format.number),
       total("trash_bytes", t("namespace.trashBytes"), format.bytes),
-      { key: "mirroring", title: t("column.mirroring"), optional: true, cell: mode, sort: mode },
+      plainColumn("mirroring", t("column.mirroring"), mode, { optional: true }),
       {
         key: "problem",
         title: t("column.state"),
         cell: ({ problem }) =>
           problem && (
-            <StateMark tone="warn" icon="warning">
+            <StateMark tone="warn">
               {t(problem.code === "no_change_caps" ? "namespace.noChange" : "namespace.noList")}
             </StateMark>
           ),
@@ -101,15 +101,10 @@ function namespaceActions(context: Context, row: NamespaceRow): RowAction[] {
       when: row.mirroring !== null,
       run: (from) => setMirroring(context, row, from),
     },
-    {
-      key: "remove",
-      label: t("button.delete"),
-      icon: "trash",
-      danger: true,
+    removeAction(t("button.delete"), (from) => removeNamespace(context, row, from), {
       needs: "delete",
       when: row.name !== "",
-      run: (from) => removeNamespace(context, row, from),
-    },
+    }),
   ]);
 }
 

@@ -2,7 +2,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, numberColumn } from "@/components/DataTable";
 import { StateMark } from "@/components/StateMark";
 import { Ago } from "@/components/Ago";
 import { ImageLink } from "./cells";
@@ -34,14 +34,7 @@ export function SchedulesCard({ context, image = null }: { context: Context; ima
         sort: (row) => targetText(context, row),
       },
       { key: "interval", title: t("schedule.interval"), cell: every, sort: (row) => row.interval },
-      {
-        key: "keep",
-        title: t("schedule.keep"),
-        end: true,
-        optional: true,
-        cell: (row) => format.number(row.keep),
-        sort: (row) => row.keep,
-      },
+      numberColumn("keep", t("schedule.keep"), (row) => row.keep, format.number, { optional: true }),
       {
         key: "next",
         title: t("schedule.next"),
@@ -102,9 +95,7 @@ function Outcome({ context: { t }, row }: { context: Context; row: ScheduleRow }
     <>
       {!row.enabled && (
         <div>
-          <StateMark tone="warn" icon="warning">
-            {t("schedule.paused")}
-          </StateMark>
+          <StateMark tone="warn">{t("schedule.paused")}</StateMark>
         </div>
       )}
       <StateMark {...LOOK[row.state]} wrap>
@@ -112,7 +103,7 @@ function Outcome({ context: { t }, row }: { context: Context; row: ScheduleRow }
       </StateMark>
       {row.warning && (
         <div>
-          <StateMark tone="warn" icon="warning" wrap>
+          <StateMark tone="warn" wrap>
             {t(row.include_owned ? "schedule.ownedIncluded" : "schedule.ownedSkipped")}
           </StateMark>
         </div>

@@ -5,7 +5,7 @@ import { choice, flag, useUrlState } from "@/app/urlState";
 import { Card } from "@/components/Card";
 import { Cut } from "@/components/Cut";
 import { type Column, DataTable } from "@/components/DataTable";
-import { offered } from "@/components/RowMenu";
+import { offered, removeAction } from "@/components/RowMenu";
 import { StateMark } from "@/components/StateMark";
 import type { Tree } from "@/components/tree";
 import { ImageLink, sharedColumns } from "./cells";
@@ -185,14 +185,7 @@ function Unused({ context }: { context: Context }) {
             rowKey={({ id }) => id}
             actions={(row) =>
               offered(context, [
-                {
-                  key: "remove",
-                  label: t("remove.label"),
-                  icon: "trash",
-                  danger: true,
-                  needs: "delete",
-                  run: (from) => moveToTrash(context, row, from),
-                },
+                removeAction(t("remove.label"), (from) => moveToTrash(context, row, from), { needs: "delete" }),
               ])
             }
             empty={t("empty.unused")}

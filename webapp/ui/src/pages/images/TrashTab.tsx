@@ -72,17 +72,15 @@ function TrashMarks({ context: { t, format }, row }: { context: Context; row: Tr
   return (
     <span className={classes.marks}>
       {(row.source === "removing" || row.source === "migration") && (
-        <StateMark tone="warn" icon="warning">
-          {t(`trash.${row.source}`)}
-        </StateMark>
+        <StateMark tone="warn">{t(`trash.${row.source}`)}</StateMark>
       )}
       {row.error && (
-        <StateMark tone="err" icon="error">
+        <StateMark tone="err">
           <Cut title={t("state.damaged", { reason: row.error })} />
         </StateMark>
       )}
       {refusals(row, "purge").map((reason) => (
-        <StateMark key={reason} tone="warn" icon="warning" wrap>
+        <StateMark key={reason} tone="warn" wrap>
           {reason}
         </StateMark>
       ))}

@@ -29,7 +29,7 @@ export function ImageMarks({
   return (
     <span className={classes.marks}>
       {error && (
-        <StateMark tone="err" icon="error">
+        <StateMark tone="err">
           <Cut title={t("state.damaged", { reason: error })} />
         </StateMark>
       )}
@@ -44,7 +44,7 @@ export function ImageMarks({
         </StateMark>
       )}
       {group && (
-        <StateMark tone="info" icon="info">
+        <StateMark tone="info">
           <Cut title={t("state.group", { group: group.name ?? group.group_id })} />
         </StateMark>
       )}

@@ -1,5 +1,5 @@
 import { type Arguments, command, create, type Creation, type Update, update } from "@/api/resources";
-import { offered, type RowAction } from "@/components/RowMenu";
+import { offered, removeAction, type RowAction } from "@/components/RowMenu";
 import {
   asOptions,
   type Check,
@@ -71,14 +71,7 @@ export function imageActions(context: Context, image: ImageRow, onRemoved?: () =
     { key: "features", label: t("features.label"), needs: "update", run: (from) => features(context, image, from) },
     { key: "qos", label: t("qos.label"), needs: "update", run: (from) => qos(context, image, from) },
     ...mirroringOffers(context, image),
-    {
-      key: "remove",
-      label: t("remove.label"),
-      icon: "trash",
-      danger: true,
-      needs: "delete",
-      run: (from) => moveToTrash(context, image, from, onRemoved),
-    },
+    removeAction(t("remove.label"), (from) => moveToTrash(context, image, from, onRemoved), { needs: "delete" }),
   ]).filter(allowed);
 }
 

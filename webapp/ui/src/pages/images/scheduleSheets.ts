@@ -1,5 +1,5 @@
 import { create, remove, type Update, update } from "@/api/resources";
-import { offered, type RowAction } from "@/components/RowMenu";
+import { editAction, offered, removeAction, type RowAction } from "@/components/RowMenu";
 import { type Focus, type FormField, type FormValues, openForm, openSheet } from "@/components/sheets";
 import { readStart, writeStart } from "@/format/startTime";
 import type { Context, ImageRow, ScheduleRow } from "./data";
@@ -111,15 +111,9 @@ export function scheduleActions(context: Context, schedule: ScheduleRow): RowAct
       returnTo,
     });
   return offered(context, [
-    {
-      key: "edit",
-      label: t("button.edit"),
-      icon: "edit",
-      needs: "update",
-      run: (from) => edit(context, schedule, from),
-    },
+    editAction(t("button.edit"), (from) => edit(context, schedule, from), { needs: "update" }),
     { key: verb, label: t(`schedule.${verb}.label`), needs: "update", run: toggle },
-    { key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "delete", run: removeSchedule },
+    removeAction(t("button.delete"), removeSchedule, { needs: "delete" }),
   ]);
 }
 

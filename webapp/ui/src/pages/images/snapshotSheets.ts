@@ -1,5 +1,5 @@
 import { command, remove, type Update, update } from "@/api/resources";
-import { offered, type RowAction } from "@/components/RowMenu";
+import { offered, removeAction, type RowAction } from "@/components/RowMenu";
 import { type Focus, openForm, openSheet } from "@/components/sheets";
 import { FORCE, known, notInUse } from "./checks";
 import type { Context, ImageRow, SnapshotRow } from "./data";
@@ -51,15 +51,10 @@ export function snapshotActions(context: Context, image: ImageRow, snapshot: Sna
       when: image.mirroring?.primary !== false,
       run: (from) => rollback(context, image, snapshot, from),
     },
-    {
-      key: "remove",
-      label: t("button.delete"),
-      icon: "trash",
-      danger: true,
+    removeAction(t("button.delete"), (from) => removeSnapshot(context, snapshot, from), {
       needs: "delete",
       when: !snapshot.protected,
-      run: (from) => removeSnapshot(context, snapshot, from),
-    },
+    }),
   ]);
 }
 

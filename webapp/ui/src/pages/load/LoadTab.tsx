@@ -6,7 +6,7 @@ import { useFsid } from "@/app/links";
 import { choice, useUrlState } from "@/app/urlState";
 import { Card } from "@/components/Card";
 import { Cut } from "@/components/Cut";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, plainColumn } from "@/components/DataTable";
 import { ObjectLink } from "@/components/ObjectLink";
 import { useFormat } from "@/format/useFormat";
 import { type ConsumerRow, loadQuery, type SourceRow } from "./data";
@@ -49,13 +49,7 @@ export function LoadTab() {
         ),
         sort: (row) => row.object,
       },
-      {
-        key: "source",
-        title: t("kind"),
-        cell: (row) => t(`one.${row.source}`),
-        sort: (row) => t(`one.${row.source}`),
-        optional: true,
-      },
+      plainColumn("source", t("kind"), (row) => t(`one.${row.source}`), { optional: true }),
       {
         key: "client",
         title: t("load.client"),

@@ -114,12 +114,7 @@ export function QuotasTab() {
 
 function Forecast({ row: { forecast, days_until_full: days } }: { row: QuotaRow }) {
   const { t } = useTranslation("load");
-  if (forecast === "full")
-    return (
-      <StateMark tone="err" icon="error">
-        {t("forecast.full")}
-      </StateMark>
-    );
+  if (forecast === "full") return <StateMark tone="err">{t("forecast.full")}</StateMark>;
   if (forecast !== "growing")
     return (
       <span className="calamari-quiet">
@@ -128,13 +123,7 @@ function Forecast({ row: { forecast, days_until_full: days } }: { row: QuotaRow 
     );
   const count = Math.floor(days ?? 0);
   const words = count ? t("forecast.days", { count }) : t("forecast.today");
-  return count < SOON ? (
-    <StateMark tone="warn" icon="warning">
-      {words}
-    </StateMark>
-  ) : (
-    words
-  );
+  return count < SOON ? <StateMark tone="warn">{words}</StateMark> : words;
 }
 
 function SampleAge({ row: { measured_at: at, stale } }: { row: QuotaRow }) {

@@ -1,5 +1,4 @@
-import { keys } from "@/api/keys";
-import { type Data, read, type Row } from "@/api/read";
+import { type Data, readResource, type Row } from "@/api/read";
 
 type Load = Data<"/api/v2/cluster/{fsid}/load">;
 export type SourceRow = Load["sources"][number];
@@ -12,14 +11,6 @@ const LOAD = 5_000;
 /** Milliseconds. */
 export const QUOTAS = 60_000;
 
-export const loadQuery = (fsid: string) => ({
-  ...read("/api/v2/cluster/{fsid}/load", { params: { fsid }, key: keys.resource(fsid, "load"), every: LOAD }),
-  gcTime: 0,
-});
+export const loadQuery = (fsid: string) => ({ ...readResource(fsid, "load", { every: LOAD }), gcTime: 0 });
 
-export const samplingQuery = (fsid: string) =>
-  read("/api/v2/cluster/{fsid}/quota_sampling", {
-    params: { fsid },
-    key: keys.resource(fsid, "quota_sampling"),
-    every: QUOTAS,
-  });
+export const samplingQuery = (fsid: string) => readResource(fsid, "quota_sampling", { every: QUOTAS });

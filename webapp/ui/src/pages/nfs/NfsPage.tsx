@@ -13,7 +13,7 @@ import { CodeBlock } from "@/components/Equivalent";
 import { Facts } from "@/components/Facts";
 import { DirectoryLink, HostLink, ObjectLink } from "@/components/ObjectLink";
 import { Page } from "@/components/Page";
-import { ifOffered, offered, type RowAction } from "@/components/RowMenu";
+import { editAction, ifOffered, offered, removeAction, type RowAction } from "@/components/RowMenu";
 import type { Focus } from "@/components/sheets";
 import { StateMark } from "@/components/StateMark";
 import { useCan } from "@/components/useCan";
@@ -74,7 +74,7 @@ function Gateways({ cluster: { gateways } }: { cluster: ClusterRow }) {
   if (gateways.length === 0) return <span className="calamari-quiet">{t("gateways.unknown")}</span>;
   return gateways.map(({ host, address, port, state, checked }) => (
     <div key={`${host}:${port}`}>
-      <StateMark tone={state === "running" ? "ok" : "warn"} icon={state === "running" ? "ok" : "warning"} wrap>
+      <StateMark tone={state === "running" ? "ok" : "warn"} wrap>
         <span>
           <HostLink name={host} />{" "}
           {t(
@@ -106,13 +106,9 @@ function Exports({ fsid, rows, clusters }: { fsid: string; rows: ExportRow[]; cl
   function actions(row: ExportRow): RowAction[] {
     return offered(context, [
       { key: "mount", label: t("mount.menu"), icon: "copy", run: (returnTo) => setOpened({ row, returnTo }) },
-      {
-        key: "edit",
-        label: t("edit.menu"),
-        icon: "edit",
+      editAction(t("edit.menu"), (from) => (row.custom_rules ? sheets.adjust : sheets.edit)(row, from), {
         needs: "update",
-        run: (from) => (row.custom_rules ? sheets.adjust : sheets.edit)(row, from),
-      },
+      }),
       {
         key: "replace",
         label: t("replace.menu"),
@@ -121,14 +117,7 @@ function Exports({ fsid, rows, clusters }: { fsid: string; rows: ExportRow[]; cl
         when: row.custom_rules,
         run: (from) => sheets.replace(row, from),
       },
-      {
-        key: "remove",
-        label: t("remove.button"),
-        icon: "trash",
-        danger: true,
-        needs: "delete",
-        run: (from) => sheets.remove(row, from),
-      },
+      removeAction(t("remove.button"), (from) => sheets.remove(row, from), { needs: "delete" }),
     ]);
   }
 
@@ -223,13 +212,7 @@ function useColumns(open: (opened: Opened) => void, kerberos: boolean): Column<E
         optional: false,
         cell: (row) => {
           const cut = <Cut title={clients(row)} />;
-          return row.public || isUnenforced(row) ? (
-            <StateMark tone="warn" icon="warning">
-              {cut}
-            </StateMark>
-          ) : (
-            cut
-          );
+          return row.public || isUnenforced(row) ? <StateMark tone="warn">{cut}</StateMark> : cut;
         },
       }),
       plain("access", t("column.access"), (row) =>

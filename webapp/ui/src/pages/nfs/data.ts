@@ -1,5 +1,4 @@
-import { keys } from "@/api/keys";
-import { read, type Row } from "@/api/read";
+import { readResource, type Row } from "@/api/read";
 
 export type ExportRow = Row<"/api/v2/cluster/{fsid}/nfs_export">;
 export type ClusterRow = Row<"/api/v2/cluster/{fsid}/nfs_cluster">;
@@ -8,10 +7,6 @@ export type ClusterRow = Row<"/api/v2/cluster/{fsid}/nfs_cluster">;
 const every = 60_000;
 
 export const nfsQueries = {
-  exports: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/nfs_export", { params: { fsid }, key: keys.resource(fsid, "nfs_export"), every }),
-  clusters: (fsid: string) => ({
-    ...read("/api/v2/cluster/{fsid}/nfs_cluster", { params: { fsid }, key: keys.resource(fsid, "nfs_cluster"), every }),
-    staleTime: 0,
-  }),
+  exports: (fsid: string) => readResource(fsid, "nfs_export", { every }),
+  clusters: (fsid: string) => ({ ...readResource(fsid, "nfs_cluster", { every }), staleTime: 0 }),
 };

@@ -50,14 +50,7 @@ export function OsdAttributes({ fsid, osd }: { fsid: string; osd: OsdRow }) {
       <Card title={t("card.place")}>
         <Facts
           facts={[
-            {
-              label: t("column.host"),
-              value: osd.server && (
-                <PageLink page="hosts" id={osd.server}>
-                  {osd.server}
-                </PageLink>
-              ),
-            },
+            { label: t("column.host"), value: osd.server && <PageLink page="hosts" id={osd.server} /> },
             {
               label: t("fact.crush"),
               value: <PageLink page="crush">{place.map(({ name }) => name).join(" / ")}</PageLink>,

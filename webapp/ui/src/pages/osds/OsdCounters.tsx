@@ -1,15 +1,13 @@
-import { Button } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import type { TFunction } from "i18next";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
+import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
-import { useFormat } from "@/format/useFormat";
+import { type Column, DataTable, plainColumn } from "@/components/DataTable";
+import { type Format, useFormat } from "@/format/useFormat";
 import { apart, compared, type CounterView, countersQuery, type Readings } from "./counters";
 import classes from "./Osds.module.css";
-
-type Format = ReturnType<typeof useFormat>;
 
 /** The daemon's perf counters, fetched once a minute and on demand. */
 export function OsdCounters({ fsid, id }: { fsid: string; id: number }) {
@@ -21,9 +19,9 @@ export function OsdCounters({ fsid, id }: { fsid: string; id: number }) {
       query={query}
       lines={10}
       actions={
-        <Button size="compact-sm" variant="default" loading={query.isFetching} onClick={() => void query.refetch()}>
+        <CardButton loading={query.isFetching} run={() => void query.refetch()}>
           {t("counter.again")}
-        </Button>
+        </CardButton>
       }
     >
       {(readings) => <Counters readings={readings} />}
@@ -48,7 +46,6 @@ function Counters({ readings }: { readings: Readings }) {
         columns={columns}
         rows={rows}
         rowKey={(row) => row.id}
-        rowName={(row) => row.id}
         empty={t("counter.none")}
       />
     </>
@@ -77,13 +74,7 @@ function counterColumns(t: TFunction<"osds">, format: Format): Column<CounterVie
       sort: ({ perSecond, lately }) => perSecond ?? lately ?? -1,
       end: true,
     },
-    {
-      key: "description",
-      title: t("counter.description"),
-      cell: ({ description }) => description,
-      sort: ({ description }) => description,
-      optional: true,
-    },
+    plainColumn("description", t("counter.description"), ({ description }) => description, { optional: true }),
   ];
 }
 

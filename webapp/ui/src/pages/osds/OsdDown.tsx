@@ -61,11 +61,11 @@ export function OsdDown({ fsid, osd, daemon }: Props) {
       {() => (
         <div className={classes.down}>
           {stopText && cause === "stopped" ? (
-            <StateMark tone="warn" icon="warning" wrap strong>
+            <StateMark tone="warn" wrap strong>
               {stopText}
             </StateMark>
           ) : (
-            <StateMark tone="err" icon="error" wrap strong>
+            <StateMark tone="err" wrap strong>
               {t(`down.cause.${cause === "ended" && !analysis ? "unread" : cause}`, { host })}
             </StateMark>
           )}
@@ -77,14 +77,7 @@ export function OsdDown({ fsid, osd, daemon }: Props) {
                   ? t("down.sinceWhen", { time: format.full(since), age: format.age(since, now) })
                   : t("down.sinceUnknown"),
               },
-              {
-                label: t("column.host"),
-                value: server && (
-                  <PageLink page="hosts" id={server.fqdn}>
-                    {server.fqdn}
-                  </PageLink>
-                ),
-              },
+              { label: t("column.host"), value: server && <PageLink page="hosts" id={server.fqdn} /> },
               {
                 label: t("down.request"),
                 value: stop && (

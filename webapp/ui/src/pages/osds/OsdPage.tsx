@@ -1,4 +1,3 @@
-import { Button } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { lazy, Suspense, useMemo } from "react";
@@ -7,15 +6,15 @@ import { queries } from "@/api/queries";
 import type { OsdRow } from "@/api/types";
 import { type Command, useCommands } from "@/app/commands";
 import { PageLink, useFsid, useObjectId } from "@/app/links";
+import { PageButton } from "@/components/buttons";
 import { ObjectGate } from "@/components/ObjectGate";
 import { Page } from "@/components/Page";
-import { type RowAction, RowMenu } from "@/components/RowMenu";
+import { applicable, removeAction, type RowAction, RowMenu } from "@/components/RowMenu";
 import { StateMark } from "@/components/StateMark";
 import { TabbedView } from "@/components/TabbedView";
 import { useCan } from "@/components/useCan";
 import { Devices } from "@/devices/Devices";
 import { ObjectGraphs } from "@/graphs/ObjectGraphs";
-import { Icon } from "@/icons";
 import { daemonActions } from "@/orchestrator/daemons";
 import { OsdStateMark } from "./columns";
 import { joinOsds } from "./data";
@@ -96,22 +95,10 @@ function useActions(fsid: string, osd: OsdRow, managed: ManagedOsd | undefined):
     return [
       ...usual.filter(({ key }) => osd.destroyed || !BY_HAND.includes(key)),
       ...(daemon && can("orchestrator", "update") ? daemonActions(fsid, daemon, t) : []),
-      ...(mayRemove
-        ? [
-            { key: "replace", label: t("removal.replace.button"), icon: "recovery" as const, run: ways.replace },
-            ...(osd.destroyed
-              ? []
-              : [
-                  {
-                    key: "remove",
-                    label: t("removal.remove.action"),
-                    icon: "trash" as const,
-                    danger: true,
-                    run: ways.remove,
-                  },
-                ]),
-          ]
-        : []),
+      ...applicable([
+        { key: "replace", label: t("removal.replace.button"), icon: "recovery", when: mayRemove, run: ways.replace },
+        removeAction(t("removal.remove.action"), ways.remove, { when: mayRemove && !osd.destroyed }),
+      ]),
     ];
   }, [fsid, osd, daemon, mayRemove, sheets, navigate, can, t]);
 }
@@ -136,20 +123,11 @@ function Actions({ fsid, osd, managed }: { fsid: string; osd: OsdRow; managed: M
   const edit = actions.find(({ key }) => key === "edit");
   return (
     <>
-      {!first.danger && (
-        <Button size="xs" variant="default" onClick={(event) => first.run(event.currentTarget)}>
-          {first.label}
-        </Button>
-      )}
+      {!first.danger && <PageButton run={first.run}>{first.label}</PageButton>}
       {edit && (
-        <Button
-          size="xs"
-          variant="default"
-          leftSection={<Icon name="edit" size={14} />}
-          onClick={(event) => edit.run(event.currentTarget)}
-        >
+        <PageButton icon="edit" run={edit.run}>
           {edit.label}
-        </Button>
+        </PageButton>
       )}
       <RowMenu name={name} actions={actions} />
     </>

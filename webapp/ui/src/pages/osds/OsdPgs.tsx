@@ -20,15 +20,7 @@ export function OsdPgs({ fsid, id }: { fsid: string; id: number }) {
   });
   const columns = useMemo<Column<PgRow>[]>(
     () => [
-      {
-        key: "id",
-        title: t("pg.id"),
-        cell: (pg) => (
-          <PageLink page="pgs" id={pg.id}>
-            {pg.id}
-          </PageLink>
-        ),
-      },
+      { key: "id", title: t("pg.id"), cell: (pg) => <PageLink page="pgs" id={pg.id} /> },
       {
         key: "pool",
         title: t("pg.pool"),

@@ -6,6 +6,7 @@ import { word } from "@/api/action";
 import type { OsdRow } from "@/api/types";
 import { Card } from "@/components/Card";
 import { CodeBlock } from "@/components/Equivalent";
+import { Hint } from "@/components/Hint";
 import { problemText } from "@/components/problemText";
 import { StateMark } from "@/components/StateMark";
 import { type Permission, useCan } from "@/components/useCan";
@@ -56,9 +57,7 @@ export function OsdReplace({ fsid, osd, sheets }: Props) {
   const parts: Record<Step, () => ReactNode> = {
     out: () => button("update", (from) => sheets.mark([osd], "out", from), t("mark.out.action")),
     wait: () => (
-      <Text size="sm" className="calamari-quiet">
-        {safe.error ? problemText(safe.error, common) : (safe.data?.data.reason ?? t("replace.asking"))}
-      </Text>
+      <Hint>{safe.error ? problemText(safe.error, common) : (safe.data?.data.reason ?? t("replace.asking"))}</Hint>
     ),
     stop: () => <CodeBlock text={`systemctl stop ceph-osd@${id}`} label={t("replace.step.stop")} />,
     destroy: () => button("delete", (from) => sheets.end(osd, "destroy", from), t("end.destroy.action")),
@@ -93,7 +92,7 @@ export function OsdReplace({ fsid, osd, sheets }: Props) {
           </ol>
           {step === "done" && (
             <>
-              <StateMark tone="ok" icon="ok" wrap>
+              <StateMark tone="ok" wrap>
                 {t("replace.done", { osd: name, time: before?.completed_at ? format.full(before.completed_at) : "" })}
               </StateMark>
               <Text size="sm" my="xs">

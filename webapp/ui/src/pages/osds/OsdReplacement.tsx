@@ -7,6 +7,7 @@ import { PageLink } from "@/app/links";
 import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { Facts } from "@/components/Facts";
+import { Hint } from "@/components/Hint";
 import type { Focus } from "@/components/sheets";
 import { StateMark } from "@/components/StateMark";
 import { useCan } from "@/components/useCan";
@@ -71,7 +72,7 @@ function Begin({ fsid, osd, sheets }: Omit<Props, "managed"> & { sheets: Sheets 
   return (
     <div className="calamari-stack">
       {before?.completed_at && osd.up && osd.in && (
-        <StateMark tone="ok" icon="ok" wrap>
+        <StateMark tone="ok" wrap>
           {t("replace.done", { ns: "osds", osd: name, time: format.full(before.completed_at) })}
         </StateMark>
       )}
@@ -127,9 +128,9 @@ function Now({ fsid, stage, removal, host, sheets }: NowProps) {
       {stage === "empty" && removal.pgs !== null && <Text fw={600}>{t("removal.left", { count: removal.pgs })}</Text>}
       {stage === "swap" && <Swap fsid={fsid} removal={removal} host={host} sheets={sheets} />}
       {removal.status && (
-        <Text size="sm" className="calamari-quiet">
+        <Hint>
           <Waited why={removal.status} since={removal.waiting_since} />
-        </Text>
+        </Hint>
       )}
       {busy?.map((row) => (
         <Text key={row.id} size="sm">{`${row.headline}: ${row.status}`}</Text>
@@ -155,14 +156,7 @@ function Swap({ fsid, removal, host, sheets }: Omit<NowProps, "stage">) {
     <>
       <Facts
         facts={[
-          {
-            label: t("removal.host"),
-            value: (
-              <PageLink page="hosts" id={host.fqdn}>
-                {host.fqdn}
-              </PageLink>
-            ),
-          },
+          { label: t("removal.host"), value: <PageLink page="hosts" id={host.fqdn} /> },
           ...Object.entries(host.location).map(([label, value]) => ({ label, value })),
           { label: t("removal.old"), value: old ? describe(old) : removal.disk },
           {

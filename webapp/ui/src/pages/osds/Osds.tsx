@@ -1,4 +1,4 @@
-import { NativeSelect, SegmentedControl, Switch, Text } from "@mantine/core";
+import { NativeSelect, SegmentedControl, Switch } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { useCallback, useMemo } from "react";
@@ -6,6 +6,7 @@ import { useTranslation } from "react-i18next";
 import type { OsdRow } from "@/api/types";
 import { choice, flag, list, text, useUrlState } from "@/app/urlState";
 import { DataTable } from "@/components/DataTable";
+import { Hint } from "@/components/Hint";
 import { Missing } from "@/components/Missing";
 import { matches, useTableState } from "@/components/tableState";
 import { useCanWrite } from "@/components/useCan";
@@ -142,9 +143,7 @@ export function Osds({ fsid, rows }: { fsid: string; rows: OsdRow[] }) {
       <MapLegend label={t("legend")} entries={look.legend} chosen={show} onChoose={(keys) => set({ show: keys })} />
       {(switches.length > 0 || pg.length > 0) && (
         <div className={classes.controls}>
-          <Text size="sm" className="calamari-quiet">
-            {t("pgStates")}
-          </Text>
+          <Hint>{t("pgStates")}</Hint>
           <MapLegend label={t("pgStates")} entries={switches} chosen={pg} onChoose={(keys) => set({ pg: keys })} />
         </div>
       )}

@@ -1,17 +1,16 @@
 import type { TFunction } from "i18next";
 import { PageLink } from "@/app/links";
-import type { Column } from "@/components/DataTable";
+import { type Column, numberColumn, plainColumn } from "@/components/DataTable";
 import { Meter } from "@/components/Meter";
-import { StateMark, type Tone } from "@/components/StateMark";
-import type { useFormat } from "@/format/useFormat";
+import { type Look, StateMark } from "@/components/StateMark";
+import type { Format } from "@/format/useFormat";
 import { formatValue } from "@/graphs/units";
-import type { IconName } from "@/icons";
 import { OSD_STATES, type OsdMapState, osdMapState } from "@/maps/osdLook";
 import type { OsdView } from "./data";
 
 type T = TFunction<"osds">;
 
-const LOOK: Record<OsdMapState, { tone: Tone; icon: IconName }> = {
+const LOOK: Record<OsdMapState, Look> = {
   up_in: { tone: "ok", icon: "ok" },
   up_out: { tone: "warn", icon: "warning" },
   down_in: { tone: "err", icon: "error" },
@@ -24,7 +23,7 @@ export function OsdStateMark({ osd, t }: { osd: Pick<OsdView, "up" | "in" | "des
   return <StateMark {...LOOK[state]}>{t(`state.${state}`)}</StateMark>;
 }
 
-export function osdColumns(t: T, format: ReturnType<typeof useFormat>, locale: string): Column<OsdView>[] {
+export function osdColumns(t: T, format: Format, locale: string): Column<OsdView>[] {
   return [
     {
       key: "id",
@@ -46,21 +45,10 @@ export function osdColumns(t: T, format: ReturnType<typeof useFormat>, locale: s
       key: "host",
       title: t("column.host"),
       optional: true,
-      cell: ({ row }) =>
-        row.server && (
-          <PageLink page="hosts" id={row.server}>
-            {row.server}
-          </PageLink>
-        ),
+      cell: ({ row }) => row.server && <PageLink page="hosts" id={row.server} />,
       sort: ({ row }) => row.server ?? "",
     },
-    {
-      key: "class",
-      title: t("column.class"),
-      cell: (osd) => osd.deviceClass,
-      sort: (osd) => osd.deviceClass ?? "",
-      optional: true,
-    },
+    plainColumn("class", t("column.class"), (osd) => osd.deviceClass, { optional: true }),
     {
       key: "fill",
       title: t("column.fill"),
@@ -68,30 +56,9 @@ export function osdColumns(t: T, format: ReturnType<typeof useFormat>, locale: s
       sort: ({ fill }) => fill ?? -1,
       optional: true,
     },
-    {
-      key: "pgs",
-      title: t("column.pgs"),
-      cell: ({ pgs }) => pgs !== null && format.number(pgs),
-      sort: ({ pgs }) => pgs ?? -1,
-      end: true,
-      optional: true,
-    },
-    {
-      key: "size",
-      title: t("column.size"),
-      cell: ({ size }) => size !== null && format.bytes(size),
-      sort: ({ size }) => size ?? -1,
-      end: true,
-      optional: true,
-    },
-    {
-      key: "reweight",
-      title: t("column.reweight"),
-      cell: ({ row }) => format.number(row.reweight ?? 0),
-      sort: ({ row }) => row.reweight ?? 0,
-      end: true,
-      optional: true,
-    },
+    numberColumn("pgs", t("column.pgs"), ({ pgs }) => pgs, format.number, { optional: true }),
+    numberColumn("size", t("column.size"), ({ size }) => size, format.bytes, { optional: true }),
+    numberColumn("reweight", t("column.reweight"), ({ row }) => row.reweight ?? 0, format.number, { optional: true }),
     {
       key: "latency",
       title: t("column.latency"),
@@ -108,27 +75,10 @@ export function osdColumns(t: T, format: ReturnType<typeof useFormat>, locale: s
       end: true,
       extra: true,
     },
-    {
-      key: "affinity",
-      title: t("column.affinity"),
-      cell: ({ row }) => format.number(row.primary_affinity ?? 1),
-      sort: ({ row }) => row.primary_affinity ?? 1,
-      end: true,
+    numberColumn("affinity", t("column.affinity"), ({ row }) => row.primary_affinity ?? 1, format.number, {
       extra: true,
-    },
-    {
-      key: "address",
-      title: t("column.address"),
-      cell: ({ row }) => row.public_addr,
-      sort: ({ row }) => row.public_addr ?? "",
-      extra: true,
-    },
-    {
-      key: "uuid",
-      title: t("column.uuid"),
-      cell: ({ row }) => row.uuid,
-      sort: ({ row }) => row.uuid ?? "",
-      extra: true,
-    },
+    }),
+    plainColumn("address", t("column.address"), ({ row }) => row.public_addr, { extra: true }),
+    plainColumn("uuid", t("column.uuid"), ({ row }) => row.uuid, { extra: true }),
   ];
 }

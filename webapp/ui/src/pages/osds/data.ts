@@ -1,5 +1,5 @@
 import { keys } from "@/api/keys";
-import { read, type Row } from "@/api/read";
+import { read, readResource, type Row } from "@/api/read";
 import type { OsdRow } from "@/api/types";
 import type { OsdCell } from "@/maps/osdLook";
 
@@ -9,21 +9,16 @@ export type OsdDfRow = Row<"/api/v2/cluster/{fsid}/osd_df">;
 const EVERY = 60_000;
 
 export const osdQueries = {
-  df: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/osd_df", { params: { fsid }, key: keys.resource(fsid, "osd_df"), every: EVERY }),
+  df: (fsid: string) => readResource(fsid, "osd_df", { every: EVERY }),
   latency: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/metrics/latest", {
-      params: { fsid },
+    readResource(fsid, "metrics/latest", {
       query: { scope: "osd", measures: "latency", window: 300 },
       key: [...keys.resource(fsid, "metrics"), "latest", "osd", "latency"],
       every: EVERY,
     }),
-  crushNodes: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/crush_node", { params: { fsid }, key: keys.resource(fsid, "crush_node") }),
-  crushTypes: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/crush_type", { params: { fsid }, key: keys.resource(fsid, "crush_type") }),
-  classes: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/device_class", { params: { fsid }, key: keys.resource(fsid, "device_class") }),
+  crushNodes: (fsid: string) => readResource(fsid, "crush_node"),
+  crushTypes: (fsid: string) => readResource(fsid, "crush_type"),
+  classes: (fsid: string) => readResource(fsid, "device_class"),
   metadata: (fsid: string, id: number) =>
     read("/api/v2/cluster/{fsid}/osd/{id}/metadata", {
       params: { fsid, id },

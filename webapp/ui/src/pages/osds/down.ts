@@ -1,5 +1,5 @@
 import { keys } from "@/api/keys";
-import { read } from "@/api/read";
+import { read, readResource } from "@/api/read";
 import type { ServerRow } from "@/api/types";
 import type { DaemonRow } from "@/orchestrator/data";
 
@@ -10,8 +10,7 @@ const SHOWN = 25;
 export const downQueries = {
   /** The newest warning about an OSD is that it went down. */
   since: (fsid: string, id: number) =>
-    read("/api/v2/cluster/{fsid}/event", {
-      params: { fsid },
+    readResource(fsid, "event", {
       query: { service_type: "osd", service_id: String(id), severity: "WARNING", limit: 1 },
       key: [...keys.events(fsid), "list", "osd", id, "down"],
     }),

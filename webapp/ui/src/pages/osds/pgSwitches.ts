@@ -1,6 +1,6 @@
 import { keepPreviousData } from "@tanstack/react-query";
 import { keys } from "@/api/keys";
-import { read, type Row } from "@/api/read";
+import { readResource, type Row } from "@/api/read";
 import type { MapTheme } from "@/maps/colors";
 import type { LegendEntry } from "@/maps/look";
 import { PG_LEVELS, pgLevel, pgLook } from "@/maps/pgLook";
@@ -11,16 +11,14 @@ export type PgWordCount = Pick<OsdPgStateRow, "id" | "osd_count">;
 
 export const pgSwitchQueries = {
   counts: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/osd_pg_state", {
-      params: { fsid },
+    readResource(fsid, "osd_pg_state", {
       query: { fields: "id,osd_count" },
       key: [...keys.resource(fsid, "osd_pg_state"), "counts"],
     }),
 
   /** The OSDs that serve placement groups in one of these states. */
   holders: (fsid: string, words: readonly string[]) => ({
-    ...read("/api/v2/cluster/{fsid}/osd_pg_state", {
-      params: { fsid },
+    ...readResource(fsid, "osd_pg_state", {
       query: { fields: "id,osds", id__in: words.join(",") },
       key: [...keys.resource(fsid, "osd_pg_state"), "holders", words.join(",")],
     }),

@@ -1,5 +1,5 @@
 import { keys } from "@/api/keys";
-import { read } from "@/api/read";
+import { read, readResource } from "@/api/read";
 import type { OsdRow, RequestRow } from "@/api/types";
 
 export const STEPS = ["out", "wait", "stop", "destroy", "create"] as const;
@@ -20,8 +20,7 @@ export const replaceQueries = {
     refetchInterval: WAITING,
   }),
   ended: (fsid: string, id: number) =>
-    read("/api/v2/cluster/{fsid}/request", {
-      params: { fsid },
+    readResource(fsid, "request", {
       query: {
         headline__contains: `osd.${id}`,
         phase: "complete",

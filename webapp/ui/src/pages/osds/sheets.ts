@@ -5,7 +5,7 @@ import { okToStop, safeToDestroy } from "@/api/checks";
 import { command, type Update } from "@/api/resources";
 import type { OsdRow } from "@/api/types";
 import { formerly } from "@/components/forms";
-import type { RowAction } from "@/components/RowMenu";
+import { applicable, editAction, type RowAction } from "@/components/RowMenu";
 import { closeSheet, type Focus, openForm, openSheet } from "@/components/sheets";
 import { type Can, useCan } from "@/components/useCan";
 import { editOsd, type Ending, ENDINGS, type Scrub, SCRUBS } from "./actions";
@@ -165,7 +165,7 @@ export function useOsdSheets(fsid: string) {
             one.in
               ? { key: "out", label: t("mark.out.action"), run: (from: Focus) => mark([one], "out", from) }
               : { key: "in", label: t("mark.in.action"), run: (from: Focus) => mark([one], "in", from) },
-            { key: "edit", label: t("edit.action"), icon: "edit" as const, run: (from: Focus) => edit(one, from) },
+            editAction(t("edit.action"), (from: Focus) => edit(one, from)),
           ]),
       ...(one.up
         ? [
@@ -193,27 +193,27 @@ export function useOsdSheets(fsid: string) {
 
     const bulk = (osds: readonly Osd[]): RowAction[] => {
       const up = osds.filter((one) => one.up);
+      const someUp = up.length > 0;
       const inside = osds.filter((one) => one.in);
       const outside = osds.filter((one) => !one.in && !one.destroyed);
-      const actions = [
-        ...(inside.length
-          ? [{ key: "out", label: t("mark.out.action"), run: (from: Focus) => mark(inside, "out", from) }]
-          : []),
-        ...(outside.length
-          ? [{ key: "in", label: t("mark.in.action"), run: (from: Focus) => mark(outside, "in", from) }]
-          : []),
-        ...(up.length
-          ? [
-              { key: "scrub", label: t("scrub.scrub.action"), run: (from: Focus) => scrub(up, "scrub", from) },
-              {
-                key: "deep_scrub",
-                label: t("scrub.deep_scrub.action"),
-                run: (from: Focus) => scrub(up, "deep_scrub", from),
-              },
-              { key: "down", label: t("mark.down.action"), danger: true, run: (from: Focus) => mark(up, "down", from) },
-            ]
-          : []),
-      ];
+      const actions = applicable([
+        { key: "out", label: t("mark.out.action"), when: inside.length > 0, run: (from) => mark(inside, "out", from) },
+        { key: "in", label: t("mark.in.action"), when: outside.length > 0, run: (from) => mark(outside, "in", from) },
+        { key: "scrub", label: t("scrub.scrub.action"), when: someUp, run: (from) => scrub(up, "scrub", from) },
+        {
+          key: "deep_scrub",
+          label: t("scrub.deep_scrub.action"),
+          when: someUp,
+          run: (from) => scrub(up, "deep_scrub", from),
+        },
+        {
+          key: "down",
+          label: t("mark.down.action"),
+          danger: true,
+          when: someUp,
+          run: (from) => mark(up, "down", from),
+        },
+      ]);
       return permitted(actions, can);
     };
 

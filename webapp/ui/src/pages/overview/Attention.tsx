@@ -94,7 +94,7 @@ export default function Attention({ fsid }: { fsid: string }) {
               <ul className={classes.list}>
                 {items.slice(0, SHOWN).map(({ key, severe, what, why }) => (
                   <li key={key} className={classes.attention}>
-                    <StateMark tone={severe ? "err" : "warn"} icon={severe ? "error" : "warning"} wrap>
+                    <StateMark tone={severe ? "err" : "warn"} wrap>
                       {what}
                     </StateMark>{" "}
                     · {why}

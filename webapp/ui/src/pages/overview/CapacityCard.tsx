@@ -82,7 +82,7 @@ export function CapacityCard({ fsid }: { fsid: string }) {
               {known && <Forecast forecast={known} />}
               {forecast.isPending && <p className={classes.said}>{t("forecast.loading")}</p>}
               {forecast.error && (
-                <StateMark tone="quiet" icon="question" wrap>
+                <StateMark tone="quiet" wrap>
                   <FailedForecast error={forecast.error} />
                 </StateMark>
               )}

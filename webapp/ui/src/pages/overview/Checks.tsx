@@ -70,9 +70,7 @@ function Check({ fsid, check, consequences }: { fsid: string } & Incident) {
       {meaning && !muted && <p className={classes.meaning}>{meaning}</p>}
       <Consequences checks={consequences} />
       <div className={classes.about}>
-        <PageLink page="health" id={code} className={classes.code}>
-          {code}
-        </PageLink>
+        <PageLink page="health" id={code} className={classes.code} />
         {muted && <span>{until ? t("mute.until", { until: format.full(until) }) : t("mute.always")}</span>}
         {!muted && <Objects code={code} objects={check.objects} most={OBJECTS} />}
       </div>

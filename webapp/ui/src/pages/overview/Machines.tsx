@@ -106,11 +106,7 @@ function Host({ server }: { server: ServerRow }) {
             .map(([type, count]) => `${count} ${type}`)
             .join(", ")}
         </span>
-        {down > 0 && (
-          <StateMark tone="err" icon="error">
-            {t("hosts.down", { count: down })}
-          </StateMark>
-        )}
+        {down > 0 && <StateMark tone="err">{t("hosts.down", { count: down })}</StateMark>}
         <span className={classes.agent}>
           <span className={classes.time}>
             {contact === null ? t("hosts.never") : t("hosts.heard", { age: format.age(contact, now) })}
@@ -137,9 +133,7 @@ function Mon({ mon }: { mon: MonRow }) {
         <ObjectLink kind="host" id={mon.server} />
         <span className={classes.daemons}>{mon.addr}</span>
         <span className={classes.agent}>
-          <StateMark tone={mon.in_quorum ? "ok" : "err"} icon={mon.in_quorum ? "ok" : "error"}>
-            {t(word)}
-          </StateMark>
+          <StateMark tone={mon.in_quorum ? "ok" : "err"}>{t(word)}</StateMark>
         </span>
       </div>
     </li>

@@ -75,12 +75,7 @@ function Agents({ rows }: { rows: KeyRow[] }) {
         <li key={key.id} className={classes.item}>
           <div className={classes.row}>
             <Text fw={500}>{key.id}</Text>
-            <StateMark
-              tone={key.status === "accepted" ? "ok" : "warn"}
-              icon={key.status === "accepted" ? "ok" : "warning"}
-            >
-              {t(`keys.status.${key.status}`)}
-            </StateMark>
+            <StateMark tone={key.status === "accepted" ? "ok" : "warn"}>{t(`keys.status.${key.status}`)}</StateMark>
           </div>
           {key.status === "accepted" ? (
             <Examined agent={key} atOnce={at < EXAMINED} />

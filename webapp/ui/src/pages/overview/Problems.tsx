@@ -1,18 +1,12 @@
-import { Text } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import type { AgentProblem } from "@/api/types";
 import classes from "./Overview.module.css";
 
 /** One agent's problems, each with its fix. */
-export function Problems({ host, problems }: { host?: string; problems: AgentProblem[] }) {
+export function Problems({ problems }: { problems: AgentProblem[] }) {
   const { t } = useTranslation("overview");
   return (
     <div>
-      {host && (
-        <Text size="sm" fw={600}>
-          {host}
-        </Text>
-      )}
       <ul className={classes.detail}>
         {problems.map(({ code, message, fix }) => (
           <li key={`${code} ${message}`}>

@@ -15,7 +15,6 @@ import { isForbidden, problemText } from "@/components/problemText";
 import { StateMark, type Tone } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
 import { poolLevel } from "@/health/pools";
-import type { IconName } from "@/icons";
 import { checksQuery, sorted } from "@/health/data";
 import { countOsds, fullOsds, overview, tightQuotas } from "./data";
 import classes from "./Overview.module.css";
@@ -47,7 +46,7 @@ export function Tiles({ fsid }: { fsid: string }) {
           return (
             <>
               <span className={classes.health} data-testid="health">
-                <StateMark tone={tone} icon={LEVEL_ICONS[tone]} strong>
+                <StateMark tone={tone} strong>
                   {blocked ? t("blocked.short", { ns: "common" }) : t(`health.${level}`)}
                 </StateMark>
               </span>
@@ -280,9 +279,6 @@ function Pools({ fsid }: { fsid: string }) {
   );
 }
 
-const LEVEL_ICONS = { ok: "ok", warn: "warning", err: "error" } as const;
-const ICONS: Record<Tone, IconName> = { ok: "ok", warn: "warning", err: "error", info: "info", quiet: "info" };
-
 function Big({ value, testId }: { value: string; testId?: string }) {
   return (
     <strong className={classes.big} data-testid={testId}>
@@ -296,7 +292,7 @@ function StatusLine({ tone = "quiet", children }: { tone?: Tone; children: React
   if (tone === "warn" || tone === "err") {
     return (
       <span className={classes.said}>
-        <StateMark tone={tone} icon={ICONS[tone]} wrap>
+        <StateMark tone={tone} wrap>
           {children}
         </StateMark>
       </span>
@@ -335,7 +331,7 @@ function Tile<T>({ title, page, search, query, children }: Props<T>) {
       )}
       {error && (
         <span className={classes.said} role="status">
-          <StateMark tone="quiet" icon="question" wrap>
+          <StateMark tone="quiet" wrap>
             {problemText(error, t)}
           </StateMark>
         </span>

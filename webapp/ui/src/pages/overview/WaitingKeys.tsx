@@ -4,6 +4,7 @@ import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Reply } from "@/api/client";
 import type { KeyRow } from "@/api/types";
+import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { useCanWrite } from "@/components/useCan";
 import { acceptWaiting, waits } from "@/hosts/keySheets";
@@ -29,14 +30,9 @@ export default function WaitingKeys({ query, waiting }: Props) {
       lines={2}
       actions={
         several && (
-          <Button
-            size="compact-sm"
-            variant="default"
-            disabled={chosen.length === 0}
-            onClick={(event) => acceptWaiting(chosen, ofHosts, event.currentTarget)}
-          >
+          <CardButton disabled={chosen.length === 0} run={(from) => acceptWaiting(chosen, ofHosts, from)}>
             {t("keys.acceptChosen", { count: chosen.length })}
-          </Button>
+          </CardButton>
         )
       }
     >

@@ -1,5 +1,5 @@
 import { keys } from "@/api/keys";
-import { read } from "@/api/read";
+import { readResource } from "@/api/read";
 import { SELDOM } from "@/api/status";
 import type { EventRow, OsdRow } from "@/api/types";
 import type { CheckRow } from "@/health/data";
@@ -9,47 +9,30 @@ const HOUR = 3_600_000;
 const FLAPS = 3;
 
 export const overview = {
-  space: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/df", { params: { fsid }, key: keys.resource(fsid, "df"), every: SELDOM }),
+  space: (fsid: string) => readResource(fsid, "df", { every: SELDOM }),
   /** An alert that begins or ends causes an event, and the key makes each event read it again. */
   alerts: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/alert", {
-      params: { fsid },
-      key: [...keys.events(fsid), "list", "alerts"],
-      every: SELDOM,
-    }),
+    readResource(fsid, "alert", { key: [...keys.events(fsid), "list", "alerts"], every: SELDOM }),
   // The next three are not below their resources' keys, or the stream would have an idle page read them often.
   quotas: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/quota", {
-      params: { fsid },
+    readResource(fsid, "quota", {
       query: { fields: "id,kind,object,fill,days_until_full" },
       key: keys.resource(fsid, "quota_totals"),
       every: SELDOM,
     }),
   namespaces: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/rbd_namespace", {
-      params: { fsid },
-      key: keys.resource(fsid, "image_totals"),
-      every: SELDOM,
-    }),
-  nfs: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/nfs_cluster", {
-      params: { fsid },
-      key: keys.resource(fsid, "nfs_totals"),
-      every: SELDOM,
-    }),
+    readResource(fsid, "rbd_namespace", { key: keys.resource(fsid, "image_totals"), every: SELDOM }),
+  nfs: (fsid: string) => readResource(fsid, "nfs_cluster", { key: keys.resource(fsid, "nfs_totals"), every: SELDOM }),
   /** The five fullest OSDs, as they are now: metrics are a minute behind. */
   fullest: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/osd_df", {
-      params: { fsid },
+    readResource(fsid, "osd_df", {
       query: { sort: "-utilization", limit: 5 },
       key: [...keys.resource(fsid, "osd_df"), "fullest"],
       every: SELDOM,
     }),
   /** OSDs that went down in the last day; the key makes a new event read it again. */
   wentDown: (fsid: string, now: number) =>
-    read("/api/v2/cluster/{fsid}/event", {
-      params: { fsid },
+    readResource(fsid, "event", {
       query: {
         service_type: "osd",
         severity: "WARNING",

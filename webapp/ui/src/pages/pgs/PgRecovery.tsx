@@ -22,7 +22,7 @@ export function PgRecovery({ steps }: { steps: PgStep[] }) {
             </p>
             {step.reasons.map((reason) => (
               <p key={reason}>
-                <StateMark tone="err" icon="error" wrap>
+                <StateMark tone="err" wrap>
                   {reason}
                 </StateMark>
               </p>

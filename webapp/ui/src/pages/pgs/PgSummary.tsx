@@ -167,17 +167,11 @@ export function PgSummary({ pg, view, query }: Props) {
   );
 }
 
-const ICONS = { err: "error", warn: "warning", info: "info" } as const;
-
 /** A number that should be nought. */
 function Amount({ value, tone }: { value: number; tone: "err" | "warn" | "info" }) {
   const format = useFormat();
   if (value === 0) return format.number(0);
-  return (
-    <StateMark tone={tone} icon={ICONS[tone]}>
-      {format.number(value)}
-    </StateMark>
-  );
+  return <StateMark tone={tone}>{format.number(value)}</StateMark>;
 }
 
 function Peers({ peers }: { peers: PgPeer[] }) {
@@ -193,21 +187,15 @@ function Peers({ peers }: { peers: PgPeer[] }) {
       title: t("peer.state"),
       cell: (peer) =>
         peer.incomplete ? (
-          <StateMark tone="err" icon="error">
-            {t("peer.incomplete")}
-          </StateMark>
+          <StateMark tone="err">{t("peer.incomplete")}</StateMark>
         ) : peer.backfill !== null ? (
           <StateMark tone="info" icon="running">
             {t("peer.backfill")}
           </StateMark>
         ) : peer.behind || peer.missing > 0 ? (
-          <StateMark tone="warn" icon="warning">
-            {t("peer.behind")}
-          </StateMark>
+          <StateMark tone="warn">{t("peer.behind")}</StateMark>
         ) : (
-          <StateMark tone="ok" icon="ok">
-            {t("peer.upToDate")}
-          </StateMark>
+          <StateMark tone="ok">{t("peer.upToDate")}</StateMark>
         ),
     },
     { key: "missing", title: t("peer.missing"), cell: ({ missing }) => format.number(missing), end: true },

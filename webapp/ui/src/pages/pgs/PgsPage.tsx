@@ -114,7 +114,6 @@ function TablePart({ fsid, cells }: { fsid: string; cells: PgCells | undefined }
           columns={columns}
           rows={rows}
           rowKey={({ id }) => id}
-          rowName={({ id }) => id}
           onOpen={({ id }) => open(id)}
           // A PG without a primary accepts no command.
           actions={canWrite ? (pg) => sheets.actionsOf(pg, pg.acting_primary < 0 ? [] : PG_COMMANDS) : undefined}

@@ -2,24 +2,15 @@ import type { TFunction } from "i18next";
 import { PageLink } from "@/app/links";
 import type { Column } from "@/components/DataTable";
 import { OsdSet, PgState } from "@/components/PgState";
-import type { useFormat } from "@/format/useFormat";
+import type { Format } from "@/format/useFormat";
 import { Ago } from "@/components/Ago";
 import type { PgRow } from "./data";
 
 type T = TFunction<"pgs">;
-type Format = ReturnType<typeof useFormat>;
 
 export function pgColumns(t: T, format: Format): Column<PgRow>[] {
   return [
-    {
-      key: "id",
-      title: t("column.id"),
-      cell: ({ id }) => (
-        <PageLink page="pgs" id={id}>
-          {id}
-        </PageLink>
-      ),
-    },
+    { key: "id", title: t("column.id"), cell: ({ id }) => <PageLink page="pgs" id={id} /> },
     {
       key: "pool",
       title: t("column.pool"),

@@ -1,7 +1,7 @@
 import { keepPreviousData, queryOptions, type UseQueryResult } from "@tanstack/react-query";
 import { api, type Reply, reply, wholeList } from "@/api/client";
 import { keys } from "@/api/keys";
-import { catchUp, type Data, read, type Row } from "@/api/read";
+import { catchUp, type Data, read, readResource, type Row } from "@/api/read";
 
 export type PgRow = Row<"/api/v2/cluster/{fsid}/pg">;
 export type PgStatesRow = Row<"/api/v2/cluster/{fsid}/pg_states">;
@@ -50,11 +50,7 @@ export const pgQueries = {
 
   /** Only their ids: to make them stand out on the map. */
   ids: (fsid: string, words: Record<string, string | undefined>) =>
-    read("/api/v2/cluster/{fsid}/pg", {
-      params: { fsid },
-      query: { ...words, fields: "id" },
-      key: [...keys.resource(fsid, "pg"), "ids", words],
-    }),
+    readResource(fsid, "pg", { query: { ...words, fields: "id" }, key: [...keys.resource(fsid, "pg"), "ids", words] }),
 };
 
 /** All placement groups in the order of the map: by pool, then by number. */

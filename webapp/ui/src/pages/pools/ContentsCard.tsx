@@ -69,7 +69,7 @@ function Totals({ fsid, id }: { fsid: string; id: number }) {
       titleHidden: true,
       cell: ({ state, message }) =>
         state !== "known" && (
-          <StateMark tone="warn" icon="warning" wrap>
+          <StateMark tone="warn" wrap>
             {t(`contents.states.${state}`, { message })}
           </StateMark>
         ),

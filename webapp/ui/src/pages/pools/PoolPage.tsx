@@ -1,4 +1,3 @@
-import { Button } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { lazy, Suspense, useMemo } from "react";
@@ -7,6 +6,7 @@ import { queries } from "@/api/queries";
 import type { PoolRow } from "@/api/types";
 import { type Command, useCommands } from "@/app/commands";
 import { PageLink, useFsid, useObjectId } from "@/app/links";
+import { PageButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { Facts } from "@/components/Facts";
 import { Meter } from "@/components/Meter";
@@ -17,7 +17,6 @@ import { TabbedView } from "@/components/TabbedView";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { ObjectGraphs } from "@/graphs/ObjectGraphs";
-import { Icon } from "@/icons";
 import { autoscale, PoolState, quotaText } from "./columns";
 import { poolQueries, useCheckedPools } from "./data";
 import { usePoolSheets } from "./sheets";
@@ -78,33 +77,16 @@ function Actions({ fsid, pool }: { fsid: string; pool: PoolRow }) {
   const gone = () => void navigate({ to: `/cluster/${fsid}/pools` });
   return (
     <>
-      <Button
-        size="xs"
-        variant="default"
-        leftSection={<Icon name="edit" size={14} />}
-        onClick={(event) => void sheets.edit(pool, event.currentTarget)}
-      >
+      <PageButton icon="edit" run={(from) => void sheets.edit(pool, from)}>
         {t("edit")}
-      </Button>
-      <Button size="xs" variant="default" onClick={(event) => sheets.quota(pool, event.currentTarget)}>
-        {t("quota")}
-      </Button>
-      <Button
-        size="xs"
-        variant="default"
-        leftSection={<Icon name="camera" size={14} />}
-        onClick={(event) => sheets.snapshot(pool, event.currentTarget)}
-      >
+      </PageButton>
+      <PageButton run={(from) => sheets.quota(pool, from)}>{t("quota")}</PageButton>
+      <PageButton icon="camera" run={(from) => sheets.snapshot(pool, from)}>
         {t("snapshot")}
-      </Button>
-      <Button
-        size="xs"
-        variant="default"
-        leftSection={<Icon name="trash" size={14} />}
-        onClick={(event) => sheets.remove(pool, event.currentTarget, gone)}
-      >
+      </PageButton>
+      <PageButton icon="trash" run={(from) => sheets.remove(pool, from, gone)}>
         {t("remove")}
-      </Button>
+      </PageButton>
     </>
   );
 }

@@ -10,7 +10,7 @@ import { NewButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { DataTable } from "@/components/DataTable";
 import { Page } from "@/components/Page";
-import type { RowAction } from "@/components/RowMenu";
+import { editAction, removeAction, type RowAction } from "@/components/RowMenu";
 import { type Tab, TabbedView } from "@/components/TabbedView";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
@@ -83,10 +83,10 @@ function Pools({ fsid, rows }: { fsid: string; rows: PoolRow[] }) {
   const checked = useCheckedPools(fsid, rows);
   const columns = useMemo(() => poolColumns(t, format, space, checked), [t, format, space, checked]);
   const actions = (pool: PoolRow): RowAction[] => [
-    { key: "edit", label: t("edit"), icon: "edit", run: (from) => void sheets.edit(pool, from) },
+    editAction(t("edit"), (from) => void sheets.edit(pool, from)),
     { key: "quota", label: t("quota"), run: (from) => sheets.quota(pool, from) },
     { key: "snapshot", label: t("snapshot"), icon: "camera", run: (from) => sheets.snapshot(pool, from) },
-    { key: "remove", label: t("remove"), icon: "trash", danger: true, run: (from) => sheets.remove(pool, from) },
+    removeAction(t("remove"), (from) => sheets.remove(pool, from)),
   ];
   return (
     <DataTable

@@ -3,8 +3,9 @@ import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, plainColumn } from "@/components/DataTable";
 import { Links, PoolLink } from "@/components/ObjectLink";
+import { removeAction } from "@/components/RowMenu";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { poolQueries, type ProfileRow } from "./data";
@@ -18,7 +19,7 @@ export function ProfilesCard({ fsid }: { fsid: string }) {
   const query = useQuery(poolQueries.profiles(fsid));
   const columns = useMemo<Column<ProfileRow>[]>(
     () => [
-      { key: "name", title: t("profile.column.name"), cell: (row) => row.name, sort: (row) => row.name },
+      plainColumn("name", t("profile.column.name"), (row) => row.name),
       { key: "chunks", title: t("profile.column.chunks"), cell: chunks, sort: (row) => row.k ?? 0 },
       {
         key: "overhead",
@@ -27,21 +28,9 @@ export function ProfilesCard({ fsid }: { fsid: string }) {
         sort: (row) => (row.k ? (row.m ?? 0) / row.k : 0),
         end: true,
       },
-      { key: "plugin", title: t("profile.column.plugin"), cell: plugin, sort: plugin, optional: true },
-      {
-        key: "domain",
-        title: t("profile.column.domain"),
-        cell: (row) => row.crush_failure_domain,
-        sort: (row) => row.crush_failure_domain ?? "",
-        optional: true,
-      },
-      {
-        key: "class",
-        title: t("profile.column.class"),
-        cell: (row) => row.crush_device_class,
-        sort: (row) => row.crush_device_class ?? "",
-        optional: true,
-      },
+      plainColumn("plugin", t("profile.column.plugin"), plugin, { optional: true }),
+      plainColumn("domain", t("profile.column.domain"), (row) => row.crush_failure_domain, { optional: true }),
+      plainColumn("class", t("profile.column.class"), (row) => row.crush_device_class, { optional: true }),
       {
         key: "pools",
         title: t("profile.column.pools"),
@@ -77,17 +66,7 @@ export function ProfilesCard({ fsid }: { fsid: string }) {
             canWrite
               ? // One that a pool uses cannot be deleted.
                 (row) =>
-                  row.pools.length
-                    ? []
-                    : [
-                        {
-                          key: "remove",
-                          label: t("remove"),
-                          icon: "trash",
-                          danger: true,
-                          run: (from) => sheets.removeProfile(row.name, from),
-                        },
-                      ]
+                  row.pools.length ? [] : [removeAction(t("remove"), (from) => sheets.removeProfile(row.name, from))]
               : undefined
           }
         />

@@ -4,7 +4,8 @@ import { useTranslation } from "react-i18next";
 import type { PoolRow } from "@/api/types";
 import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, plainColumn } from "@/components/DataTable";
+import { removeAction } from "@/components/RowMenu";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { poolQueries, type SnapshotRow } from "./data";
@@ -18,14 +19,8 @@ export function SnapshotsCard({ fsid, pool }: { fsid: string; pool: PoolRow }) {
   const query = useQuery(poolQueries.snapshots(fsid, pool.id ?? 0));
   const columns = useMemo<Column<SnapshotRow>[]>(
     () => [
-      { key: "name", title: t("snapshotColumn.name"), cell: (row) => row.name, sort: (row) => row.name },
-      {
-        key: "number",
-        title: t("snapshotColumn.number"),
-        cell: (row) => row.snapshot,
-        sort: (row) => row.snapshot,
-        end: true,
-      },
+      plainColumn("name", t("snapshotColumn.name"), (row) => row.name),
+      plainColumn("number", t("snapshotColumn.number"), (row) => row.snapshot, { end: true }),
       {
         key: "created",
         title: t("snapshotColumn.created"),
@@ -57,15 +52,7 @@ export function SnapshotsCard({ fsid, pool }: { fsid: string; pool: PoolRow }) {
           empty={t("snapshotsEmpty")}
           actions={
             canWrite
-              ? (row) => [
-                  {
-                    key: "remove",
-                    label: t("snapshotDelete"),
-                    icon: "trash",
-                    danger: true,
-                    run: (from) => sheets.removeSnapshot(row, from),
-                  },
-                ]
+              ? (row) => [removeAction(t("snapshotDelete"), (from) => sheets.removeSnapshot(row, from))]
               : undefined
           }
         />

@@ -85,7 +85,7 @@ function Tier({ fsid, tier, sheets }: { fsid: string; tier: TierRow; sheets: Ret
         ]}
       />
       {unlimited && (
-        <StateMark tone="warn" icon="warning" wrap>
+        <StateMark tone="warn" wrap>
           {t("tier.unlimited")}
         </StateMark>
       )}

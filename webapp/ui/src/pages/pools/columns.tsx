@@ -2,14 +2,13 @@ import type { TFunction } from "i18next";
 import type { PoolRow } from "@/api/types";
 import { PageLink } from "@/app/links";
 import { Cut } from "@/components/Cut";
-import type { Column } from "@/components/DataTable";
+import { type Column, numberColumn, plainColumn } from "@/components/DataTable";
 import { Meter } from "@/components/Meter";
 import { ObjectLink } from "@/components/ObjectLink";
 import { StateMark } from "@/components/StateMark";
-import type { useFormat } from "@/format/useFormat";
+import type { Format } from "@/format/useFormat";
 import { type DfRow, poolLevel } from "@/health/pools";
 
-type Format = ReturnType<typeof useFormat>;
 type T = TFunction<"pools">;
 
 /** `checked`: of each pool, how many health checks are about it. */
@@ -40,13 +39,7 @@ export function poolColumns(
       cell: (pool) => <PoolState pool={pool} stats={stats(pool)} checks={checks(pool)} t={t} />,
       sort: (pool) => LEVELS[poolLevel(pool, stats(pool), checks(pool))].rank,
     },
-    {
-      key: "type",
-      title: t("column.type"),
-      cell: (pool) => t(pool.type),
-      sort: (pool) => t(pool.type),
-      optional: true,
-    },
+    plainColumn("type", t("column.type"), (pool) => t(pool.type), { optional: true }),
     {
       key: "copies",
       title: t("column.replicas"),
@@ -54,20 +47,8 @@ export function poolColumns(
       sort: (pool) => pool.size,
       optional: true,
     },
-    {
-      key: "pgs",
-      title: t("column.pgs"),
-      cell: (pool) => format.number(pool.pg_num ?? 0),
-      sort: (pool) => pool.pg_num ?? 0,
-      end: true,
-    },
-    {
-      key: "autoscale",
-      title: t("column.autoscale"),
-      cell: (pool) => autoscale(pool, t),
-      sort: (pool) => autoscale(pool, t),
-      extra: true,
-    },
+    numberColumn("pgs", t("column.pgs"), (pool) => pool.pg_num ?? 0, format.number),
+    plainColumn("autoscale", t("column.autoscale"), (pool) => autoscale(pool, t), { extra: true }),
     {
       key: "used",
       title: t("column.used"),
@@ -78,32 +59,9 @@ export function poolColumns(
       sort: (pool) => stats(pool)?.percent_used ?? -1,
       optional: true,
     },
-    {
-      key: "stored",
-      title: t("column.stored"),
-      cell: (pool) => bytes(stats(pool)?.stored, format),
-      sort: (pool) => stats(pool)?.stored ?? -1,
-      end: true,
-    },
-    {
-      key: "objects",
-      title: t("column.objects"),
-      cell: (pool) => {
-        const known = stats(pool);
-        return known && format.number(known.objects);
-      },
-      sort: (pool) => stats(pool)?.objects ?? -1,
-      end: true,
-      optional: true,
-    },
-    {
-      key: "available",
-      title: t("column.available"),
-      cell: (pool) => bytes(stats(pool)?.max_avail, format),
-      sort: (pool) => stats(pool)?.max_avail ?? -1,
-      end: true,
-      extra: true,
-    },
+    numberColumn("stored", t("column.stored"), (pool) => stats(pool)?.stored, format.bytes),
+    numberColumn("objects", t("column.objects"), (pool) => stats(pool)?.objects, format.number, { optional: true }),
+    numberColumn("available", t("column.available"), (pool) => stats(pool)?.max_avail, format.bytes, { extra: true }),
     {
       key: "rule",
       title: t("column.rule"),
@@ -130,10 +88,6 @@ export function poolColumns(
       extra: true,
     },
   ];
-}
-
-function bytes(value: number | undefined, format: Format): string | undefined {
-  return value === undefined ? undefined : format.bytes(value);
 }
 
 export function autoscale(pool: PoolRow, t: T): string {

@@ -1,7 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { keys } from "@/api/keys";
-import { read, type Row } from "@/api/read";
+import { read, readResource, type Row } from "@/api/read";
 import type { PoolRow } from "@/api/types";
 import { type CheckRow, checksQuery } from "@/health/data";
 
@@ -32,12 +32,9 @@ export function useCheckedPools(fsid: string, pools: readonly PoolRow[] | undefi
 }
 
 export const poolQueries = {
-  df: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/df", { params: { fsid }, key: keys.resource(fsid, "df"), every: SPACE }),
-  profiles: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/erasure_profile", { params: { fsid }, key: keys.resource(fsid, "erasure_profile") }),
-  rules: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/crush_rule", { params: { fsid }, key: keys.resource(fsid, "crush_rule") }),
+  df: (fsid: string) => readResource(fsid, "df", { every: SPACE }),
+  profiles: (fsid: string) => readResource(fsid, "erasure_profile"),
+  rules: (fsid: string) => readResource(fsid, "crush_rule"),
   snapshots: (fsid: string, pool: number) =>
     read("/api/v2/cluster/{fsid}/pool/{parent}/snapshot", {
       params: { fsid, parent: pool },

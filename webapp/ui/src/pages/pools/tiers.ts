@@ -1,6 +1,5 @@
 import type { Action } from "@/api/action";
-import { keys } from "@/api/keys";
-import { read, type Row } from "@/api/read";
+import { readResource, type Row } from "@/api/read";
 import { remove, type Update } from "@/api/resources";
 import type { PoolRow } from "@/api/types";
 import { formerly } from "@/components/forms";
@@ -11,8 +10,7 @@ export type TierRow = Row<"/api/v2/cluster/{fsid}/cache_tier">;
 export const MODES = ["writeback", "readproxy", "proxy", "readonly", "none"] as const;
 export type TierMode = (typeof MODES)[number];
 
-export const tierQuery = (fsid: string) =>
-  read("/api/v2/cluster/{fsid}/cache_tier", { params: { fsid }, key: keys.resource(fsid, "cache_tier") });
+export const tierQuery = (fsid: string) => readResource(fsid, "cache_tier");
 
 /** A mode that a newer Ceph may add is none of ours. */
 export function knownMode(mode: string): TierMode | null {

@@ -9,6 +9,7 @@ import { useFsid } from "@/app/links";
 import { Dialog } from "@/components/Dialog";
 import { CodeBlock, Equivalent } from "@/components/Equivalent";
 import { Facts } from "@/components/Facts";
+import { Hint } from "@/components/Hint";
 import { ObjectGate } from "@/components/ObjectGate";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
@@ -94,11 +95,7 @@ function RequestCommands({ row }: { row: RequestDetail }) {
   return (
     <div>
       <Equivalent actions={[action]} ran={row.commands} />
-      {!row.call?.complete && (
-        <Text size="sm" className="calamari-quiet">
-          {t("retry.incomplete")}
-        </Text>
-      )}
+      {!row.call?.complete && <Hint>{t("retry.incomplete")}</Hint>}
     </div>
   );
 }
@@ -118,26 +115,14 @@ function Output({ row: { id, state } }: { row: RequestRow }) {
   }, [state, refetch]);
   const said = data?.data;
   if (said?.withheld) {
-    return (
-      <Text size="sm" className="calamari-quiet">
-        {t("outputWithheld")}
-      </Text>
-    );
+    return <Hint>{t("outputWithheld")}</Hint>;
   }
   if (!said?.text) return null;
   return (
     <section aria-label={t("output")}>
-      {said.offset > 0 && (
-        <Text size="sm" className="calamari-quiet">
-          {t("outputLost")}
-        </Text>
-      )}
+      {said.offset > 0 && <Hint>{t("outputLost")}</Hint>}
       <CodeBlock text={said.text} label={t("output")} />
-      {!said.finished && (
-        <Text size="sm" className="calamari-quiet">
-          {t("outputLive")}
-        </Text>
-      )}
+      {!said.finished && <Hint>{t("outputLive")}</Hint>}
       {said.finished && typeof said.exit_status === "number" && (
         <Text size="sm">{t("exitStatus", { status: said.exit_status })}</Text>
       )}

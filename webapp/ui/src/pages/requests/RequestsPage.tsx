@@ -7,8 +7,9 @@ import { useFsid } from "@/app/links";
 import { choice, text, useUrlState } from "@/app/urlState";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
+import { Moment } from "@/components/Moment";
 import { Page } from "@/components/Page";
-import type { RowAction } from "@/components/RowMenu";
+import { applicable } from "@/components/RowMenu";
 import { useCanWrite } from "@/components/useCan";
 import { useServerList } from "@/components/useServerList";
 import { useFormat } from "@/format/useFormat";
@@ -88,25 +89,23 @@ function Requests({ rows, remote, show, onShow, onOpen }: Props) {
       },
       { key: "about", title: t("about"), cell: (row) => <RequestObject row={row} />, optional: true },
       { key: "user", title: t("column.user"), cell: (row) => row.user },
-      { key: "requested", title: t("column.requested"), cell: (row) => <When time={row.requested_at} /> },
+      { key: "requested", title: t("column.requested"), cell: (row) => <Moment time={row.requested_at} /> },
       { key: "duration", title: t("column.duration"), cell: (row) => <Took row={row} />, end: true, optional: true },
       { key: "server", title: t("column.server"), cell: (row) => row.server, extra: true },
     ],
     [t, onOpen],
   );
-  const actions = (row: RequestRow): RowAction[] => [
-    { key: "detail", label: t("detail"), run: () => onOpen(row) },
-    ...(canWrite && row.state !== "complete"
-      ? [
-          {
-            key: "cancel",
-            label: t("cancel"),
-            icon: "cancel" as const,
-            run: (from: HTMLElement | null) => confirmCancel(row, t, from),
-          },
-        ]
-      : []),
-  ];
+  const actions = (row: RequestRow) =>
+    applicable([
+      { key: "detail", label: t("detail"), run: () => onOpen(row) },
+      {
+        key: "cancel",
+        label: t("cancel"),
+        icon: "cancel",
+        when: canWrite && row.state !== "complete",
+        run: (from) => confirmCancel(row, t, from),
+      },
+    ]);
   return (
     <DataTable
       main="tasks"
@@ -129,17 +128,6 @@ function Requests({ rows, remote, show, onShow, onOpen }: Props) {
         />
       }
     />
-  );
-}
-
-function When({ time }: { time: string | null | undefined }) {
-  const format = useFormat();
-  const now = useNow();
-  if (!time) return null;
-  return (
-    <time dateTime={time} title={format.full(time)}>
-      {format.moment(time, now)}
-    </time>
   );
 }
 

@@ -4,7 +4,7 @@ import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { DataTable } from "@/components/DataTable";
 import { Facts } from "@/components/Facts";
-import { offered } from "@/components/RowMenu";
+import { offered, removeAction } from "@/components/RowMenu";
 import { UsedByCard } from "@/components/UsedByCard";
 import { BucketList } from "@/s3/BucketList";
 import { s3Queries, type UserRow } from "@/s3/data";
@@ -128,14 +128,9 @@ function Keys({ context, user }: Props) {
               when: can("s3_key", "update"),
               run: (returnTo) => setOffer({ user: user.id, key: { accessKey }, returnTo }),
             },
-            {
-              key: "remove",
-              label: t("remove.button"),
-              icon: "trash",
-              danger: true,
+            removeAction(t("remove.button"), (from) => removePart(context, user, "key", accessKey, from), {
               needs: "delete",
-              run: (from) => removePart(context, user, "key", accessKey, from),
-            },
+            }),
           ])
         }
         empty={t("noKeys")}
@@ -174,14 +169,9 @@ function Subusers({ context, user }: Props) {
               needs: "update",
               run: (from) => addKey(context, user, from, name),
             },
-            {
-              key: "remove",
-              label: t("remove.button"),
-              icon: "trash",
-              danger: true,
+            removeAction(t("remove.button"), (from) => removePart(context, user, "subuser", name, from), {
               needs: "delete",
-              run: (from) => removePart(context, user, "subuser", name, from),
-            },
+            }),
           ])
         }
         empty={t("noSubusers")}

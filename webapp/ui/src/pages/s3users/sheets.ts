@@ -1,6 +1,6 @@
 import type { Outcome } from "@/api/action";
 import { type Arguments, command, create, type Creation, remove, type Update, update } from "@/api/resources";
-import { type Offer, offered, type RowAction } from "@/components/RowMenu";
+import { editAction, type Offer, offered, removeAction, type RowAction } from "@/components/RowMenu";
 import { type Focus, type FormField, openBulk, openForm, openSheet } from "@/components/sheets";
 import { IN_USE, refusedAsInUse } from "@/components/usedBy";
 import { writeBytes } from "@/format/bytes";
@@ -214,21 +214,14 @@ export function userActions(context: UserContext, user: UserRow, leave?: () => v
       when: can("s3_key", "update") && accessKey !== "",
       run: (returnTo) => setOffer({ user: user.id, key: { accessKey }, returnTo }),
     },
-    { key: "edit", label: t("edit.menu"), icon: "edit", needs: "update", run: (from) => edit(context, user, from) },
+    editAction(t("edit.menu"), (from) => edit(context, user, from), { needs: "update" }),
     {
       key: "suspend",
       label: t(user.suspended ? "resume.button" : "suspend.button"),
       needs: "update",
       run: (from) => suspend(context, user, from),
     },
-    {
-      key: "remove",
-      label: t("remove.button"),
-      icon: "trash",
-      danger: true,
-      needs: "delete",
-      run: (from) => removeUser(context, user, from, leave),
-    },
+    removeAction(t("remove.button"), (from) => removeUser(context, user, from, leave), { needs: "delete" }),
   ]);
 }
 

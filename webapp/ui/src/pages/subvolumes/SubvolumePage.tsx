@@ -4,7 +4,7 @@ import { isNotFound } from "@/api/problem";
 import { PageLink, useObjectId } from "@/app/links";
 import { ActionButtons } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, plainColumn } from "@/components/DataTable";
 import { Facts } from "@/components/Facts";
 import { Missing } from "@/components/Missing";
 import { ObjectGate } from "@/components/ObjectGate";
@@ -94,7 +94,7 @@ function Snapshots({ context, row }: Props) {
   const { t, fsid } = context;
   const query = useQuery(subvolumeQueries.snapshots(fsid, row.id));
   const columns: Column<SnapshotRow>[] = [
-    { key: "name", title: t("field.name"), cell: ({ name }) => name, sort: ({ name }) => name },
+    plainColumn("name", t("field.name"), ({ name }) => name),
     {
       key: "created",
       title: t("column.created"),
@@ -108,9 +108,7 @@ function Snapshots({ context, row }: Props) {
       cell: ({ pending_clones: clones }) =>
         clones?.map((id) => (
           <div key={id}>
-            <PageLink page="subvolumes" id={id}>
-              {id}
-            </PageLink>
+            <PageLink page="subvolumes" id={id} />
           </div>
         )),
     },

@@ -1,13 +1,13 @@
-import { Alert, Button, Group, NativeSelect } from "@mantine/core";
+import { Alert, Group, NativeSelect } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { keys } from "@/api/keys";
 import { PageLink } from "@/app/links";
 import { order, text, useUrlState } from "@/app/urlState";
-import { NewButton } from "@/components/buttons";
+import { NewButton, PageButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, numberColumn } from "@/components/DataTable";
 import { FreshRead } from "@/components/FreshRead";
 import { Page } from "@/components/Page";
 import { ifOffered } from "@/components/RowMenu";
@@ -46,9 +46,7 @@ export default function SubvolumesPage() {
   ];
   const buttons = (
     <Group gap="xs">
-      <Button size="xs" variant="default" onClick={(event) => createGroup(context, filesystems, event.currentTarget)}>
-        {t("group.create")}
-      </Button>
+      <PageButton run={(from) => createGroup(context, filesystems, from)}>{t("group.create")}</PageButton>
       <NewButton run={(from) => createSubvolume(context, filesystems, from)}>{t("create.title")}</NewButton>
     </Group>
   );
@@ -140,13 +138,7 @@ function Groups({ context }: { context: Context }) {
         </PageLink>
       ),
     },
-    {
-      key: "count",
-      title: t("tab.subvolumes"),
-      end: true,
-      sort: (row) => row.subvolumes,
-      cell: (row) => format.number(row.subvolumes),
-    },
+    numberColumn("count", t("tab.subvolumes"), (row) => row.subvolumes, format.number),
   ];
   return (
     <Card title={t("tab.groups")} titleHidden query={query}>

@@ -1,6 +1,7 @@
-import { Button, Text } from "@mantine/core";
+import { Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { text, useUrlState } from "@/app/urlState";
+import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { Dialog } from "@/components/Dialog";
@@ -27,14 +28,9 @@ export function UsersCard({ context, row }: { context: Context; row: SubvolumeRo
       titleHidden: true,
       end: true,
       cell: ({ user }) => (
-        <Button
-          size="compact-sm"
-          variant="default"
-          aria-label={t("mount.title", { user })}
-          onClick={() => set({ mount: user })}
-        >
+        <CardButton aria-label={t("mount.title", { user })} run={() => set({ mount: user })}>
           {t("mount.label")}
-        </Button>
+        </CardButton>
       ),
     },
   ];

@@ -17,12 +17,7 @@ const STATES = {
 } as const;
 
 function stateMark({ t, format }: Context, { state, clone_percent: percent, used_percent: used }: SubvolumeRow) {
-  if (state === "complete" && (used ?? 0) >= 100)
-    return (
-      <StateMark tone="err" icon="error">
-        {t("state.full")}
-      </StateMark>
-    );
+  if (state === "complete" && (used ?? 0) >= 100) return <StateMark tone="err">{t("state.full")}</StateMark>;
   if (!state || !(state in STATES)) return state;
   const known = state as keyof typeof STATES;
   return (

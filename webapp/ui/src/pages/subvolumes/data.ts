@@ -2,7 +2,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { api } from "@/api/client";
 import { keys } from "@/api/keys";
-import { read, type Row } from "@/api/read";
+import { read, readResource, type Row } from "@/api/read";
 import type { Deletion } from "@/components/deletion";
 import type { UsedBy } from "@/components/usedBy";
 import { useStorageContext } from "@/storage/context";
@@ -24,13 +24,8 @@ const ofOne = (fsid: string, part: string, id: string) => [...keys.resource(fsid
 
 export const subvolumeQueries = {
   filesystems: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/filesystem", {
-      params: { fsid },
-      query: { fields: "id" },
-      key: [...keys.resource(fsid, "filesystem"), "ids"],
-    }),
-  groups: (fsid: string) =>
-    read("/api/v2/cluster/{fsid}/subvolume_group", { params: { fsid }, key: keys.resource(fsid, "subvolume_group") }),
+    readResource(fsid, "filesystem", { query: { fields: "id" }, key: [...keys.resource(fsid, "filesystem"), "ids"] }),
+  groups: (fsid: string) => readResource(fsid, "subvolume_group"),
   one: (fsid: string, id: string) => ({
     ...read("/api/v2/cluster/{fsid}/subvolume/{id}", { params: { fsid, id }, key: ofOne(fsid, "row", id) }),
     staleTime: 0,
@@ -42,8 +37,7 @@ export const subvolumeQueries = {
     staleTime: 0,
   }),
   snapshots: (fsid: string, id: string) => ({
-    ...read("/api/v2/cluster/{fsid}/subvolume_snapshot", {
-      params: { fsid },
+    ...readResource(fsid, "subvolume_snapshot", {
       query: { subvolume: id, sort: "-created" },
       key: ofOne(fsid, "list", id),
     }),

@@ -1,6 +1,6 @@
 import { type Arguments, command, create, type Creation, remove, type Update, update } from "@/api/resources";
 import { askToDelete, type Deletable, deletionItem } from "@/components/deletion";
-import { offered, type RowAction } from "@/components/RowMenu";
+import { offered, removeAction, type RowAction } from "@/components/RowMenu";
 import { asOptions, type Focus, type FormField, openBulk, openForm, openSheet, type Sheet } from "@/components/sheets";
 import { IN_USE, usedByChecks } from "@/components/usedBy";
 import { writeBytes } from "@/format/bytes";
@@ -84,15 +84,10 @@ export function subvolumeActions(context: Context, row: SubvolumeRow, onRemoved?
       when: isCloning(row),
       run: (from) => cancelClone(context, row, from),
     },
-    {
-      key: "remove",
-      label: t("button.delete"),
-      icon: "trash",
-      danger: true,
+    removeAction(t("button.delete"), (from) => removeSubvolume(context, row, from, onRemoved), {
       needs: "delete",
       when: !isCloning(row),
-      run: (from) => removeSubvolume(context, row, from, onRemoved),
-    },
+    }),
   ]);
 }
 
@@ -309,7 +304,7 @@ export function snapshotActions(
     });
   return offered(context, [
     { key: "clone", label: t("clone.label"), icon: "copy", needs: "create", run: clone },
-    { key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "delete", run: removeIt },
+    removeAction(t("button.delete"), removeIt, { needs: "delete" }),
   ]);
 }
 
@@ -341,7 +336,5 @@ export function groupActions(context: Context, { id }: GroupRow): RowAction[] {
       forcedBy: IN_USE,
       returnTo,
     });
-  return offered(context, [
-    { key: "remove", label: t("button.delete"), icon: "trash", danger: true, needs: "delete", run },
-  ]);
+  return offered(context, [removeAction(t("button.delete"), run, { needs: "delete" })]);
 }
