@@ -8,6 +8,8 @@ import shutil
 import subprocess
 import sys
 import time
+from collections.abc import Callable
+from dataclasses import fields
 from pathlib import Path
 
 from calamari_demo import processes
@@ -117,74 +119,48 @@ def ceph(options: Options, words: list[str]) -> None:
     os.execvp("ceph", ["ceph", "-c", str(conf), *words])
 
 
+COMMANDS: dict[str, tuple[Callable[..., int | None], str]] = {
+    "run": (run, "run in the foreground, until Ctrl-C"),
+    "start": (start, "run in the background"),
+    "stop": (stop, "stop all processes, also after a crash"),
+    "status": (status, "list the processes"),
+    "destroy": (destroy, "stop all processes and remove the data directory"),
+    "daemon": (daemon, "start, stop or kill a Ceph daemon"),
+    "ceph": (ceph, "run `ceph` on the demo's cluster"),
+}
+"""Each function gets the options, and its command's own arguments by name."""
+
+
 def parser() -> argparse.ArgumentParser:
-    defaults = Options(REPOSITORY / "var")
     top = argparse.ArgumentParser(prog="calamari_demo", description="Calamari's demo")
     common = argparse.ArgumentParser(add_help=False)
-    common.add_argument("--dir", type=Path, default=defaults.directory, help="data directory")
-    common.add_argument("--port", type=int, default=defaults.port, help="web server port")
-    common.add_argument(
-        "--ceph-port", type=int, default=defaults.ceph_port, help="first of 481 ports (new cluster)"
-    )
-    common.add_argument(
-        "--salt-port", type=int, default=defaults.salt_port, help="first of 3 ports"
-    )
-    common.add_argument(
-        "--carbon-port", type=int, default=defaults.carbon_port, help="first of 3 ports"
-    )
+    common.add_argument("--dir", type=Path, default=REPOSITORY / "var", help="data directory")
+    common.add_argument("--port", type=int, help="web server port")
+    common.add_argument("--ceph-port", type=int, help="first of 481 ports (new cluster)")
+    common.add_argument("--salt-port", type=int, help="first of 3 ports")
+    common.add_argument("--carbon-port", type=int, help="first of 3 ports")
     for count in ("mons", "osds", "hosts"):
-        common.add_argument(f"--{count}", type=int, default=getattr(defaults, count))
-    common.add_argument("--store", choices=["bluestore", "memstore"], default=defaults.store)
+        common.add_argument(f"--{count}", type=int)
+    common.add_argument("--store", choices=["bluestore", "memstore"])
     commands = top.add_subparsers(dest="command", required=True)
-    for name, text in {
-        "run": "run in the foreground, until Ctrl-C",
-        "start": "run in the background",
-        "stop": "stop all processes, also after a crash",
-        "status": "list the processes",
-        "destroy": "stop all processes and remove the data directory",
-    }.items():
+    for name, (_, text) in COMMANDS.items():
         commands.add_parser(name, help=text, parents=[common])
-    one = commands.add_parser("daemon", help="start, stop or kill a Ceph daemon", parents=[common])
-    one.add_argument("action", choices=["start", "stop", "kill"])
-    one.add_argument("name", help="mon.a, mgr.x, osd.0, ...")
-    tool = commands.add_parser("ceph", help="run `ceph` on the demo's cluster", parents=[common])
-    tool.add_argument("words", nargs=argparse.REMAINDER)
+    commands.choices["daemon"].add_argument("action", choices=["start", "stop", "kill"])
+    commands.choices["daemon"].add_argument("name", help="mon.a, mgr.x, osd.0, ...")
+    commands.choices["ceph"].add_argument("words", nargs=argparse.REMAINDER)
     return top
 
 
 def main() -> int:
-    given = parser().parse_args()
-    options = Options(
-        directory=given.dir.resolve(),
-        port=given.port,
-        ceph_port=given.ceph_port,
-        salt_port=given.salt_port,
-        carbon_port=given.carbon_port,
-        mons=given.mons,
-        osds=given.osds,
-        hosts=given.hosts,
-        store=given.store,
-    )
+    given = {name: it for name, it in vars(parser().parse_args()).items() if it is not None}
+    function, _ = COMMANDS[given.pop("command")]
+    chosen = {each.name: given.pop(each.name) for each in fields(Options) if each.name in given}
+    options = Options(directory=given.pop("dir").resolve(), **chosen)
     try:
-        match given.command:
-            case "run":
-                run(options)
-            case "start":
-                start(options)
-            case "stop":
-                stop(options)
-            case "status":
-                return status(options)
-            case "destroy":
-                destroy(options)
-            case "daemon":
-                daemon(options, given.action, given.name)
-            case "ceph":
-                ceph(options, given.words)
+        return function(options, **given) or 0
     except (DemoError, OSError) as error:
         print(f"calamari_demo: {error}", file=sys.stderr)
         return 1
-    return 0
 
 
 if __name__ == "__main__":

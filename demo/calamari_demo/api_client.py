@@ -56,6 +56,11 @@ class ApiClient:
     def get(self, path: str, headers: Mapping[str, str] | None = None) -> ApiResponse:
         return self.request("GET", path, headers=headers)
 
+    def rows(self, path: str) -> list[Any]:
+        """A list, for callers that poll: it is empty while the API is unavailable (503)."""
+        reply = self.get(path)
+        return list(reply.json()) if reply.status_code == 200 else []
+
     def post(
         self, path: str, json: Any = None, headers: Mapping[str, str] | None = None
     ) -> ApiResponse:

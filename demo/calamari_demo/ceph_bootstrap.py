@@ -110,10 +110,3 @@ def create_osd_store(directory: Path, number: int, osd_uuid: str) -> None:
     done = run([*argv, "--osd-uuid", osd_uuid, "--no-mon-config"], check=False, timeout=120)
     if done.returncode:
         raise CommandFailed(f"Formatting osd.{number}", done.returncode, done.stderr[-800:])
-
-
-def write_key(directory: Path, daemon: str, caps: dict[str, str]) -> Entity:
-    """Generate a daemon's cephx key and write its keyring."""
-    entity = Entity(daemon, caps)
-    write_keyring(directory / daemon / "keyring", [entity])
-    return entity

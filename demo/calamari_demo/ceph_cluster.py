@@ -14,11 +14,10 @@ from __future__ import annotations
 import errno
 import shutil
 import signal
-import subprocess
 import uuid
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any
 
@@ -27,6 +26,7 @@ from calamari_demo.ceph_conf import cluster_conf
 from calamari_demo.cluster_health import settle, wait_for_health
 from calamari_demo.cluster_spec import SPEC_FILE, ClusterSpec, Host
 from calamari_demo.errors import CommandFailed, DemoError
+from calamari_demo.keyring import Entity, write_keyring
 from calamari_demo.waiting import cpu_meter, wait_while_progressing
 
 # "ceph-osd.9999.asok" in hosts/node1/run of it must fit into a unix socket's 107 characters
@@ -50,7 +50,6 @@ class CephCluster:
         self.conf = self.directory / "ceph.conf"
         self.hosts = [self._host(index) for index in range(spec.hosts)]
         self._say = say
-        self._children: list[subprocess.Popen[bytes]] = []
 
     def _host(self, index: int) -> Host:
         name = f"node{index + 1}"
@@ -180,14 +179,12 @@ class CephCluster:
             names = [daemon for daemon in self.daemons() if daemon.startswith(kind)]
             processes.end(self.directory, names, number=number)
         processes.sweep(self.directory)
-        self._reap()
 
     def destroy(self) -> None:
         """Kill every daemon and remove the directory."""
         if self.directory.exists() and not (self.directory / SPEC_FILE).exists():
             raise DemoError(f"{self.directory} holds no demo cluster: not removed")
         processes.sweep(self.directory)
-        self._reap()
         shutil.rmtree(self.directory, ignore_errors=True)
 
     # -- daemons ---------------------------------------------------------------------------------
@@ -215,9 +212,6 @@ class CephCluster:
         """Start a daemon unless it runs; does not wait for it. DemoError: unknown daemon."""
         if daemon not in self.daemons():
             raise DemoError(f"There is no daemon {daemon}; there are {', '.join(self.daemons())}")
-        if processes.pid_of(self.directory, daemon):
-            return
-        self._reap()
         kind, _, identity = daemon.partition(".")
         # Debian 13's daemons look for their plugins below the working directory
         argv = ["env", "-C", "/", f"ceph-{kind}", "-f", "-i", identity, "-c", str(self.conf)]
@@ -227,22 +221,19 @@ class CephCluster:
         # container.
         identity_env = {"NODE_NAME": host.name, "CONTAINER_NAME": daemon}
         identity_env["CEPH_CONF"] = str(self.conf)  # for the programs that mgr modules run
-        self._children.append(
-            processes.spawn(self.directory, daemon, argv, log=log, environment=identity_env)
-        )
+        processes.start(self.directory, daemon, argv, log=log, environment=identity_env)
 
     def stop_daemon(self, daemon: str, number: int = signal.SIGTERM) -> None:
         """Stop a daemon and wait for its exit."""
         processes.end(self.directory, [daemon], number=number)
-        self._reap()
 
     def kill_daemon(self, daemon: str) -> None:
         self.stop_daemon(daemon, signal.SIGKILL)
 
     def _start_mons(self) -> None:
-        for mon in self.spec.mon_ids:
-            self.start_daemon(f"mon.{mon}")
         names = [f"mon.{mon}" for mon in self.spec.mon_ids]
+        for name in names:
+            self.start_daemon(name)
 
         def missing() -> str | None:
             running = {name for name in names if processes.pid_of(self.directory, name)}
@@ -250,8 +241,7 @@ class CephCluster:
             if not (self.is_created and running):
                 self._require_running(names)
             try:
-                with self.commands() as command:
-                    status = command("quorum_status")
+                status = self.command("quorum_status")
             except CommandFailed as error:
                 return str(error)
             found = status["quorum_names"]
@@ -271,9 +261,6 @@ class CephCluster:
                 tail = log.read_text(errors="replace")[-600:] if log.exists() else ""
                 raise DemoError(f"{daemon} exited during start-up: {tail.strip()}")
 
-    def _reap(self) -> None:
-        self._children = [child for child in self._children if child.poll() is None]
-
     # -- adding and removing ---- ----------------------------------------------------------------
 
     def add_osd(self, replaced: int | None = None) -> int:
@@ -282,13 +269,9 @@ class CephCluster:
         if replaced is not None:
             self._remove_directory(f"osd.{replaced}")
             given["id"] = replaced
-        with self.commands() as command:
-            osd_uuid = str(uuid.uuid4())
-            number = int(command("osd new", uuid=osd_uuid, **given)["osdid"])
-            entity = ceph_bootstrap.write_key(
-                self.directory, f"osd.{number}", ceph_bootstrap.OSD_CAPS
-            )
-            command("auth import", inbuf=entity.section().encode())
+        osd_uuid = str(uuid.uuid4())
+        number = int(self.command("osd new", uuid=osd_uuid, **given)["osdid"])
+        self.add_key(f"osd.{number}", ceph_bootstrap.OSD_CAPS)
         self._write_conf()
         ceph_bootstrap.create_osd_store(self.directory, number, osd_uuid)
         self.start_daemon(f"osd.{number}")
@@ -324,11 +307,16 @@ class CephCluster:
         if not free:
             raise DemoError(f"There cannot be more than {len(names)} {kind}s")
         daemon = f"{kind}.{free[0]}"
-        entity = ceph_bootstrap.write_key(self.directory, daemon, caps)
-        self.command("auth import", inbuf=entity.section().encode())
+        self.add_key(daemon, caps)
         self._write_conf()
         self.start_daemon(daemon)
         return daemon
+
+    def add_key(self, daemon: str, caps: dict[str, str]) -> None:
+        """Generate a daemon's cephx key, write its keyring, and give it to the monitors."""
+        entity = Entity(daemon, caps)
+        write_keyring(self.directory / daemon / "keyring", [entity])
+        self.command("auth import", inbuf=entity.section().encode())
 
     def _remove_directory(self, daemon: str) -> None:
         # A mgr or a killed daemon leaves its socket behind, which an agent reports as a problem.
@@ -338,11 +326,9 @@ class CephCluster:
 
     # -- commands --------------------------------------------------------------------------------
 
-    @contextmanager
-    def commands(self) -> Iterator[mon_commands.MonCommands]:
+    def commands(self) -> AbstractContextManager[mon_commands.MonCommands]:
         """A librados connection as client.admin, for commands with JSON replies."""
-        with mon_commands.connect(self.conf) as command:
-            yield command
+        return mon_commands.connect(self.conf)
 
     def command(self, prefix: str, **arguments: Any) -> Any:
         """Run one command over a new connection; returns its JSON. CommandFailed."""

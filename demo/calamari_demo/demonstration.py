@@ -184,8 +184,7 @@ class Demonstration:
             self.ceph.start_daemons()
         else:
             self._examples_due.touch()
-            directory = self.ceph.directory
-            self.ceph = CephCluster.create(directory, self.ceph.spec, self._say)
+            self.ceph = CephCluster.create(self.ceph.directory, self.ceph.spec, self._say)
 
     def _let_agent_manage_users(self) -> None:
         """Also in a cluster that an earlier release created. Its other caps stay."""
@@ -212,19 +211,13 @@ class Demonstration:
                 self._describe()
 
     def _watched(self) -> list[Watched]:
-        salt, ceph = self.salt, self.ceph
-        watched = self.server.watched()
-        watched.append(_watch(salt.directory, MASTER, salt.start_master))
-        watched += [
-            _watch(salt.directory, minion_name(host), partial(salt.start_minion, host))
-            for host in salt.hosts
-        ]
-        watched += [
-            _watch(
-                self.diamond.directory, diamond_name(host), partial(self.diamond.start_host, host)
-            )
-            for host in self.diamond.hosts
-        ]
+        salt, diamond, ceph = self.salt, self.diamond, self.ceph
+        watched = [*self.server.watched(), _watch(salt.directory, MASTER, salt.start_master)]
+        for host in ceph.hosts:
+            watched += [
+                _watch(salt.directory, minion_name(host), partial(salt.start_minion, host)),
+                _watch(diamond.directory, diamond_name(host), partial(diamond.start_host, host)),
+            ]
         return watched + [_watch(ceph.directory, name) for name in ceph.daemons()]
 
     def password(self) -> str | None:
@@ -256,12 +249,7 @@ class Demonstration:
         return content if content["pids"]["demo"] == self.runner() else None
 
     def pids(self) -> dict[str, int | None]:
-        return {
-            **self.server.pids(),
-            **self.diamond.pids(),
-            **self.salt.pids(),
-            **self.ceph.pids(),
-        }
+        return self.server.pids() | self.diamond.pids() | self.salt.pids() | self.ceph.pids()
 
     def owns(self, process: processes.Process) -> bool:
         """Not everything below the directory is the demo's: `make hosts` runs in var/hosts."""

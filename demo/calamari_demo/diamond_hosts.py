@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import signal
-import subprocess
 import sys
 from pathlib import Path
 
@@ -25,7 +24,6 @@ class DiamondHosts:
         self.hosts = hosts
         self.carbon_port = carbon_port
         self.interval = interval
-        self._children: list[subprocess.Popen[bytes]] = []
 
     def host_dir(self, host: Host) -> Path:
         return self.directory / host.name
@@ -60,19 +58,13 @@ class DiamondHosts:
 
     def start_host(self, host: Host) -> None:
         """Start one host's Diamond, unless it runs."""
-        name = diamond_name(host)
-        if processes.pid_of(self.directory, name):
-            return
-        self._children = [child for child in self._children if child.poll() is None]
         conf = self.host_dir(host) / "diamond.conf"
         argv = [sys.executable, "-m", "calamari_diamond", "--config", str(conf)]
         log = self.host_dir(host) / "diamond.log"
-        self._children.append(processes.spawn(self.directory, name, argv, log=log))
+        processes.start(self.directory, diamond_name(host), argv, log=log)
 
     def stop_host(self, host: Host, number: int = signal.SIGTERM) -> None:
         processes.end(self.directory, [diamond_name(host)], number=number)
 
     def stop(self) -> None:
         processes.end(self.directory, [diamond_name(host) for host in self.hosts], timeout=5)
-        for child in self._children:
-            child.poll()

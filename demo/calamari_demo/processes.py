@@ -24,6 +24,8 @@ MARK_DIRECTORY = "CALAMARI_DEMO_DIR"
 MARK_NAME = "CALAMARI_DEMO_NAME"
 ALIVE = 0.05
 """The fraction of time that a process runs or is runnable while it makes progress."""
+_started: set[subprocess.Popen[bytes]] = set()
+"""The children of `start` that have not been reaped yet."""
 
 
 @dataclass(frozen=True)
@@ -155,6 +157,24 @@ def spawn(
     return process
 
 
+def start(
+    directory: Path,
+    name: str,
+    argv: Sequence[str],
+    *,
+    log: Path,
+    environment: Mapping[str, str] | None = None,
+) -> None:
+    """`spawn` a process unless it runs. A later `start`, `end` or `sweep` reaps it."""
+    if not pid_of(directory, name):
+        _reap()
+        _started.add(spawn(directory, name, argv, log=log, environment=environment))
+
+
+def _reap() -> None:
+    _started.difference_update([child for child in _started.copy() if child.poll() is not None])
+
+
 def send(pid: int, number: int) -> None:
     """Send a signal; a process that has gone meanwhile is no error."""
     with contextlib.suppress(ProcessLookupError):
@@ -204,6 +224,7 @@ def sweep(directory: Path, only: Callable[[Process], bool] = lambda _: True) -> 
             names = ", ".join(f"{process.name} ({process.pid})" for process in found)
             raise CommandFailed("Killing processes", 1, f"these survive SIGKILL: {names}")
         time.sleep(0.05)
+    _reap()
     return list(killed.values())
 
 

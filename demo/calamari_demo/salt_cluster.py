@@ -21,9 +21,7 @@ def minion_name(host: Host) -> str:
 class SaltCluster(SaltMaster):
     """The master publishes on `publish_port` and takes returns on the next port."""
 
-    def __init__(self, directory: Path, hosts: list[Host], publish_port: int) -> None:
-        super().__init__(directory, hosts, publish_port)
-        self.hosts: list[Host] = hosts
+    hosts: list[Host]
 
     def cpu_seconds(self) -> float:
         return cpu_meter(self.directory, [minion_name(host) for host in self.hosts])()
@@ -83,5 +81,3 @@ class SaltCluster(SaltMaster):
         # A minion's clean shutdown takes up to ten seconds, and agents must survive a kill anyway.
         processes.end(self.directory, self.names(), timeout=2)
         processes.sweep(self.directory)
-        for child in self._children:
-            child.poll()

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import hashlib
 import signal
-import subprocess
 import sys
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Mapping, Sequence
@@ -59,7 +58,6 @@ class SaltMaster(ABC):
         self.master_config = self.master_dir / "master"
         self._inside = inside
         self._settings = settings or {}
-        self._children: list[subprocess.Popen[bytes]] = []
 
     @abstractmethod
     def cpu_seconds(self) -> float:
@@ -91,13 +89,11 @@ class SaltMaster(ABC):
     def _start(self, name: str, program: str, config_dir: Path, inside: Sequence[str] = ()) -> None:
         if processes.pid_of(self.directory, name):
             return
-        self._children = [child for child in self._children if child.poll() is None]
         # Salt does not start while its pid file names a zombie.
         for pid_file in config_dir.glob("*.pid"):
             pid_file.unlink(missing_ok=True)
         argv = [*inside, *program_argv(program, config_dir)]
-        child = processes.spawn(self.directory, name, argv, log=config_dir / "output.log")
-        self._children.append(child)
+        processes.start(self.directory, name, argv, log=config_dir / "output.log")
 
     # -- keys ------------------------------------------------------------------------------------
 
@@ -107,32 +103,23 @@ class SaltMaster(ABC):
         A key that differs is never accepted. DemoError after `timeout` seconds without progress.
         """
 
+        pending, accepted = self.master_dir / "pki/minions_pre", self.master_dir / "pki/minions"
+
+        def has_key(place: Path, host: Named) -> bool:
+            own = fingerprint(self.minion_dir(host) / "pki" / "minion.pub")
+            return own is not None and own == fingerprint(place / host.fqdn)
+
         def missing() -> str | None:
-            for host in filter(self._is_pending, self.hosts):
-                # Atomically: salt-key takes two steps, and a login between them leaves it pending
-                pki = self.master_dir / "pki"
-                (pki / "minions_pre" / host.fqdn).replace(pki / "minions" / host.fqdn)
-            return (
-                ", ".join(host.fqdn for host in self.hosts if not self._is_accepted(host)) or None
-            )
+            for host in self.hosts:
+                if has_key(pending, host):
+                    # Atomically: a login between the two steps of salt-key leaves the key pending
+                    (pending / host.fqdn).replace(accepted / host.fqdn)
+            return ", ".join(h.fqdn for h in self.hosts if not has_key(accepted, h)) or None
 
         if unseen := wait_while_progressing(missing, timeout, cpu_seconds=self.cpu_seconds):
             raise DemoError(
                 f"No matching minion key from {unseen} (see {self.directory}/*/output.log)"
             )
-
-    def _own_fingerprint(self, host: Named) -> str | None:
-        return fingerprint(self.minion_dir(host) / "pki" / "minion.pub")
-
-    def _is_pending(self, host: Named) -> bool:
-        own = self._own_fingerprint(host)
-        return own is not None and own == fingerprint(
-            self.master_dir / "pki/minions_pre" / host.fqdn
-        )
-
-    def _is_accepted(self, host: Named) -> bool:
-        own = self._own_fingerprint(host)
-        return own is not None and own == fingerprint(self.master_dir / "pki/minions" / host.fqdn)
 
     # -- commands --------------------------------------------------------------------------------
 

@@ -11,7 +11,6 @@ import struct
 import subprocess
 import sys
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
@@ -29,13 +28,13 @@ ADMIN = "admin"
 START_TIMEOUT = 60
 METRICS_INTERVAL = 10
 """Seconds between two data points: short, so that the demo's graphs fill soon."""
-
-
-@dataclass(frozen=True)
-class Service:
-    name: str
-    argv: tuple[str, ...]
-    ready: Callable[[], bool]
+SERVICES = {
+    "salt-gateway": ("salt_gateway",),
+    "carbon-cache": ("cthulhu.metrics.carbon_process",),
+    "cthulhu": ("cthulhu",),
+    "web": ("gunicorn", "-c", "python:calamari_web.gunicorn_conf", "calamari_web.wsgi"),
+}
+"""The arguments of `python -m` for each process, in start order."""
 
 
 class CalamariServer:
@@ -66,29 +65,10 @@ class CalamariServer:
         self._settings = settings or {}
         self._say = say
         self._inside = inside or {}
-        self._children: list[subprocess.Popen[bytes]] = []
         run_dir = self.directory / "run"
-        web = ("-m", "gunicorn", "-c", "python:calamari_web.gunicorn_conf", "calamari_web.wsgi")
-        carbon = (sys.executable, "-m", "cthulhu.metrics.carbon_process")
-        services = (
-            Service(
-                "salt-gateway",
-                (sys.executable, "-m", "salt_gateway"),
-                lambda: self._answers("salt-gateway", run_dir / "salt-gateway.sock"),
-            ),
-            Service("carbon-cache", carbon, self._carbon_listens),
-            Service(
-                "cthulhu",
-                (sys.executable, "-m", "cthulhu"),
-                lambda: self._answers("cthulhu", run_dir / "cthulhu.sock"),
-            ),
-            Service("web", (sys.executable, *web), self._web_answers),
-        )
-        self.services = {
-            service.name: service
-            for service in services
-            if service.name != "carbon-cache" or carbon_port is not None
-        }
+        self.services = dict(SERVICES)
+        if carbon_port is None:
+            del self.services["carbon-cache"]
         self.keepalives = {
             name: Keepalives(run_dir / f"{name}.wd") for name in ("salt-gateway", "cthulhu")
         }
@@ -105,10 +85,7 @@ class CalamariServer:
         parser["salt_gateway"] = {"salt_config": str(self._salt_config)}
         parser["calamari_web"] = {"bind": f"{ports.LOOPBACK}:{self.port}"}
         parser["graphite"] = self._metrics_settings()
-        for section, values in self._settings.items():
-            if not parser.has_section(section):
-                parser.add_section(section)
-            parser[section].update(values)
+        parser.read_dict(self._settings)
         text = io.StringIO()
         parser.write(text)
         # A database URL may hold a password
@@ -117,10 +94,9 @@ class CalamariServer:
     def _metrics_settings(self) -> dict[str, str]:
         if self.carbon_port is None:
             return {"carbon_line": "", "carbon_query": ""}
-        line, _, query = self.carbon_ports()
         return {
-            "carbon_line": f"{ports.LOOPBACK}:{line}",
-            "carbon_query": f"{ports.LOOPBACK}:{query}",
+            "carbon_line": f"{ports.LOOPBACK}:{self.carbon_port}",
+            "carbon_query": f"{ports.LOOPBACK}:{self.carbon_port + 2}",
             "interval": str(METRICS_INTERVAL),
             "preallocate": "false",
         }
@@ -165,18 +141,11 @@ class CalamariServer:
 
     def launch(self, name: str) -> None:
         """Start a process unless it runs; does not wait until it is ready."""
-        if processes.pid_of(self.directory, name):
-            return
-        self._children = [child for child in self._children if child.poll() is None]
+        argv = [*self._inside.get(name, ()), sys.executable, "-m", *self.services[name]]
         watchdog = self.keepalives[name].environment if name in self.keepalives else {}
-        child = processes.spawn(
-            self.directory,
-            name,
-            [*self._inside.get(name, ()), *self.services[name].argv],
-            log=self.log_dir / f"{name}.log",
-            environment=self.environment() | watchdog,
-        )
-        self._children.append(child)
+        log = self.log_dir / f"{name}.log"
+        environment = self.environment() | watchdog
+        processes.start(self.directory, name, argv, log=log, environment=environment)
 
     def watched(self) -> list[Watched]:
         """The processes, for a Supervisor."""
@@ -192,10 +161,9 @@ class CalamariServer:
 
     def wait_ready(self, name: str, timeout: float = START_TIMEOUT) -> None:
         """DemoError when the process exits, or idles for `timeout` s without becoming ready."""
-        service = self.services[name]
 
         def missing() -> str | None:
-            if processes.pid_of(self.directory, name) is None or service.ready():
+            if processes.pid_of(self.directory, name) is None or self._is_ready(name):
                 return None
             return f"is not ready, and has been idle for {timeout:g} s"
 
@@ -233,10 +201,17 @@ class CalamariServer:
         """Stop all processes, the web first so that no client sees a partial server."""
         for name in reversed(self.services):
             processes.end(self.directory, [name], timeout=10)
-        for child in self._children:
-            child.poll()
 
     # -- readiness -------------------------------------------------------------------------------
+
+    def _is_ready(self, name: str) -> bool:
+        if name == "web":
+            return self._web_answers()
+        if name == "carbon-cache":
+            return self._carbon_listens()
+        # It must be this process that listens, and not a predecessor that is still exiting
+        listener = listener_of(self.directory / "run" / f"{name}.sock")
+        return listener is not None and listener == processes.pid_of(self.directory, name)
 
     def _web_answers(self) -> bool:
         try:
@@ -246,11 +221,6 @@ class CalamariServer:
 
     def _carbon_listens(self) -> bool:
         return not any(ports.is_free(port) for port in self.carbon_ports())
-
-    def _answers(self, name: str, path: Path) -> bool:
-        """Whether this process, and not a predecessor that is still exiting, listens on `path`."""
-        listener = listener_of(path)
-        return listener is not None and listener == processes.pid_of(self.directory, name)
 
     def admin(self) -> ApiClient:
         """A client with the administrator's session."""

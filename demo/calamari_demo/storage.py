@@ -8,7 +8,7 @@ import socket
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
-from calamari_demo import ceph_bootstrap, processes
+from calamari_demo import processes
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.errors import DemoError
 from calamari_demo.waiting import cpu_meter, wait_while_progressing
@@ -86,8 +86,7 @@ class Gateway:
         # Ceph 20 aborts at its second start if the locale is not installed
         identity = {"NODE_NAME": host.name, "CONTAINER_NAME": RGW, "LC_ALL": "C"}
         log = directory / "log" / f"{self.name}.out"
-        if not self.pid:
-            processes.spawn(directory, self.name, argv, log=log, environment=identity)
+        processes.start(directory, self.name, argv, log=log, environment=identity)
         _wait(self.ceph, [self.name], self._serves)
 
     def kill(self) -> None:
@@ -109,10 +108,9 @@ class Gateway:
 @contextlib.contextmanager
 def gateway(ceph: CephCluster) -> Iterator[Gateway]:
     """Afterwards its pools are gone, and so all users and buckets."""
-    entity = ceph_bootstrap.write_key(ceph.directory, RGW, RGW_CAPS)
+    ceph.add_key(RGW, RGW_CAPS)
     parts = ("log", "control", "meta", "buckets.index", "buckets.data")
     with ceph.commands() as command:
-        command("auth import", inbuf=entity.section().encode())
         # It would create them one after the other, and with more PGs
         for pool in (RGW_POOLS[0], *(RGW_POOLS[1] + part for part in parts)):
             command("osd pool create", pool=pool, pg_num=PG_NUM, yes_i_really_mean_it=True)

@@ -7,6 +7,7 @@ import os
 import shutil
 import sys
 import time
+from collections.abc import Sequence
 from pathlib import Path
 
 from calamari_demo import examples, ports, processes, reaper
@@ -93,14 +94,8 @@ def host_of(directory: Path, name: str) -> RackHost:
     return hosts[name]
 
 
-def enter(host: RackHost, command: list[str]) -> None:
-    words = host.entrance(terminal=os.environ.get("TERM", "dumb"))
-    os.execvp(words[0], [*words, *(command or ["bash"])])
-
-
-def client(directory: Path, command: list[str]) -> None:
-    words = Switch(directory).entrance
-    os.execvp(words[0], [*words, *(command or ["bash"])])
+def enter(entrance: Sequence[str], command: list[str]) -> None:
+    os.execvp(entrance[0], [*entrance, *(command or ["bash"])])
 
 
 def parser() -> argparse.ArgumentParser:
@@ -129,9 +124,10 @@ def main() -> int:
         if given.command == "run":
             run(directory, given.port, given.hosts, given.disks, given.empty)
         elif given.command == "enter":
-            enter(host_of(directory, given.host), given.program)
+            terminal = os.environ.get("TERM", "dumb")
+            enter(host_of(directory, given.host).entrance(terminal=terminal), given.program)
         elif given.command == "client":
-            client(directory, given.program)
+            enter(Switch(directory).entrance, given.program)
         else:
             HOST_ACTIONS[given.command](host_of(directory, given.host))
     except (DemoError, OSError) as error:

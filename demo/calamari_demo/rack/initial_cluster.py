@@ -17,12 +17,9 @@ def wait_for_hosts(admin: ApiClient, rack: Rack, timeout: float = 60) -> None:
     """Wait until every host's agent has reported; DemoError after `timeout` s without progress."""
 
     def missing() -> str | None:
-        reply = admin.get("server")
-        rows = reply.json() if reply.status_code == 200 else []
-        shown = {row["fqdn"] for row in rows if row["managed"]}
-        return (
-            ", ".join(host.name for host in rack.hosts.values() if host.fqdn not in shown) or None
-        )
+        shown = {row["fqdn"] for row in admin.rows("server") if row["managed"]}
+        absent = [host.name for host in rack.hosts.values() if host.fqdn not in shown]
+        return ", ".join(absent) or None
 
     if silent := wait_while_progressing(missing, timeout, 0.2, rack.salt.cpu_seconds):
         raise DemoError(f"No report for {timeout:g} s from the agents of {silent}")

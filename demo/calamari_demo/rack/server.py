@@ -7,7 +7,7 @@ from pathlib import Path
 
 from calamari_demo import processes
 from calamari_demo.rack.switch import Switch
-from calamari_demo.server import METRICS_INTERVAL, CalamariServer
+from calamari_demo.server import CalamariServer
 
 INSIDE = ("salt-gateway", "carbon-cache", "cthulhu")
 
@@ -31,12 +31,10 @@ class RackServer(CalamariServer):
     def _metrics_settings(self) -> dict[str, str]:
         if self.carbon_port is None:
             return super()._metrics_settings()
-        return {
+        return super()._metrics_settings() | {
             "carbon_bind": Switch.address,
             "carbon_line": f"{Switch.address}:{self.carbon_port}",
             "carbon_query": "",
-            "interval": str(METRICS_INTERVAL),
-            "preallocate": "false",
         }
 
     def carbon_ports(self) -> tuple[int, ...]:
