@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import uuid
 from collections.abc import Iterable
+from contextlib import suppress
 from dataclasses import dataclass, field
 
 FIRST_ELECTION = 4
@@ -86,17 +87,13 @@ class SimulatedCluster:
             pool = self.create_pool(f"pool-{number}", 128)
             if number == 0:
                 pool.options["application_metadata"] = {"rbd": {}}
-        self._quorum = self._running_majority()
+        self.quorum = self._running_majority()
 
     # Reading
 
     @property
-    def quorum(self) -> list[Mon]:
-        return self._quorum
-
-    @property
     def leader(self) -> Mon | None:
-        return self._quorum[0] if self._quorum else None
+        return self.quorum[0] if self.quorum else None
 
     def running_mon(self, host: str) -> Mon | None:
         mon = self.mons.get(host)
@@ -110,10 +107,10 @@ class SimulatedCluster:
 
     def pool(self, name: str) -> Pool:
         """Raises NoSuch."""
-        found = next((pool for pool in self.pools.values() if pool.name == name), None)
-        if found is None:
-            raise NoSuch(f"unrecognized pool '{name}'")
-        return found
+        for pool in self.pools.values():
+            if pool.name == name:
+                return pool
+        raise NoSuch(f"unrecognized pool '{name}'")
 
     def acting(self, pool: Pool, number: int) -> list[int]:
         """The up OSDs among a PG's `size` in OSDs, one per host. Not CRUSH, but as even."""
@@ -199,12 +196,9 @@ class SimulatedCluster:
 
     def delete_pool(self, name: str) -> None:
         """Idempotent, as in Ceph."""
-        try:
-            pool = self.pool(name)
-        except NoSuch:
-            return
-        self._new_epoch()
-        del self.pools[pool.id]
+        with suppress(NoSuch):
+            del self.pools[self.pool(name).id]
+            self._new_epoch()
 
     def change_pool(self, pool: Pool, **values: object) -> None:
         """Attributes of the pool; others become `options`."""
@@ -224,8 +218,8 @@ class SimulatedCluster:
                 raise NoSuch(f"mon.{name} does not exist")
             self.mons[name].running = running
         quorum = self._running_majority()
-        if quorum != self._quorum:
-            self._quorum = quorum
+        if quorum != self.quorum:
+            self.quorum = quorum
             self.election += 2
             self.changed += 1
 

@@ -49,18 +49,6 @@ def _ids(arguments: Arguments) -> list[int]:
     return [int(str(one).removeprefix("osd.")) for one in many]
 
 
-def _in(cluster: SimulatedCluster, arguments: Arguments) -> None:
-    cluster.reweight(_ids(arguments), 1.0)
-
-
-def _out(cluster: SimulatedCluster, arguments: Arguments) -> None:
-    cluster.reweight(_ids(arguments), 0.0)
-
-
-def _down(cluster: SimulatedCluster, arguments: Arguments) -> None:
-    cluster.mark_down(_ids(arguments))
-
-
 def _reweight(cluster: SimulatedCluster, arguments: Arguments) -> None:
     weight = float(arguments["weight"])
     if not 0 <= weight <= 1:
@@ -173,9 +161,9 @@ def _cephx_users(_cluster: SimulatedCluster, _arguments: Arguments) -> dict[str,
 
 
 _COMMANDS: dict[str, Callable[[SimulatedCluster, Arguments], Any]] = {
-    "osd in": _in,
-    "osd out": _out,
-    "osd down": _down,
+    "osd in": lambda cluster, given: cluster.reweight(_ids(given), 1.0),
+    "osd out": lambda cluster, given: cluster.reweight(_ids(given), 0.0),
+    "osd down": lambda cluster, given: cluster.mark_down(_ids(given)),
     "osd reweight": _reweight,
     "osd set": lambda cluster, given: cluster.set_flag(str(given["key"]), on=True),
     "osd unset": lambda cluster, given: cluster.set_flag(str(given["key"]), on=False),

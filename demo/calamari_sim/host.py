@@ -8,6 +8,7 @@ import json
 import time
 from collections import OrderedDict
 from collections.abc import Callable, Sequence
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -65,8 +66,8 @@ class SimulatedHost:
             "ceph.get_cluster_object": self._cluster_object,
             "ceph.get_cluster_objects": self._cluster_objects,
             "ceph.rados_commands": self._rados_commands,
-            "ceph.pg_brief": self._pg_brief,
-            "ceph.pg_stats": self._pg_stats,
+            "ceph.pg_brief": partial(self._pgs, placement_groups.FIELDS),
+            "ceph.pg_stats": partial(self._pgs, placement_groups.FIELDS + placement_groups.STATS),
             "ceph.rbd_images": self._rbd_images,
             "ceph.request_outcome": self._request_outcome,
             "ceph.ceph_command": self._no_program,
@@ -113,16 +114,12 @@ class SimulatedHost:
         return payload | self.managed.server_fields if self.managed else payload
 
     def _services(self) -> dict[str, Payload]:
-        found: dict[str, Payload] = {}
+        osds = self.cluster.osds_by_host[self.name]
+        found = [self._service("osd", str(osd.id)) for osd in osds if osd.running]
         if self.mon is not None:
-            found[f"ceph-mon.{self.name}"] = self._service(
-                "mon", self.name, maps.mon_status(self.cluster, self.mon)
-            )
-            found[f"ceph-mgr.{self.name}"] = self._service("mgr", self.name)
-        for osd in self.cluster.osds_by_host[self.name]:
-            if osd.running:
-                found[f"ceph-osd.{osd.id}"] = self._service("osd", str(osd.id))
-        return found
+            mon = self._service("mon", self.name, maps.mon_status(self.cluster, self.mon))
+            found = [mon, self._service("mgr", self.name), *found]
+        return {f"ceph-{each['type']}.{each['id']}": each for each in found}
 
     def _service(self, kind: str, number: str, status: Payload | None = None) -> Payload:
         return {
@@ -152,18 +149,17 @@ class SimulatedHost:
                     packed = self._objects.get(name).packed()
                     if len(packed["data"]) <= LARGEST_OBJECT:
                         objects[name] = packed
-        payload: Payload = heartbeat.event(
-            self._settings, self.cluster.name, self._as_monitor(), versions, objects, "watch"
-        )
-        return payload
+        return self._event(objects, "watch")
 
     def forget_sent(self) -> None:
         """A restarted watch sends everything again."""
         self._sent.clear()
 
-    def _as_monitor(self) -> Any:
+    def _event(self, objects: dict[str, Payload], source: str) -> Payload:
+        cluster, versions = self.cluster, self._objects.versions()
         socket = admin_socket.AdminSocket(Path("/dev/null"), "ceph", "mon", self.name)
-        return daemons.Monitor(socket, maps.mon_status(self.cluster, self.cluster.mons[self.name]))
+        monitor = daemons.Monitor(socket, maps.mon_status(cluster, cluster.mons[self.name]))
+        return heartbeat.event(self._settings, cluster.name, monitor, versions, objects, source)
 
     # Salt functions
 
@@ -197,13 +193,8 @@ class SimulatedHost:
         return Return.of(value)
 
     def heartbeats(self) -> tuple[Payload, dict[str, Payload]]:
-        if not self.watches:
-            return self.server(), {}
-        event = heartbeat.event(
-            self._settings, self.cluster.name, self._as_monitor(),
-            self._objects.versions(), {}, "heartbeat",
-        )  # fmt: skip
-        return self.server(), {self.cluster.fsid: event}
+        clusters = {self.cluster.fsid: self._event({}, "heartbeat")} if self.watches else {}
+        return self.server(), clusters
 
     def _require_cluster(self, name: str) -> None:
         if name not in (self.cluster.name, self.cluster.fsid):
@@ -229,16 +220,11 @@ class SimulatedHost:
         found = {name: self._cluster_object(cluster_name, name, None, True) for name in sync_types}
         return {"fsid": self.cluster.fsid, "objects": found, "failed": {}}
 
-    def _pg_brief(self, fsid: str, cluster_name: str, pools: Sequence[int]) -> Payload:
+    def _pgs(
+        self, fields: Sequence[str], fsid: str, cluster_name: str, pools: Sequence[int]
+    ) -> Payload:
         self._require_cluster(fsid)
         del cluster_name
-        packed = placement_groups.pack(maps.pg_rows(self.cluster), pools)
-        return {"fields": list(placement_groups.FIELDS), "pools": packed}
-
-    def _pg_stats(self, fsid: str, cluster_name: str, pools: Sequence[int]) -> Payload:
-        self._require_cluster(fsid)
-        del cluster_name
-        fields = placement_groups.FIELDS + placement_groups.STATS
         packed = placement_groups.pack(maps.pg_stats(self.cluster), pools, fields)
         return {"fields": list(fields), "pools": packed}
 
@@ -267,13 +253,12 @@ class SimulatedHost:
         del cluster_name
         if request_key is None:
             return self._run(commands)
-        answer: Payload = journal.Journal(self._settings).execute(
+        return journal.Journal(self._settings).execute(
             request_key,
             lambda: self._run(commands),
             lambda code, message: agent_commands.failure(self.cluster.fsid, code, message),
             not_after,
         )
-        return answer
 
     def _run(self, given: Sequence[Sequence[Any]]) -> Payload:
         """Stops at the first failure, as the agent does."""
@@ -283,10 +268,8 @@ class SimulatedHost:
             try:
                 results.append(commands.run(self.cluster, prefix, arguments))
             except commands.Refused as refused:
-                failed: Payload = agent_commands.failure(
-                    self.cluster.fsid, refused.code, str(refused), results
-                )
-                return failed
+                fsid = self.cluster.fsid
+                return agent_commands.failure(fsid, refused.code, str(refused), results)
         return {
             "error": False,
             "error_status": "",
@@ -297,32 +280,23 @@ class SimulatedHost:
         }
 
     def _request_outcome(self, request_key: str, forbid: bool = False) -> Payload:
-        answer: Payload = journal.Journal(self._settings).outcome(request_key, forbid)
-        return answer
+        return journal.Journal(self._settings).outcome(request_key, forbid)
 
     def _no_program(self, *_arguments: Any, **_keywords: Any) -> Payload:
         return {"out": "", "err": "This host is simulated", "status": errno.ENOSYS}
 
     def _diagnose(self) -> list[Payload]:
-        checks = [("ceph.conf", f"/etc/ceph/ceph.conf names cluster {self.cluster.fsid}")]
-        checks.append(("keyring", "/etc/ceph/ceph.client.calamari.keyring holds the key"))
-        answered = bool(self.cluster.quorum)
-        found = [
-            {"check": check, "ok": True, "message": message, "fix": ""} for check, message in checks
+        message, fix = "answer", ""
+        if not self.cluster.quorum:
+            message, fix = "do not answer", "Start enough monitors for a quorum"
+        return [
+            _finding("ceph.conf", f"/etc/ceph/ceph.conf names cluster {self.cluster.fsid}"),
+            _finding("keyring", "/etc/ceph/ceph.client.calamari.keyring holds the key"),
+            _finding("monitors", f"The monitors of {self.cluster.name} {message}", fix),
         ]
-        message = "answer" if answered else "do not answer"
-        found.append(
-            {
-                "check": "monitors",
-                "ok": answered,
-                "message": f"The monitors of {self.cluster.name} {message}",
-                "fix": "" if answered else "Start enough monitors for a quorum",
-            }
-        )
-        return found
 
     def _doctor(self, _limit: float = 4.0) -> Payload:
-        watch = {"check": "watch engine", "ok": True, "message": "The engine is running", "fix": ""}
+        watch = _finding("watch engine", "The engine is running")
         return {"agent_version": AGENT_VERSION, "checks": [*self._diagnose(), watch]}
 
     async def _wait(self, seconds: float) -> bool:
@@ -331,3 +305,7 @@ class SimulatedHost:
 
     def _raise(self) -> None:
         raise AgentRaised("This is a self-inflicted test exception")
+
+
+def _finding(check: str, message: str, fix: str = "") -> Payload:
+    return {"check": check, "ok": not fix, "message": message, "fix": fix}

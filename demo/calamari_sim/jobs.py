@@ -15,12 +15,8 @@ class Return:
     @classmethod
     def of(cls, value: Any) -> Return:
         """Salt treats a dictionary whose `result` or `success` is false as a failure."""
-        flags = (
-            [value.get(key, True) for key in ("result", "success")]
-            if isinstance(value, dict)
-            else []
-        )
-        return cls(value, all(flags))
+        flags = value if isinstance(value, dict) else {}
+        return cls(value, all(flags.get(key, True) for key in ("result", "success")))
 
 
 Handler = Callable[[str, list[Any], dict[str, Any], str], Awaitable[Return | None]]

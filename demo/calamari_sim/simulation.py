@@ -52,12 +52,10 @@ class Simulation:
     def __init__(self, shape: Shape, master: Master, directory: Path) -> None:
         self.directory = directory
         self.nodes: dict[str, Node] = {}
-        self.clusters: dict[str, SimulatedCluster] = {}
-        self.connected = asyncio.Event()
+        self.clusters = _clusters(shape)
         options = common_options(master, directory, shape.hosts)
         self.fingerprint = create_key(options)
-        for name, cluster in _clusters(shape).items():
-            self.clusters[name] = cluster
+        for cluster in self.clusters.values():
             objects = Objects(cluster)
             for short in cluster.hosts:
                 host = SimulatedHost(cluster, objects, short, directory)
@@ -81,7 +79,6 @@ class Simulation:
                 group.create_task(self._run_host(node, number))
             group.create_task(self._tick_forever())
             group.create_task(self._play(script))
-            group.create_task(self._wait_all_connected())
 
     def close(self) -> None:
         for node in self.nodes.values():
@@ -185,16 +182,12 @@ class Simulation:
             for cluster in self.clusters.values():
                 cluster.tick()
 
-    async def _wait_all_connected(self) -> None:
-        while not all(node.minion.connected for node in self.nodes.values()):
-            await asyncio.sleep(0.2)
-        log.info("All %d hosts are connected", len(self.nodes))
-        self.connected.set()
-
     # Actions
 
     async def _play(self, script: list[Action]) -> None:
-        await self.connected.wait()
+        while not all(node.minion.connected for node in self.nodes.values()):
+            await asyncio.sleep(0.2)
+        log.info("All %d hosts are connected", len(self.nodes))
         began = time.monotonic()
         for action in script:
             await asyncio.sleep(max(0.0, began + action.at - time.monotonic()))
@@ -212,19 +205,14 @@ class Simulation:
             raise BadAction(f"{action.kind}: {error}") from error
 
     def _node(self, action: Action) -> Node:
-        node = self.nodes.get(action.host)
-        if node is None:
+        if action.host not in self.nodes:
             raise NoSuch(f"there is no host {action.host!r}")
-        return node
-
-    def _cluster(self, action: Action) -> SimulatedCluster:
-        cluster = self.clusters.get(action.cluster)
-        if cluster is None:
-            raise NoSuch(f"there is no cluster {action.cluster!r}")
-        return cluster
+        return self.nodes[action.host]
 
     def _osd_fails(self, action: Action, running: bool = False) -> None:
-        cluster = self._cluster(action)
+        if action.cluster not in self.clusters:
+            raise NoSuch(f"there is no cluster {action.cluster!r}")
+        cluster = self.clusters[action.cluster]
         cluster.set_osds_running([action.osd], running)
         self.nodes[cluster.osd(action.osd).host].changed.set()
 

@@ -129,7 +129,7 @@ class SimulatedStack:
         status = self.tell("status")
 
         def all_accepted() -> bool:
-            for key in _rows(client, "key?status=pre"):
+            for key in client.rows("key?status=pre"):
                 if key["status"] == "pre" and key["fingerprint"] == status["fingerprint"]:
                     self._accept(client, key)
             return bool(self.tell("status")["connected"] == self.shape.hosts)
@@ -158,20 +158,13 @@ class SimulatedStack:
         seen: list[str] = []
 
         def all_shown() -> bool:
-            clusters = [row for row in _rows(client, "cluster") if not row["stale"]]
-            managed = [row for row in _rows(client, "server") if row["managed"]]
+            clusters = [row for row in client.rows("cluster") if not row["stale"]]
+            managed = [row for row in client.rows("server") if row["managed"]]
             seen[:] = [f"{len(clusters)} current clusters, {len(managed)} managed servers"]
             return (len(clusters), len(managed)) == (self.shape.clusters, self.shape.hosts)
 
         if not processes.wait_until(all_shown, timeout, 0.5):
             raise DemoError(f"After {timeout:g} s Calamari shows only {seen[0]}")
-
-
-def _rows(client: ApiClient, path: str) -> list[Any]:
-    """Empty while the API is unavailable (503): callers poll."""
-    reply = client.get(path)
-    rows: list[Any] = reply.json() if reply.status_code == 200 else []
-    return rows
 
 
 def main() -> int:

@@ -132,21 +132,17 @@ class PlacementGroups:
         """Placement groups by state."""
         pg_map = status["pgmap"]
         counts = dict.fromkeys(self._states, 0)
+        clean = 0
         for entry in pg_map.get("pgs_by_state", []):
+            if entry["state_name"] == "active+clean":
+                clean += entry["count"]
             for word in entry["state_name"].split("+"):
                 counts[word] = counts.get(word, 0) + entry["count"]
         self._states = set(counts)
         for word, count in counts.items():
             yield f"pg.{names.component(word)}", count
         yield "pg.total", pg_map["num_pgs"]
-        yield (
-            "pg.active_clean",
-            sum(
-                entry["count"]
-                for entry in pg_map.get("pgs_by_state", [])
-                if entry["state_name"] == "active+clean"
-            ),
-        )
+        yield "pg.active_clean", clean
 
 
 def _io_points(rates: Mapping[str, float]) -> Iterator[Point]:

@@ -7,7 +7,6 @@ spooled and sent again; sending a point twice is harmless.
 
 from __future__ import annotations
 
-import contextlib
 import logging
 import os
 import socket
@@ -213,8 +212,7 @@ class CalamariHandler(Handler):
             self._warn(f"carbon at {self._address[0]}:{self._address[1]}: {error}")
             return False
         self.counters["points_sent"] += points
-        with contextlib.suppress(KeyError):
-            del self._warned["carbon"]
+        self._warned.pop("carbon", None)
         return True
 
     def _warn(self, text: str, exc_info: bool = False) -> None:

@@ -107,13 +107,8 @@ def plan(schema: Mapping[str, Mapping[str, Mapping[str, Any]]], detail: str = "u
             if own in RENAMED:
                 wanted.append(RENAMED[own])
             if not kind & HISTOGRAM:
-                into = (
-                    averages
-                    if kind & LONG_RUNNING_AVERAGE
-                    else counters
-                    if kind & COUNTER
-                    else gauges
-                )
+                plain = counters if kind & COUNTER else gauges
+                into = averages if kind & LONG_RUNNING_AVERAGE else plain
                 into += [(*own, ".".join(map(names.component, name))) for name in wanted]
     return Plan(frozenset(schema), tuple(gauges), tuple(counters), tuple(averages))
 
