@@ -163,12 +163,24 @@ def agent_functions(salt: Path) -> Iterator[str]:
         for node in tree.body:
             if isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) == "__virtualname__":
                 name = ast.literal_eval(node.value)
-        for node in tree.body:
-            if isinstance(node, ast.FunctionDef) and not node.name.startswith("_"):
+        for function, node in _functions_of(tree).items():
+            if not function.startswith("_"):
                 for argument in ast.walk(node.args):
                     if isinstance(argument, ast.arg):
                         argument.annotation = None
-                yield f"{name}.{node.name}({ast.unparse(node.args)})"
+                yield f"{name}.{function}({ast.unparse(node.args)})"
+
+
+def _functions_of(module: ast.Module) -> dict[str, ast.FunctionDef]:
+    """Those that it defines, and those that one of them makes: `stop = _journalled(...)`."""
+    found = {node.name: node for node in module.body if isinstance(node, ast.FunctionDef)}
+    for node in module.body:
+        if isinstance(node, ast.Assign) and isinstance(node.value, ast.Call):
+            maker = found.get(ast.unparse(node.value.func))
+            for made in maker.body if maker else ():
+                if isinstance(made, ast.FunctionDef):
+                    found[ast.unparse(node.targets[0])] = made
+    return found
 
 
 def main() -> None:

@@ -1,20 +1,19 @@
 from __future__ import annotations
 
-import ast
 from pathlib import Path
 
 import pytest
 
 from salt_gateway import allowed
+from tests.releases.interfaces import agent_functions
 
-MODULES = Path(__file__).resolve().parents[3] / "salt" / "_modules"
+SALT = Path(__file__).resolve().parents[3] / "salt"
 
 
 @pytest.mark.parametrize("module", ["ceph", "ceph_daemon"])
 def test_every_public_function_of_our_modules_is_on_the_list(module: str) -> None:
-    tree = ast.parse((MODULES / f"{module}.py").read_text())
-    names = {node.name for node in tree.body if isinstance(node, ast.FunctionDef)}
-    public = {f"{module}.{name}" for name in names if not name.startswith("_")}
+    names = {line.partition("(")[0] for line in agent_functions(SALT)}
+    public = {name for name in names if name.startswith(f"{module}.")}
     assert public == {name for name in allowed.FUNCTIONS if name.startswith(f"{module}.")}
 
 
