@@ -34,13 +34,11 @@ class Session:
         writer: asyncio.StreamWriter,
         call: Call,
         max_events: int = MAX_EVENTS,
-        max_bytes: int = MAX_BYTES,
     ) -> None:
         self._reader = reader
         self._writer = writer
         self._call = call
         self._max_events = max_events
-        self._max_bytes = max_bytes
         self._replies: deque[bytes] = deque()
         self._events: deque[bytes] = deque()
         self._event_bytes = 0
@@ -96,10 +94,8 @@ class Session:
 
     def event(self, frame: bytes) -> None:
         """Queue an event for this client, or count it as dropped."""
-        if self._dropped or (
-            len(self._events) >= self._max_events
-            or self._event_bytes + len(frame) > self._max_bytes
-        ):
+        is_full = len(self._events) >= self._max_events
+        if self._dropped or is_full or self._event_bytes + len(frame) > MAX_BYTES:
             self._dropped += 1
             return
         self._events.append(frame)

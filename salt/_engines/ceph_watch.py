@@ -18,12 +18,6 @@ import salt.utils.event
 
 log = logging.getLogger(__name__)
 
-__virtualname__ = "ceph_watch"
-
-
-def __virtual__() -> str:
-    return __virtualname__
-
 
 def start() -> None:
     """Run until the minion exits. After an error, start again in ten seconds."""

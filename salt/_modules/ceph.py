@@ -67,8 +67,7 @@ def heartbeat(**job: Any) -> bool:
 
 def get_heartbeats() -> tuple[dict[str, Any], dict[str, dict[str, Any]]]:
     """The payloads of the two events: `(server, {fsid: cluster})`."""
-    payloads: tuple[dict[str, Any], dict[str, dict[str, Any]]] = _agent.get_heartbeats(_settings())
-    return payloads
+    return _agent.get_heartbeats(_settings())
 
 
 def get_cluster_object(
@@ -170,10 +169,7 @@ def rados_commands(
     `not_after` (epoch seconds on this host's clock) has passed, EOWNERDEAD if the first call died
     half-way, and EINPROGRESS if it is still running after 60 s.
     """
-    answer: dict[str, Any] = _agent.rados_commands(
-        _settings(), fsid, cluster_name, commands, request_key, not_after
-    )
-    return answer
+    return _agent.rados_commands(_settings(), fsid, cluster_name, commands, request_key, not_after)
 
 
 def request_outcome(request_key: str, forbid: bool = False) -> dict[str, Any]:
@@ -183,8 +179,7 @@ def request_outcome(request_key: str, forbid: bool = False) -> dict[str, Any]:
     `started` comes with `"lost": True` if the process that ran it is gone, or with `percent` if it
     reports its progress.
     """
-    answer: dict[str, Any] = _agent.request_outcome(_settings(), request_key, forbid)
-    return answer
+    return _agent.request_outcome(_settings(), request_key, forbid)
 
 
 def start_program(
@@ -211,8 +206,7 @@ def start_program(
 
 def end_program(request_key: str) -> dict[str, Any]:
     """Terminate a started program (within about 12 s) or forbid its start; as `request_outcome`."""
-    answer: dict[str, Any] = _agent.end_program(_settings(), request_key)
-    return answer
+    return _agent.end_program(_settings(), request_key)
 
 
 def program_output(request_key: str, offset: int = 0, most: int = 262144) -> dict[str, Any]:
@@ -221,8 +215,7 @@ def program_output(request_key: str, offset: int = 0, most: int = 262144) -> dic
     At least the last MiB is kept, for a week. The returned `offset` is where `text` begins, and
     `next` is the offset for the next call.
     """
-    answer: dict[str, Any] = _agent.program_output(_settings(), request_key, offset, most)
-    return answer
+    return _agent.program_output(_settings(), request_key, offset, most)
 
 
 def ceph_command(
@@ -233,10 +226,7 @@ def ceph_command(
     `cluster_name` may be the fsid, here and in the next two functions. In all three, cephx keys in
     the output are hidden; with `public_key`, output that can contain a secret is only in `sealed`.
     """
-    answer: dict[str, Any] = _agent.program(
-        _settings(), "ceph", args, cluster_name, timeout, public_key
-    )
-    return answer
+    return _agent.program(_settings(), "ceph", args, cluster_name, timeout, public_key)
 
 
 def rbd_command(
@@ -249,10 +239,7 @@ def rbd_command(
     """Run `rbd` with a list of arguments: `{"out", "err", "status"}`; time limit in seconds."""
     pooled = ["--pool", pool] if pool else []
     argv = [*pooled, *_agent.opened(_settings(), args)]
-    answer: dict[str, Any] = _agent.program(
-        _settings(), "rbd", argv, cluster_name, timeout, public_key
-    )
-    return answer
+    return _agent.program(_settings(), "rbd", argv, cluster_name, timeout, public_key)
 
 
 def radosgw_admin_command(
@@ -262,10 +249,7 @@ def radosgw_admin_command(
     public_key: str | None = None,
 ) -> dict[str, Any]:
     """Run `radosgw-admin` with a list of arguments: `{"out", "err", "status"}`."""
-    answer: dict[str, Any] = _agent.program(
-        _settings(), "radosgw-admin", args, cluster_name, timeout, public_key
-    )
-    return answer
+    return _agent.program(_settings(), "radosgw-admin", args, cluster_name, timeout, public_key)
 
 
 def get_boot_time() -> int:
@@ -276,8 +260,7 @@ def get_boot_time() -> int:
 def diagnose() -> list[dict[str, Any]]:
     """Check why this host reports no cluster: `[{"check", "ok", "message", "fix"}]`, cause
     first."""
-    checks: list[dict[str, Any]] = _agent.diagnose(_settings())
-    return checks
+    return _agent.diagnose(_settings())
 
 
 def doctor(limit: float = 4.0) -> dict[str, Any]:
@@ -285,8 +268,7 @@ def doctor(limit: float = 4.0) -> dict[str, Any]:
 
     `limit` is the timeout for monitors, in seconds.
     """
-    report: dict[str, Any] = _agent.doctor(_settings(), float(limit))
-    return report
+    return _agent.doctor(_settings(), float(limit))
 
 
 def renew_minion() -> bool:
@@ -320,7 +302,6 @@ def _salt_call(function: Callable[..., Any], *args: Any) -> dict[str, Any]:
     from salt.exceptions import CommandExecutionError
 
     try:
-        result: dict[str, Any] = function(_settings(), *args)
+        return function(_settings(), *args)
     except _agent.ERRORS as error:
         raise CommandExecutionError(str(error)) from error
-    return result

@@ -20,8 +20,6 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-__virtualname__ = "log_tail"
-
 DEFAULT_ROOT = "/var/log"
 COMPRESSED = (".gz", ".bz2", ".xz", ".zip")
 BINARY = (".journal", ".journal~", "btmp", "wtmp", "lastlog", "faillog", "tallylog", ".db")
@@ -33,10 +31,6 @@ MAX_FILES = 10_000
 MAX_LINES = 10_000
 MAX_BYTES = 4 * 1024 * 1024
 BLOCK = 64 * 1024
-
-
-def __virtual__() -> str:
-    return __virtualname__
 
 
 def list_logs(subpath: str = ".") -> list[str] | None:

@@ -103,13 +103,19 @@ def ask(path: Path, prefix: str, timeout: float = 5.0, **arguments: Any) -> Any:
 
     Raises AdminSocketError if the connection fails, on a timeout, or if the reply is not JSON.
     """
-    return _decode(path, prefix, _exchange(path, prefix, arguments, timeout)[0])
+    return ask_with_pid(path, prefix, timeout, **arguments)[0]
 
 
-def ask_with_pid(path: Path, prefix: str, timeout: float = 5.0) -> tuple[Any, int | None]:
+def ask_with_pid(
+    path: Path, prefix: str, timeout: float = 5.0, **arguments: Any
+) -> tuple[Any, int | None]:
     """Like `ask`, but also return the daemon's pid (SO_PEERCRED)."""
-    raw, pid = _exchange(path, prefix, {}, timeout)
-    return _decode(path, prefix, raw), pid
+    raw, pid = _exchange(path, prefix, arguments, timeout)
+    try:
+        return json.loads(raw), pid
+    except ValueError as error:
+        text = raw[:200].decode("utf-8", "replace").strip()
+        raise AdminSocketError(f"{path}: '{prefix}' returned {text!r}") from error
 
 
 def pid_of(path: Path) -> int | None:
@@ -171,14 +177,6 @@ def _read(wire: socket.socket, length: int, deadline: float) -> bytes:
         chunks.append(chunk)
         length -= len(chunk)
     return b"".join(chunks)
-
-
-def _decode(path: Path, prefix: str, raw: bytes) -> Any:
-    try:
-        return json.loads(raw)
-    except ValueError as error:
-        text = raw[:200].decode("utf-8", "replace").strip()
-        raise AdminSocketError(f"{path}: '{prefix}' returned {text!r}") from error
 
 
 def _incarnation(path: Path) -> tuple[int, int] | None:

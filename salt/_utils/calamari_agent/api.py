@@ -32,7 +32,6 @@ from . import heartbeat as beats
 from . import perf_counters as counters
 from . import preview as previews
 from .cephfs.commands import LOCAL_COMMANDS
-from .heartbeat import boot_time
 from .journal import Journal
 from .managing import sealing
 from .protocol import cephx_hiding, secret_rule
@@ -42,37 +41,17 @@ from .protocol.sealing import seal
 from .rbd import listing as rbd_listing
 from .settings import Settings
 
-__all__ = [
-    "ERRORS",
-    "Settings",
-    "boot_time",
-    "crush_check",
-    "diagnose",
-    "doctor",
-    "end_program",
-    "get_cluster_object",
-    "get_cluster_objects",
-    "get_heartbeats",
-    "heartbeat",
-    "is_current",
-    "opened",
-    "perf_counters",
-    "pg_brief",
-    "pg_query",
-    "pg_stats",
-    "preview",
-    "program",
-    "program_output",
-    "rados_commands",
-    "rbd_images",
-    "renew_minion",
-    "request_outcome",
-    "start_program",
-]
-
 ERRORS = (AgentError, CommandError)
 Payload = dict[str, Any]
 log = logging.getLogger(__name__)
+
+boot_time = beats.boot_time
+diagnose = chain.run
+doctor = chain.examine
+end_program = async_programs.end
+perf_counters = counters.read
+pg_query = placement_groups.query
+program_output = async_programs.output
 
 
 def is_current(place: Path) -> bool:
@@ -128,14 +107,8 @@ def get_cluster_object(
     """One object. Raises AgentError, CommandError."""
     with _objects_of(settings, cluster_name) as (fsid, get):
         found = get(sync_type)
-    if compress:
-        return {"type": sync_type, "fsid": fsid, **found.packed()}
-    return {
-        "type": sync_type,
-        "fsid": fsid,
-        "version": found.version,
-        "data": json.loads(found.raw),
-    }
+    body = found.packed() if compress else {"version": found.version, "data": json.loads(found.raw)}
+    return {"type": sync_type, "fsid": fsid, **body}
 
 
 def get_cluster_objects(
@@ -177,10 +150,6 @@ def pg_brief(settings: Settings, fsid: str, cluster_name: str, pools: Sequence[i
 def pg_stats(settings: Settings, fsid: str, cluster_name: str, pools: Sequence[int]) -> Payload:
     with mon_client.connect(settings, ceph_conf.resolve(settings, cluster_name, fsid)) as client:
         return placement_groups.stats(client, pools)
-
-
-pg_query = placement_groups.query
-perf_counters = counters.read
 
 
 def rbd_images(
@@ -226,8 +195,7 @@ def rados_commands(
     batch = opened(settings, batch)
     if batch and all(command[0] in LOCAL_COMMANDS for command in batch):
         results = [LOCAL_COMMANDS[prefix](settings, given) for prefix, given in batch]
-        answer = {"error": False, "error_status": "", "error_code": 0, "results": results}
-        return {**answer, "versions": {}, "fsid": fsid}
+        return commands.success(fsid, results)
     if request_key is None:
         return commands.execute(settings, fsid, cluster_name, batch, not_after)
     journal = Journal(settings)
@@ -253,14 +221,6 @@ def start_program(
     argv = command_line(settings, name, opened(settings, args), fsid)
     secret = opened(settings, encryption or {}).get("secret")
     return async_programs.start(settings, fsid, argv, limit, request_key, not_after, secret)
-
-
-def end_program(settings: Settings, request_key: str) -> Payload:
-    return async_programs.end(settings, request_key)
-
-
-def program_output(settings: Settings, request_key: str, offset: int, most: int) -> Payload:
-    return async_programs.output(settings, request_key, offset, most)
 
 
 def request_outcome(settings: Settings, request_key: str, forbid: bool) -> Payload:
@@ -303,14 +263,6 @@ def command_line(
     who = ceph_conf.credentials(settings, conf)
     tools = containers.of_cluster(settings.run_dir, conf.fsid)
     return tools.command([name, *who.args(conf), *map(str, args)])
-
-
-def diagnose(settings: Settings) -> list[Payload]:
-    return chain.run(settings)
-
-
-def doctor(settings: Settings, limit: float) -> Payload:
-    return chain.examine(settings, limit)
 
 
 def renew_minion(settings: Settings) -> bool:

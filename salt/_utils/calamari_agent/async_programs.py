@@ -27,10 +27,11 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Sequence
+from functools import partial
 from pathlib import Path
 from typing import Any
 
-from .commands import Result, failure
+from .commands import Result, failure, success
 from .journal import KEEP, Journal
 from .program_output import Output
 from .programs import die_with_parent, environment
@@ -139,10 +140,7 @@ def keep(text: str) -> None:
     runner = _Runner(settings, job)
     signal.signal(signal.SIGTERM, runner.cancel)
     Journal(settings).execute(
-        job["key"],
-        runner.run,
-        lambda code, message: failure(job["fsid"], code, message),
-        job["not_after"],
+        job["key"], runner.run, partial(failure, job["fsid"]), job["not_after"]
     )
     runner.finish()
 
@@ -222,22 +220,16 @@ class _Runner:
 
     def _result(self, status: int) -> Result:
         outcome = {"status": status, "ended": self._ended, "total": self._output.total}
-        message = ""
-        if self._ended is not None:
-            message = {"cancelled": "Cancelled"}.get(
-                self._ended, f"Timed out after {self._job['limit']:g} s"
-            )
+        if self._ended == "cancelled":
+            message = "Cancelled"
+        elif self._ended is not None:
+            message = f"Timed out after {self._job['limit']:g} s"
         elif status:
             last = self._output.last_line(self._job["words"] if self._job.get("secret") else ())
             message = f"Exit status {status}" + (f": {last}" if last else "")
-        return {
-            "error": bool(message),
-            "error_status": message,
-            "error_code": 0,
-            "results": [outcome],
-            "versions": {},
-            "fsid": self._job["fsid"],
-        }
+        else:
+            return success(self._job["fsid"], [outcome])
+        return failure(self._job["fsid"], 0, message, [outcome])
 
 
 def _kill(kill: Callable[[int, int], None], pid: int, number: int) -> None:

@@ -124,22 +124,14 @@ def find(settings: Settings) -> tuple[list[ClusterConf], list[Problem]]:
         try:
             options = parse(_read(path))
         except OSError as error:
-            problems.append(
-                problem(
-                    "ceph_conf_unreadable",
-                    f"Cannot read {path}: {error.strerror}",
-                    f"Let the user that runs salt-minion read it: chmod 644 {path}",
-                )
-            )
+            message = f"Cannot read {path}: {error.strerror}"
+            fix = f"Let the user that runs salt-minion read it: chmod 644 {path}"
+            problems.append(problem("ceph_conf_unreadable", message, fix))
             continue
         except ValueError as error:
-            problems.append(
-                problem(
-                    "ceph_conf_unreadable",
-                    f"Ceph cannot read {path}: {error}",
-                    "Save it as UTF-8 without a byte-order mark",
-                )
-            )
+            message = f"Ceph cannot read {path}: {error}"
+            fix = "Save it as UTF-8 without a byte-order mark"
+            problems.append(problem("ceph_conf_unreadable", message, fix))
             continue
         fsid, name = _fsid_of(options), _stem(path)
         same = [conf for conf in found if conf.name == name]

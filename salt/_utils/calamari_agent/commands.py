@@ -52,16 +52,22 @@ COMMANDS = {
 }
 
 
-def failure(fsid: str, code: int, message: str, results: list[Any] | None = None) -> Result:
-    """The result of `rados_commands` for an error."""
+def success(fsid: str, results: list[Any]) -> Result:
+    """The result of `rados_commands`, without versions of maps."""
     return {
-        "error": True,
-        "error_status": message,
-        "error_code": code,
-        "results": results or [],
+        "error": False,
+        "error_status": "",
+        "error_code": 0,
+        "results": results,
         "versions": {},
         "fsid": fsid,
     }
+
+
+def failure(fsid: str, code: int, message: str, results: list[Any] | None = None) -> Result:
+    """The result of `rados_commands` for an error."""
+    error = {"error": True, "error_status": message, "error_code": code}
+    return success(fsid, results or []) | error
 
 
 def execute(
@@ -116,17 +122,9 @@ def execute(
                     return failure(fsid, code, text, results) | {"output": decoded(out)}
                 results.append(_without_secrets(prefix, arguments, decoded(out)))
                 last = time.monotonic()
-            versions = _versions(client, fsid)
+            return success(fsid, results) | {"versions": _versions(client, fsid)}
     except AgentError as error:
         return failure(fsid, error.error_code, str(error), results)
-    return {
-        "error": False,
-        "error_status": "",
-        "error_code": 0,
-        "results": results,
-        "versions": versions,
-        "fsid": fsid,
-    }
 
 
 def _without_secrets(prefix: str, arguments: dict[str, Any], result: Any) -> Any:

@@ -194,8 +194,6 @@ def edit(client: MonClient, arguments: Mapping[str, Any]) -> Reply:
             result = apply(crush, arguments)
         except NotACrushMap as error:
             return -errno.EOPNOTSUPP, b"", f"The CRUSH map cannot be edited: {error}"
-        except CommandError as error:
-            return -error.code, b"", error.message
         edited = crush_codec.encode(crush)
         if edited == present:
             return 0, json.dumps({**result, "crush_version": version}).encode(), "unchanged"

@@ -6,10 +6,9 @@ import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
-from .mon_client import MonClient, Reply
+from .mon_client import MonClient
+from .own_commands import replying
 from .protocol.checks import LIVE_STATE
-from .protocol.maps import compact
-from .protocol.problems import CommandError
 
 NO_OSD = 0x7FFFFFFF
 NOT_JOINABLE = 1
@@ -112,11 +111,8 @@ def _pg(row: Mapping[str, Any], mapped: Iterable[int]) -> list[Any]:
     ]
 
 
-def _command(client: MonClient, arguments: Mapping[str, Any]) -> Reply:
-    try:
-        return 0, compact(read(client.json, [int(osd) for osd in arguments["osds"]])), ""
-    except CommandError as error:
-        return -error.code, b"", error.message
+def _command(client: MonClient, arguments: Mapping[str, Any]) -> dict[str, Any]:
+    return read(client.json, [int(osd) for osd in arguments["osds"]])
 
 
-COMMANDS = {LIVE_STATE: _command}
+COMMANDS = {LIVE_STATE: replying(_command)}

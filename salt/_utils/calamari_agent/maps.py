@@ -7,6 +7,7 @@ decoded here: the monitors' JSON is spliced together as it came.
 
 from __future__ import annotations
 
+import contextlib
 import errno
 import json
 import re
@@ -29,7 +30,7 @@ from .protocol.maps import (
     mds_map_of,
     mon_map_of,
 )
-from .protocol.problems import AgentError, CommandError, problem
+from .protocol.problems import CommandError, refusal
 from .protocol.secret_rule import hidden_config
 
 MAPS = ("osd_map", "mds_map", "mon_map", "mon_status", "quorum_status")
@@ -135,10 +136,8 @@ def mon_status(client: MonClient, local: admin_socket.AdminSocket | None) -> Syn
     """`mon_status` from the local monitor's admin socket, else from the leader."""
     data: Any = None
     if local is not None:
-        try:
+        with contextlib.suppress(admin_socket.AdminSocketError):
             data = admin_socket.ask(local.path, "mon_status")
-        except admin_socket.AdminSocketError:
-            data = None
     if data is None:
         leader = client.json("quorum_status")["quorum_leader_name"]
         request = {"prefix": "mon_status", "format": "json"}
@@ -233,43 +232,38 @@ def config_help(local: admin_socket.AdminSocket | None) -> SyncObject:
 
 def _ask_local(local: admin_socket.AdminSocket | None, prefix: str) -> Any:
     if local is None:
-        raise AgentError(
-            problem(
-                "no_local_monitor",
-                "No monitor's admin socket on this host: its options cannot be read here",
-                "Query a host that runs a monitor, or set calamari: run_dir: of the minion",
-            )
+        raise refusal(
+            "no_local_monitor",
+            "No monitor's admin socket on this host: its options cannot be read here",
+            "Query a host that runs a monitor, or set calamari: run_dir: of the minion",
+            errno.EIO,
         )
     try:
         return admin_socket.ask(local.path, prefix)
     except admin_socket.AdminSocketError as error:
-        raise AgentError(
-            problem("admin_socket_failed", str(error), f"Is mon.{local.id} running?")
+        raise refusal(
+            "admin_socket_failed", str(error), f"Is mon.{local.id} running?", errno.EIO
         ) from error
 
 
 def get(client: MonClient, sync_type: str, local: admin_socket.AdminSocket | None) -> SyncObject:
     """Fetch one object. Raises AgentError (`unknown_sync_type` and others), CommandError."""
-    simple: dict[str, Callable[[MonClient], SyncObject]] = {
-        "osd_map": osd_map,
-        "mds_map": mds_map,
-        "mon_map": mon_map,
-        "quorum_status": quorum_status,
-        "pg_summary": pg_summary,
-        "health": health,
+    fetchers: dict[str, Callable[[], SyncObject]] = {
+        "osd_map": lambda: osd_map(client),
+        "mds_map": lambda: mds_map(client),
+        "mon_map": lambda: mon_map(client),
+        "mon_status": lambda: mon_status(client, local),
+        "quorum_status": lambda: quorum_status(client),
+        "pg_summary": lambda: pg_summary(client),
+        "health": lambda: health(client),
+        "config": lambda: config(client, local),
+        "config_help": lambda: config_help(local),
     }
-    if sync_type in simple:
-        return simple[sync_type](client)
-    if sync_type == "mon_status":
-        return mon_status(client, local)
-    if sync_type == "config":
-        return config(client, local)
-    if sync_type == "config_help":
-        return config_help(local)
-    raise AgentError(
-        problem(
-            "unknown_sync_type",
-            f"There is no cluster object {sync_type!r}",
-            "Use one of: " + ", ".join(SYNC_TYPES),
-        )
+    if sync_type in fetchers:
+        return fetchers[sync_type]()
+    raise refusal(
+        "unknown_sync_type",
+        f"There is no cluster object {sync_type!r}",
+        "Use one of: " + ", ".join(SYNC_TYPES),
+        errno.EIO,
     )

@@ -13,7 +13,6 @@ import subprocess
 import tempfile
 import threading
 from collections.abc import Callable, Mapping
-from types import TracebackType
 from typing import TYPE_CHECKING, Any
 
 from . import cap_fixes, ceph_conf, containers, daemons
@@ -82,12 +81,7 @@ class MonClient:
         self.open()
         return self
 
-    def __exit__(
-        self,
-        kind: type[BaseException] | None,
-        error: BaseException | None,
-        trace: TracebackType | None,
-    ) -> None:
+    def __exit__(self, *_: object) -> None:
         self.close()
 
     def open(self) -> None:
@@ -107,13 +101,13 @@ class MonClient:
 
     def first_known(self, *commands: Mapping[str, Any]) -> bytes:
         """The output of the first of these commands that this release of Ceph knows."""
-        for position, command in enumerate(commands):
+        for command in commands[:-1]:
             try:
                 return self.bytes(**command)
             except CommandError as error:
-                if error.code != errno.EINVAL or position == len(commands) - 1:
+                if error.code != errno.EINVAL:
                     raise
-        raise ValueError("no command was given")
+        return self.bytes(**commands[-1])
 
     def bytes(self, prefix: str, **arguments: Any) -> bytes:
         """The output of a command that succeeded, undecoded, asked for as JSON."""

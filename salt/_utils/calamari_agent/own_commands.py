@@ -13,16 +13,17 @@ Arguments = Mapping[str, Any]
 Commands = Mapping[str, Callable[[MonClient, Arguments], Reply]]
 
 
+def replying(run: Callable[..., Any]) -> Callable[[MonClient, Arguments], Reply]:
+    """`run` takes the client and the arguments, and returns JSON or raises CommandError."""
+
+    def command(client: MonClient, arguments: Arguments) -> Reply:
+        try:
+            return 0, compact(run(client, arguments)), ""
+        except CommandError as error:
+            return -error.code, b"", error.message
+
+    return command
+
+
 def commands_of(prefix: str, functions: Mapping[str, Callable[..., Any]]) -> Commands:
-    """Each function takes the client and the arguments, and returns JSON or raises CommandError."""
-
-    def command(run: Callable[..., Any]) -> Callable[[MonClient, Arguments], Reply]:
-        def replying(client: MonClient, arguments: Arguments) -> Reply:
-            try:
-                return 0, compact(run(client, arguments)), ""
-            except CommandError as error:
-                return -error.code, b"", error.message
-
-        return replying
-
-    return {f"{prefix} {words}": command(run) for words, run in functions.items()}
+    return {f"{prefix} {words}": replying(run) for words, run in functions.items()}

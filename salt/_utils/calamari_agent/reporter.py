@@ -134,19 +134,17 @@ class Reporter:
         fresh: dict[str, SyncObject],
     ) -> dict[str, dict[str, Any]]:
         """Maps newer than those sent before, as far as they are small."""
-        makers: dict[str, Callable[[], SyncObject]] = {
-            "osd_map": lambda: maps.osd_map(self._client, self._osd_map_parts),
-            "mds_map": lambda: maps.mds_map(self._client),
-            "mon_map": lambda: maps.mon_map(self._client),
-            "quorum_status": lambda: maps.quorum_status(self._client),
-            "mon_status": lambda: maps.mon_status(self._client, monitor.socket),
-        }
         packed: dict[str, dict[str, Any]] = {}
         for name, version in versions.items():
             if self._sent_objects.get(name) == version:
                 continue
-            fetched = fresh.get(name) or (makers[name]() if name in makers else None)
-            if fetched is None:
+            if name in fresh:
+                fetched = fresh[name]
+            elif name == "osd_map":
+                fetched = maps.osd_map(self._client, self._osd_map_parts)
+            elif name in maps.MAPS:
+                fetched = maps.get(self._client, name, monitor.socket)
+            else:
                 continue
             item = fetched.packed()
             self._sent_objects[name] = fetched.version

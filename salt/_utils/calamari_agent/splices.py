@@ -24,7 +24,8 @@ class DeltaEncoder:
         self._last: SyncObject | None = None
 
     def encode(self, new: SyncObject, limit: int) -> dict[str, Any] | None:
-        """The delta from the previous version to `new`, as sent in events (docs/dev/agent.md); None if there is no previous version or the delta exceeds `limit` bytes."""
+        """The delta from the previous version to `new`, as sent in events (docs/dev/agent.md);
+        None if there is no previous version or the delta exceeds `limit` bytes."""
         last, self._last = self._last, new
         found = splices(last.raw, new.raw, limit) if last else None
         if last is None or found is None:

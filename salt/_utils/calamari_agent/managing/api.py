@@ -96,7 +96,8 @@ def call(
         except AgentError as error:
             return _failed(error.error_code, error.problem)
         except CommandError as error:
-            return _failed(error.code, _refused(error))
+            message, fix = f"Ceph refused: {error.message}", "Fix the cause and try again"
+            return _failed(error.code, problem("command_refused", message, fix))
         except OSError as error:
             return _failed(error.errno or errno.EIO, _of_system(error))
         except Exception as error:  # the journal must record it as finished, not as lost
@@ -126,14 +127,6 @@ def _failed(code: int, found: Problem) -> Result:
         "problem": found,
         "results": [],
     }
-
-
-def _refused(error: CommandError) -> Problem:
-    return problem(
-        "command_refused",
-        f"Ceph refused: {error.message}",
-        "Fix the cause and try again",
-    )
 
 
 def _of_system(error: OSError) -> Problem:

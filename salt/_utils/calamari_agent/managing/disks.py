@@ -108,14 +108,9 @@ def close_mappings(host: Host, uuid: str) -> None:
 def light(host: Host, path: Device, light: Light, on: Switch) -> Result:
     """Switch a disk's `ident` or `fault` LED."""
     device = guard.find(host.settings, Target(path))
-    tools.run(*light_command(device.node, light, on))
+    pattern = PATTERNS[light][0 if on else 1]
+    tools.run("ledctl", f"{pattern}={device.node}")  # of the package ledmon
     return {}
-
-
-def light_command(path: str, light: str, on: bool) -> list[str]:
-    """`ledctl` is in the package ledmon."""
-    word = PATTERNS[light][0 if on else 1]
-    return ["ledctl", f"{word}={path}"]
 
 
 def rescan(host: Host) -> Result:

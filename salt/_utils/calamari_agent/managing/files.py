@@ -74,8 +74,5 @@ def remove(path: Path) -> None:
     """Remove a file or directory tree, if it exists. Links are not followed."""
     if path.is_dir() and not path.is_symlink():
         shutil.rmtree(path)
-        return
-    try:
-        path.unlink()
-    except FileNotFoundError:
-        return
+    else:
+        path.unlink(missing_ok=True)

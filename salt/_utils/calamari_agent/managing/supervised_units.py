@@ -68,19 +68,18 @@ class SupervisedUnits(Units):
         run = uuid.uuid4().hex
         self._write(name, {**self._read("units", name), "run": run})
         self.keep_running()
-        self._wait(lambda: self._read("states", name).get("run") == run, STOP_LIMIT, name)
+        self._wait(lambda: self._read("states", name).get("run") == run, name)
 
     def stop(self, name: str) -> None:
         unit = self._read("units", name)
         if unit.get("run") is not None:
             self._write(name, {**unit, "run": None})
-        if self._read("states", name).get("state", "stopped") != "stopped":
+        if not self._has_stopped(name):
             self.keep_running()
-            self._wait(
-                lambda: self._read("states", name).get("state", "stopped") == "stopped",
-                STOP_LIMIT,
-                name,
-            )
+            self._wait(lambda: self._has_stopped(name), name)
+
+    def _has_stopped(self, name: str) -> bool:
+        return bool(self._read("states", name).get("state", "stopped") == "stopped")
 
     def remove(self, name: str) -> None:
         files.remove(self._home / "units" / f"{name}.json")
@@ -156,8 +155,8 @@ class SupervisedUnits(Units):
             return int(text) if text else None
         return None
 
-    def _wait(self, condition: Any, limit: float, name: str) -> None:
-        deadline = time.monotonic() + limit
+    def _wait(self, condition: Any, name: str) -> None:
+        deadline = time.monotonic() + STOP_LIMIT
         while not condition():
             if time.monotonic() > deadline:
                 raise did_not_stop(name)

@@ -97,11 +97,8 @@ class Nfs(DaemonType):
         namespace, exports = _namespace(site), f"conf-nfs.{_namespace(site)}"
         if exports not in self._rados(site, "ls"):
             self._rados(site, "create", exports)
-        tools.run(
-            "ganesha-rados-grace", "--cephconf", str(site.conf), "--userid", self._user(site),
-            "--pool", POOL, "--ns", namespace, "add", site.daemon.id, more=self.environment(site),
-            accepted=(1,) if (site.directory / "ganesha.conf").exists() else (),  # it is there
-        )  # fmt: skip
+        is_added = (site.directory / "ganesha.conf").exists()
+        self._grace(site, "add", accepted=(1,) if is_added else ())
         text = CONFIGURATION.format(
             port=self.ports(site.daemon.options)[0],
             conf=site.conf,
@@ -127,22 +124,21 @@ class Nfs(DaemonType):
             return  # it was never added
         if "grace" not in self._rados(site, "ls"):
             return  # `ceph nfs cluster rm` has deleted the database
-        tools.run(
-            "ganesha-rados-grace", "--cephconf", str(site.conf), "--userid", self._user(site),
-            "--pool", POOL, "--ns", _namespace(site), "remove", site.daemon.id,
-            more=self.environment(site),
-        )  # fmt: skip
+        self._grace(site, "remove")
+
+    def _grace(self, site: Site, verb: str, accepted: tuple[int, ...] = ()) -> None:
+        login = ["--cephconf", str(site.conf), "--userid", self._user(site)]
+        args = [*login, "--pool", POOL, "--ns", _namespace(site), verb, site.daemon.id]
+        tools.run("ganesha-rados-grace", *args, more=self.environment(site), accepted=accepted)
 
     def _user(self, site: Site) -> str:
         return self.entity(site.daemon.id)[len("client.") :]
 
     def _rados(self, site: Site, *args: str) -> list[str]:
-        place = ["--pool", POOL, "--namespace", _namespace(site)]
-        return tools.run("rados", *self._login(site), *place, *args).split()
-
-    def _login(self, site: Site) -> list[str]:
         name = self.entity(site.daemon.id)
-        return ["--conf", str(site.conf), "--name", name, "--keyring", f"{site.directory}/keyring"]
+        login = ["--conf", str(site.conf), "--name", name, "--keyring", f"{site.directory}/keyring"]
+        place = ["--pool", POOL, "--namespace", _namespace(site)]
+        return tools.run("rados", *login, *place, *args).split()
 
 
 def _namespace(site: Site) -> str:
