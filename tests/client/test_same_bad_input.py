@@ -28,13 +28,13 @@ from tests.limits.two_clusters import OURS, call
 pytestmark = pytest.mark.thorough
 
 IN_A_SPEC = {
-    "pool": (spec.Pool, {"name": "a"}),
-    "filesystem": (spec.Filesystem, {"name": "a"}),
-    "subvolume": (spec.Subvolume, {"filesystem": "a", "name": "a"}),
-    "cephx_user": (spec.CephxUser, {"name": "client.a", "template": "read_only"}),
-    "s3_user": (spec.S3User, {"name": "a"}),
-    "bucket": (spec.Bucket, {"name": "abc", "owner": "a"}),
-    "nfs_export": (spec.Export, {"nfs_cluster": "a", "pseudo_path": "/a", "filesystem": "a"}),
+    "pool": ("pools", {"name": "a"}),
+    "filesystem": ("filesystems", {"name": "a"}),
+    "subvolume": ("subvolumes", {"filesystem": "a", "name": "a"}),
+    "cephx_user": ("cephx_users", {"name": "client.a", "template": "read_only"}),
+    "s3_user": ("s3_users", {"name": "a"}),
+    "bucket": ("buckets", {"name": "abc", "owner": "a"}),
+    "nfs_export": ("nfs_exports", {"nfs_cluster": "a", "pseudo_path": "/a", "filesystem": "a"}),
 }
 
 
@@ -95,7 +95,8 @@ def test_both_command_lines_leave_the_limits_to_the_server(server, typed, line, 
 @pytest.mark.parametrize("resource", IN_A_SPEC)
 def test_a_cluster_spec_names_the_same_field_inside_its_entry(resource):
     """Its code may be `spec_invalid`, which is the kind of `invalid` that specs have always had."""
-    (record, valid), count = IN_A_SPEC[resource], 0
+    (listed, valid), count = IN_A_SPEC[resource], 0
+    record = spec.DECLARED[listed]
     for field, value in cases(declarations()[resource].create):
         name = SPEC_NAMES.get(field, field)
         if name not in record.__struct_fields__:
@@ -103,11 +104,11 @@ def test_a_cluster_spec_names_the_same_field_inside_its_entry(resource):
         entry = valid | {name: value}
         if name in ("bucket", "subvolume"):  # an export has one source
             del entry["filesystem"]
-        storage = {record.LIST: [entry]}
+        storage = {listed: [entry]}
         document = {"hosts": ["n1"], "mon": {"count": 1}, "storage": storage}
         with pytest.raises(Invalid) as caught:
             plan_storage(None, Document(document).storage, {})
-        assert caught.value.field == f"storage.{record.LIST}[0].{name}"
+        assert caught.value.field == f"storage.{listed}[0].{name}"
         assert caught.value.code in ("invalid", "spec_invalid")
         count += 1
     assert count
