@@ -151,6 +151,19 @@ def test_one_field_of_a_bucket_changes_alone(
         declared.apply({"buckets": [entry | {"lifecycle": {"Rules": [*RULES, RULE]}}]})
 
 
+def test_the_endpoint_has_the_cors_rules_that_an_s3_client_has_set(s3: S3, ann: Any) -> None:
+    ann.create_bucket(Bucket="web")
+    path = s3.path("bucket", "web", "endpoint")
+    assert s3.api.get(path).json() == {"urls": [ann.meta.endpoint_url], "cors": None}
+    rule = {"AllowedMethods": ["GET"], "AllowedOrigins": ["https://a.example", "https://b.example"]}
+    more = {"ID": "up", "AllowedHeaders": ["*"], "ExposeHeaders": ["ETag"], "MaxAgeSeconds": 60}
+    ann.put_bucket_cors(Bucket="web", CORSConfiguration={"CORSRules": [rule, rule | more]})
+    rules = ann.get_bucket_cors(Bucket="web")["CORSRules"]
+    assert (len(rules), s3.api.get(path).json()["cors"]) == (2, {"CORSRules": rules})
+    assert "https://b.example" in s3.ctl("bucket", "endpoint", "web")
+    assert s3.api.get(s3.path("bucket", "none", "endpoint")).status_code == 404
+
+
 def test_a_new_owner_resets_only_the_acl_and_the_preview_says_so(s3: S3, ann: Any) -> None:
     only = partial(changes_only, full_bucket(s3, ann, "given", lock=False))
     with only("flags"):

@@ -41,6 +41,9 @@ def test_a_bucket_of_another_zone_group_is_neither_empty_nor_deleted(
     row = s3.row("bucket", "away")
     assert (row["zonegroup"], row["objects"], row["used_bytes"]) == ("far", None, None)
     assert restrictions(row) == ["other_zonegroup"]
+    cors = {"CORSRules": [{"AllowedMethods": ["GET"], "AllowedOrigins": ["*"]}]}
+    client.put_bucket_cors(Bucket="away", CORSConfiguration=cors)
+    assert s3.api.get(s3.path("bucket", "away", "endpoint")).json() == {"urls": [], "cors": cors}
     for reply in (
         s3.api.delete(s3.path("bucket", "away")),
         s3.api.get(s3.path("bucket", "away", "deletion")),

@@ -15,6 +15,8 @@ class BucketResource(S3Resource):
     factory = bucket_changes.BucketRequestFactory
 
     def detail(self, view: ClusterView, identifier: str, name: str, query: Query) -> Any:
+        if name == "endpoint":
+            return buckets.endpoint(view, identifier)
         if name != "deletion":
             return super().detail(view, identifier, name, query)
         return bucket_changes.deletion(view, identifier)

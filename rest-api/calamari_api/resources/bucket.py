@@ -107,6 +107,16 @@ class BucketRow(msgspec.Struct):
     """Limits that are set in Ceph but not enabled, such as `quota_bytes`"""
 
 
+class BucketEndpoint(msgspec.Struct):
+    """How clients reach a bucket, read from the gateway for this call."""
+
+    urls: list[str]
+    """The gateways' own addresses; empty if the bucket is in another zone group. A load balancer
+    in front of them has another address"""
+    cors: dict[str, Any] | None
+    """The CORS rules as `aws s3api` prints them (`{"CORSRules": […]}`); null if there are none"""
+
+
 class BucketRetentionInput(Input):
     mode: Annotated[str, one_of("governance", "compliance")]
     """The lock's mode. Nobody can end a `compliance` lock early"""
@@ -155,7 +165,10 @@ RESOURCE = Resource(
     identity="instance created_at",
     written="acl public_access_block disabled_limits",
     query=(FRESH,),
-    details={"deletion": Detail("What deleting the bucket would destroy", Deletion)},
+    details={
+        "deletion": Detail("What deleting the bucket would destroy", Deletion),
+        "endpoint": Detail("The bucket's endpoints and CORS rules", BucketEndpoint),
+    },
     create=Operation("Create a bucket", CREATE, WITH_KEY, BucketCreate),
     update=Operation("Change the bucket's owner or settings", UPDATE, WITH_KEY, BucketUpdate),
     delete=Operation("Delete the bucket if it is empty", DELETE, WITH_KEY),

@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
-from calamari_api.resources.bucket import BucketRow
+from calamari_api.resources.bucket import BucketEndpoint, BucketRow
 
+from ...cluster.command_output import typed
+from ...cluster.view import ClusterView
+from ...errors import NotFound
+from .gateways import ask, has_gateway
 from .inventory import S3Inventory
 
 
@@ -23,3 +27,10 @@ class BucketInventory(S3Inventory[BucketRow]):
 
 
 inventory = BucketInventory.of
+
+
+def endpoint(view: ClusterView, identifier: str) -> BucketEndpoint:
+    found = ask(view, "bucket endpoint", bucket=identifier) if has_gateway(view) else None
+    if found is None:
+        raise NotFound.of("bucket", identifier)
+    return typed(found, BucketEndpoint)

@@ -123,6 +123,18 @@ def row_of(admin: Admin, bucket: Bucket) -> dict[str, Any]:
     return row
 
 
+def endpoint(admin: Admin, arguments: Arguments) -> dict[str, Any] | None:
+    """The gateways of this zone only redirect to a bucket of another zone group."""
+    if (bucket := find(admin, arguments["bucket"])) is None:
+        return None
+    is_elsewhere = admin.site.other_group(bucket.info["zonegroup"])
+    has_cors = "user.rgw.cors" in bucket.attributes
+    return {
+        "urls": [] if is_elsewhere else sorted(each.url for each in admin.endpoints),
+        "cors": from_xml(admin.s3("GET", bucket.name, {"cors": ""})) if has_cors else None,
+    }
+
+
 def storage_classes(admin: Admin, arguments: Arguments) -> list[str]:
     """The storage classes of a placement target, by default that of the owner's next bucket. They
     are read from the zone group, because the zone lacks those that are in a cloud."""

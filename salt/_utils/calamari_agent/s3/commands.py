@@ -63,6 +63,7 @@ _ON_GATEWAY: dict[str, Callable[[Admin, Arguments], Any]] = {
     "bucket read": partial(_read, buckets.read),
     "bucket scan": bucket_scan.scan,
     "bucket classes": buckets.storage_classes,
+    "bucket endpoint": buckets.endpoint,
     "bucket create": buckets.create,
     "bucket policy": buckets.set_policy,
     "bucket lifecycle": buckets.set_lifecycle,

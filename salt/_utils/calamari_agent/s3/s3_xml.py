@@ -17,6 +17,11 @@ _LIST_OF = {
     ("And", "Tag"): "Tags",
     ("AccessControlList", "Grant"): "Grants",
     ("Grant", "Permission"): "Permissions",
+    ("CORSConfiguration", "CORSRule"): "CORSRules",
+    ("CORSRule", "AllowedOrigin"): "AllowedOrigins",
+    ("CORSRule", "AllowedMethod"): "AllowedMethods",
+    ("CORSRule", "AllowedHeader"): "AllowedHeaders",
+    ("CORSRule", "ExposeHeader"): "ExposeHeaders",
 }
 _LISTS = {plural: name for (_, name), plural in _LIST_OF.items()}
 _NUMBERS = (
@@ -27,6 +32,7 @@ _NUMBERS = (
     "NewerNoncurrentVersions",
     "ObjectSizeGreaterThan",
     "ObjectSizeLessThan",
+    "MaxAgeSeconds",
 )
 
 

@@ -20,6 +20,14 @@ export const s3Queries = {
     }),
     staleTime: 0,
   }),
+  endpoint: (fsid: string, id: string) => ({
+    ...read("/api/v2/cluster/{fsid}/bucket/{id}/endpoint", {
+      params: { fsid, id },
+      key: [...keys.resource(fsid, "bucket"), "endpoint", id],
+      every: KEEP_WATCHED,
+    }),
+    staleTime: 0,
+  }),
   user: (fsid: string, id: string) => ({
     ...read("/api/v2/cluster/{fsid}/s3_user/{id}", {
       params: { fsid, id },

@@ -35,6 +35,7 @@ export default function BucketPage() {
               ]}
             />
           </Card>
+          <EndpointCard context={context} id={bucket.id} />
           {bucket.measured_at && <DocumentCard context={context} bucket={bucket} kind="policy" />}
           {bucket.measured_at && <DocumentCard context={context} bucket={bucket} kind="lifecycle" />}
           <UsedByCard fsid={context.fsid} kind="bucket" id={bucket.id} />
@@ -50,6 +51,24 @@ function accessFacts({ t }: Context, { acl, public_access_block: block }: Bucket
     { label: t("public.acl"), value: acl ? grants || t("public.ownerOnly") : t("public.unknown") },
     { label: t("public.block"), value: block?.join(", ") || null },
   ];
+}
+
+function EndpointCard({ context, id }: { context: Context; id: string }) {
+  const { t, fsid } = context;
+  return (
+    <Card title={t("endpoint.title")} query={useQuery(s3Queries.endpoint(fsid, id))} lines={2}>
+      {({ urls, cors }) => (
+        <>
+          <Facts facts={[{ label: t("endpoint.urls"), value: urls.join(", ") || t("endpoint.elsewhere") }]} />
+          {cors ? (
+            <Rules context={context} kind="cors" text={JSON.stringify(cors)} />
+          ) : (
+            <Text size="sm">{t("endpoint.noCors")}</Text>
+          )}
+        </>
+      )}
+    </Card>
+  );
 }
 
 function DocumentCard({ context, bucket, kind }: { context: Context; bucket: BucketRow; kind: Document }) {

@@ -1,6 +1,5 @@
 import { DataTable } from "@/components/DataTable";
 import type { Context } from "@/s3/data";
-import type { Document } from "@/s3/sheets";
 
 type Rule = Record<string, unknown>;
 
@@ -8,6 +7,7 @@ type Rule = Record<string, unknown>;
 const COLUMNS = {
   policy: { effect: ["Effect"], who: ["Principal"], actions: ["Action"], on: ["Resource"], other: [] },
   lifecycle: { id: ["ID"], status: ["Status"], objects: ["Filter", "Prefix"], does: [] },
+  cors: { origins: ["AllowedOrigins"], methods: ["AllowedMethods"], other: [] },
 } as const;
 
 /** `{"Days": 30}` as `Days: 30`. Member names stay those of S3, so that nothing is lost or misread. */
@@ -22,15 +22,15 @@ export function inWords(value: unknown): string {
 
 export function rulesOf(text: string): Rule[] {
   try {
-    const { Statement: statements, Rules: rules } = JSON.parse(text) as Record<string, Rule | Rule[] | undefined>;
-    return [statements ?? rules ?? []].flat();
+    const found = JSON.parse(text) as Record<string, Rule | Rule[] | undefined>;
+    return [found.Statement ?? found.Rules ?? found.CORSRules ?? []].flat();
   } catch {
     return []; // The gateway also accepts policies with comments.
   }
 }
 
-/** A policy or a lifecycle, with one row for each rule. */
-export function Rules({ context: { t }, kind, text }: { context: Context; kind: Document; text: string }) {
+/** A policy, a lifecycle or the CORS rules, with one row for each rule. */
+export function Rules({ context: { t }, kind, text }: { context: Context; kind: keyof typeof COLUMNS; text: string }) {
   const rules = rulesOf(text);
   const parts: [string, readonly string[]][] = Object.entries(COLUMNS[kind]);
   const named = parts.flatMap(([, members]) => members);
