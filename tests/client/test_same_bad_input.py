@@ -60,6 +60,7 @@ def server(two, act_as, monkeypatch, tmp_path):  # noqa: F811
 def test_rest_the_client_and_calamari_ctl_refuse_alike(server):
     client, ctl, count = RestTransport(), Calls(Namespace(), server.manager.config)._over_rpc, 0
     for resource, name, operation in operations():
+        server.report()  # on a busy machine, the clusters would lose contact before the end
         fsid = OURS if resource.in_cluster and not resource.is_global else None
         id = None if name == "create" or resource.singleton else example("id", resource.id_pattern)
         for field, value in cases(operation):
