@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import json
+import os
 import shutil
 import subprocess
 import sys
-import time
 
 import pytest
 
@@ -36,15 +36,19 @@ def laptop(tmp_path_factory):
     return run
 
 
+def cpu_of_children():
+    return os.times().children_user + os.times().children_system
+
+
 def test_it_needs_one_library_and_shows_its_help_at_once(laptop):
     installed = {row["name"] for row in json.loads(laptop("pip list --format json --no-index"))}
     assert installed - {"pip", "setuptools"} == {"calamari-client", "PyYAML"}
     times = []
     for _ in range(20):
-        began = time.monotonic()
+        began = cpu_of_children()  # the elapsed time depends on the other tests that run
         assert "login" in laptop("calamari --help")
-        times.append(time.monotonic() - began)
-    print(f"--help: best {min(times):.3f} s, median {sorted(times)[10]:.3f} s")
+        times.append(cpu_of_children() - began)
+    print(f"--help, CPU: best {min(times):.3f} s, median {sorted(times)[10]:.3f} s")
     assert min(times) < 0.3
 
 
