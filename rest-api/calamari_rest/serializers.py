@@ -27,14 +27,14 @@ _STRING = {"type": "string"}
 
 
 @extend_schema_field({"oneOf": [_STRING, {"type": "object", "additionalProperties": {}}]})
-class _Document(serializers.JSONField):
-    pass
+class _Document(serializers.Field[Any, Any, Any, Any]):
+    """It is no JSONField, which would wrap the text of a form in a class of its own."""
 
 
 @extend_schema_field(
     {"oneOf": [_STRING | {"minLength": 1}, {"type": "array", "items": _STRING, "minItems": 1}]}
 )
-class _Words(serializers.JSONField):
+class _Words(serializers.Field[Any, Any, Any, Any]):
     pass
 
 
