@@ -276,8 +276,10 @@ class EndpointSchema(AutoSchema):
                 return {"200": serializers.DictField(child=CommandsSerializer())}
             case "command_is_valid":
                 return {"200": CommandValiditySerializer}
-            case "apply" if self._operation:
+            case "apply" if self._operation and self._endpoint.posts:
                 return dict(accepted)
+            case "apply" if self._operation:
+                return {**accepted, "304": UNCHANGED}
             case "apply" if self._endpoint.posts and self._endpoint.is_global:
                 return {"200": row}
             case "destroy" if self._endpoint.is_global or "201" in self._endpoint.replies.get(
