@@ -171,7 +171,7 @@ class Config:
             sign_on=sign_on.sections,
             sign_on_bad_lines=tuple(sign_on.bad_lines),
         )
-        for problem in _problems(config):
+        if problem := next(_problems(config), None):
             raise ConfigError(f"{location}: {problem}")
         return config
 

@@ -14,10 +14,7 @@ class HealthResource(ClusterResource):
 
     def rows(self, view: ClusterView) -> HealthRow:
         health = view.health
-        muted = {mute.code for mute in health.mutes}
-        unmuted = {
-            code: c for code, c in health.checks.items() if code not in muted and not c.muted
-        }
+        unmuted = health.unmuted
         errors = sorted(code for code, c in unmuted.items() if c.severity == "HEALTH_ERR")
         warnings = sorted(unmuted.keys() - set(errors))
         log = view.health_log

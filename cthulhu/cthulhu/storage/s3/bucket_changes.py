@@ -24,7 +24,7 @@ from ...requests.factory import RequestFactory
 from ...requests.plan import Command, Opening, Plan
 from ..confirmation import deletion_of, require_confirmed
 from . import buckets, documents, lifecycle_changes, policy_changes, users
-from .gateways import ask, has_gateway, require_gateway
+from .gateways import require_gateway
 from .plans import command, plan, quota_changes, quota_warnings, quota_words, require
 from .user_changes import unprotected
 
@@ -169,10 +169,7 @@ def _deletion(view: ClusterView, identifier: str, found: _Contents) -> Deletion:
 
 
 def _contents(view: ClusterView, identifier: str) -> _Contents:
-    found = ask(view, "bucket contents", bucket=identifier) if has_gateway(view) else None
-    if found is None:
-        raise NotFound.of("bucket", identifier)
-    contents = typed(found, _Contents)
+    contents = typed(buckets.ask_about(view, identifier, "contents"), _Contents)
     require(identifier, contents.restrictions, "delete")
     return contents
 

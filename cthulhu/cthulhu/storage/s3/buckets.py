@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from calamari_api.resources.bucket import BucketEndpoint, BucketRow
 
 from ...cluster.command_output import typed
@@ -29,8 +31,13 @@ class BucketInventory(S3Inventory[BucketRow]):
 inventory = BucketInventory.of
 
 
-def endpoint(view: ClusterView, identifier: str) -> BucketEndpoint:
-    found = ask(view, "bucket endpoint", bucket=identifier) if has_gateway(view) else None
+def ask_about(view: ClusterView, identifier: str, verb: str) -> Any:
+    """The reply of the agent's `s3 bucket <verb>`. Raises NotFound, and what `ask` raises."""
+    found = ask(view, f"bucket {verb}", bucket=identifier) if has_gateway(view) else None
     if found is None:
         raise NotFound.of("bucket", identifier)
-    return typed(found, BucketEndpoint)
+    return found
+
+
+def endpoint(view: ClusterView, identifier: str) -> BucketEndpoint:
+    return typed(ask_about(view, identifier, "endpoint"), BucketEndpoint)
