@@ -79,6 +79,9 @@ def test_what_the_cluster_does_not_take_is_a_failure_in_its_own_words(
     assert "must only be stored on bluestore" in row["error_message"]
     assert f"not rolled back: ceph osd pool create {pool_name} 4 erasure" in row["error_message"]
     calamari.wait_for(lambda: pool_named(calamari, pool_name), why="the pool that is left is shown")
+    # Ceph keeps the rule that it has made for the pool, and later tests would find it
+    calamari.ceph("osd", "pool", "rm", pool_name, pool_name, "--yes-i-really-really-mean-it")
+    calamari.ceph("osd", "crush", "rule", "rm", "erasure-code")
 
 
 def test_a_size_that_ceph_refuses_leaves_no_pool(calamari: Calamari, pool_name: str) -> None:

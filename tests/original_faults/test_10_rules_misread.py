@@ -63,12 +63,16 @@ def _as_it_was(calamari: Calamari) -> Iterator[None]:
 def test_a_rule_with_steps_of_every_shape_is_what_was_asked_for(calamari: Calamari) -> None:
     path = calamari.cluster_path("crush_rule")
     body = {"type": "erasure", "min_size": 3, "max_size": 6, "steps": STEPS}
-    for name, given in (("first", {"ruleset": 1}), ("third", {"ruleset": 3}), ("every", {})):
+    # The cluster is shared, so other tests may have left rules
+    taken = {rule["rule_id"] for rule in ceph_rules(calamari).values()}
+    first, gap, third = sorted(set(range(len(taken) + 3)) - taken)[:3]
+    rules = {"first": {"ruleset": first}, "third": {"ruleset": third}, "every": {}}
+    for name, given in rules.items():
         carried_out(calamari, calamari.admin.post(path, body | given | {"name": name}))
-    # Two is free, though there were three rules.
-    assert ceph_rules(calamari)["every"]["rule_id"] == 2
+    # The new rule fills the gap, whose id is less than the number of rules.
+    assert ceph_rules(calamari)["every"]["rule_id"] == gap
     text = calamari.admin.get(calamari.cluster_path("crush_map")).json()
     rule = TEXT if ceph_release() == 16 else TEXT.replace("\tmin_size 3\n\tmax_size 6\n", "")
-    assert f"rule every {{\n\tid 2\n{rule}}}\n" in text
-    row = calamari.admin.get(f"{path}/2").json()
-    assert (row["type"], row["ruleset"], row["steps"]) == ("erasure", 2, STEPS)
+    assert f"rule every {{\n\tid {gap}\n{rule}}}\n" in text
+    row = calamari.admin.get(f"{path}/{gap}").json()
+    assert (row["type"], row["ruleset"], row["steps"]) == ("erasure", gap, STEPS)
