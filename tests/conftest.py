@@ -29,6 +29,7 @@ pytest_plugins = [
     "tests.fixtures.stack",
     "tests.fixtures.agent",
     "tests.fixtures.contact",
+    "tests.fixtures.connected",
     "tests.fixtures.images",
     "tests.fixtures.cephx",
     "tests.fixtures.storage",

@@ -3,7 +3,7 @@
 Run with the virtual environment's own python. Three things end up in it:
 - `lib/ceph-bindings/`: links to Debian's rados bindings and ceph_argparse.py. They are not
   on PyPI, and putting all of Debian's dist-packages on the path would shadow our locked versions.
-  With the argument `server` or `package` there are none: a server needs no librados.
+  With the argument `server` or `package` they may be installed later: only connections need them.
 - `calamari.pth` in site-packages, naming that directory and the roots of our packages.
 - `bin/calamari-ctl` and `bin/calamari`.
 
@@ -32,15 +32,16 @@ sys.exit(main())
 """
 
 
-def link_bindings(directory: Path) -> None:
-    """Fill `directory` with links to Debian's bindings; SystemExit when they are not installed."""
-    wanted = sorted(DIST_PACKAGES.glob("rados.cpython-3*.so"))
-    wanted.append(DIST_PACKAGES / "ceph_argparse.py")
-    if len(wanted) < 2 or not wanted[-1].exists():
+def link_bindings(directory: Path, required: bool) -> None:
+    """Fill `directory` with links to Debian's bindings; SystemExit if required ones are missing."""
+    suffix = sysconfig.get_config_var("EXT_SUFFIX")
+    wanted = [
+        DIST_PACKAGES / name for name in ("ceph_argparse.py", f"rados{suffix}", f"rbd{suffix}")
+    ]
+    if required and not all(path.exists() for path in wanted[:2]):
         sys.exit(
             "Debian's python3-rados and python3-ceph-argparse are needed: apt-get install them"
         )
-    wanted += DIST_PACKAGES.glob("rbd.cpython-3*.so")  # ceph-common depends on them
     directory.mkdir(parents=True, exist_ok=True)
     for target in wanted:
         link = directory / target.name
@@ -60,8 +61,7 @@ def main(kind: str) -> None:
     if sys.prefix == sys.base_prefix:
         sys.exit("run this with the virtual environment's python")
     bindings = Path(sys.prefix) / "lib" / "ceph-bindings"
-    if kind not in ("server", "package"):
-        link_bindings(bindings)
+    link_bindings(bindings, required=kind not in ("server", "package"))
     roots = [bindings, *(REPOSITORY / root for root in PACKAGE_ROOTS)]
     pth = Path(sysconfig.get_path("purelib")) / "calamari.pth"
     write(pth, "".join(f"{root}\n" for root in roots), 0o644)

@@ -184,6 +184,16 @@ class Config:
         return self.database_url.startswith("sqlite:")
 
     @property
+    def connections_dir(self) -> Path:
+        """Holds the ceph.conf and the keyring of each connection."""
+        return self.run_dir / "connections"
+
+    @property
+    def minion_conf(self) -> Path:
+        """The configuration of the server's own minion; it exists while there are connections."""
+        return self.run_dir / "minion" / "minion"
+
+    @property
     def whisper_path(self) -> Path:
         return self.graphite_path / "whisper"
 

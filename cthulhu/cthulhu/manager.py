@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from .config import Config
+from .connections.keeper import ConnectionKeeper
 from .core import Core
 from .declared.registry import Registry
 from .mgr.modules import Modules
@@ -50,6 +51,9 @@ class Manager(Core):
         store, eventer, servers, requests = self.store, self.eventer, self.servers, self.requests
         self.resources = resources
         self.management_servers = ManagementServers(config, store, eventer, self.gateway, lease)
+        self.connections = ConnectionKeeper(
+            config, store, self.stream, eventer, self.gateway, self.cluster_table, requests
+        )
         self.notifier = Notifier(store)
         self.load = LoadWatch()
         self.quotas = Quotas(store, self.clusters)
@@ -76,6 +80,7 @@ class Manager(Core):
         finders.register()
         # A feature comes after those that it depends on
         for feature in (
+            self.connections,
             *(self.notifier, self.alerts, self.housekeeper, self.agents, self.plugins, self.flags),
             *(self.orchestrator, self.stops, self.modules, self.declared, self.diamond),
             *(self.rbd_schedules, self.mirrors, self.load, self.quotas, self.management_servers),

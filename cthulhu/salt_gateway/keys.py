@@ -9,7 +9,8 @@ from typing import Any
 
 import salt.exceptions
 import salt.key
-import salt.utils.crypt
+
+from calamari_agent.protocol.minion_keys import fingerprint_of
 
 from .errors import Refusal
 
@@ -159,15 +160,7 @@ def _row(store: Any, minion: str, found: Any, denied: bool) -> dict[str, Any] | 
     }
 
 
-@functools.lru_cache(maxsize=16384)
-def _fingerprint(public: str) -> str:
-    """What `salt-call --local key.finger` shows on the minion: SHA-256 of the PEM's body.
-
-    Salt 3008's own list on the master hashes the whole text, header too, and would never match.
-    """
-    lines = [line for line in public.replace("\r\n", "\n").splitlines(True) if line.strip()]
-    body = "".join(lines[1:-1]).encode()
-    return str(salt.utils.crypt.pem_finger(key=body, sum_type="sha256"))
+_fingerprint = functools.lru_cache(maxsize=16384)(fingerprint_of)
 
 
 def _normal(fingerprint: str) -> str:

@@ -1,4 +1,4 @@
-"""Calamari's processes (salt-gateway, carbon-cache, cthulhu, web) in one directory."""
+"""Calamari's processes (salt-gateway, carbon-cache, cthulhu, web, its minion) in one directory."""
 
 from __future__ import annotations
 
@@ -33,6 +33,7 @@ SERVICES = {
     "carbon-cache": ("cthulhu.metrics.carbon_process",),
     "cthulhu": ("cthulhu",),
     "web": ("gunicorn", "-c", "python:calamari_web.gunicorn_conf", "calamari_web.wsgi"),
+    "calamari-minion": ("cthulhu.connections.minion_process",),
 }
 """The arguments of `python -m` for each process, in start order."""
 
@@ -207,6 +208,8 @@ class CalamariServer:
     def _is_ready(self, name: str) -> bool:
         if name == "web":
             return self._web_answers()
+        if name == "calamari-minion":
+            return True  # it only waits for a connection
         if name == "carbon-cache":
             return self._carbon_listens()
         # It must be this process that listens, and not a predecessor that is still exiting

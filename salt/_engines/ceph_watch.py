@@ -31,8 +31,8 @@ def start() -> None:
 
 
 def _run(parent: int) -> None:
-    watch = _import_agent("watch")
     settings = _import_agent("settings").Settings.from_salt(__opts__, __opts__.get("grains"))  # noqa: F821
+    watch = _import_agent("connections.supervisor" if settings.connections else "watch")
     with salt.utils.event.get_event("minion", opts=__opts__, listen=False) as bus:  # noqa: F821
 
         def send(tag: str, payload: dict[str, Any]) -> None:

@@ -16,7 +16,14 @@ from .server import Server
 # Each wait has its own limit
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
 
-SERVICES = ("salt-master", "salt-gateway", "calamari-carbon", "cthulhu", "calamari-web")
+SERVICES = (
+    "salt-master",
+    "salt-gateway",
+    "calamari-carbon",
+    "cthulhu",
+    "calamari-web",
+    "calamari-minion",
+)
 DOCUMENT = """\
 name: lab
 hosts: [ceph1]

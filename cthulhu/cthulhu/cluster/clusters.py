@@ -8,6 +8,8 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+from calamari_agent.protocol.connections import is_servers_minion
+
 from ..base.clock import now
 from ..base.hooks import Hooks
 from ..errors import NotFound
@@ -46,6 +48,9 @@ class Clusters:
             raise NotFound.of("cluster", fsid)
         return self._monitors[fsid]
 
+    def find(self, fsid: str) -> ClusterMonitor | None:
+        return self._monitors.get(fsid)
+
     def all(self) -> list[ClusterMonitor]:
         return [self._monitors[fsid] for fsid in sorted(self._monitors)]
 
@@ -54,6 +59,13 @@ class Clusters:
         self._monitors[fsid] = self._create(fsid, name)
         self._hooks.on_cluster_added(fsid)
         return self._monitors[fsid]
+
+    def add_new(self, fsid: str, name: str) -> ClusterMonitor:
+        """Add a cluster that is not in the database yet."""
+        added = self.add(fsid, name)
+        # Stored before any request of this cluster, which a restart could not resume without.
+        self._store.later(table.touch, fsid, name, now())
+        return added
 
     def forget(self, fsid: str) -> None:
         """It comes back when an agent reports it again. Raises NotFound."""
@@ -73,11 +85,12 @@ class Clusters:
             if not _FSID.fullmatch(fsid):
                 log.warning("%s reports a cluster with an invalid fsid: %.60r", minion_id, fsid)
                 return
-            if self._was_queued(fsid, minion_id, payload.get("sent_at")):
+            # The server's minion reports a deleted connection for a moment longer
+            if is_servers_minion(minion_id) or self._was_queued(
+                fsid, minion_id, payload.get("sent_at")
+            ):
                 return
-            added = self.add(fsid, str(payload.get("name") or "ceph")[:255])
-            # Stored before any request of this cluster, which a restart could not resume without.
-            self._store.later(table.touch, fsid, added.view.conf_name, now())
+            self.add_new(fsid, str(payload.get("name") or "ceph")[:255])
         self._monitors[fsid].on_heartbeat(minion_id, payload)
 
     def _was_queued(self, fsid: str, minion_id: str, sent_at: object) -> bool:

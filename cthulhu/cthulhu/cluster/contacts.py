@@ -1,11 +1,13 @@
-"""Contacts: which mon hosts report a cluster, how often, and when they count as late."""
+"""Contacts: which mon hosts, or which connection, report a cluster, how often, and when they count as late."""
 
 from __future__ import annotations
 
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, NamedTuple
+
+from calamari_agent.protocol.connections import is_servers_minion
 
 from ..config import Config
 from .host_clock import HostClock
@@ -20,6 +22,22 @@ LATE_PERIODS = 2.0
 CLOCK_MEMORY = 60.0
 START_GRACE = 30.0
 """Seconds after cthulhu's start during which no cluster counts as late."""
+
+
+class ReadOnly(NamedTuple):
+    reason: str
+    command: str
+    """Adds the caps that changes need."""
+
+
+class Connected(NamedTuple):
+    """A cluster's connection, over which the server's own minion reaches it."""
+
+    minion_id: str
+    name: str
+    read_only: ReadOnly | None
+    fault: str | None
+    """Why it does not work."""
 
 
 @dataclass
@@ -46,6 +64,16 @@ class Contacts:
         self._monotonic = monotonic
         self._started = monotonic()
         self._by_minion: dict[str, Contact] = {}
+        self.connection: Connected | None = None
+
+    def connect(self, connection: Connected | None) -> None:
+        if self.connection and not connection:
+            self._by_minion.pop(self.connection.minion_id, None)
+        self.connection = connection
+
+    def hosts(self) -> list[Contact]:
+        """The agents on monitors' hosts that are in contact."""
+        return [it for minion_id, it in self._in_contact() if not is_servers_minion(minion_id)]
 
     def observe(self, minion_id: str, payload: dict[str, Any], now: float) -> Contact:
         """A `ceph/cluster/<fsid>` event, received at `now` (epoch seconds)."""
@@ -60,13 +88,19 @@ class Contacts:
         return contact
 
     def command_minion(self, is_free: Callable[[str], bool] = lambda _: True) -> str | None:
-        """The minion to send commands to; None if no mon host is in contact."""
+        """The minion to send commands to; None if none is in contact.
+
+        A connection comes first, so that installing agents does not change which key is used. It
+        comes last if its key is read-only or refused.
+        """
+        own = self.connection
+        rank = -1 if own is None or own.read_only or own.fault else 1
         alive = [
-            (contact.leader, contact.at, minion_id)
+            (rank * is_servers_minion(minion_id), contact.leader, contact.at, minion_id)
             for minion_id, contact in self._in_contact()
             if is_free(minion_id)
         ]
-        return max(alive)[2] if alive else None
+        return max(alive)[3] if alive else None
 
     def is_recent(self, age: float | None) -> bool:
         """Whether a heartbeat of this age, also from before a restart, still counts as contact."""

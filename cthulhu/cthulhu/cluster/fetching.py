@@ -10,6 +10,8 @@ from typing import Any
 import gevent
 from gevent.event import AsyncResult
 
+from calamari_agent.protocol.connections import is_servers_minion
+
 from ..base.backoff import backoff
 from ..errors import GatewayError, GatewayUnavailable
 from ..remote.jobs import FunctionMissing, JobFailed, Jobs, NoAnswer
@@ -130,8 +132,9 @@ class Fetcher:
         """Raises one of ERRORS if the whole job fails."""
         asked = time.time()
         kinds = [str(sync_type) for sync_type in lane.asked]
+        name = self._fsid if is_servers_minion(minion_id) else self._name
         try:
-            reply = self._run_job(minion_id, lane, "ceph.get_cluster_objects", [self._name, kinds])
+            reply = self._run_job(minion_id, lane, "ceph.get_cluster_objects", [name, kinds])
         except FunctionMissing:
             # An older agent, which is about to be updated.
             for sync_type in list(lane.asked):

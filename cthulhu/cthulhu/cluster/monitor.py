@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import logging
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Container, Iterable
 from datetime import datetime
 from typing import Any
 
@@ -12,9 +12,12 @@ import gevent
 from gevent.event import Event
 from gevent.lock import Semaphore
 
+from calamari_agent.protocol.connections import is_servers_minion
+
 from ..base.clock import from_epoch
 from ..base.yielding import Pause, Yielder, no_yield
 from ..config import Config
+from ..errors import MissingCap
 from ..events.eventer import Eventer
 from ..events.stream import Stream
 from ..persistence import clusters as table
@@ -22,7 +25,7 @@ from ..persistence.store import Store
 from ..remote.jobs import JobFailed, Jobs, NoAnswer
 from .client_io import ClientIo
 from .cluster_log import ClusterLog
-from .contacts import Contacts
+from .contacts import Connected, Contacts, ReadOnly
 from .fetching import Fetcher
 from .health_log import HealthLog
 from .map_events import emit_changes, emit_contact
@@ -45,7 +48,7 @@ class ClusterMonitor:
     """Holds the SyncObjects of one cluster and fetches newer versions that heartbeats announce.
 
     Any host with a mon in quorum may report. Commands go to the host of the quorum leader while it
-    is in contact, else to any other.
+    is in contact, else to any other. With a connection, the server's own minion reports too.
     """
 
     def __init__(
@@ -71,7 +74,7 @@ class ClusterMonitor:
         self._resources_of = resources_of
         self.sync_objects = SyncObjects()
         self.last_error: str | None = None
-        asker = QueryClient(fsid, name, jobs, self._query_minion, lambda: self.last_error)
+        asker = QueryClient(fsid, name, jobs, self._query_minion, lambda: self.error)
         self.health_log = HealthLog(fsid, store)
         self.log = ClusterLog(fsid, stream)
         self._statistics = Statistics(fsid, stream)
@@ -134,6 +137,11 @@ class ClusterMonitor:
         age = max(0.0, time.time() - confirmed) if confirmed else None
         return age, self._contacts.is_stale(age)
 
+    @property
+    def outdated(self) -> Container[SyncType]:
+        """The maps of which a newer version has been announced."""
+        return self._behind
+
     def command_minion(self, is_free: Callable[[str], bool] = lambda _: True) -> str | None:
         """The minion to send commands to; None if no mon host is in contact."""
         return self._contacts.command_minion(is_free)
@@ -154,6 +162,38 @@ class ClusterMonitor:
         if not self._contacts.is_recent(self.age):
             self.view.asker.minion()
 
+    @property
+    def error(self) -> str | None:
+        """Why the maps are not being updated."""
+        connection = self.view.connection
+        fault = connection.fault if connection and not self._contacts.hosts() else None
+        return fault or self.last_error
+
+    @property
+    def read_only(self) -> ReadOnly | None:
+        """Set if commands would use a connection whose key allows no change."""
+        connection = self.view.connection
+        return connection.read_only if connection and not self._contacts.hosts() else None
+
+    def require_writable(self) -> None:
+        """Raises MissingCap."""
+        if read_only := self.read_only:
+            raise MissingCap(
+                f"{read_only.reason}, so nothing was changed (fix: {read_only.command})",
+                errors={"cap": ["mon 'allow rw'"], "command": [read_only.command]},
+            )
+
+    def connect(self, connection: Connected | None) -> None:
+        """The cluster has got, changed or lost its connection."""
+        if connection == self.view.connection:
+            return
+        has_own_name = self.view.name == self.view.own_name
+        self.view.connection = connection
+        self._contacts.connect(connection)
+        if has_own_name:
+            self.view.name = self.view.own_name
+        self._publish_derived()
+
     def clock_of(self, minion_id: str) -> float:
         return self._contacts.clock_of(minion_id)
 
@@ -161,6 +201,11 @@ class ClusterMonitor:
 
     def on_heartbeat(self, minion_id: str, payload: dict[str, Any]) -> None:
         """A `ceph/cluster/<fsid>` event (docs/dev/agent.md)."""
+        if is_servers_minion(minion_id):
+            if not self.view.connection or self.view.connection.minion_id != minion_id:
+                return
+            self._servers.on_metadata(self.fsid, payload.get("daemons"))
+            payload = self._beside_hosts(payload)
         now = time.time()
         contact = self._contacts.observe(minion_id, payload, now)
         before, self._confirmed = self._confirmed, now
@@ -195,6 +240,17 @@ class ClusterMonitor:
         if was_lost != self.view.manager_contact.lost:
             self._publish_derived()
         self._publish_contact()
+
+    def _beside_hosts(self, payload: dict[str, Any]) -> dict[str, Any]:
+        """A connection's report without what agents on the monitors' hosts also send. They read the
+        options in another way, so the two versions would replace each other for ever."""
+        hosts = self._contacts.hosts()
+        if any(host.leader for host in hosts):
+            payload = payload | {"leader": False, "objects": {}, "changes": {}, "status": None}
+        for member in ("versions", "objects") if hosts else ():
+            kept = {name: it for name, it in payload.get(member, {}).items() if name != "config"}
+            payload = payload | {member: kept}
+        return payload
 
     def on_manager(
         self, name: str, objects: dict[str, Any], osd_epoch: int | None, current_at: float
@@ -307,13 +363,14 @@ class ClusterMonitor:
         if always or stale != self._was_stale:
             self._was_stale = stale
             self._notify()
-            data = {"age": self.age, "stale": stale, "error": self.last_error}
+            data = {"age": self.age, "stale": stale, "error": self.error}
             self._stream.publish("contact", self.fsid, data)
             self._publish_derived()
 
     def _derived_state(self) -> tuple[object, ...]:
         io = self.client_io
-        return self.view.manager_contact.lost, self.name, io.state, io.blocked, self.view.release
+        shown = self.name, io.state, io.blocked, self.view.release, self.read_only
+        return self.view.manager_contact.lost, self.view.connection, *shown
 
     def _publish_derived(self) -> None:
         """Judge the clients' I/O again, and announce what has changed without being in a map."""

@@ -1,8 +1,10 @@
-"""The hosts of OSD and MDS daemons, according to the maps."""
+"""The hosts of OSD and MDS daemons, according to the maps, and of others by their metadata."""
 
 from __future__ import annotations
 
 from typing import NamedTuple
+
+import msgspec
 
 from .maps import MdsMap
 from .osd_map import OsdMap
@@ -14,6 +16,15 @@ class Placement(NamedTuple):
 
     hostname: str
     certain: bool
+
+
+class Located(msgspec.Struct):
+    """A monitor, manager or gateway in a connection's report."""
+
+    type: str
+    id: str
+    hostname: str
+    running: bool
 
 
 def osd_placements(osd_map: OsdMap, host_type: str) -> dict[int, Placement]:

@@ -94,11 +94,12 @@ class ServerState:
         return self.managed and not self.late and key in self.claims
 
     def is_elsewhere(self, fsid: str) -> bool:
-        """Whether a live agent here reports only daemons of other clusters. Hosts of two clusters
-        may have the same short name."""
+        """Whether this host is known to have only daemons of other clusters, by a live agent or, if
+        it has none, by their maps. Hosts of two clusters may have the same short name."""
+        if not self.managed:
+            return bool(self.services) and not self.has_services_of(fsid)
         return (
-            self.managed
-            and not self.late
+            not self.late
             and bool(self.claims)
             and not self.has_services_of(fsid)
             and all(key.fsid != fsid for key in self.claims)

@@ -24,7 +24,7 @@ from .heartbeat import BadHeartbeat, ServerHeartbeat, ServiceKey, parse, parse_m
 from .inventory import MAPPED, ServerInventory
 from .maps import MdsMap, MonMap, MonStatus
 from .osd_map import OsdMap
-from .placement import Placement, mds_placements, osd_placements
+from .placement import Located, Placement, mds_placements, osd_placements
 from .server_events import ServerEvents
 from .server_state import ServerState, Service
 
@@ -83,6 +83,8 @@ class ServerMonitor:
         """By cluster: the CRUSH names of the hosts in maintenance."""
         self._stopped: dict[ServiceKey, float] = {}
         """For daemons that no map lists: since when they are stopped, in monotonic seconds."""
+        self._located: dict[str, tuple[Any, int]] = {}
+        """By cluster: the last report of `on_metadata`, and the generation after it."""
         self._shown: dict[str, tuple[HostRow, list[MonStatus | None]]] = {}
 
     # Reading
@@ -228,9 +230,31 @@ class ServerMonitor:
                 key = ServiceKey(fsid, "mds", name)
                 inventory.locate(key, placements.get(name), up, names)
 
+    def on_metadata(self, fsid: str, reported: Any) -> None:
+        """The daemons that no map places, as a connection reports them. A host's own agent knows
+        its daemons better."""
+        if reported is None or self._located.get(fsid) == (reported, self.generation):
+            return
+        daemons = {
+            ServiceKey(fsid, each.type, each.id): each
+            for each in msgspec.convert(reported, list[Located])
+        }
+        with self._changes() as inventory:
+            for key, fqdn in list(inventory.home.items()):
+                is_listed = key.type in MAPPED or key.fsid != fsid or key in daemons
+                if not is_listed and not inventory.servers[fqdn].managed:
+                    inventory.drop(key)
+            names = inventory.fqdns_by_hostname(fsid)
+            for key, daemon in daemons.items():
+                host = inventory.servers.get(names.get(daemon.hostname, ""))
+                if host is None or not host.managed:
+                    inventory.locate(key, Placement(daemon.hostname, True), daemon.running, names)
+        self._located[fsid] = reported, self.generation
+
     def forget_cluster(self, fsid: str) -> None:
         """Its services come back with the next heartbeats, should it still exist."""
         self._in_maintenance.pop(fsid, None)
+        self._located.pop(fsid, None)
         with self._changes() as inventory:
             inventory.forget_cluster(fsid)
 

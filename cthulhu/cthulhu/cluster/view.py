@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple, TypeVar, cast
 
 from ..errors import ClusterUnavailable
+from .contacts import Connected
 from .health_log import HealthLog
 from .manager_contact import ManagerContact
 from .maps import Config, Health, MonMap, MonStatus, PgSummary
@@ -45,7 +46,9 @@ class ClusterView:
         self.conf_name = name
         """Ceph's cluster name: the stem of its ceph.conf and log files."""
         self.name = name
-        """The display name: that of its cluster spec, if it has one."""
+        """The display name: that of its cluster spec, or else `own_name`."""
+        self.connection: Connected | None = None
+        """Set if the server's own minion reaches it with a key."""
         self.sync_objects = sync_objects
         self.manager_contact = ManagerContact(sync_objects)
         self.servers = servers
@@ -62,6 +65,10 @@ class ClusterView:
         """Of the daemons of this type that Calamari has deployed."""
         self._caches: dict[str, QueryCache[Any, Any]] = {}
         self._states: dict[type, Any] = {}
+
+    @property
+    def own_name(self) -> str:
+        return self.connection.name if self.connection else self.conf_name
 
     def cache(
         self, name: str, depends_on: Callable[[], object] = lambda: None

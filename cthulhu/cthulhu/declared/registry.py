@@ -117,7 +117,7 @@ class Registry:
         """Name each cluster after its spec, or else after its ceph.conf."""
         names = {fsid: name for name, fsid in self.fsids().items()}
         for cluster in self.engine.monitors.all():
-            cluster.view.name = names.get(cluster.fsid, cluster.view.conf_name)
+            cluster.view.name = names.get(cluster.fsid, cluster.view.own_name)
 
     def draft_reversion(self, name: str, version: int, caller: Caller) -> Draft:
         """An earlier version as the next one. Raises NotFound, and as `draft`."""

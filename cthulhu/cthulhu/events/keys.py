@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from calamari_agent.protocol.connections import is_servers_minion
+
 from .event import Severity
 from .eventer import Eventer
 from .stream import Stream
@@ -61,7 +63,7 @@ class KeyWatch:
         elif self._known.pop(minion_id, None) is None:
             return
         self._stream.publish("key", None, {"id": minion_id, "status": status})
-        if status == "pre":
+        if status == "pre" and not is_servers_minion(minion_id):  # cthulhu accepts its own
             message = f"Key of minion {minion_id} is pending acceptance"
             self._eventer.emit(Severity.INFO, message)
 

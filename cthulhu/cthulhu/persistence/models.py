@@ -187,6 +187,22 @@ class NotificationTargetRecord(models.Model):
         db_table = "cthulhu_notification_target"
 
 
+class ConnectionRecord(models.Model):
+    """The addresses and key of a cluster that the server reaches itself (`connections.keeper`)."""
+
+    fsid = models.CharField(max_length=36, primary_key=True)
+    name = models.CharField(max_length=100)
+    mon_host = models.TextField()
+    user = models.CharField(max_length=255)
+    secrets = JsonWithSecrets()
+    """Never included in a reply."""
+    findings = models.JSONField()
+    checked_at = models.DateTimeField()
+
+    class Meta:
+        db_table = "cthulhu_connection"
+
+
 class AlertRuleRecord(models.Model):
     """A threshold on a measure of the metrics (`alerts.watch`)."""
 

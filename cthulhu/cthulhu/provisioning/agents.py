@@ -13,6 +13,8 @@ from typing import Any
 import gevent
 from gevent.lock import Semaphore
 
+from calamari_agent.protocol.connections import is_servers_minion
+
 from ..base.backoff import backoff
 from ..base.hooks import Hooks
 from ..cluster.server_state import ServerState
@@ -111,7 +113,9 @@ class AgentKeeper:
         return sync.error if sync else None
 
     def on_start(self, minion_id: str) -> None:
-        """The minion has started or reconnected."""
+        """The minion has started or reconnected. A server's own minion needs no copy."""
+        if is_servers_minion(minion_id):
+            return
         sync = self._syncs.setdefault(minion_id, _Sync())
         sync.reported = None
         server = self._server_of(minion_id)

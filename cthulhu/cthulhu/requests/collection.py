@@ -80,6 +80,8 @@ class RequestCollection:
         self._ended: Counter[State] = Counter()
         self.drivers: dict[str, Callable[..., Driver]] = {salt_runner.KIND: salt_runner.SaltRunner}
         """By `Plan.kind`; each is called with the arguments of `Driver`."""
+        self._of_clusters: set[str] = set()
+        """The kinds that send commands to a cluster."""
         for kind in (Kind(), OsdMapModifying(), MdsMapModifying()):
             self.register(kind)
         self.register(AsyncCommand(), ProgramRunner)
@@ -94,6 +96,7 @@ class RequestCollection:
 
         if self.drivers.setdefault(kind.name, driver) is not driver:
             raise ValueError(f"The request kind {kind.name} is registered twice")
+        self._of_clusters.add(kind.name)
 
     def counts(self) -> dict[str, int]:
         """Unfinished requests by state (`running` is `verifying`), and those that ended since the
@@ -123,9 +126,12 @@ class RequestCollection:
     ) -> str:
         """Commit the request and start it; returns its id once it is on disk.
 
-        `identifier`: a UUID that the caller has chosen and stored in advance.
+        `identifier`: a UUID that the caller has chosen and stored in advance. Raises MissingCap if
+        the cluster is read-only.
         """
         self._driver_of(plan)
+        if plan.kind in self._of_clusters and plan.kind != AsyncCommand.name:  # it may only read
+            self._cluster_of(fsid or "").require_writable()
         plan = with_pools(plan, lambda: self._cluster_of(fsid or "").view)
         call = caller.call and msgspec.structs.replace(caller.call, if_match=caller.if_match)
         record = UserRequestRecord(

@@ -45,13 +45,15 @@ def _row(manager: Manager, cluster: ClusterMonitor) -> ClusterRow:
         age=age,
         stale=cluster.stale,
         health=health.level or None if health else None,
-        error=cluster.last_error,
+        error=cluster.error,
         orchestrated=bool(manager.hosts.all(cluster.fsid)),
         client_io=cluster.client_io.state,
         pg_summary_stale=managers.lost,
         pg_summary_age=managers.age if managers.lost else None,
         release=cluster.view.release,
         release_note=note_on(cluster.view.release),
+        connected=cluster.view.connection is not None,
+        read_only=cluster.read_only.reason if cluster.read_only else None,
     )
 
 

@@ -6,9 +6,9 @@ import shlex
 from collections.abc import Sequence
 from typing import Any
 
+from calamari_agent.protocol.connections import is_servers_minion
 from calamari_api.resources.key import KeyAgentRow, KeyRow, KeyUpdate
 from calamari_api.resources.server import AgentProblem, Doctor
-from cthulhu.cluster.servers import ServerMonitor
 from cthulhu.errors import Conflict, GatewayError, Invalid, NotFound
 from cthulhu.events.eventer import Severity
 from cthulhu.manager import Manager
@@ -21,6 +21,11 @@ _NEVER_REPORTED = AgentProblem(
     "The minion key of this host is accepted, but its agent has not reported yet",
     "Check that salt-minion runs there and can reach this server; then run"
     " `salt-call ceph.diagnose` on the host",
+)
+_OF_ANOTHER_SERVER = AgentProblem(
+    "other_server",
+    "This is the minion that the standby, or a former Calamari server, uses for connections",
+    "It is safe to delete the key: a server accepts the key of its own minion again",
 )
 _NOT_ACCEPTED = {
     "pre": AgentProblem(
@@ -47,7 +52,7 @@ class KeyResource(ServiceResource):
         return row.id, row.status
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[KeyRow]:
-        agents = _agents(manager.servers)
+        agents = _agents(manager)
         keys = manager.gateway.keys()
         return sorted((_row(key, agents) for key in keys), key=self.id_of)
 
@@ -56,7 +61,7 @@ class KeyResource(ServiceResource):
         keys = manager.gateway.keys(identifier)
         if not keys:
             raise NotFound.of(self.name, identifier)
-        return _row(keys[0], _agents(manager.servers))
+        return _row(keys[0], _agents(manager))
 
     def update(
         self,
@@ -121,11 +126,11 @@ class KeyResource(ServiceResource):
         return Result(204)
 
 
-def _agents(servers: ServerMonitor) -> dict[str, KeyAgentRow]:
-    """Minion id to its agent, for those that have reported."""
-    return {
+def _agents(manager: Manager) -> dict[str, KeyAgentRow]:
+    """Minion id to its agent, for those that have reported, and for the server's own minion."""
+    return {manager.connections.minion.id: KeyAgentRow("ok", None, [])} | {
         server.minion_id: KeyAgentRow(server.agent_state, server.fqdn, server.problems)
-        for server in servers.servers()
+        for server in manager.servers.servers()
         if server.minion_id is not None
     }
 
@@ -133,7 +138,8 @@ def _agents(servers: ServerMonitor) -> dict[str, KeyAgentRow]:
 def _row(key: dict[str, Any], agents: dict[str, KeyAgentRow]) -> KeyRow:
     identifier, status = str(key["id"]), str(key["status"])
     if status == "accepted":
-        agent = agents.get(identifier) or KeyAgentRow("silent", None, [_NEVER_REPORTED])
+        why = _OF_ANOTHER_SERVER if is_servers_minion(identifier) else _NEVER_REPORTED
+        agent = agents.get(identifier) or KeyAgentRow("silent", None, [why])
     else:
         problem = _NOT_ACCEPTED.get(status)
         agent = KeyAgentRow("not_accepted", None, [problem] if problem else [])

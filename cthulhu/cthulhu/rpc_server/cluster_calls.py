@@ -220,6 +220,8 @@ class ClusterCalls:
             return Answer.of(RequestAccepted(known), 202)
         if resource.factory is None:
             raise MethodNotAllowed(f"{resource.name} cannot be modified")
+        if not caller.dry_run:
+            cluster.require_writable()
         cluster.require_contact()
         try:
             plan = plan_call(

@@ -7,6 +7,7 @@ import logging
 import os
 import signal
 import sys
+from functools import partial
 
 import django
 import gevent
@@ -41,6 +42,7 @@ def main() -> int:
     django.setup()
 
     # These use the models, so Django must be set up first.
+    from ..connections import files as connection_files
     from ..manager import Manager
     from ..metrics.sender import Sender
     from ..resource import discover
@@ -61,10 +63,11 @@ def main() -> int:
         lease = None if config.has_sqlite else Lease(config, holder, stop.set)
         if lease and config.standby is None:
             lease.take_alone()
-        elif (
-            lease and config.standby and not wait_until_active(config, config.standby, lease, stop)
-        ):
-            return 0
+        elif lease and config.standby:
+            # Only the active server's minion has the keys of the connections
+            drop_keys = partial(connection_files.remove_all, config)
+            if not wait_until_active(config, config.standby, lease, stop, drop_keys):
+                return 0
         manager = Manager(config, resources, lease)
         server = RpcServer(config, manager)
         manager.start()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import logging
 import time
+from collections.abc import Callable
 from contextlib import suppress
 from typing import Final
 
@@ -26,10 +27,16 @@ KEYS_EVERY: Final = 60.0
 """Seconds between updates of the minion keys, so that a takeover has few to write."""
 
 
-def wait_until_active(config: Config, own: Standby, lease: Lease, stop: Event) -> bool:
+def wait_until_active(
+    config: Config,
+    own: Standby,
+    lease: Lease,
+    stop: Event,
+    on_standby: Callable[[], None] = lambda: None,
+) -> bool:
     """False after `stop`. It returns with the lease, and with the minion keys that the database
     has: a deleted host must not come back. Raises CalamariError or DatabaseError if writing them
-    fails after it took the lease."""
+    fails after it took the lease. `on_standby` is called while another server is active."""
     gateway = Gateway(config.gateway_socket, lambda *_: None, lambda: None)
     gateway.start()
     gateway.connected.wait(POLL)
@@ -53,6 +60,8 @@ def wait_until_active(config: Config, own: Standby, lease: Lease, stop: Event) -
                 if has_older_keys(seen) and time.monotonic() >= keys_due:
                     write_keys()
                     keys_due = time.monotonic() + KEYS_EVERY
+                if seen.active not in (None, own.name):
+                    on_standby()
                 state = f"the active server is {seen.active or 'not known'}"
             except (DatabaseError, GatewayError, GatewayUnavailable) as error:
                 state = str(error)

@@ -20,7 +20,8 @@ class ClusterRow(msgspec.Struct):
     name: str
     """Ceph's name for the cluster, as in `ceph --cluster`; usually `ceph`"""
     display_name: str
-    """The name in pages, requests and events: that of its cluster spec, or else `name`"""
+    """The name in pages, requests and events: that of its cluster spec or its connection, or else
+    `name`"""
     update_time: Time | None
     """When a monitor last confirmed the cluster's state"""
     age: float | None
@@ -42,6 +43,10 @@ class ClusterRow(msgspec.Struct):
     """The release of Ceph that all its monitors have reached, such as 20"""
     release_note: str | None
     """A warning if that release is newer than those that Calamari knows"""
+    connected: bool = False
+    """It has a `connection`: the server reaches it with a key, and needs no agent on its hosts"""
+    read_only: str | None = None
+    """Why changes are refused; null if they are not"""
 
 
 class ClusterCreate(Input):

@@ -7,9 +7,9 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Protocol
 
-READ_ONLY = {"mon": "allow r", "mgr": "allow r"}
-MANAGE = {"mon": "allow rw", "mgr": "allow rw"}
-"""Two profiles of the manual. What storage needs besides is named where it is used."""
+from .protocol.caps import MANAGE as MANAGE
+from .protocol.caps import READ_ONLY as READ_ONLY
+
 CEPHADM = Path("/var/lib/ceph")
 ROOK = Path("/var/lib/rook")
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import base64
 import codecs
 import glob
 import os
@@ -13,6 +12,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from . import cap_fixes
+from .protocol.conf_files import AES as AES
+from .protocol.conf_files import key_type
+from .protocol.conf_files import parse as parse
+from .protocol.connections import KEYRING
 from .protocol.problems import AgentError, Problem, problem
 from .settings import CONTAINERS_CONF, DEFAULT_CONF, FALLBACK_CLIENT, Settings
 
@@ -59,24 +62,6 @@ class ClusterConf:
         return re.sub(
             r"\$\{?(cluster|name|type|id|host|pid)\}?", lambda found: values[found[1]], value
         )
-
-
-def parse(text: str) -> dict[str, dict[str, str]]:
-    """Sections of a ceph.conf. Spaces, dashes and underscores are the same in keys.
-
-    As in Ceph, an unescaped `#` or `;` starts a comment anywhere in a line.
-    """
-    sections: dict[str, dict[str, str]] = {}
-    current = sections.setdefault("global", {})
-    for line in re.sub(r"\\\r?\n", "", text).splitlines():
-        line = re.sub(r"(?<!\\)[#;].*$", "", line).strip()
-        if line.startswith("[") and line.endswith("]"):
-            current = sections.setdefault(line[1:-1].strip(), {})
-        elif "=" in line:
-            key, _, value = line.partition("=")
-            value = re.sub(r"\\(.)", r"\1", value.strip().strip("\"'"))
-            current[re.sub(r"[\s_-]+", "_", key.strip())] = value
-    return sections
 
 
 def _read(path: Path) -> str:
@@ -134,6 +119,8 @@ def find(settings: Settings) -> tuple[list[ClusterConf], list[Problem]]:
             problems.append(problem("ceph_conf_unreadable", message, fix))
             continue
         fsid, name = _fsid_of(options), _stem(path)
+        if settings.connections:
+            name = fsid or name  # all are called "ceph", so that name must select none
         same = [conf for conf in found if conf.name == name]
         if same:
             if fsid is None or any(conf.fsid == fsid for conf in found):
@@ -194,10 +181,6 @@ def of_monitor(settings: Settings, fsid: str) -> ClusterConf:
         raise
 
 
-AES = 1
-"""The cephx key type that every release can read."""
-
-
 @dataclass(frozen=True)
 class Credentials:
     """The cephx user that the agent connects as, and its keyring."""
@@ -212,8 +195,7 @@ class Credentials:
     def key_type(self) -> int:
         """The cephx key type; 0 if unknown."""
         try:
-            key = parse(self.keyring.read_text(errors="replace"))[self.client]["key"]
-            return int.from_bytes(base64.b64decode(key)[:2], "little")
+            return key_type(parse(self.keyring.read_text(errors="replace"))[self.client]["key"])
         except (OSError, KeyError, ValueError):
             return 0
 
@@ -223,6 +205,8 @@ def credentials(settings: Settings, conf: ClusterConf) -> Credentials:
 
     Raises AgentError (`no_keyring`, `keyring_unreadable`, `no_key`).
     """
+    if settings.connections:
+        return _of_connection(conf.path.with_name(KEYRING))
     names = [settings.client_name]
     if FALLBACK_CLIENT not in names:
         names.append(FALLBACK_CLIENT)
@@ -258,6 +242,14 @@ def credentials(settings: Settings, conf: ClusterConf) -> Credentials:
     raise AgentError(
         problem("no_keyring", f"No keyring of {' or '.join(names)} (looked at {places})", fix)
     )
+
+
+def _of_connection(keyring: Path) -> Credentials:
+    """cthulhu writes a keyring with one user."""
+    try:
+        return Credentials(list(parse(keyring.read_text()))[-1], keyring)
+    except FileNotFoundError:
+        raise AgentError(problem("no_keyring", "The connection has been deleted", "")) from None
 
 
 def fallback_problem(settings: Settings, conf: ClusterConf, who: Credentials) -> Problem | None:

@@ -7,13 +7,26 @@ import time
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import Any, Protocol
 
 from . import admin_socket
 from .protocol.problems import Problem, problem
 from .settings import ROOKS_RUN_DIR, Settings
 
 CEPHADMS_DATA = Path("/var/lib/ceph")
+
+
+class Reporting(Protocol):
+    """The monitor through which a watch sees its cluster."""
+
+    @property
+    def fsid(self) -> str: ...
+    @property
+    def socket(self) -> admin_socket.AdminSocket | None: ...
+    @property
+    def leads(self) -> bool: ...
+    @property
+    def forwards_log(self) -> bool: ...
 
 
 @dataclass(frozen=True)

@@ -129,7 +129,7 @@ def cluster(settings: Settings, conf: ceph_conf.ClusterConf, monitor: daemons.Mo
 def event(
     settings: Settings,
     name: str,
-    monitor: daemons.Monitor,
+    monitor: daemons.Reporting,
     versions: Mapping[str, Version],
     objects: Mapping[str, Payload],
     source: str,

@@ -16,6 +16,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from . import admin_socket
+from .connections import options
 from .mon_client import MonClient
 from .programs import crush_text
 from .protocol.maps import (
@@ -133,16 +134,21 @@ def quorum_status(client: MonClient) -> SyncObject:
 
 
 def mon_status(client: MonClient, local: admin_socket.AdminSocket | None) -> SyncObject:
-    """`mon_status` from the local monitor's admin socket, else from the leader."""
+    """`mon_status` from the local monitor's admin socket, else from the leader. If the key may
+    not ask the leader, `quorum_status` has the essentials."""
     data: Any = None
     if local is not None:
         with contextlib.suppress(admin_socket.AdminSocketError):
             data = admin_socket.ask(local.path, "mon_status")
     if data is None:
-        leader = client.json("quorum_status")["quorum_leader_name"]
+        quorum = client.json("quorum_status")
+        leader = quorum.pop("quorum_leader_name")
         request = {"prefix": "mon_status", "format": "json"}
         code, out, _said = client.raw(request, target=["mon", leader])
-        data = json.loads(out) if not code else client.json("mon_status")
+        rank = next(mon["rank"] for mon in quorum["monmap"]["mons"] if mon["name"] == leader)
+        data = (
+            {"name": leader, "rank": rank, "state": "leader", **quorum} if code else json.loads(out)
+        )
     return SyncObject("mon_status", int(data["election_epoch"]), compact(data))
 
 
@@ -209,24 +215,29 @@ def health(client: MonClient) -> SyncObject:
 
 
 def config(client: MonClient, local: admin_socket.AdminSocket | None) -> SyncObject:
-    """The options in force in this host's monitor (`config show` by its admin socket).
+    """The options in force in this host's monitor (`config show` by its admin socket), or for a
+    connection in any monitor.
 
     The version also counts what the configuration database holds (`config dump`), most of which
     no monitor uses. Raises AgentError (`no_local_monitor`, `admin_socket_failed`), CommandError.
     """
-    data = _ask_local(local, "config show")
+    is_remote = client.settings.connections is not None
+    data = options.of_a_monitor(client) if is_remote else _ask_local(local, "config show")
     shared = {key: value for key, value in data.items() if not _OWN_OPTIONS.search(key)}
     version = digest([shared, client.json("config dump")])
     return SyncObject("config", version, compact(hidden_config(data)))
 
 
-def config_help(local: admin_socket.AdminSocket | None) -> SyncObject:
+def config_help(client: MonClient, local: admin_socket.AdminSocket | None) -> SyncObject:
     """The output of `config help` for all options, from the local monitor's admin socket.
 
     Over the network the monitors return one option at a time and log each query. Raises as
     `config`.
     """
-    data = _ask_local(local, "config help")["options"]
+    is_remote = client.settings.connections is not None
+    data = (
+        options.descriptions(client) if is_remote else _ask_local(local, "config help")["options"]
+    )
     return SyncObject("config_help", digest(data), compact(data))
 
 
@@ -257,7 +268,7 @@ def get(client: MonClient, sync_type: str, local: admin_socket.AdminSocket | Non
         "pg_summary": lambda: pg_summary(client),
         "health": lambda: health(client),
         "config": lambda: config(client, local),
-        "config_help": lambda: config_help(local),
+        "config_help": lambda: config_help(client, local),
     }
     if sync_type in fetchers:
         return fetchers[sync_type]()

@@ -125,14 +125,18 @@ class RadosClient(MonClient):
     """Commands over librados: the host's, or that of a monitor's container where the host has none
     or the key may be too new for it. Every wait is bounded by the configured time-out."""
 
-    def __init__(self, settings: Settings, conf: ceph_conf.ClusterConf) -> None:
+    def __init__(self, settings: Settings, conf: ceph_conf.ClusterConf, mon_host: str = "") -> None:
+        """`mon_host` replaces that of ceph.conf."""
         super().__init__(settings, conf)
+        self._mon_host = mon_host
         self._rados: Any = None
         self._log: Any = None
 
     def open(self) -> None:
         handle: Any = None
         options = connection_options(self)
+        if self._mon_host:
+            options["mon_host"] = self._mon_host
         if self.stays_with_monitor:
             options["mon_client_ping_timeout"] = "0"
         borrowed = (not HAS_RADOS or self.credentials.key_type() > ceph_conf.AES) and self.tools.pid
@@ -151,6 +155,10 @@ class RadosClient(MonClient):
                 connect_problem(self, _errno_of(error), str(error)), _errno_of(error)
             ) from error
         self._rados = handle
+        if self.settings.connections and self.conf.fsid not in (None, handle.get_fsid()):
+            self.close()
+            message = f"The monitors' addresses of {self.conf.fsid} now lead to another cluster"
+            raise AgentError(problem("fsid_mismatch", message, "Change the connection's mon_host"))
 
     def close(self) -> None:
         log, handle, self._log, self._rados = self._log, self._rados, None, None

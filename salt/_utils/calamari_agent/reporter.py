@@ -33,7 +33,7 @@ class Reporter:
 
     Every command, also on an admin socket, writes to the cluster's audit log, so polling an idle
     cluster is a single `status`. `get_monitor` is called after an election; it returns the local
-    monitor, and raises if that is out of quorum.
+    monitor, and raises if that is out of quorum. `more` returns further members of a payload.
     """
 
     def __init__(
@@ -41,10 +41,13 @@ class Reporter:
         settings: Settings,
         name: str,
         client: MonClient,
-        get_monitor: Callable[[], daemons.Monitor],
+        get_monitor: Callable[[], daemons.Reporting],
+        more: Callable[[dict[str, Any]], dict[str, Any]] = lambda status: {},
     ) -> None:
+        self._more = more
+        self._sent_more: dict[str, Any] = {}
         self._get_monitor = get_monitor
-        self._monitor: daemons.Monitor | None = None
+        self._monitor: daemons.Reporting | None = None
         self._election: Any = None
         self._health_key: Any = None
         self._health_at = 0.0
@@ -98,8 +101,10 @@ class Reporter:
         self._versions = versions
         changes = self._changes(status, versions) if monitor.leads else {}
         objects = self._objects(monitor, status, versions, fresh) if monitor.leads else {}
-        if not changed and not objects and not keepalive:
+        more = self._more(status)
+        if not changed and not objects and not keepalive and more == self._sent_more:
             return None
+        self._sent_more = more
         payload = heartbeat.event(
             self._settings, self._name, monitor, self._versions, objects, "watch"
         )
@@ -107,9 +112,9 @@ class Reporter:
             payload["pg_summary_age"] = time.monotonic() - self._pg_at
         if monitor.leads:
             payload["status"] = {name: status[name] for name in STATISTICS if name in status}
-        return payload | {"changes": changes} if changes else payload
+        return payload | more | ({"changes": changes} if changes else {})
 
-    def _current_monitor(self, status: dict[str, Any]) -> daemons.Monitor:
+    def _current_monitor(self, status: dict[str, Any]) -> daemons.Reporting:
         election = (status.get("election_epoch"), status.get("quorum"))
         if self._monitor is None or election != self._election:
             self._monitor, self._election = self._get_monitor(), election
@@ -128,7 +133,7 @@ class Reporter:
 
     def _objects(
         self,
-        monitor: daemons.Monitor,
+        monitor: daemons.Reporting,
         status: dict[str, Any],
         versions: dict[str, Version],
         fresh: dict[str, SyncObject],
@@ -205,7 +210,7 @@ class Reporter:
         self.due = self._pg_earliest
         return None
 
-    def _config(self, monitor: daemons.Monitor, changed: bool) -> SyncObject | None:
+    def _config(self, monitor: daemons.Reporting, changed: bool) -> SyncObject | None:
         """Fetch after a change, and repeatedly until it has reached every monitor: it may be logged
         before the monitor that we query has it."""
         now = time.monotonic()
@@ -215,6 +220,8 @@ class Reporter:
         settling = changed_at is not None and now - changed_at < CONFIG_SETTLES
         if not settling and self._config_at and now - self._config_at < CONFIG_AGE:
             return None
+        if monitor.socket is None and not self._manager_answers:
+            return None  # without an admin socket, only a manager knows the options
         try:
             fetched = maps.config(self._client, monitor.socket)
         except AgentError:

@@ -9,6 +9,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from .protocol.connections import CONF
+
 DEFAULT_CONF = "/etc/ceph/*.conf"
 DEFAULT_RUN_DIR = "/var/run/ceph"
 CONTAINERS_CONF = (
@@ -48,12 +50,17 @@ class Settings:
     """Whether the ceph.conf files of cephadm and Rook count; never for code that writes them."""
     master: str = ""
     """Where this host finds salt-master, and so Calamari."""
+    connections: Path | None = None
+    """Only on the server's own minion: where cthulhu writes each connection's files."""
 
     @classmethod
     def from_salt(cls, opts: Mapping[str, Any], grains: Mapping[str, Any] | None) -> Settings:
         """Read the minion's `opts` and `grains` as Salt hands them to modules and engines."""
         section = opts.get("calamari") or {}
         facts = grains or opts.get("grains") or {}
+        connections = section.get("connections")
+        if connections:  # daemons that happen to run on the server are not its business
+            section = {**section, "ceph_conf": f"{connections}/*/{CONF}", "run_dir": connections}
         patterns = _listed(section.get("ceph_conf") or DEFAULT_CONF)
         keyring = section.get("keyring")
         devices = section.get("devices")
@@ -75,6 +82,7 @@ class Settings:
             devices=None if devices is None else tuple(_listed(devices)),
             master=_listed(opts.get("master") or "")[0],
             pki_dir=Path(opts.get("pki_dir") or "/etc/salt/pki/minion"),
+            connections=Path(connections) if connections else None,
         )
 
     def make_state_dir(self) -> Path:

@@ -42,8 +42,10 @@ Message = tuple[str, dict[str, Any]]
 class ClusterWatch(threading.Thread):
     """Watches one cluster until `stop`. `problem` says why it cannot, None while it can."""
 
+    last_retry = LAST_RETRY
+
     def __init__(
-        self, settings: Settings, monitor: daemons.Monitor, outbox: queue.Queue[Message]
+        self, settings: Settings, monitor: daemons.Reporting, outbox: queue.Queue[Message]
     ) -> None:
         super().__init__(name=f"watch-{monitor.fsid}", daemon=True)
         self.fsid = monitor.fsid
@@ -82,10 +84,10 @@ class ClusterWatch(threading.Thread):
                     f"The watch of cluster {self.fsid} failed: {type(error).__name__}: {error}",
                     "See the minion's log; the heartbeat keeps reporting this cluster",
                 )
-            if time.monotonic() - began > LAST_RETRY:
+            if time.monotonic() - began > self.last_retry:
                 delay = FIRST_RETRY
             self._ending.wait(delay)
-            delay = next_delay(delay, LAST_RETRY)
+            delay = next_delay(delay, self.last_retry)
 
     def _why(self, error: CommandError) -> Problem:
         """The problem behind a failed command: a lost quorum shows as a time-out."""
@@ -107,7 +109,7 @@ class ClusterWatch(threading.Thread):
         with mon_client.RadosClient(bounded, conf) as client:
             self._forwarder = LogForwarder(client.credentials.client)
             client.follow_log(self._on_line)
-            reporter = Reporter(self._settings, conf.name, client, self._monitor)
+            reporter = self._reporter(conf, client)
             self._report(reporter, keepalive=True, reasons={"config"})
             self.problem = None
             next_keepalive = time.monotonic() + self._settings.pulse_period
@@ -131,6 +133,9 @@ class ClusterWatch(threading.Thread):
                 else:
                     debounce = next_delay(debounce, LONGEST_DEBOUNCE)
 
+    def _reporter(self, conf: ceph_conf.ClusterConf, client: mon_client.MonClient) -> Reporter:
+        return Reporter(self._settings, conf.name, client, self._monitor)
+
     def _report(self, reporter: Reporter, keepalive: bool, reasons: set[str]) -> bool:
         payload = reporter.poll(keepalive, reasons)
         if payload is None:
@@ -148,8 +153,9 @@ class ClusterWatch(threading.Thread):
         if payload is not None:
             self._outbox.put((f"ceph/log/{self.fsid}", payload))
 
-    def _monitor(self) -> daemons.Monitor:
+    def _monitor(self) -> daemons.Reporting:
         """This host's monitor as it is now. Raises AgentError when it is not in quorum."""
+        assert self._socket is not None
         try:
             monitor = daemons.Monitor(
                 self._socket, admin_socket.ask(self._socket.path, "mon_status")

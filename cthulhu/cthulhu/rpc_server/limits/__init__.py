@@ -20,6 +20,8 @@ LIMITS: dict[str, type[Limit]] = {
     "cli": clusters.Programs,
     "cluster": clusters.Clusters,
     "cluster_spec": clusters.ClusterSpecs,
+    "connection": clusters.Connections,
+    "connection_profile": Everything,
     "daemon_type": Everything,
     "disk": hosts.Disks,
     "event": hosts.Events,

@@ -35,6 +35,11 @@ class Clusters(OfCluster):
     field = "id"
 
 
+class Connections(Limit):
+    def shown(self, row: Any) -> Any:
+        return row if row.id in self.share.clusters else None
+
+
 class Requests(OfCluster):
     def list(self, query: Query) -> Any:
         only = {ONLY_CLUSTERS: sorted(self.share.clusters)}

@@ -1,0 +1,69 @@
+"""The ceph.conf and keyring of each connection, for the server's minion.
+
+They are in `run_dir`, so a plain key is never on the disk that holds the database.
+"""
+
+from __future__ import annotations
+
+import os
+import shutil
+from collections.abc import Mapping
+from pathlib import Path
+
+from calamari_agent.protocol.connections import CONF, KEYRING
+
+from ..config import Config
+from .inputs import Access
+
+_CONF = """\
+[global]
+{fsid}mon_host = {mon_host}
+keyring = {keyring}
+# These take precedence over what the cluster's configuration database sets for clients
+log_file = ""
+admin_socket = ""
+pid_file = ""
+rbd_plugins = ""
+"""
+
+
+def write_access(directory: Path, access: Access) -> None:
+    """The minion starts a watch when it sees the keyring, so that comes last."""
+    fsid = f"fsid = {access.fsid}\n" if access.fsid else ""
+    text = _CONF.format(fsid=fsid, mon_host=access.mon_host, keyring=directory / KEYRING)
+    write_private(directory / CONF, text)
+    write_private(directory / KEYRING, f"[{access.user}]\nkey = {access.key}\n")
+
+
+def write_connections(config: Config, wanted: Mapping[str, Access]) -> None:
+    """Make these, by fsid, the only connections that the minion has."""
+    root = config.connections_dir
+    if not wanted:
+        remove_all(config)
+        return
+    root.mkdir(0o700, exist_ok=True)
+    for directory in root.iterdir():
+        if directory.name not in wanted:
+            shutil.rmtree(directory)
+    for fsid, access in wanted.items():
+        write_access(root / fsid, access)
+    os.utime(root)
+
+
+def remove_all(config: Config) -> None:
+    """The minion stops when its configuration is gone."""
+    config.minion_conf.unlink(missing_ok=True)
+    shutil.rmtree(config.connections_dir, ignore_errors=True)
+
+
+def write_private(path: Path, text: str) -> None:
+    """Atomically, and only if the text differs."""
+    if path.exists() and path.read_text() == text:
+        return
+    path.parent.mkdir(0o700, exist_ok=True)
+    new = path.with_name(f".{path.name}")
+    with open(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w") as file:
+        file.write(text)
+        file.flush()
+        os.fsync(file.fileno())
+    new.replace(path)

@@ -1,0 +1,358 @@
+"""ConnectionKeeper: stores the connections, hands them to the server's minion, and checks them."""
+
+from __future__ import annotations
+
+import logging
+import re
+import time
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+import gevent
+import msgspec
+from gevent.lock import Semaphore
+
+from calamari_api.inputs import Unset
+from calamari_api.resources.connection import ConnectionCreate, ConnectionUpdate
+from calamari_api.resources.server import AgentProblem
+
+from ..base.clock import now
+from ..base.hooks import Hooks
+from ..base.redaction import OTHER_KEY
+from ..cluster.clusters import Clusters
+from ..cluster.contacts import Connected, ReadOnly
+from ..cluster.sync_objects import SyncType
+from ..config import Config
+from ..errors import Conflict, Invalid, NotFound
+from ..events.eventer import Eventer, Severity
+from ..events.stream import Stream
+from ..persistence import connections as table
+from ..persistence.connections import Connection, Findings
+from ..persistence.store import Store
+from ..remote.gateway import Gateway
+from ..requests.collection import RequestCollection
+from . import files
+from .checking import CannotConnect, check, check_in_background
+from .inputs import Access, access_in
+from .minion import ServersMinion
+
+log = logging.getLogger(__name__)
+
+LOST_AFTER = 15.0
+"""Seconds without a report: three keepalives."""
+START_TIMEOUT = 60.0
+"""Seconds in which the minion starts and sends its first report, even on a busy machine."""
+RECHECK_LOST, RECHECK_PROBLEMS, RECHECK = 30.0, 300.0, 6 * 3600.0
+"""Seconds between two checks. Each leaves some lines in the cluster's audit log."""
+_FIRST_MAPS = (SyncType.OSD_MAP, SyncType.MON_MAP, SyncType.HEALTH)
+_CHANGES_CAPS = re.compile(r"auth (caps|import|del|rm|rotate|add)")
+
+
+@dataclass
+class _Watch:
+    """What is known of one connection since cthulhu's start. Times are monotonic."""
+
+    since: float = field(default_factory=time.monotonic)
+    reported: float | None = None
+    checked: float = field(default_factory=time.monotonic)
+    refusal: AgentProblem | None = None
+    """Why the last check has failed."""
+    is_due: bool = False
+    checker: gevent.Greenlet[..., None] | None = None
+    announced: object = None
+
+    @property
+    def is_silent(self) -> bool:
+        return time.monotonic() - (self.reported or self.since) > LOST_AFTER
+
+
+class ConnectionKeeper:
+    """A change is tried on the cluster before it is stored, and stored before the minion gets it."""
+
+    def __init__(
+        self,
+        config: Config,
+        store: Store,
+        stream: Stream,
+        eventer: Eventer,
+        gateway: Gateway,
+        clusters: Clusters,
+        requests: RequestCollection,
+    ) -> None:
+        self._config = config
+        self._store = store
+        self._stream = stream
+        self._eventer = eventer
+        self._clusters = clusters
+        self._requests = requests
+        self.minion = ServersMinion(config, gateway)
+        self._connections: dict[str, Connection] = {}
+        self._watches: dict[str, _Watch] = {}
+        self._lock = Semaphore()
+
+    def register(self, hooks: Hooks) -> None:
+        hooks.on_restore.append(self._restore)
+        hooks.on_reconnect.append(self._set_up_minion)
+        hooks.on_tick.append(self._tick)
+        hooks.on_cluster_change.append(self._on_change)
+        hooks.subscribe("salt/auth", self._on_login)
+        hooks.subscribe("ceph/cluster/*", self._on_report)
+        hooks.subscribe("ceph/log/*", self._on_log)
+
+    def all(self) -> list[Connection]:
+        return [self._connections[fsid] for fsid in sorted(self._connections)]
+
+    def get(self, fsid: str) -> Connection:
+        """Raises NotFound."""
+        if fsid not in self._connections:
+            raise NotFound.of("connection", fsid)
+        return self._connections[fsid]
+
+    def condition(self, connection: Connection) -> tuple[str, list[AgentProblem]]:
+        """Its state, and its problems with the gravest first."""
+        watch = self._watches[connection.fsid]
+        problems = connection.findings.problems
+        if not connection.is_readable:
+            return "lost", [AgentProblem("secret_unreadable", OTHER_KEY)]
+        if watch.refusal:
+            return "lost", [watch.refusal]
+        cluster = self._clusters.find(connection.fsid)
+        has_maps = watch.reported and cluster and all(map(cluster.view.version, _FIRST_MAPS))
+        if not has_maps and time.monotonic() - watch.since < START_TIMEOUT:
+            return "connecting", problems
+        if not watch.is_silent:
+            return "connected", problems
+        if watch.checked < (watch.reported or watch.since) + LOST_AFTER:
+            return "lost", [AgentProblem("no_report", "The maps have stopped arriving"), *problems]
+        silent = AgentProblem(
+            "minion_silent",
+            "The cluster answers, but the server's minion does not report it"
+            + (f": {self.minion.error}" if self.minion.error else ""),
+            "systemctl restart calamari-minion; journalctl -u calamari-minion  # on this server",
+        )
+        return "lost", [silent, *problems]
+
+    # Changes
+
+    def create(self, given: ConnectionCreate) -> Connection:
+        """Raises Invalid, CannotConnect and Conflict."""
+        access = access_in(given)
+        found = self._checked(access, given)
+        with self._lock:
+            if found.fsid in self._connections:
+                raise Conflict(
+                    f"The cluster {found.fsid} is already connected: change its connection instead",
+                    field="ceph_conf" if isinstance(given.mon_host, Unset) else "mon_host",
+                )
+            name = self._free_name(found.fsid) if isinstance(given.name, Unset) else given.name
+            connection = self._save(_connection(name, access, found))
+        message = f"Connected to cluster {name} as {access.user}"
+        self._eventer.emit(Severity.INFO, message, fsid=found.fsid)
+        return connection
+
+    def update(self, fsid: str, given: ConnectionUpdate) -> Connection:
+        """Raises NotFound, Invalid, CannotConnect and Conflict."""
+        old = self.get(fsid)
+        access = access_in(given, Access(old.mon_host, old.user, old.key))
+        name = old.name if isinstance(given.name, Unset) else given.name
+        new = replace(old, name=name)
+        if access.fsid not in (None, fsid):
+            raise Invalid("This ceph.conf is that of another cluster", field="ceph_conf")
+        if (access.mon_host, access.user, access.key) != (old.mon_host, old.user, old.key):
+            if access.key == old.key and not old.is_readable:
+                raise Invalid(OTHER_KEY, field="key")
+            monitors = old.findings.monitors if access.mon_host == old.mon_host else access.mon_host
+            found = self._checked(replace(access, mon_host=monitors, fsid=fsid), given)
+            new = _connection(name, access, found)
+        with self._lock:
+            if _given(self.get(fsid)) != _given(old):
+                raise Conflict("Somebody else has just changed this connection: try again")
+            if new.findings is not old.findings:
+                self._watches[fsid] = _Watch(reported=self._watches[fsid].reported)
+            return self._save(new)
+
+    def delete(self, fsid: str) -> None:
+        """Raises NotFound, and Conflict while the minion has a request of the cluster."""
+        with self._lock:
+            connection = self.get(fsid)
+            for request in self._requests.under_way(fsid):
+                if request.record.minion_id == self.minion.id and not request.finished:
+                    raise Conflict(
+                        f"The request {request.id} ({request.record.headline}) still uses this "
+                        "connection: wait for it, or cancel it"
+                    )
+            self._store.run(table.delete, fsid)
+            del self._connections[fsid], self._watches[fsid]
+            if cluster := self._clusters.find(fsid):
+                cluster.connect(None)
+            self._write_files()
+        self._stream.publish("cluster", fsid, {"resources": ["connection"]})
+        message = f"Deleted the connection to cluster {connection.name}"
+        self._eventer.emit(Severity.INFO, message, fsid=fsid)
+
+    def check(self, fsid: str, in_background: bool = False) -> Connection:
+        """Look at the cluster again. Raises NotFound."""
+        old, watch = self.get(fsid), self._watches[fsid]
+        if not old.is_readable:
+            return old
+        watch.is_due = False
+        run = check_in_background if in_background else check
+        found, refusal = old.findings, None
+        # If all monitors have moved while the server was down, a host name may still lead to them
+        for mon_host in dict.fromkeys([found.monitors, old.mon_host]):
+            try:
+                found, refusal = run(self._config, replace(_access(old), mon_host=mon_host)), None
+                break
+            except CannotConnect as error:
+                refusal = refusal or error.cause
+                if error.cause.code not in ("monitors_unreachable", "fsid_mismatch"):
+                    break
+        with self._lock:
+            if _given(self.get(fsid)) != _given(old):
+                return self.get(fsid)
+            watch.checked, watch.refusal = time.monotonic(), refusal
+            return self._save(replace(old, findings=found, checked_at=now()))
+
+    def _checked(self, access: Access, given: ConnectionUpdate) -> Findings:
+        """A fault is blamed on the pasted file if the value came from there."""
+        try:
+            return check(self._config, access)
+        except CannotConnect as error:
+            pasted = {"mon_host": "ceph_conf", "key": "keyring"}.get(error.field or "")
+            raise CannotConnect(
+                error.cause, pasted if pasted in given.given() else error.field
+            ) from None
+
+    def _free_name(self, fsid: str) -> str:
+        if known := self._clusters.find(fsid):
+            return known.name
+        is_taken = any(cluster.name == "ceph" for cluster in self._clusters.all())
+        return f"ceph-{fsid[:8]}" if is_taken else "ceph"
+
+    def _save(self, connection: Connection) -> Connection:
+        """With the lock."""
+        self._store.run(table.save, connection)
+        self._connections[connection.fsid] = connection
+        self._watches.setdefault(connection.fsid, _Watch())
+        self._write_files()
+        self._attach(connection)
+        return connection
+
+    # The minion and the cluster's monitor
+
+    def _restore(self) -> None:
+        self._connections = {each.fsid: each for each in self._store.run(table.load)}
+        self._watches = {fsid: _Watch() for fsid in self._connections}
+        self._write_files()
+        for connection in self.all():
+            self._attach(connection)
+
+    def _write_files(self) -> None:
+        usable = {each.fsid: _access(each) for each in self.all() if each.is_readable}
+        files.write_connections(self._config, usable)
+        self._set_up_minion()
+
+    def _set_up_minion(self) -> None:
+        if self._connections:
+            gevent.spawn(self.minion.set_up)
+
+    def _attach(self, connection: Connection) -> None:
+        """Tell the cluster's monitor what it has to know, and browsers what has changed."""
+        fsid, found = connection.fsid, connection.findings
+        cluster = self._clusters.find(fsid) or self._clusters.add_new(fsid, "ceph")
+        state, problems = self.condition(connection)
+        read_only = None
+        if found.profile == "read_only":
+            read_only = ReadOnly(
+                f"The key of {connection.user} is read-only", found.more_caps["manage"]
+            )
+        fault = problems[0].message if state == "lost" else None
+        cluster.connect(Connected(self.minion.id, connection.name, read_only, fault))
+        watch, shown = self._watches[fsid], (connection, state, problems)
+        if watch.announced != shown:
+            watch.announced = shown
+            cluster.view.announce(["connection"])
+
+    def _on_login(self, data: dict[str, Any]) -> None:
+        if (data.get("id"), data.get("act")) == (self.minion.id, "pend"):
+            self._set_up_minion()
+
+    def _on_report(self, fsid: str, minion_id: str, payload: dict[str, Any]) -> None:
+        watch = self._watches.get(fsid)
+        if watch is None or minion_id != self.minion.id:
+            return
+        was_missing = watch.is_silent or watch.reported is None
+        watch.reported = time.monotonic()
+        if watch.is_due or (was_missing and watch.refusal):
+            self._check_soon(fsid)
+        known = self._clusters.find(fsid)
+        if was_missing or known is None or known.view.connection is None:
+            self._attach(self._connections[fsid])
+
+    def _on_log(self, fsid: str, minion_id: str, payload: dict[str, Any]) -> None:
+        """The audit log tells when somebody changes caps, which may be ours."""
+        if fsid in self._watches and _CHANGES_CAPS.search(str(payload.get("lines"))):
+            self._check_soon(fsid)
+
+    def _on_change(self, fsid: str) -> None:
+        """librados follows the monitor map by itself, but each job starts from ceph.conf."""
+        cluster = self._clusters.find(fsid)
+        if cluster is None or fsid not in self._connections:
+            return
+        self._attach(self._connections[fsid])
+        held = cluster.view.sync_objects.peek(SyncType.MON_MAP)
+        if held and not cluster.stale and SyncType.MON_MAP not in cluster.outdated:
+            monitors = ",".join(mon.addresses for mon in held.data.mons)
+            if monitors and monitors != self._connections[fsid].findings.monitors:
+                gevent.spawn(self._use_monitors, fsid, monitors)
+
+    def _use_monitors(self, fsid: str, monitors: str) -> None:
+        with self._lock:
+            old = self._connections.get(fsid)
+            if old and old.findings.monitors != monitors:
+                found = msgspec.structs.replace(old.findings, monitors=monitors)
+                self._save(replace(old, findings=found))
+
+    def _tick(self) -> None:
+        for fsid, watch in self._watches.items():
+            connection = self._connections[fsid]
+            pause = RECHECK_PROBLEMS if connection.findings.problems else RECHECK
+            if watch.is_silent or watch.refusal:
+                pause = RECHECK_LOST
+            if watch.is_due or time.monotonic() - watch.checked > pause:
+                self._check_soon(fsid)
+        if any(watch.is_silent for watch in self._watches.values()):
+            self._set_up_minion()
+
+    def _check_soon(self, fsid: str) -> None:
+        """A check that is running may have missed the cause, so another one follows it."""
+        watch = self._watches[fsid]
+        watch.is_due = True
+        if not watch.checker:
+            watch.checker = gevent.spawn(self._check_quietly, fsid)
+
+    def _check_quietly(self, fsid: str) -> None:
+        try:
+            self.check(fsid, in_background=True)
+        except NotFound:
+            log.info("The connection to %s was deleted during its check", fsid)
+
+
+def _connection(name: str, access: Access, found: Findings) -> Connection:
+    return Connection(
+        name=name,
+        mon_host=access.mon_host,
+        user=access.user,
+        key=access.key,
+        findings=found,
+        checked_at=now(),
+    )
+
+
+def _access(connection: Connection) -> Access:
+    return Access(connection.findings.monitors, connection.user, connection.key, connection.fsid)
+
+
+def _given(connection: Connection) -> tuple[str, ...]:
+    """What users set, and checks do not change."""
+    return connection.name, connection.mon_host, connection.user, connection.key

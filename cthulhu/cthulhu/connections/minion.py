@@ -1,0 +1,98 @@
+"""ServersMinion: configures the salt-minion beside the server, and accepts its key."""
+
+from __future__ import annotations
+
+import logging
+import os
+import pwd
+import secrets
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from calamari_agent.protocol.connections import MINION_PREFIX
+from calamari_agent.protocol.minion_keys import fingerprint_of
+
+from ..config import Config
+from ..errors import GatewayError, GatewayUnavailable
+from ..remote.gateway import Gateway
+from .files import write_private
+
+log = logging.getLogger(__name__)
+
+TREE = Path(__file__).resolve().parents[3]
+_LOOPBACK = {"0.0.0.0": "127.0.0.1", "::": "::1"}
+
+
+class ServersMinion:
+    """Its id is random, and is kept beside its journal. A minion with another journal, on the
+    standby or after a restore, must not claim that it has never executed a request."""
+
+    def __init__(self, config: Config, gateway: Gateway) -> None:
+        self._config = config
+        self._gateway = gateway
+        self._home = config.state_dir / "minion"
+        kept = self._home / "id"
+        self.id = (
+            kept.read_text().strip() if kept.exists() else MINION_PREFIX + secrets.token_hex(6)
+        )
+        self.error: str | None = None
+        """Why it could not be set up."""
+
+    def set_up(self) -> None:
+        """Write its configuration, and accept its key if that is pending. It is safe to repeat."""
+        try:
+            write_private(self._home / "id", f"{self.id}\n")
+            master = self._gateway.call("master")
+            if master["fingerprint"] and self._config.connections_dir.exists():
+                write_private(self._config.minion_conf, yaml.safe_dump(self._settings(master)))
+            self._accept()
+        except (GatewayUnavailable, GatewayError, OSError) as error:
+            if self.error != str(error):
+                log.warning("The server's minion is not set up: %s", error)
+            self.error = str(error)
+        else:
+            self.error = None
+
+    def _accept(self) -> None:
+        public = self._home / "pki" / "minion.pub"
+        for key in self._gateway.keys(self.id):
+            if key["status"] == "pre":
+                self._gateway.key_set(self.id, "accepted", fingerprint_of(public.read_text()))
+            elif key["status"] != "accepted" or key["denied"]:
+                raise GatewayError("invalid", f"Delete the minion key of {self.id}: it is refused")
+
+    def _settings(self, master: dict[str, Any]) -> dict[str, Any]:
+        """Those of a host, without what concerns a host: no heartbeat, logs or daemons."""
+        shipped = yaml.safe_load((TREE / "conf/salt/minion.d/calamari.conf").read_text())
+        del shipped["schedule"]
+        address = _LOOPBACK.get(master["interface"], master["interface"])
+        sockets = self._config.minion_conf.parent
+        return {
+            **shipped,
+            "whitelist_modules": ["ceph", "config", "event", "grains", "saltutil", "test"],
+            "id": self.id,
+            "user": pwd.getpwuid(os.geteuid()).pw_name,
+            "master": address,
+            "ipv6": ":" in address,
+            "master_finger": master["fingerprint"],
+            "publish_port": master["publish_port"],
+            "master_port": master["ret_port"],
+            "acceptance_wait_time": 0.5,
+            "acceptance_wait_time_max": 2,
+            "random_reauth_delay": 1,
+            "root_dir": "/",  # Salt would put it in front of the other paths
+            "pki_dir": str(self._home / "pki"),
+            "cachedir": str(self._home / "cache"),
+            "extension_modules": str(self._home / "cache" / "extmods"),
+            "sock_dir": str(sockets),
+            "pidfile": str(sockets / "minion.pid"),
+            "log_file": str(self._home / "minion.log"),
+            "log_level_logfile": "quiet",
+            # The server's own copy of the agent, so that it needs no sync
+            "module_dirs": [str(TREE / "salt/_modules")],
+            "utils_dirs": [str(TREE / "salt/_utils")],
+            "engines_dirs": [str(TREE / "salt/_engines")],
+            "calamari": {"connections": str(self._config.connections_dir)},
+        }

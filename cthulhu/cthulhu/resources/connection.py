@@ -1,0 +1,84 @@
+"""Clusters that the server reaches itself, with the monitors' addresses and a cephx key."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from calamari_agent.protocol.conf_files import AES, key_type
+from calamari_api.resources.connection import ConnectionCreate, ConnectionRow, ConnectionUpdate
+from cthulhu.base.clock import iso
+from cthulhu.manager import Manager
+from cthulhu.orchestrator.actions.clusters import forget
+from cthulhu.persistence.connections import Connection
+from cthulhu.persistence.encryption import keyed_digest
+from cthulhu.resource import Caller, Query, Result, ServiceResource
+
+
+class ConnectionResource(ServiceResource):
+    def list(self, manager: Manager, fsid: str | None, query: Query) -> list[ConnectionRow]:
+        return [_row(manager, each) for each in manager.connections.all()]
+
+    def get(self, manager: Manager, fsid: str | None, identifier: str) -> ConnectionRow:
+        return _row(manager, manager.connections.get(identifier))
+
+    def unshown(self, manager: Manager, identifier: str) -> Any:
+        return keyed_digest(manager.connections.get(identifier).key)
+
+    def create(
+        self, manager: Manager, fsid: str | None, given: ConnectionCreate, caller: Caller
+    ) -> Result:
+        return Result(201, _row(manager, manager.connections.create(given)))
+
+    def update(
+        self,
+        manager: Manager,
+        fsid: str | None,
+        identifier: str,
+        given: ConnectionUpdate,
+        caller: Caller,
+    ) -> Result:
+        return Result(200, _row(manager, manager.connections.update(identifier, given)))
+
+    def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
+        """The cluster stays if an agent on one of its hosts has reported."""
+        manager.connections.delete(identifier)
+        is_known = any(cluster.fsid == identifier for cluster in manager.clusters())
+        if is_known and not any(each.managed for each in manager.servers.servers(identifier)):
+            forget(manager.orchestrator, identifier)
+        return Result(204)
+
+    def apply(
+        self,
+        manager: Manager,
+        fsid: str | None,
+        identifier: str,
+        command: str,
+        arguments: None,
+        caller: Caller,
+    ) -> Result:
+        if command != "check":
+            return super().apply(manager, fsid, identifier, command, arguments, caller)
+        return Result(200, _row(manager, manager.connections.check(identifier)))
+
+
+def _row(manager: Manager, connection: Connection) -> ConnectionRow:
+    found = connection.findings
+    state, problems = manager.connections.condition(connection)
+    kind = key_type(connection.key) if connection.is_readable else None
+    return ConnectionRow(
+        id=connection.fsid,
+        name=connection.name,
+        mon_host=connection.mon_host,
+        monitors=found.monitors,
+        user=connection.user,
+        key_type=None if kind is None else "aes" if kind == AES else "aes256k",
+        state=state,
+        profile=found.profile,
+        caps=found.caps,
+        more_caps=found.more_caps,
+        problems=problems,
+        checked_at=iso(connection.checked_at),
+    )
+
+
+RESOURCE = ConnectionResource()

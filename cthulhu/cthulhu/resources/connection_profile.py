@@ -1,0 +1,35 @@
+"""The sets of caps from which an operator chooses one for a connection's key."""
+
+from __future__ import annotations
+
+import shlex
+
+from calamari_agent.protocol.caps import PROFILES
+from calamari_api.resources.connection_profile import ConnectionProfileRow
+from cthulhu.connections.inputs import DEFAULT_USER
+from cthulhu.manager import Manager
+from cthulhu.resource import Query
+from cthulhu.resources.shared.bases import ListedResource
+
+_ALLOWS = {
+    "read_only": "Maps, health, logs, graphs, alerts and previews. Nothing can be changed",
+    "manage": "Also changes to pools, OSDs, CRUSH, options and subvolumes, and cephadm's daemons",
+    "storage": "Also RBD images, cephx users, CephFS directories, NFS exports and S3",
+}
+
+
+class ConnectionProfileResource(ListedResource):
+    def list(self, manager: Manager, fsid: str | None, query: Query) -> list[ConnectionProfileRow]:
+        create = ["ceph", "auth", "get-or-create", DEFAULT_USER]
+        return [
+            ConnectionProfileRow(
+                name,
+                _ALLOWS[name],
+                caps,
+                shlex.join([*create, *(word for pair in caps.items() for word in pair)]),
+            )
+            for name, caps in PROFILES.items()
+        ]
+
+
+RESOURCE = ConnectionProfileResource()

@@ -1,0 +1,101 @@
+"""Clusters that the server reaches itself, with the monitors' addresses and a cephx key."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Annotated
+
+import msgspec
+
+from calamari_api.declaration import CREATE, DELETE, NEVER, UPDATE, Operation, Resource
+from calamari_api.formats import FSID, Time, one_of
+from calamari_api.inputs import SECRET, UNSET, Input, InvalidInput, Unset, at_most, matching
+from calamari_api.resources.connection_profile import Profile
+from calamari_api.resources.server import AgentProblem
+from calamari_api.scopes import Scope
+
+LARGEST_FILE = 256 * 1024
+
+
+class ConnectionRow(msgspec.Struct):
+    """The connection to a cluster. Its key is never shown."""
+
+    id: str
+    """The fsid of the cluster"""
+    name: str
+    """The cluster's name in pages, requests and events"""
+    mon_host: str
+    """The addresses or host names of the monitors, as in ceph.conf, such as `10.0.0.1,10.0.0.2`"""
+    monitors: str
+    """The addresses in use, which follow the cluster's monitor map"""
+    user: str
+    """The cephx user, such as `client.calamari`"""
+    key_type: Annotated[str, one_of("aes", "aes256k")] | None
+    """null: the key cannot be decrypted"""
+    state: Annotated[str, one_of("connecting", "connected", "lost")]
+    """Whether the maps arrive. If it is `lost`, `problems` has the cause"""
+    profile: Profile
+    """The largest `connection_profile` that the key had at the last successful check"""
+    caps: dict[str, str] | None
+    """The user's caps by service; null if the key may not read them"""
+    more_caps: dict[str, str]
+    """For each larger profile, the command that adds its caps and keeps the present ones"""
+    problems: list[AgentProblem]
+    """What the last check has found, such as blocked ports or clock skew"""
+    checked_at: Time
+
+
+class ConnectionUpdate(Input):
+    """New addresses and keys are tried first, and must lead to the same cluster."""
+
+    mon_host: Annotated[str, at_most(4000)] | Unset = UNSET
+    user: Annotated[str, matching(r"[A-Za-z0-9_][A-Za-z0-9_.@:-]{0,199}")] | Unset = UNSET
+    """The cephx user. The default is the keyring's user, or `client.calamari`"""
+    key: Annotated[str, at_most(1000), SECRET] | Unset = UNSET
+    """The user's key, as `ceph auth get-key` prints it"""
+    ceph_conf: Annotated[str, at_most(LARGEST_FILE)] | Unset = UNSET
+    """The text of a ceph.conf, in place of `mon_host`. Only its monitors and its fsid are used"""
+    keyring: Annotated[str, at_most(LARGEST_FILE), SECRET] | Unset = UNSET
+    """The text of a keyring, in place of `key`"""
+    name: Annotated[str, matching(r"[^\x00-\x1f\x7f]{1,100}")] | Unset = UNSET
+    """The cluster's name in pages, requests and events. The default is `ceph`, followed by the
+    beginning of the fsid if another cluster has that name"""
+
+    def check(self) -> None:
+        for one, other in ALTERNATIVES:
+            if self.given().keys() >= {one, other}:
+                raise InvalidInput.of(other, f"Give either {one} or {other}, not both")
+
+
+class ConnectionCreate(ConnectionUpdate):
+    """It needs `mon_host` or `ceph_conf`, and `key` or `keyring`."""
+
+    def check(self) -> None:
+        super().check()
+        for one, other in ALTERNATIVES:
+            if not self.given().keys() & {one, other}:
+                raise InvalidInput.of(one, f"Give {one} or {other}")
+
+
+ALTERNATIVES = (("mon_host", "ceph_conf"), ("key", "keyring"))
+_change = partial(Operation, retry=NEVER, replies={200: ConnectionRow}, superuser=True)
+
+RESOURCE = Resource(
+    name="connection",
+    scope=Scope.CLUSTER,
+    help="Clusters that the server reaches itself, with the monitors' addresses and a cephx key. "
+    "Nothing is installed on their hosts. Only superusers can change connections, and the key is "
+    "never returned. POST tries the cluster first, and names the cause if it cannot be used.",
+    row=ConnectionRow,
+    is_global=True,
+    serves_limited=True,
+    bulk=False,
+    id_pattern=FSID,
+    create=_change(
+        "Connect a cluster", CREATE, input=ConnectionCreate, replies={201: ConnectionRow}
+    ),
+    update=_change("Change the addresses, the key or the name", UPDATE, input=ConnectionUpdate),
+    delete=_change("Disconnect the cluster and forget its key", DELETE, replies={204: None}),
+    commands={"check": _change("Check the ports, the clock and the key's caps again", UPDATE)},
+    own_urls=True,
+)

@@ -1,0 +1,50 @@
+"""What cthulhu and the server's minion agree on about connections (docs/dev/agent.md)."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+
+MINION_PREFIX = "calamari-server-"
+CONF, KEYRING = "ceph.conf", "keyring"
+"""The files in a connection's directory, which is named by the fsid."""
+V2_PORT, V1_PORT = 3300, 6789
+
+_MINION_ID = re.compile(MINION_PREFIX + "[0-9a-f]{12}")
+_ONE = r"(?:v[12]:|any:)?(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9][A-Za-z0-9._-]*)(?::(\d+))?(?:/\d+)?"
+_ADDRESS = re.compile(_ONE)
+_MONITOR = re.compile(r"\[(?:v[12]|any):(?:[^][]|\[[^][]*\])*\]|[^\s,;]+")
+
+
+def is_servers_minion(minion_id: str) -> bool:
+    """Whether this is the minion of a Calamari server, and not that of a Ceph host."""
+    return _MINION_ID.fullmatch(minion_id) is not None
+
+
+def monitors_in(mon_host: str) -> list[str]:
+    """Each monitor of a `mon_host`, without the name that Rook puts in front (`a=10.0.0.1:6789`)."""
+    found = [
+        re.sub(r"\s", "", each) for each in _MONITOR.findall(re.sub(r"[\w.-]+=", "", mon_host))
+    ]
+    return [f"[{each}]" if _is_ipv6(each) else each for each in found]
+
+
+def endpoints_of(monitor: str) -> list[tuple[str, int]]:
+    """The hosts and ports at which a client tries one monitor. Raises ValueError."""
+    is_vector = monitor.startswith(("[v", "[any:")) and monitor.endswith("]")
+    found: list[tuple[str, int]] = []
+    for address in monitor[1:-1].split(",") if is_vector else [monitor]:
+        match = _ADDRESS.fullmatch(address)
+        if match is None or not 0 <= int(match[2] or 0) < 65536:
+            raise ValueError(monitor)
+        usual = {"v1:": [V1_PORT], "v2:": [V2_PORT]}.get(address[:3], [V2_PORT, V1_PORT])
+        port = int(match[2] or 0)
+        found += [(match[1].strip("[]"), each) for each in ([port] if port else usual)]
+    return found
+
+
+def _is_ipv6(text: str) -> bool:
+    try:
+        return ipaddress.ip_address(text).version == 6
+    except ValueError:
+        return False
