@@ -52,7 +52,7 @@ def test_hosts_and_daemons_come_from_cephs_metadata(site):
 
 def test_health_pgs_options_and_the_log_are_read(site):
     get = lambda rest: site.admin.get(site.cluster_path(rest)).json()  # noqa: E731
-    assert get("health")["report"]["overall_status"].startswith("HEALTH_")
+    assert get("health")["status"].startswith("HEALTH_")
     assert get("pg?limit=1")["count"] == ceph_json(site, "status")["pgmap"]["num_pgs"]
     assert get("config/osd_pool_default_size")["value"] == "3"
     site.ceph("log", "seen through a connection")

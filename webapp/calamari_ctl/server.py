@@ -158,7 +158,7 @@ def clear(options: argparse.Namespace, config: Config) -> None:
     if not options.yes_i_am_sure:
         raise CommandError(
             "This forgets all clusters, servers, events and requests, and all desired state, "
-            "cluster specs, alert rules and notification targets. "
+            "cluster specs, connections, alert rules and notification targets. "
             "Add --yes-i-am-sure if that is what you want"
         )
     wait_for_stopping_services()

@@ -318,12 +318,13 @@ class ServerMonitor:
         if server is None:
             server = inventory.add(ServerState(fqdn, heartbeat.hostname, managed=False))
             # Merge the server that an OSD map named by the short host name.
-            nameless = inventory.servers.get(heartbeat.hostname)
-            if nameless is not None and nameless is not server and not nameless.managed:
-                fsids = {key.fsid for key in heartbeat.running()}
-                for key in list(nameless.services):
-                    if not fsids or key.fsid in fsids:
-                        inventory.place(key, server)
+            fsids = {key.fsid for key in heartbeat.running()}
+            for name in (heartbeat.hostname, *(f"{heartbeat.hostname}.{it}" for it in fsids)):
+                nameless = inventory.servers.get(name)
+                if nameless is not None and nameless is not server and not nameless.managed:
+                    for key in list(nameless.services):
+                        if not fsids or key.fsid in fsids:
+                            inventory.place(key, server)
         return server
 
     def _fqdn_for(self, minion_id: str, fqdn: str) -> str:

@@ -10,6 +10,7 @@ from contextlib import nullcontext, redirect_stdout
 from ..errors import ClientError, OutcomeUnknown, Unavailable, Unreachable
 from . import (
     cephx,
+    connections,
     declared,
     fs,
     hosts,
@@ -29,7 +30,7 @@ from .output import print_json, tell
 
 FAILED, CHANGED, NOT_KNOWN, INTERRUPTED = 1, 3, 4, 130
 """Exit statuses; argparse has 2."""
-MODULES = monitoring, layout, programs, rbd, fs, subvolume, nfs, s3, cephx, usage
+MODULES = monitoring, connections, layout, programs, rbd, fs, subvolume, nfs, s3, cephx, usage
 DEPLOYING = hosts, orchestrator, declared, mgr_module
 SUBJECTS = [it for module in (*MODULES, *DEPLOYING) for it in module.SUBJECTS]
 

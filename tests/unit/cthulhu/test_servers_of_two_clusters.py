@@ -34,9 +34,10 @@ def test_they_are_found_on_their_own_host_when_its_agent_reports(world: World) -
     assert [server.fqdn for server in world.servers.servers()] == ["node1.first", "node1.second"]
 
 
-def test_an_agent_takes_only_its_own_clusters_osds_from_a_nameless_host(world: World) -> None:
-    _receive(world, FSID, osd_map({"node1": [0]}))
+def test_hosts_without_agents_stay_apart_and_an_agent_takes_only_its_own(world: World) -> None:
     _receive(world, OTHER_FSID, osd_map({"node1": [0]}))
+    _receive(world, FSID, osd_map({"node1": [0]}))
+    assert _homes(world, FSID)["0"] == f"node1.{FSID}"
     world.heartbeat("node1.first", service("mon", "a"))
     assert _homes(world, FSID)["0"] == "node1.first"
     assert _homes(world, OTHER_FSID)["0"] == "node1"
