@@ -81,6 +81,21 @@ class MissingCap(CalamariError):
     status, code, title = 409, "missing_cap", "The agent lacks a cap"
 
 
+class NeedsAgent(CalamariError):
+    """The host has no agent. One that has an agent which is silent gives NoReply."""
+
+    status, code, title = 409, "needs_agent", "The host has no agent"
+
+    @classmethod
+    def of(cls, what: str, host: str | None) -> NeedsAgent:
+        """`what` is like "Reading log files"."""
+        where = host or "the daemon's host"
+        return cls(
+            f"{what} needs an agent on {where}. To add one, run this server's bootstrap script"
+            " there, and accept the host's minion key"
+        )
+
+
 class CommandNotValid(CalamariError):
     """The command cannot be applied to the object in its present state."""
 

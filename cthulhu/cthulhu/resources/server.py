@@ -13,7 +13,7 @@ from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.cluster.server_state import ServerState
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
-from cthulhu.errors import CommandNotValid, NoReply, NotFound
+from cthulhu.errors import CommandNotValid, NeedsAgent, NotFound
 from cthulhu.manager import Manager
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.salt_runner import KIND as SALT_KIND
@@ -92,7 +92,7 @@ class ServerResource(ServiceResource):
         if not function.startswith("ceph.selftest"):
             raise CommandNotValid("Only commands that start with ceph.selftest may be run")
         if server.minion_id is None:
-            raise NoReply(f"No agent runs on {identifier}")
+            raise NeedsAgent.of("A debug job", identifier)
         known = manager.requests.known(caller)
         if known is None:
             plan = Plan(

@@ -7,14 +7,14 @@ from typing import Any
 from calamari_api.resources.log import Lines
 from cthulhu.cluster.log_queries import line_count
 from cthulhu.cluster.queries import call_minion
-from cthulhu.errors import AgentFailed, NoReply, NotFound
+from cthulhu.errors import AgentFailed, NeedsAgent, NotFound
 from cthulhu.manager import Manager
 
 TIMEOUT, GRAINS_TIMEOUT = 10.0, 15.0
 
 
 def list_logs(manager: Manager, fqdn: str) -> list[str]:
-    """Paths under the host's log directory, sorted. Raises NotFound, NoReply, AgentFailed."""
+    """Paths under the host's log directory, sorted. Raises NotFound, NeedsAgent, or a 503."""
     found = _call_agent(manager, fqdn, "log_tail.list_logs")
     if found is None:
         return []
@@ -45,5 +45,6 @@ def _call_agent(
 ) -> object:
     minion_id = manager.servers.get(fqdn).minion_id
     if minion_id is None:
-        raise NoReply(f"No agent runs on {fqdn}")
+        what = "Reading Salt's grains" if function == "grains.items" else "Reading log files"
+        raise NeedsAgent.of(what, fqdn)
     return call_minion(manager.jobs, minion_id, function, list(arguments), None, timeout)
