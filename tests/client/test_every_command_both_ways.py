@@ -34,6 +34,9 @@ cluster show
 cluster waits
 cluster create n1 --join n2 --address 192.0.2.1
 cluster give-up lab --force
+connection create --mon-host 192.0.2.1 --keyring -
+connection update 5c3aa5c4-d5d4-4d0a-b8a0-b2a6f3a5d001 --ceph-conf - --name lab
+connection check 5c3aa5c4-d5d4-4d0a-b8a0-b2a6f3a5d001
 host list
 host add n1 --label a --cluster ceph
 host label n1 b
@@ -197,6 +200,8 @@ def reply_to(call, calls):
         return {"out": "", "err": "", "status": 0}
     if parts[0] == "request":
         return ROW | {"state": "complete", "next": 0, "total": 0}
+    if parts[0] == "connection":
+        return ROW | {"profile": "manage", "problems": [{"message": "Skew", "fix": "Use NTP"}]}
     if parts[0] == "disk":
         return ROW | {"id": "n1:dm-1"}
     removed = any(each.path.endswith("remove_module") for each in calls)

@@ -14,7 +14,7 @@ from calamari_api.resources.connection_profile import Profile
 from calamari_api.resources.server import AgentProblem
 from calamari_api.scopes import Scope
 
-LARGEST_FILE = 256 * 1024
+LARGEST_FILE = 64 * 1024
 
 
 class ConnectionRow(msgspec.Struct):
@@ -57,7 +57,7 @@ class ConnectionUpdate(Input):
     """The text of a ceph.conf, in place of `mon_host`. Only its monitors and its fsid are used"""
     keyring: Annotated[str, at_most(LARGEST_FILE), SECRET] | Unset = UNSET
     """The text of a keyring, in place of `key`"""
-    name: Annotated[str, matching(r"[^\x00-\x1f\x7f]{1,100}")] | Unset = UNSET
+    name: Annotated[str, at_most(100)] | Unset = UNSET
     """The cluster's name in pages, requests and events. The default is `ceph`, followed by the
     beginning of the fsid if another cluster has that name"""
 

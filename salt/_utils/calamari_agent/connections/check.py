@@ -18,6 +18,7 @@ import time
 import uuid
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor, as_completed
+from contextlib import closing
 from pathlib import Path
 from typing import Any
 
@@ -51,8 +52,8 @@ def run(directory: Path, clock: Callable[[], float] = time.time) -> dict[str, An
     (conf,) = ceph_conf.find(settings)[0]
     try:
         answering, unreachable = _try_monitors(conf.options["global"]["mon_host"])
-        client = _connected(settings, conf, answering)
-        found = _examine(client, clock)
+        with closing(_connected(settings, conf, answering)) as client:
+            found = _examine(client, clock)
     except AgentError as error:
         return {"refusal": error.problem}
     except CommandError as error:
@@ -276,4 +277,4 @@ def _missing_programs() -> Iterator[Problem]:
 
 if __name__ == "__main__":
     print(json.dumps(run(Path(sys.argv[1]))), flush=True)
-    os._exit(0)  # librados waits for its pending commands before it disconnects
+    os._exit(0)  # attempts on silent monitors may still be waiting
