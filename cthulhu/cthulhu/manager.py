@@ -9,6 +9,7 @@ from .config import Config
 from .connections.keeper import ConnectionKeeper
 from .core import Core
 from .declared.registry import Registry
+from .foreign_orchestrator.clusters import ForeignClusters
 from .mgr.modules import Modules
 from .monitoring.alerts.measures import MIRROR_OVERDUE, STALLED, QuotaMeasure, Sampled
 from .monitoring.alerts.watch import AlertWatch
@@ -70,6 +71,7 @@ class Manager(Core):
         self.orchestrator = Engine(
             store, self.hosts, requests, self.cluster_table, self.stream, self.flags, self.sources
         )
+        self.foreign = ForeignClusters(store, self.orchestrator)
         self.stops = Stops(store, self.hosts, requests)
         self.modules = Modules(config, store, eventer, self.orchestrator)
         self.declared = Registry(store, eventer, self.orchestrator)

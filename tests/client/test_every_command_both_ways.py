@@ -50,6 +50,7 @@ service list
 service apply -f -
 service apply -f - --dry-run
 service restart mds.a
+service redeploy mds.a
 service remove mds.a
 daemon list
 daemon start osd.1

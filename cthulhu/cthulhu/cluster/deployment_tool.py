@@ -2,16 +2,52 @@
 
 from __future__ import annotations
 
+import errno
+from collections.abc import Collection
+
+from calamari_agent.protocol.orchestrator import BACKEND, ROOK
+from calamari_agent.protocol.orchestrator import CEPHADM as CEPHADM
+
+from ..errors import CommandRefused
+from .query_cache import QueryCache
 from .servers import ServerMonitor
+from .view import ClusterView
 
-CEPHADM = "cephadm"
+MAX_AGE = 120.0
 
 
-def deployment_tool(servers: ServerMonitor, fsid: str) -> str | None:
-    """`cephadm` or `rook`. None for other clusters, and until an agent has reported."""
+class _Backend(QueryCache[None, str | None]):
+    """No request of Calamari changes it."""
+
+    def __init__(self) -> None:
+        super().__init__(lambda: None)
+
+
+def foreign_backend(view: ClusterView) -> str | None:
+    """`cephadm` or `rook` if that is the backend of `ceph orch`. A cluster whose monitors and
+    managers are known to run without them is not asked. Raises as `ClusterView.ask`."""
+    if view.connection is None and not deployment_tool(view.servers, view.fsid, ("mon", "mgr")):
+        return None
+    known = view.state(_Backend)
+    return known.get(None, lambda: _ask(view), MAX_AGE).value
+
+
+def _ask(view: ClusterView) -> str | None:
+    try:
+        (name,) = view.ask([(BACKEND, {})])
+    except CommandRefused as error:
+        if error.errno != errno.ENOENT:  # the option is unknown until a manager has run
+            raise
+        return None
+    return str(name) if name in (CEPHADM, ROOK) else None
+
+
+def deployment_tool(servers: ServerMonitor, fsid: str, types: Collection[str] = ()) -> str | None:
+    """`cephadm` or `rook`, if an agent has reported such a daemon, of one of `types` if any are
+    given."""
     for server in servers.servers(fsid):
         for key, service in server.services.items():
-            if key.fsid == fsid and service.deployed_by:
+            if key.fsid == fsid and service.deployed_by and (not types or key.type in types):
                 return service.deployed_by
     return None
 

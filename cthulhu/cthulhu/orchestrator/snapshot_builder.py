@@ -46,7 +46,7 @@ class SnapshotBuilder:
             facts |= {
                 "name": cluster.name,
                 "current": not cluster.stale,
-                "mons": _mons(cluster, {d.id: host for host, d in mons}, out_since),
+                "mons": mon_states(cluster, {d.id: host for host, d in mons}, out_since),
             }
             for kind in (SyncType.OSD_MAP, SyncType.MDS_MAP, SyncType.HEALTH, SyncType.PG_SUMMARY):
                 if held := cluster.view.sync_objects.peek(kind):
@@ -78,7 +78,7 @@ class SnapshotBuilder:
         )
 
 
-def _mons(
+def mon_states(
     cluster: ClusterMonitor, placed_on: dict[str, str], out_since: dict[str, float]
 ) -> list[MonState]:
     view = cluster.view

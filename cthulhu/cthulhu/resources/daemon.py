@@ -6,6 +6,7 @@ from calamari_api.resources.daemon import AdmissionRow, DaemonRow, Interruption
 from cthulhu.base.clock import from_epoch, iso
 from cthulhu.base.yielding import Yielder, yielding
 from cthulhu.errors import CommandNotValid, MethodNotAllowed, NotFound
+from cthulhu.foreign_orchestrator.daemons import ForeignDaemons
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import daemons
 from cthulhu.orchestrator.actions.lookup import find_daemon
@@ -16,8 +17,10 @@ from cthulhu.orchestrator.stops import StopsByDaemon, stop_row
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.bases import UnmanagedRows
 from cthulhu.resources.shared.ctl_commands import CtlResource
+from cthulhu.resources.shared.dispatch import or_foreign
 
 
+@or_foreign(ForeignDaemons)
 class DaemonResource(CtlResource):
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DaemonRow]:
         return _ROWS.of(manager, fsid or "")

@@ -5,20 +5,21 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from calamari_api.inputs import UNSET
-from calamari_api.resources.disk import DiskContent, DiskRow, DiskUpdate, Light, MakeOsd, Zap
+from calamari_api.resources.disk import DiskRow, DiskUpdate, Light, MakeOsd, Zap
 from cthulhu.errors import CommandNotValid, MethodNotAllowed, NotFound
+from cthulhu.foreign_orchestrator.disks import ForeignDisks
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import disks, osds
-from cthulhu.orchestrator.actions.disks import OsdMaps, id_of
+from cthulhu.orchestrator.actions.disks import OsdMaps
 from cthulhu.orchestrator.drives import Device, NewOsd
-from cthulhu.orchestrator.drives.devices import Content
-from cthulhu.orchestrator.drives.disk import size_of
 from cthulhu.orchestrator.reports import identity_of, is_among
 from cthulhu.orchestrator.snapshot import ClusterSnapshot, HostState
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.ctl_commands import CtlResource
+from cthulhu.resources.shared.dispatch import or_foreign
 
 
+@or_foreign(ForeignDisks)
 class DiskResource(CtlResource):
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DiskRow]:
         if fsid is not None:
@@ -97,33 +98,9 @@ def _find(snapshot: ClusterSnapshot, identifier: str) -> tuple[HostState, Device
 
 
 def _row(host: str, disk: Device, kept_empty: Sequence[str], maps: OsdMaps) -> DiskRow:
-    facts = disk.sys_api
-    return DiskRow(
-        id=id_of(host, disk.path),
-        host=host,
-        path=disk.path,
-        device_id=disk.device_id or "",
-        vendor=str(facts.get("vendor") or "").strip(),
-        model=str(facts.get("model") or "").strip(),
-        type=disk.human_readable_type,
-        size=int(size_of(disk) or 0),
-        available=bool(disk.available),
-        rejected_reasons=disk.rejected_reasons,
-        osd=disk.osd.id if disk.osd else None,
-        cluster=disk.osd.fsid if disk.osd else None,
-        kept_empty=is_among(disk, kept_empty),
-        identity=disk.identity,
-        names=disk.names,
-        holds=[_content(each, maps) for each in disk.holds],
-    )
-
-
-def _content(content: Content, maps: OsdMaps) -> DiskContent:
-    osd = content.osd
-    whose = (
-        (osd.id, osd.uuid, osd.fsid or None, osd.role, osd.encrypted, maps.have(osd)) if osd else ()
-    )
-    return DiskContent(content.kind, content.path, content.text, *whose)
+    row = disks.row_of(host, disk, kept_empty, maps)
+    row.commands = ["make_osd" if disk.available else "zap", "light", "update"]
+    return row
 
 
 RESOURCE = DiskResource()

@@ -6,6 +6,7 @@ from calamari_api.resources.daemon import AdmissionRow, Interruption
 from calamari_api.resources.host import HostCreate, HostRow, HostUpdate
 from cthulhu.base.clock import iso
 from cthulhu.errors import CommandNotValid, NotFound
+from cthulhu.foreign_orchestrator.hosts import ForeignHosts
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import hosts
 from cthulhu.orchestrator.actions.lookup import added_host
@@ -15,11 +16,11 @@ from cthulhu.orchestrator.waits import Waiting
 from cthulhu.persistence.orchestrator import DesiredHost
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.ctl_commands import CtlResource
+from cthulhu.resources.shared.dispatch import or_foreign
 
 
+@or_foreign(ForeignHosts)
 class HostResource(CtlResource):
-    id_field = "name"
-
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[HostRow]:
         return [_row(manager, host) for host in manager.hosts.all(fsid)]
 
@@ -123,6 +124,12 @@ def _row(manager: Manager, host: DesiredHost) -> HostRow:
         facts=report.facts if report else {},
         added_at=iso(host.added_at),
         added_by=host.added_by,
+        id=host.name,
+        commands=[
+            "exit_maintenance" if host.maintenance else "enter_maintenance",
+            "stop_draining" if NO_SCHEDULE in host.labels else "drain",
+            *("give_up", "update", "delete"),
+        ],
     )
 
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from calamari_api.inputs import UNSET
 from calamari_api.resources import orchestrator as api
-from cthulhu.base.clock import iso
 from cthulhu.errors import CommandNotValid, NotFound
+from cthulhu.foreign_orchestrator.status import ForeignStatus
 from cthulhu.manager import Manager
 from cthulhu.mgr import installing
 from cthulhu.orchestrator.actions import available, clusters, daemons, upgrades
@@ -13,8 +13,10 @@ from cthulhu.orchestrator.steps.interruptions import limit_of
 from cthulhu.persistence.orchestrator import DesiredCluster
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.ctl_commands import CtlResource
+from cthulhu.resources.shared.dispatch import or_foreign
 
 
+@or_foreign(ForeignStatus)
 class OrchestratorResource(CtlResource):
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[api.OrchestratorRow]:
         known = manager.orchestrator.desired.clusters()
@@ -107,15 +109,9 @@ def _row(manager: Manager, cluster: DesiredCluster) -> api.OrchestratorRow:
         waiting=[
             api.WaitRow(it.about, it.why, *waits.times(it.about), it.queued) for it in waits.current
         ],
-        working=[
-            api.WorkRow(
-                request.id,
-                request.plan.headline,
-                request.record.status,
-                iso(request.record.requested_at),
-            )
-            for request in manager.requests.under_way(cluster.fsid)
-        ],
+        working=clusters.work_rows(manager.orchestrator, cluster.fsid),
+        commands=[*api.RESOURCE.commands, "update"],
+        creates=["host", "service", "osd_removal"],
     )
 
 

@@ -6,6 +6,7 @@ from calamari_api.inputs import UNSET
 from calamari_api.resources import osd_removal as api
 from cthulhu.base.clock import iso
 from cthulhu.errors import MethodNotAllowed, NotFound
+from cthulhu.foreign_orchestrator.removals import ForeignRemovals
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import osds
 from cthulhu.orchestrator.snapshot import ClusterSnapshot
@@ -15,8 +16,10 @@ from cthulhu.orchestrator.steps.replacements import old_disk
 from cthulhu.persistence.orchestrator import OsdRemoval
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.ctl_commands import CtlResource
+from cthulhu.resources.shared.dispatch import or_foreign
 
 
+@or_foreign(ForeignRemovals)
 class OsdRemovalResource(CtlResource):
     id_field = "osd"
 
@@ -87,6 +90,7 @@ def _row(manager: Manager, snapshot: ClusterSnapshot, removal: OsdRemoval) -> ap
         started_at=iso(removal.started_at),
         user=removal.user,
         encrypted=removal.replace and layout_of(snapshot, removal).encrypted,
+        commands=["update", "delete"],
     )
 
 

@@ -9,6 +9,7 @@ from cthulhu.base.clock import iso
 from cthulhu.base.redaction import redacted
 from cthulhu.base.yielding import Yielder
 from cthulhu.errors import Invalid, MethodNotAllowed
+from cthulhu.foreign_orchestrator.services import ForeignServices
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import daemons, services, specs
 from cthulhu.orchestrator.snapshot import ClusterSnapshot
@@ -16,10 +17,12 @@ from cthulhu.orchestrator.specs import DriveGroupSpec
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.bases import ListedResource, UnmanagedRows
 from cthulhu.resources.shared.ctl_commands import CtlResource
+from cthulhu.resources.shared.dispatch import or_foreign
 
 MAX_REASONS = 10
 
 
+@or_foreign(ForeignServices)
 class ServiceSpecResource(ListedResource, CtlResource):
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[DaemonServiceRow]:
         return _ROWS.of(manager, fsid or "")
@@ -33,7 +36,7 @@ class ServiceSpecResource(ListedResource, CtlResource):
         arguments: None,
         caller: Caller,
     ) -> Result:
-        if command != "restart":
+        if command not in ("restart", "redeploy"):
             return super().apply(manager, fsid, identifier, command, arguments, caller)
         row = self.get(manager, fsid, identifier)
         daemons.roll(manager.orchestrator, fsid or "", identifier, command)
@@ -104,6 +107,11 @@ def _row(
         created_at=iso(service.created_at) if service else None,
         changed_at=iso(service.changed_at) if service else None,
         changed_by=service.changed_by if service else "",
+        commands=[
+            *(["restart"] if any(host.managed for host, _ in there) else []),
+            *(["redeploy"] if there and all(daemon.ours for _, daemon in there) else []),
+            *(["replace", "delete"] if service else ["replace"]),
+        ],
     )
 
 

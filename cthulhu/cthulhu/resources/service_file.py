@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 from calamari_api.resources.service_file import AppliedSpecRow, ServiceFileInput
+from cthulhu.foreign_orchestrator.services import ForeignSpecs
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import specs
 from cthulhu.resource import Caller, Result
 from cthulhu.resources.shared.bases import PostOnlyResource
+from cthulhu.resources.shared.dispatch import or_foreign
 
 
+@or_foreign(ForeignSpecs)
 class ServiceFileResource(PostOnlyResource):
     def create(
         self, manager: Manager, fsid: str | None, attributes: ServiceFileInput, caller: Caller

@@ -4,14 +4,17 @@ from __future__ import annotations
 
 from calamari_api.inputs import UNSET
 from calamari_api.resources.service_plan import ServicePlanInput
+from cthulhu.foreign_orchestrator.services import ForeignSpecs
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import specs
 from cthulhu.orchestrator.actions.services import check_types, checked
 from cthulhu.orchestrator.preview import drained, preview
 from cthulhu.resource import Caller, Result
 from cthulhu.resources.shared.bases import PostOnlyResource
+from cthulhu.resources.shared.dispatch import or_foreign
 
 
+@or_foreign(ForeignSpecs)
 class ServicePlanResource(PostOnlyResource):
     def create(
         self, manager: Manager, fsid: str | None, attributes: ServicePlanInput, caller: Caller

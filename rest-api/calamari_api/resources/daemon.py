@@ -32,7 +32,7 @@ class DaemonRow(msgspec.Struct):
     daemon_id: str
     host: str
     service: str | None
-    """The service that the daemon belongs to; null if Calamari did not deploy it"""
+    """The service that the daemon belongs to; null if no orchestrator deployed it"""
     state: Annotated[str, one_of("running", "starting", "stopped", "error", "unknown")]
     """The state is `unknown` if the host does not report"""
     why: str
@@ -46,7 +46,13 @@ class DaemonRow(msgspec.Struct):
     commands: list[str]
     """The commands that are valid now"""
     stopped: StopRow | None
-    """Who stopped it through Calamari; null once it has run again"""
+    """Who stopped it through Calamari; null once it has run again, and for those of cephadm"""
+    why_no_commands: str = ""
+    """Why cephadm's or Rook's daemon has no `commands`; empty in all other cases"""
+    request: Uuid | None = None
+    """The unfinished request that changes it through cephadm"""
+    checked_at: Time | None = None
+    """When cephadm or Rook last saw its state; null if they do not run it"""
 
 
 class AdmissionRow(msgspec.Struct):
@@ -65,9 +71,9 @@ class Interruption(Input):
 RESOURCE = Resource(
     name="daemon",
     scope=Scope.ORCHESTRATOR,
-    help="The cluster's daemons; commands need a managed host. `reconfigure` rewrites "
-    "configuration and keyring, `redeploy` also the unit. After `remove`, a managed service "
-    "deploys another daemon.",
+    help="The cluster's daemons; commands need a managed host, or cephadm. `reconfigure` "
+    "rewrites configuration and keyring, `redeploy` also the unit. After `remove`, a managed "
+    "service deploys another daemon.",
     row=DaemonRow,
     in_cluster=True,
     id_pattern=r"[a-z-]{1,32}\.[a-zA-Z0-9_.-]{1,255}",

@@ -7,7 +7,7 @@ from typing import Annotated
 import msgspec
 
 from calamari_api.declaration import DELETE, NEVER, UPDATE, WITH_KEY, Operation, Resource
-from calamari_api.formats import Uuid, one_of
+from calamari_api.formats import Time, Uuid, one_of
 from calamari_api.inputs import BLANK, UNSET, Id, Input, Unset, matching
 from calamari_api.scopes import Scope
 
@@ -69,6 +69,12 @@ class DiskRow(msgspec.Struct):
     """Its other paths, such as those below /dev/disk/by-id/"""
     holds: list[DiskContent]
     """Everything on the disk"""
+    commands: list[str] = []
+    """The operations that can be used now: its commands, and `update`"""
+    why_no_commands: str = ""
+    """Why cephadm's or Rook's disk has no `commands`; empty in all other cases"""
+    checked_at: Time | None = None
+    """When cephadm or Rook last scanned the disk; null if they do not manage its host"""
 
 
 class DiskUpdate(Input):
@@ -103,7 +109,8 @@ class Light(Input):
 RESOURCE = Resource(
     name="disk",
     scope=Scope.ORCHESTRATOR,
-    help="Disks of the hosts that Calamari manages, including hosts that are in no cluster yet. "
+    help="Disks of the hosts that Calamari, cephadm or Rook manages, including hosts that are in no "
+    "cluster yet. "
     "`make_osd` creates an OSD on an empty one; `zap` wipes OSDs that their cluster no "
     "longer has, and nothing else; `light` switches the light at its slot.",
     row=DiskRow,

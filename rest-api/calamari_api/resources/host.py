@@ -8,9 +8,10 @@ from typing import Annotated, Any
 import msgspec
 
 from calamari_api.declaration import CREATE, DELETE, NEVER, UPDATE, Detail, Operation, Resource
-from calamari_api.formats import FSID, HOST, Time, one_of
+from calamari_api.formats import FSID, HOST, Time, Uuid, one_of
 from calamari_api.inputs import BLANK, UNSET, Input, Unset, at_most, matching
 from calamari_api.resources.daemon import AdmissionRow, Interruption
+from calamari_api.resources.orchestrator import CALAMARI, Backend
 from calamari_api.scopes import Scope
 
 
@@ -47,6 +48,19 @@ class HostRow(msgspec.Struct):
     """CPUs, memory, kernel and other facts"""
     added_at: Time | None
     added_by: str
+    id: str = ""
+    """Stands for the host in URLs. It is the name, to which a host of cephadm or Rook adds a dot and
+    the fsid. The name alone will do if no other host has it"""
+    backend: Backend = CALAMARI
+    """The orchestrator that runs its daemons"""
+    commands: list[str] = []
+    """The operations that can be used now: its commands, `update` and `delete`"""
+    why_no_commands: str = ""
+    """Why cephadm's or Rook's host has no `commands`; empty in all other cases"""
+    request: Uuid | None = None
+    """The unfinished request that changes it through cephadm"""
+    checked_at: Time | None = None
+    """When cephadm or Rook last listed its daemons; null if they do not run them"""
 
 
 class HostUpdate(Input):
@@ -62,15 +76,21 @@ class HostCreate(HostUpdate, kw_only=True):
     """The fsid of the cluster to add the host to. It is optional if there is only one cluster"""
 
 
+class HostDrain(Interruption):
+    force: bool = False
+    """With cephadm, begin even if the admission check refuses or cephadm warns. It has no effect on
+    Calamari's own hosts, where each step is checked when its turn comes"""
+
+
 _change = partial(Operation, retry=NEVER, replies={200: HostRow})
 
 RESOURCE = Resource(
     name="host",
     scope=Scope.ORCHESTRATOR,
-    help="Managed hosts, on which Calamari deploys daemons. `drain` removes a host's OSDs; its "
-    "other daemons move. `enter_maintenance` stops its daemons until `exit_maintenance`. A "
-    "drained host can be deleted; `give_up` removes a permanently lost host and its "
-    "daemons.",
+    help="Managed hosts, on which Calamari, cephadm or Rook deploys daemons. `drain` removes a "
+    "host's OSDs; its other daemons move. `enter_maintenance` stops its daemons until "
+    "`exit_maintenance`. A drained host can be deleted; `give_up` removes a permanently lost host "
+    "and its daemons.",
     row=HostRow,
     is_global=True,
     in_cluster=True,
@@ -92,7 +112,7 @@ RESOURCE = Resource(
     update=_change("Change the host's address, labels or location", UPDATE, input=HostUpdate),
     delete=Operation("Remove the host once it is drained", DELETE, NEVER, replies={204: None}),
     commands={
-        "drain": _change("Remove all daemons from the host", UPDATE),
+        "drain": _change("Remove all daemons from the host", UPDATE, input=HostDrain),
         "stop_draining": _change("Stop draining the host", UPDATE),
         "enter_maintenance": _change(
             "Stop the host's daemons for maintenance", UPDATE, input=Interruption

@@ -9,8 +9,11 @@ import msgspec
 
 from calamari_api.declaration import DELETE, NEVER, UPDATE, Detail, Operation, Resource
 from calamari_api.formats import FSID, Time, Uuid, one_of
-from calamari_api.inputs import BLANK, UNSET, Input, Name, Unset, at_most, between
+from calamari_api.inputs import BLANK, UNSET, Input, Name, Unset, at_most, between, matching
 from calamari_api.scopes import Scope
+
+CALAMARI = "calamari"
+Backend = Annotated[str, one_of(CALAMARI, "cephadm", "rook")]
 
 
 class BackendRow(msgspec.Struct):
@@ -64,10 +67,12 @@ class UpgradeRow(msgspec.Struct):
     """Why it is paused, or what it waits for"""
     waiting_since: Time | None = None
     """When that wait began; null if the upgrade is not waiting"""
+    image: str | None = None
+    """The container image to which cephadm upgrades. It is also the `version` until that is known"""
 
 
 class OrchestratorRow(msgspec.Struct):
-    """A cluster whose daemons Calamari runs."""
+    """A cluster whose daemons Calamari, cephadm or Rook runs."""
 
     id: str
     """The fsid of the cluster"""
@@ -82,6 +87,19 @@ class OrchestratorRow(msgspec.Struct):
     working: list[WorkRow]
     upgrade: UpgradeRow | None
     mgr_module: BackendRow
+    backend: Backend = CALAMARI
+    """The orchestrator that runs the daemons. Calamari acts on cephadm's through `ceph orch`, and
+    only lists Rook's"""
+    commands: list[str] = []
+    """The operations that can be used now: its commands, and `update`"""
+    creates: list[str] = []
+    """Those of `host`, `service` and `osd_removal` that can be created in this cluster"""
+    why_no_commands: str = ""
+    """Why cephadm's or Rook's cluster has no `commands`; empty in all other cases"""
+    unknown: list[str] = []
+    """What cephadm or Rook has not told, and why"""
+    checked_at: Time | None = None
+    """When cephadm or Rook last answered; null if they do not run the cluster, or have not yet"""
 
 
 class CephVersionRow(msgspec.Struct):
@@ -139,6 +157,8 @@ class StartUpgrade(Input):
     """Upgrade only daemons of these services"""
     limit: Annotated[int, between(1, 10**6)] | None = None
     """Upgrade at most this many daemons"""
+    image: Annotated[str, matching(r"[a-zA-Z0-9][a-zA-Z0-9_.:/@-]{0,499}")] | Unset = UNSET
+    """Only for cephadm: the container image that has this version, instead of Ceph's official one"""
 
 
 class InstallModule(Input):
@@ -160,8 +180,8 @@ _change = partial(Operation, retry=NEVER, replies={200: OrchestratorRow})
 RESOURCE = Resource(
     name="orchestrator",
     scope=Scope.ORCHESTRATOR,
-    help="Orchestrator status of each cluster that Calamari manages: operations in progress, and "
-    "what blocks the desired state. `retry` retries failed steps immediately. "
+    help="Orchestrator status of each cluster that Calamari, cephadm or Rook manages: operations in "
+    "progress, and what blocks the desired state. `retry` retries failed steps immediately. "
     "`install_module` makes Calamari the backend of `ceph orch`, and `remove_module` undoes "
     "that. `versions` lists the Ceph versions in the hosts' package repositories. `give_up` "
     "drops the desired state of a cluster that is gone.",

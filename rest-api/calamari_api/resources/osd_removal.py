@@ -8,7 +8,7 @@ from typing import Annotated
 import msgspec
 
 from calamari_api.declaration import CREATE, DELETE, NEVER, UPDATE, Operation, Resource
-from calamari_api.formats import Time, one_of
+from calamari_api.formats import Time, Uuid, one_of
 from calamari_api.inputs import UNSET, Input, Int32, InvalidInput, Unset, at_most, matching
 from calamari_api.scopes import Scope
 
@@ -52,6 +52,11 @@ class OsdRemovalRow(msgspec.Struct):
     """The user who asked for the removal"""
     encrypted: bool
     """Its replacement is encrypted"""
+    commands: list[str] = []
+    """The operations that can be used now: `update` and `delete`. With cephadm, `update` takes only
+    `new_disk`"""
+    request: Uuid | None = None
+    """The unfinished request that changes the OSD through cephadm"""
 
 
 class OsdRemovalCreate(Input):

@@ -8,7 +8,7 @@ from typing import Annotated, Any
 import msgspec
 
 from calamari_api.declaration import CREATE, DELETE, NEVER, UPDATE, Operation, Resource
-from calamari_api.formats import Time, one_of
+from calamari_api.formats import Time, Uuid, one_of
 from calamari_api.inputs import Document, Input
 from calamari_api.scopes import Scope
 
@@ -42,6 +42,14 @@ class DaemonServiceRow(msgspec.Struct):
     """When the spec was first stored; null for daemons that Calamari has not deployed"""
     changed_at: Time | None
     changed_by: str
+    commands: list[str] = []
+    """The operations that can be used now: its commands, `replace` and `delete`"""
+    why_no_commands: str = ""
+    """Why cephadm's or Rook's service has no `commands`; empty in all other cases"""
+    request: Uuid | None = None
+    """The unfinished request that changes one of its daemons through cephadm"""
+    checked_at: Time | None = None
+    """When cephadm or Rook last listed its daemons; null if they do not run them"""
 
 
 class ServiceSpecInput(Input):
@@ -52,6 +60,7 @@ class ServiceSpecInput(Input):
 
 _STORED = {200: DaemonServiceRow, 201: DaemonServiceRow}
 _apply = partial(Operation, retry=NEVER, input=ServiceSpecInput, replies=_STORED)
+_roll = partial(Operation, needs=UPDATE, retry=NEVER, replies={200: DaemonServiceRow})
 
 RESOURCE = Resource(
     name="service",
@@ -70,12 +79,8 @@ RESOURCE = Resource(
         "Delete the service and remove its daemons, except OSDs", DELETE, NEVER, replies={204: None}
     ),
     commands={
-        "restart": Operation(
-            "Restart the service's daemons one after another",
-            UPDATE,
-            NEVER,
-            replies={200: DaemonServiceRow},
-        )
+        "restart": _roll("Restart the service's daemons one after another"),
+        "redeploy": _roll("Redeploy the service's daemons one after another"),
     },
     own_urls=True,
 )

@@ -55,6 +55,16 @@ def host_label(options: argparse.Namespace, calls: Calls) -> Any:
     tell(f"{row['name']}: {', '.join(row['labels']) or 'no labels'}")
 
 
+def host_maintenance(options: argparse.Namespace, calls: Calls) -> Any:
+    """A host of cephadm has its new status only when a request has ended."""
+    for name in options.id:
+        row = calls.send("host", options.shared.operation, name, options.fields).data
+        if row.get("request"):
+            calls.follow(row["request"])
+            row = calls.read("host", name)
+        tell(f"{row['name']}: {row['status']}")
+
+
 def host_remove(options: argparse.Namespace, calls: Calls) -> Any:
     for name in options.id:
         calls.send("host", "give_up" if options.dead else "delete", name)
@@ -65,7 +75,6 @@ HOST = argument("HOST", "id", help="The name of the host")
 HOSTS = argument("HOST", "id", help=HOST.help, nargs="+")
 MINIONS = argument("MINION", "id", help="The id of the minion", nargs="+")
 DEAD = switch("--dead", "The host is lost for good: remove its daemons from the cluster")
-VERBS = "drain", "stop_draining", "enter_maintenance", "exit_maintenance"
 
 # fmt: off
 SUBJECTS = (
@@ -79,7 +88,7 @@ SUBJECTS = (
         command("log", "get log", local("FILE", "The log file to print", nargs="?"),
                 argument("--lines", help="The number of lines, 40 by default", metavar="N"),
                 help="List the log files of a host, or print the end of one", run=server_log)]),
-    Subject("host", "host", help="The hosts on which Calamari deploys daemons", id=HOSTS, commands=[
+    Subject("host", "host", help="The hosts that an orchestrator manages", id=HOSTS, commands=[
         command("list", "list", columns=sparse(
             host="name", address="addr", status="status", labels="labels",
             daemons=lambda row: len(row["daemons"]), why=waited)),
@@ -88,7 +97,10 @@ SUBJECTS = (
         command("label", "update", HOST, argument("LABEL", "labels", nargs="+"),
                 switch("--remove", "Remove these labels"), only=True, run=host_label,
                 help="Add or remove labels of a host"),
-        *(command(it.replace("_", "-"), it, says="{name}: {status}") for it in VERBS),
+        *(command(it.replace("_", "-"), it, says="{name}: {status}")
+          for it in ("drain", "stop_draining")),
+        *(command(f"{it}-maintenance", f"{it}_maintenance", run=host_maintenance)
+          for it in ("enter", "exit")),
         command("remove", "delete", DEAD, covers="give_up", run=host_remove)]),
 )
 # fmt: on

@@ -63,9 +63,10 @@ def service_plan(options: argparse.Namespace, calls: Calls) -> Any:
     return {"changed": calls.changed, "plan": plans}
 
 
-def service_restart(options: argparse.Namespace, calls: Calls) -> Any:
-    row = calls.send("service", "restart", options.id, options.fields).data
-    tell(f"restarting {len(row['daemons'])} daemons of {options.id}")
+def service_roll(options: argparse.Namespace, calls: Calls) -> Any:
+    verb = options.shared.operation
+    row = calls.send("service", verb, options.id, options.fields).data
+    tell(f"{verb}ing {len(row['daemons'])} daemons of {options.id}")
 
 
 def disk_list(options: argparse.Namespace, calls: Calls) -> Any:
@@ -133,7 +134,7 @@ SUBJECTS = (
                 covers="service.create, service.replace"),
         command("plan", "create", FILE, resource="service_plan", without="text specs",
                 audited=False, run=service_plan),
-        command("restart", "restart", run=service_restart),
+        *(command(verb, verb, run=service_roll) for verb in ("restart", "redeploy")),
         command("remove", "delete", says="removing {id}")]),
     Subject("daemon", "daemon", help="Single daemons",
             id=argument("DAEMON", "id", help="The daemon, such as osd.3", nargs="+"), commands=[

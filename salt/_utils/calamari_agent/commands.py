@@ -17,6 +17,7 @@ from . import (
     identities,
     live_state,
     maps,
+    orchestrator,
 )
 from .cephfs import commands as cephfs
 from .mon_client import MonClient, connect, decoded
@@ -39,6 +40,7 @@ COMMANDS = {
     **crush_maps.COMMANDS,
     **cache_pools.COMMANDS,
     **live_state.COMMANDS,
+    **orchestrator.COMMANDS,
     **cephx.COMMANDS,
     **cephx_sessions.COMMANDS,
     **rbd.COMMANDS,

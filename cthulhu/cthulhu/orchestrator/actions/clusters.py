@@ -9,7 +9,9 @@ import msgspec
 
 from calamari_api.resources.cluster import ClusterCreate
 from calamari_api.resources.host import HostCreate
+from calamari_api.resources.orchestrator import WorkRow
 
+from ...base.clock import iso
 from ...errors import Conflict, Invalid, NotFound
 from ...persistence.orchestrator import DesiredCluster, DesiredHost
 from ...requests.caller import Caller
@@ -126,3 +128,10 @@ def cancel_all(engine: Engine, fsid: str) -> None:
     for request in engine.requests.under_way(fsid):
         if request.plan.kind == KIND or request.plan.note.get("step"):
             engine.requests.cancel(request.id, fsid)
+
+
+def work_rows(engine: Engine, fsid: str) -> list[WorkRow]:
+    return [
+        WorkRow(it.id, it.plan.headline, it.record.status, iso(it.record.requested_at))
+        for it in engine.requests.under_way(fsid)
+    ]

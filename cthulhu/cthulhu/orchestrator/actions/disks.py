@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
 from calamari_api.inputs import UNSET, Unset
-from calamari_api.resources.disk import Light
+from calamari_api.resources.disk import DiskContent, DiskRow, Light
 
 from ...cluster.sync_objects import SyncType
 from ...errors import Conflict, Invalid
 from ...requests.caller import Caller
-from ..drives.devices import Device, OsdPart
-from ..drives.disk import meant_by
+from ..drives.devices import Content, Device, OsdPart
+from ..drives.disk import meant_by, size_of
 from ..engine import Engine
+from ..reports import is_among
 from ..snapshot import HostState
 from ..steps.step import on_host
 from .lookup import require_online
@@ -33,6 +35,36 @@ class OsdMaps:
         if any(part.uuid in (uuids or ()) for uuids in self.clusters.values()):
             return True
         return None if self.clusters.get(part.fsid) is None else False
+
+
+def row_of(host: str, disk: Device, kept_empty: Sequence[str], maps: OsdMaps) -> DiskRow:
+    facts = disk.sys_api
+    return DiskRow(
+        id=id_of(host, disk.path),
+        host=host,
+        path=disk.path,
+        device_id=disk.device_id or "",
+        vendor=str(facts.get("vendor") or "").strip(),
+        model=str(facts.get("model") or "").strip(),
+        type=disk.human_readable_type,
+        size=int(size_of(disk) or 0),
+        available=bool(disk.available),
+        rejected_reasons=disk.rejected_reasons,
+        osd=disk.osd.id if disk.osd else None,
+        cluster=disk.osd.fsid if disk.osd else None,
+        kept_empty=is_among(disk, kept_empty),
+        identity=disk.identity,
+        names=disk.names,
+        holds=[_content(each, maps) for each in disk.holds],
+    )
+
+
+def _content(content: Content, maps: OsdMaps) -> DiskContent:
+    osd = content.osd
+    whose = (
+        (osd.id, osd.uuid, osd.fsid or None, osd.role, osd.encrypted, maps.have(osd)) if osd else ()
+    )
+    return DiskContent(content.kind, content.path, content.text, *whose)
 
 
 def disk_of(host: HostState, path: str, identity: str | Unset = UNSET) -> Device:

@@ -50,7 +50,7 @@ def add(engine: Engine, new: HostCreate, caller: Caller, joins: bool = True) -> 
     NotAdmitted, NotFound (the cluster)."""
     server = _server(engine, new.name)
     known = engine.hosts.peek(server.hostname)
-    fsid = _cluster(engine, new) if joins else None
+    fsid = cluster_for(engine, new) if joins else None
     if known is not None and (fsid is None or fsid in known.clusters):
         raise Conflict(f"{known.name} has already been added", field="name")
     host = candidate(engine, new.name, caller)
@@ -164,7 +164,7 @@ def _server(engine: Engine, name: str) -> ServerState:
     )
 
 
-def _cluster(engine: Engine, new: HostCreate) -> str | None:
+def cluster_for(engine: Engine, new: HostCreate) -> str | None:
     """The cluster to add the host to; by default the only one. None: no cluster yet."""
     if new.cluster:
         return engine.cluster_of(new.cluster).fsid

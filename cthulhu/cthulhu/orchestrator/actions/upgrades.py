@@ -83,6 +83,8 @@ def checked(
 
 def start(engine: Engine, fsid: str, given: StartUpgrade) -> None:
     """Raises Invalid, Conflict."""
+    if given.image:
+        raise Invalid("Calamari upgrades this cluster from packages, not images", field="image")
     snapshot = engine.snapshot(fsid)
     cluster, upgrade = snapshot.cluster, checked(engine, snapshot, given)
     if cluster.upgrade is not None and cluster.upgrade["version"] != upgrade["version"]:

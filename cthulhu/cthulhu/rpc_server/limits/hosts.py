@@ -6,6 +6,8 @@ from typing import Any
 
 from msgspec.structs import replace
 
+from calamari_api.resources.orchestrator import CALAMARI
+
 from ...errors import Invalid, NotFound
 from ...persistence.events import Only
 from ...resource import ONLY_CLUSTERS, ONLY_HOSTS, Query
@@ -49,6 +51,8 @@ class Keys(Limit):
 
 class Hosts(Limit):
     def shown(self, row: Any) -> Any:
+        if row.backend != CALAMARI:
+            return row if self.share.clusters.issuperset(row.clusters) else None
         host, own = self.manager.hosts.get(row.name), self.share.clusters
         if self.share.owns(host):
             return row
@@ -63,8 +67,8 @@ class Hosts(Limit):
         )
 
     def check_detail(self, identifier: str, name: str) -> None:
-        self.get(identifier)
-        self.share.require_own([self.manager.hosts.get(identifier)])
+        if self.get(identifier).backend == CALAMARI:
+            self.share.require_own([self.manager.hosts.get(identifier)])
 
     def check_change(self, change: Change) -> None:
         if change.id is not None:
@@ -91,7 +95,7 @@ class Disks(Limit):
         rows = {
             row.id: row
             for fsid in sorted(self.share.clusters)
-            if self.manager.hosts.all(fsid)
+            if self.manager.hosts.all(fsid) or self.manager.foreign.among([fsid])
             for row in self.resource.list(self.manager, fsid, query)
         }
         return [row for row in rows.values() if self.shown(row)]

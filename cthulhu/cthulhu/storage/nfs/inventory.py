@@ -12,7 +12,7 @@ from calamari_api.resources.nfs_export import NfsRule
 
 from ...cluster.agent_commands import ask
 from ...cluster.command_output import typed
-from ...cluster.deployment_tool import deployment_tool
+from ...cluster.deployment_tool import deployment_tool, foreign_backend
 from ...cluster.query_cache import Cached
 from ...cluster.view import ClusterView
 from ...errors import ClusterUnavailable, CommandRefused, NotFound
@@ -100,7 +100,7 @@ class NfsInventory(msgspec.Struct):
 
 def _read(view: ClusterView) -> NfsInventory:
     # Calamari knows its own gateways, and `ceph orch` would ask Calamari for them
-    services = deployment_tool(view.servers, view.fsid) is not None
+    services = bool(deployment_tool(view.servers, view.fsid) or foreign_backend(view))
     try:
         return typed(ask(view, LIST[0], services=services), NfsInventory)
     except CommandRefused as error:

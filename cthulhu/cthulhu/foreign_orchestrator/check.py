@@ -1,0 +1,98 @@
+"""The admission check for cephadm's and Rook's daemons."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, replace
+
+from ..base.clock import now
+from ..cluster.monitor import ClusterMonitor
+from ..orchestrator import live_state
+from ..orchestrator.admission import Admission, Refusal
+from ..orchestrator.disruptions import NEVER
+from ..orchestrator.live_state import LiveState, osd_ids
+from ..orchestrator.reports import DaemonReport, HostReport
+from ..orchestrator.snapshot import ClusterSnapshot, HostState
+from ..orchestrator.snapshot_builder import mon_states
+from ..orchestrator.versions import numbers
+from ..persistence.orchestrator import DesiredCluster, DesiredHost
+from .state import Daemon, Host, State
+
+CEPH_TYPES = (
+    *("mgr", "mon", "crash", "osd", "mds", "rgw"),
+    *("rbd-mirror", "cephfs-mirror", "ceph-exporter"),
+)
+"""The daemons that have Ceph's version, in the order in which cephadm upgrades them."""
+NO_LEVELDB = 17
+
+
+@dataclass(frozen=True)
+class Check:
+    """It is valid only while the cluster's lock is held: see `ForeignCluster.checking`."""
+
+    monitor: ClusterMonitor
+    state: State
+    absent: Collection[str]
+    """The daemons that requests interrupt, or may still interrupt."""
+
+    def refusal(self, groups: Sequence[Sequence[str]]) -> Refusal | None:
+        """Why the daemons of one of these groups may not stop together. Queries the cluster, and
+        raises as `ClusterView.ask`."""
+        names = {name for group in groups for name in group}
+        if not names:
+            return None
+        if (upgrade := self.state.upgrade) and not upgrade.is_paused:
+            what = "cephadm is upgrading the cluster, and restarts daemons without this check"
+            return Refusal(what, "the upgrade to end or to be paused")
+        live = live_state.read(self.monitor.view, names)
+        # cephadm's list can be ten minutes old, and a stopped daemon would need no check
+        running = {name for name in names if is_in_maps(live, name)}
+        snapshot = snapshot_of(self.monitor, self.state, running)
+        disrupted = dict.fromkeys(self.absent, NEVER)
+        admission = Admission(replace(snapshot, live=live, disrupted=disrupted))
+        return next(filter(None, map(admission.refusal, groups)), None)
+
+
+def is_in_maps(live: LiveState, name: str) -> bool:
+    kind, _, own = name.partition(".")
+    if kind == "osd":
+        return osd_ids([name])[0] in live.up_from
+    mds = [*live.mds_standbys, *(each for _, ids in live.mds_ranks for each in ids)]
+    return own in {"mon": live.quorum, "mgr": live.mgrs, "mds": mds}.get(kind, ())
+
+
+def snapshot_of(
+    monitor: ClusterMonitor, state: State, running: Collection[str] = ()
+) -> ClusterSnapshot:
+    """For the rules of Calamari's own orchestrator; nothing of it is stored. `running`: daemons that
+    are known to run, whatever `state` says."""
+    fsid, view = monitor.fsid, monitor.view
+
+    def report(daemon: Daemon) -> DaemonReport:
+        version = daemon.version if daemon.type in CEPH_TYPES else None
+        return DaemonReport(
+            fsid,
+            daemon.type,
+            daemon.id,
+            daemon.service,
+            state="running" if daemon.name in running else state.state_of(daemon),
+            version=version if numbers(version or "") else None,
+            kv_store="rocksdb" if numbers(version or "") >= (NO_LEVELDB,) else None,
+        )
+
+    def host_state(host: Host) -> HostState:
+        desired = DesiredHost(host.name, host.name, "", now(), "", maintenance=host.maintenance)
+        daemons = tuple(map(report, state.on(host.name)))
+        return HostState(desired, HostReport(host.name, daemons=daemons), not host.offline)
+
+    hosts = {it.host: Host(it.host) for it in state.daemons} | state.host_by_name
+    homes = {it.id: it.host for it in state.daemons if it.type == "mon"}
+    return ClusterSnapshot(
+        fsid,
+        monitor.name,
+        DesiredCluster(fsid),
+        {name: host_state(host) for name, host in hosts.items()},
+        mons=mon_states(monitor, homes, {}),
+        osd_map=view.osd_map,
+        current=not monitor.stale,
+    )

@@ -1,0 +1,214 @@
+"""One cluster of cephadm or Rook: its cached lists, and the way in for each change."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import TypeVar
+
+import gevent
+import msgspec
+from gevent.lock import RLock
+
+from calamari_agent.protocol.orchestrator import CEPHADM
+
+from ..cluster.deployment_tool import advice
+from ..cluster.monitor import ClusterMonitor
+from ..cluster.query_cache import Cached
+from ..cluster.sync_objects import SyncType
+from ..errors import Conflict, NoReply
+from ..orchestrator.actions.lookup import NotManaged
+from ..orchestrator.engine import RESOURCES, Engine
+from ..persistence import requests as journal
+from ..persistence.store import Store
+from ..requests.caller import Caller
+from ..requests.plan import Plan
+from ..requests.user_request import State as Phase
+from ..requests.user_request import UserRequest
+from . import inventory, state
+from .check import Check
+from .inventory import Inventory
+from .state import State
+from .steps import KIND, NOTE, AnyStep, Step, step_of
+
+T = TypeVar("T")
+
+MAX_AGE, REFRESH_EVERY = 30.0, 20.0
+DISKS_MAX_AGE = 60.0
+READ_WAIT = 3.0
+"""Seconds after which a reader gets the last list: cephadm answers nothing while it adds an OSD."""
+LOCK_WAIT = 20.0
+REPLY_WAIT = 5.0
+"""Seconds for which a call that replies with a row waits for its request."""
+MAY_FOLLOW = 600.0
+"""Seconds for which the daemons of a request count as absent after Calamari has stopped watching
+it. Nothing takes back an action that cephadm has scheduled."""
+ADMITTED = "admitted"
+"""In the progress of a request."""
+
+
+class _Shared:
+    def __init__(self) -> None:
+        self.lock = RLock()
+        self.doubted: set[tuple[int, bool, int]] = set()
+        """OSDs whose state in the map has made us ask cephadm to look again."""
+
+
+@dataclass(frozen=True)
+class ForeignCluster:
+    monitor: ClusterMonitor
+    backend: str
+    engine: Engine
+    store: Store
+
+    @property
+    def fsid(self) -> str:
+        return self.monitor.fsid
+
+    # Lists
+
+    def recent(self) -> Cached[State]:
+        """Raises as `ClusterView.ask`, unless there is an earlier state."""
+        return self._cached("orch", self._read_state, MAX_AGE, REFRESH_EVERY)
+
+    def recent_disks(self) -> Cached[Inventory]:
+        return self._cached("orch disks", lambda: inventory.read(self.monitor.view), DISKS_MAX_AGE)
+
+    def _cached(
+        self, name: str, fetch: Callable[[], T], max_age: float, every: float | None = None
+    ) -> Cached[T]:
+        cache = self.monitor.view.cache(name)
+        late = NoReply(f"{self.backend} is busy")
+        try:
+            with gevent.Timeout(None if cache.peek(None) is None else READ_WAIT, late):
+                return cache.get(None, fetch, max_age, every)
+        except NoReply as error:
+            if error is not late:
+                raise
+            return cache.last_known([None])[None]
+
+    def _read_state(self) -> State:
+        view = self.monitor.view
+        last = view.cache("orch").peek(None)
+        found = state.read(view, self._doubted(last) if last else ())
+        if last is not None and found != last:
+            view.announce(RESOURCES)
+        return found
+
+    def _doubted(self, last: State) -> set[str]:
+        """The hosts with an OSD that has come up or gone down since cephadm looked."""
+        held = self.monitor.view.sync_objects.peek(SyncType.OSD_MAP)
+        osds = held.data.osds if held and self.backend == CEPHADM else ()
+        differing = {
+            (osd.id, bool(osd.up), osd.up_from): daemon.host
+            for osd in osds
+            if (daemon := last.daemon_by_name.get(f"osd.{osd.id}"))
+            if (last.state_of(daemon) == "running") != bool(osd.up)
+        }
+        shared = self.monitor.view.state(_Shared)
+        known, shared.doubted = shared.doubted, set(differing)
+        return {host for key, host in differing.items() if key not in known}
+
+    def steps(self) -> list[tuple[UserRequest, Step]]:
+        """The requests that have not ended."""
+        under_way = self.engine.requests.under_way(self.fsid)
+        return [(it, step_of(it)) for it in under_way if it.plan.kind == KIND and not it.finished]
+
+    # Changes
+
+    @property
+    def why_no_commands(self) -> str:
+        if self.backend != CEPHADM:
+            return self.refusal("").detail
+        read_only = self.monitor.read_only
+        return read_only.reason if read_only else ""
+
+    def refusal(self, orch_command: str) -> NotManaged:
+        """For a change that Calamari does not make here."""
+        return NotManaged(advice(self.backend, f"cluster {self.monitor.name}", orch_command))
+
+    @contextmanager
+    def checking(self, own: UserRequest | None = None) -> Iterator[Check]:
+        """The check, with the present state. No other step is admitted until the block ends, by
+        which time what it has admitted must be stored. `own` does not count against itself."""
+        lock = self.monitor.view.state(_Shared).lock
+        if not lock.acquire(timeout=LOCK_WAIT):
+            raise NoReply(f"Another change is being checked, and {self.backend} has not answered")
+        try:
+            # First, because a request may end while the state is on its way
+            absent = self._absent(own)
+            found = state.read(self.monitor.view)
+            found.require("hosts", "daemons")
+            yield Check(self.monitor, found, absent)
+        finally:
+            lock.release()
+
+    @contextmanager
+    def changing(self, own: UserRequest | None = None) -> Iterator[Check]:
+        """As `checking`. Raises NotManaged for Rook, and MissingCap."""
+        if self.backend != CEPHADM:
+            raise self.refusal("")
+        self.monitor.require_writable()
+        with self.checking(own) as check:
+            check.state.require(*check.state.unread)
+            yield check
+
+    def submit(self, check: Check, plan: Plan, caller: Caller) -> str:
+        """Within `changing`; returns the request. Raises Conflict, NotFound."""
+        # The same call may have been admitted while this one waited for the lock
+        if known := self.engine.requests.known(caller):
+            return known
+        step: Step = msgspec.convert(plan.note[NOTE], AnyStep)
+        # cephadm keeps one action for each daemon, and drops the other without a word
+        for request, other in self.steps():
+            is_same = request.plan.about == plan.about and type(other) is type(step)
+            if is_same or _daemons_of(request.plan, other) & _daemons_of(plan, step):
+                raise in_progress(request)
+        step.require(self.monitor, check.state)
+        if hosts := step.to_scan():
+            step.require_disks(inventory.read(self.monitor.view, hosts))
+        if not (step.force or step.rolls) and (refusal := check.refusal(step.stopping())):
+            raise Conflict(f"{refusal} (set force: true to override)", field="force")
+        return self.engine.requests.submit(self.fsid, plan, caller)
+
+    def await_briefly(self, identifier: str) -> None:
+        """Raises Conflict if the request fails at once: the reply has no place for its outcome."""
+        deadline = time.monotonic() + REPLY_WAIT
+        while not (row := self.engine.requests.get(identifier)).completed_at:
+            if time.monotonic() > deadline:
+                return
+            gevent.sleep(0.05)
+        if row.error:
+            raise Conflict(row.error_message or row.status)
+
+    def _absent(self, own: UserRequest | None) -> set[str]:
+        absent = {
+            name
+            for request, step in self.steps()
+            if request is not own and (not step.rolls or request.record.progress.get(ADMITTED))
+            for name in step.interrupts
+        }
+        unsettled: set[str] = set()
+        records = self.store.run(journal.ended_within, MAY_FOLLOW, KIND)
+        for record in sorted(records, key=lambda it: it.completed_at or it.requested_at):
+            if record.fsid != self.fsid or not record.submitted_at:
+                continue
+            names = set(step_of(UserRequest(record)).interrupts)
+            if record.state == Phase.COMPLETE:
+                unsettled -= names
+            elif record.state == Phase.CANCELLED or record.error_code == "not_effective":
+                unsettled |= names
+        return absent | unsettled
+
+
+def in_progress(request: UserRequest) -> Conflict:
+    return Conflict(
+        f"The request '{request.plan.headline}' is in progress: wait for it or cancel it, then try"
+        " again"
+    )
+
+
+def _daemons_of(plan: Plan, step: Step) -> set[str]:
+    return {*step.interrupts, *(plan.about[1:] if plan.about[0] == "daemon" else ())}

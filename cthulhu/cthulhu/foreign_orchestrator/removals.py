@@ -1,0 +1,213 @@
+"""The resource `osd_removal`: cephadm's queue, and the destroyed OSDs that wait for a disk."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+
+from calamari_api.inputs import UNSET
+from calamari_api.resources.osd_removal import (
+    OsdRemovalCreate,
+    OsdRemovalRow,
+    OsdRemovalUpdate,
+    Phase,
+)
+
+from ..base.clock import iso
+from ..errors import CalamariError, Conflict, Invalid, NotFound
+from ..orchestrator.actions.disks import id_of
+from ..requests.caller import Caller
+from ..requests.user_request import UserRequest
+from . import inventory
+from .cluster import in_progress
+from .disks import add_osd
+from .inventory import Inventory
+from .plans import orch, plan_of
+from .resource import ForeignResource
+from .state import Removal, State, named, short
+from .steps import AddOsd, KeepOsd, RemovedOsd, RemoveOsds, Step, pgs_on, wiped_with
+
+ALWAYS_WIPES = 19
+"""From this release on, `ceph orch osd rm --replace` may imply `--zap`. In 20.2.4 it does."""
+
+
+class ForeignRemovals(ForeignResource):
+    name = "osd_removal"
+
+    def rows(self) -> list[OsdRemovalRow]:
+        return self._rows(self.cluster.recent().value)
+
+    def get(self, identifier: str) -> OsdRemovalRow:
+        return self._among(self.rows(), identifier)
+
+    def create(self, given: OsdRemovalCreate, caller: Caller) -> OsdRemovalRow:
+        view = self.cluster.monitor.view
+        with self.cluster.changing() as check:
+            osds = [self._osd(check.state, it) for it in dict.fromkeys([given.osd, *given.others])]
+            if given.replace and not given.zap and (view.release or ALWAYS_WIPES) >= ALWAYS_WIPES:
+                what = "This cephadm wipes the disk of each OSD that it replaces: set zap to true"
+                raise Conflict(what, field="zap")
+            step = RemoveOsds(osds=osds, replace=given.replace, zap=given.zap, force=given.force)
+            if step.zap:
+                disks = inventory.read(view, step.to_scan())
+                for osd in osds:
+                    osd.disks = wiped_with(disks, osd)
+            ids, names = [str(osd.id) for osd in osds], named([f"osd.{osd.id}" for osd in osds])
+            how = {"replace": step.replace, "force": step.force, "zap": step.zap}
+            headline = f"Removing {names}" + " for a replacement" * step.replace
+            plan = plan_of(step, headline, ["osd", ids[0]], orch("osd rm", {"osd_id": ids}, **how))
+            self.cluster.submit(check, plan, caller)
+        return self._among(self._rows(check.state), ids[0])
+
+    def update(self, identifier: str, given: OsdRemovalUpdate, caller: Caller) -> OsdRemovalRow:
+        with self.cluster.changing() as check:
+            row = self._among(self._rows(check.state), identifier)
+            for field in ("force", "zap"):
+                if getattr(given, field) not in (UNSET, getattr(row, field)):
+                    what = "cephadm cannot change a removal: cancel it, and begin another"
+                    raise Conflict(what, field=field)
+            if not given.new_disk or given.new_disk == row.new_disk:
+                return row
+            _require_new_disk(check.state, row)
+            disks = inventory.read(self.cluster.monitor.view, [row.host])
+            try:
+                disk = disks.find(id_of(row.host, given.new_disk))[1]
+            except NotFound:
+                what = f"cephadm has not found {given.new_disk} on {row.host}"
+                remedy = f"`ceph orch device ls {row.host} --refresh` looks again"
+                raise Invalid(f"{what}; {remedy}", field="new_disk") from None
+            step = AddOsd(host=row.host, path=disk.path, identity=disk.identity, replaces=row.osd)
+            self.cluster.submit(check, add_osd(step, disks, row.encrypted), caller)
+        return self._among(self._rows(check.state), identifier)
+
+    def delete(self, identifier: str, caller: Caller) -> None:
+        with self.cluster.changing() as check:
+            row = self._among(self._rows(check.state), identifier)
+            name = f"osd.{row.osd}"
+            if row.phase not in (Phase.DRAINING, Phase.STOPPING):
+                raise Conflict(f"{name} is already removed: its removal cannot be stopped")
+            if all(removal.osd_id != row.osd for removal in check.state.removals):
+                raise in_progress(self._requests()[row.osd][0])
+            command = orch("osd rm stop", {"osd_id": [str(row.osd)]})
+            about = ["osd", str(row.osd)]
+            plan = plan_of(KeepOsd(osd=row.osd), f"Stopping the removal of {name}", about, command)
+            request = self.cluster.submit(check, plan, caller)
+        self.cluster.await_briefly(request)
+
+    def _osd(self, state: State, osd_id: int) -> RemovedOsd:
+        osd = self.cluster.monitor.view.osd_map.osd_by_id.get(osd_id)
+        daemon = state.daemon_by_name.get(f"osd.{osd_id}")
+        if osd is None:
+            raise NotFound(f"There is no osd.{osd_id}")
+        if osd.destroyed or osd_id in self._requests():
+            raise Conflict(f"osd.{osd_id} is already being removed", field="osd")
+        if daemon is None:
+            raise Conflict(f"osd.{osd_id} is not on a host that cephadm manages", field="osd")
+        return RemovedOsd(osd_id, osd.uuid, daemon.host)
+
+    def _among(self, rows: list[OsdRemovalRow], identifier: str) -> OsdRemovalRow:
+        for row in rows:
+            if str(row.osd) == identifier:
+                return row
+        raise NotFound.of(self.name, identifier)
+
+    def _requests(self) -> dict[int, tuple[UserRequest, Step]]:
+        found: dict[int, tuple[UserRequest, Step]] = {}
+        for request, step in self.cluster.steps():
+            if isinstance(step, RemoveOsds):
+                found |= {osd.id: (request, step) for osd in step.osds}
+            elif isinstance(step, AddOsd) and step.replaces is not None:
+                found[step.replaces] = request, step
+        return found
+
+    def _rows(self, state: State) -> list[OsdRemovalRow]:
+        osd_map, requests = self.cluster.monitor.view.osd_map, self._requests()
+        hosts = {short(host.name): host.name for host in state.hosts}
+        destroyed = {osd.id for osd in osd_map.osds if osd.destroyed}
+        removals = {
+            osd: Removal(osd, hosts[node.name], replace=True)
+            for node in (osd_map.tree.nodes if destroyed else ())
+            for osd in destroyed.intersection(node.children if node.name in hosts else ())
+        }
+        for osd, (request, step) in requests.items():
+            if isinstance(step, AddOsd):
+                removals[osd] = Removal(osd, step.host, replace=True)
+            elif isinstance(step, RemoveOsds) and not request.results:  # cephadm has not got it yet
+                host = next(each.host for each in step.osds if each.id == osd)
+                removals[osd] = Removal(osd, host, step.replace, step.zap, step.force)
+        removals |= {removal.osd_id: removal for removal in state.removals}
+        disks = Inventory({}, [])
+        if removals:
+            with suppress(CalamariError):
+                disks = self.cluster.recent_disks().value
+        return [
+            self._row(state, removal, disks, *requests.get(osd, (None, None)))
+            for osd, removal in sorted(removals.items())
+        ]
+
+    def _row(
+        self,
+        state: State,
+        removal: Removal,
+        disks: Inventory,
+        request: UserRequest | None,
+        step: Step | None,
+    ) -> OsdRemovalRow:
+        monitor, host = self.cluster.monitor, removal.hostname or ""
+        osd, pgs = (
+            monitor.view.osd_map.osd_by_id.get(removal.osd_id),
+            pgs_on(monitor, removal.osd_id),
+        )
+        status = "cephadm is paused" if state.paused else ""
+        if isinstance(step, AddOsd):
+            phase = Phase.CREATING
+        elif osd and not osd.destroyed:
+            phase = Phase.STOPPING if pgs == 0 else Phase.DRAINING
+        elif removal in state.removals:
+            phase = Phase.CLEANING
+        else:
+            phase = Phase.WAITING_FOR_DISK
+            status = f"Waiting for a new disk in {host}: choose one, unless an OSD service takes it"
+        commands = {
+            Phase.DRAINING: ["delete"],
+            Phase.STOPPING: ["delete"],
+            Phase.WAITING_FOR_DISK: ["update"],
+        }
+        own = [it.path for it in disks.on(host) if it.osd and osd and it.osd.uuid == osd.uuid]
+        empty = [disk.path for disk in disks.on(host) if disk.available]
+        return OsdRemovalRow(
+            osd=removal.osd_id,
+            host=host,
+            disk=next(iter(own), ""),
+            replace=bool(removal.replace),
+            zap=bool(removal.zap),
+            force=bool(removal.force),
+            phase=str(phase),
+            status=request.record.status if request else status,
+            waiting_since=None,
+            pgs=pgs if phase is Phase.DRAINING else None,
+            new_disk=step.path if isinstance(step, AddOsd) else "",
+            new_disks=empty if phase is Phase.WAITING_FOR_DISK else [],
+            started_at=iso(request.record.requested_at if request else removal.process_started_at),
+            user=request.record.user if request else "",
+            # cephadm does not say whether the old OSD was, and an unencrypted one would leak data
+            encrypted=bool(removal.replace) and any(it.sets("encrypted") for it in state.services),
+            commands=[] if self.cluster.why_no_commands else commands.get(phase, []),
+            request=request.id if request else None,
+        )
+
+
+def _require_new_disk(state: State, row: OsdRemovalRow) -> None:
+    """Raises Conflict unless the OSD may be created on a single disk now."""
+    if not row.replace:
+        raise Conflict(f"osd.{row.osd} is being removed without replacement")
+    if row.phase != Phase.WAITING_FOR_DISK:
+        what = f"osd.{row.osd} is {row.phase}: choose its new disk when it waits for one"
+        raise Conflict(what, field="new_disk")
+    for name in sorted({daemon.service or "" for daemon in state.on(row.host)}):
+        service = state.service_by_name.get(name)
+        if service and service.sets("db_devices", "wal_devices"):
+            raise Conflict(
+                f"The OSDs of {name} have DB or WAL devices, which this one would lack: let that"
+                " service take the new disk, or use the disk's `make_osd`",
+                field="new_disk",
+            )

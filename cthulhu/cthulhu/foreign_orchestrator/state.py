@@ -1,0 +1,209 @@
+"""What cephadm or Rook knows of its hosts, services and daemons."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import datetime
+from functools import cached_property, partial
+from typing import Any
+
+import msgspec
+
+from calamari_agent.protocol.orchestrator import STATE
+
+from ..cluster.command_output import typed
+from ..cluster.view import ClusterView
+from ..errors import ClusterUnavailable, NotFound, listed
+from ..orchestrator.admission import LISTED
+from ..orchestrator.snapshot import NO_SCHEDULE
+
+_STATES = {1: "running", 2: "starting", 0: "stopped", -1: "error"}
+named = partial(listed, most=LISTED)
+
+
+class Host(msgspec.Struct):
+    name: str = msgspec.field(name="hostname")
+    addr: str = ""
+    labels: list[str] = []
+    location: dict[str, str] | None = None
+    status: str = ""
+
+    @property
+    def offline(self) -> bool:
+        return self.status.lower() == "offline"
+
+    @property
+    def maintenance(self) -> bool:
+        return self.status.lower() == "maintenance"
+
+    @property
+    def draining(self) -> bool:
+        return NO_SCHEDULE in self.labels
+
+    @property
+    def why_unavailable(self) -> str:
+        """Why cephadm does nothing there; empty if it does."""
+        if self.offline:
+            return f"cephadm cannot reach {self.name}"
+        return f"{self.name} is in maintenance" if self.maintenance else ""
+
+
+class Daemon(msgspec.Struct, gc=False):
+    type: str = msgspec.field(name="daemon_type")
+    id: str = msgspec.field(name="daemon_id")
+    host: str = msgspec.field(name="hostname", default="")
+    service: str | None = msgspec.field(name="service_name", default=None)
+    status: int | None = None
+    started: datetime | None = None
+    last_refresh: datetime | None = None
+    version: str | None = None
+    memory_usage: int | None = None
+    ports: list[int] = []
+    container_image_name: str = ""
+    container_image_digests: list[str] = []
+    error: str = ""
+    """Its last event, if that is an error."""
+
+    @property
+    def name(self) -> str:
+        return f"{self.type}.{self.id}"
+
+    @property
+    def order(self) -> tuple[str, int, str]:
+        return order_of(self.name)
+
+
+class Service(msgspec.Struct):
+    spec: dict[str, Any]
+    """As `ceph orch ls --export` prints it, without secrets."""
+    running: int = 0
+    size: int = 0
+    created: datetime | None = None
+    last_refresh: datetime | None = None
+    error: str = ""
+
+    @property
+    def type(self) -> str:
+        return str(self.spec.get("service_type"))
+
+    @property
+    def name(self) -> str:
+        return str(self.spec.get("service_name") or self.type)
+
+    @property
+    def unmanaged(self) -> bool:
+        return bool(self.spec.get("unmanaged"))
+
+    @property
+    def is_stored(self) -> bool:
+        """OSDs without a spec are listed as an unmanaged service too."""
+        return self.created is not None
+
+    def sets(self, *options: str) -> bool:
+        return any((self.spec.get("spec") or {}).get(name) for name in options)
+
+
+class Removal(msgspec.Struct):
+    """An OSD in cephadm's queue."""
+
+    osd_id: int
+    hostname: str | None = None
+    replace: bool | None = None
+    zap: bool | None = None
+    force: bool | None = None
+    draining: bool | None = None
+    process_started_at: datetime | None = None
+
+
+class Upgrade(msgspec.Struct):
+    target_image: str | None = None
+    progress: str | None = None
+    """Such as `3/10 daemons upgraded`."""
+    message: str | None = None
+    is_paused: bool = False
+
+
+class State(msgspec.Struct, dict=True):
+    """cephadm looks at a host every ten minutes, after it has changed something, and when asked."""
+
+    paused: bool = False
+    hosts: list[Host] = []
+    services: list[Service] = []
+    daemons: list[Daemon] = []
+    removals: list[Removal] = []
+    upgrade: Upgrade | None = None
+    unread: dict[str, str] = {}
+    """The names of the members above that could not be read, each with the reason."""
+
+    @cached_property
+    def host_by_name(self) -> dict[str, Host]:
+        return {host.name: host for host in self.hosts}
+
+    @cached_property
+    def service_by_name(self) -> dict[str, Service]:
+        return {service.name: service for service in self.services}
+
+    @cached_property
+    def daemon_by_name(self) -> dict[str, Daemon]:
+        """In the order of lists."""
+        return {it.name: it for it in sorted(self.daemons, key=lambda daemon: daemon.order)}
+
+    def host(self, name: str) -> Host:
+        """Raises NotFound."""
+        if name not in self.host_by_name:
+            raise NotFound.of("host", name)
+        return self.host_by_name[name]
+
+    def daemon(self, name: str) -> Daemon:
+        """Raises NotFound."""
+        if name not in self.daemon_by_name:
+            raise NotFound.of("daemon", name)
+        return self.daemon_by_name[name]
+
+    def on(self, host: str) -> list[Daemon]:
+        return self._grouped.get(("host", host), [])
+
+    def of(self, service: str | None) -> list[Daemon]:
+        return self._grouped.get(("service", service), [])
+
+    def state_of(self, daemon: Daemon) -> str:
+        """cephadm reports an error for each daemon of a host that it cannot reach."""
+        host = self.host_by_name.get(daemon.host)
+        if daemon.status is None or (host and host.offline):
+            return "unknown"
+        return _STATES.get(daemon.status, "unknown")
+
+    def listed_at(self, host: str) -> datetime | None:
+        """By the clock of the manager."""
+        return max(filter(None, (it.last_refresh for it in self.on(host))), default=None)
+
+    def require(self, *parts: str) -> None:
+        """Raises ClusterUnavailable."""
+        for part in parts:
+            if part in self.unread:
+                raise ClusterUnavailable(self.unread[part])
+
+    @cached_property
+    def _grouped(self) -> dict[tuple[str, str | None], list[Daemon]]:
+        found: dict[tuple[str, str | None], list[Daemon]] = {}
+        for daemon in self.daemon_by_name.values():
+            for key in (("host", daemon.host), ("service", daemon.service)):
+                found.setdefault(key, []).append(daemon)
+        return found
+
+
+def order_of(name: str) -> tuple[str, int, str]:
+    kind, _, rest = name.partition(".")
+    return kind, int(rest) if rest.isdigit() else -1, rest
+
+
+def short(host: str) -> str:
+    """As CRUSH names it."""
+    return host.partition(".")[0]
+
+
+def read(view: ClusterView, refresh: Iterable[str] = ()) -> State:
+    """`refresh`: hosts that cephadm is to look at again. Raises as `ClusterView.ask`."""
+    # Without `resume`: the late reply to an earlier call would be taken for the present state
+    (answer,) = view.asker.ask([(STATE, {"refresh": sorted(refresh)})], resume=False)
+    return typed(answer, State)

@@ -1,0 +1,182 @@
+"""The resource `orchestrator`, with upgrades."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+from calamari_api.inputs import UNSET
+from calamari_api.resources import orchestrator as api
+
+from ..base.clock import from_epoch, iso
+from ..errors import CalamariError, Conflict, Invalid, NotFound
+from ..orchestrator import prerequisites, versions
+from ..orchestrator.actions.clusters import work_rows
+from ..requests.caller import Caller
+from ..requests.plan import Command
+from .check import CEPH_TYPES, Check, snapshot_of
+from .cluster import ForeignCluster, in_progress
+from .clusters import ForeignClusters
+from .plans import orch, plan_of
+from .resource import Call, ForeignResource
+from .state import State
+from .steps import PAUSED, Switch
+
+HEADLINES = {
+    "pause": "Pausing cephadm",
+    "resume": "Resuming cephadm",
+    "upgrade pause": "Pausing the upgrade",
+    "upgrade resume": "Resuming the upgrade",
+    "upgrade stop": "Stopping the upgrade",
+}
+
+
+class ForeignStatus(ForeignResource):
+    name = "orchestrator"
+
+    @classmethod
+    def cluster_of(cls, clusters: ForeignClusters, call: Call) -> ForeignCluster | None:
+        """What an earlier release has stored can still be dropped."""
+        is_own = call.verb == "apply" and call.arguments[1] in (
+            "give_up",
+            "redeem",
+            "remove_module",
+        )
+        return None if is_own or call.verb == "list" else clusters.of(call.arguments[0])
+
+    def rows(self) -> list[api.OrchestratorRow]:
+        cluster = self.cluster
+        try:
+            cached = cluster.recent()
+        except CalamariError as error:
+            state, checked_at, unknown = State(), None, [error.detail]
+        else:
+            state, checked_at = cached.value, iso(from_epoch(cached.when))
+            unknown = [f"{cluster.backend} does not answer now"] if cached.stale else []
+        why_not, upgrade = cluster.why_no_commands, state.upgrade
+        commands = ["start_upgrade"]
+        if upgrade:
+            commands = ["resume_upgrade" if upgrade.is_paused else "pause_upgrade", "stop_upgrade"]
+        row = api.OrchestratorRow(
+            id=cluster.fsid,
+            name=cluster.monitor.name,
+            paused=state.paused,
+            max_parallel_osds=1,
+            hosts=len(state.hosts),
+            hosts_offline=sum(host.offline for host in state.hosts),
+            waiting=[],
+            working=work_rows(cluster.engine, cluster.fsid),
+            upgrade=_upgrade_row(state),
+            mgr_module=api.BackendRow("absent", "", None, None, False),
+            backend=cluster.backend,
+            commands=[] if why_not else [*commands, "update"],
+            creates=[] if why_not else ["osd_removal"],
+            why_no_commands=why_not,
+            unknown=[*unknown, *state.unread.values()],
+            checked_at=checked_at,
+        )
+        return [row]
+
+    def detail(self, identifier: str, name: str, query: object) -> api.CephVersionsRow:
+        """Only a registry knows which versions there are."""
+        if name != "versions":
+            raise NotFound.of(self.name, f"{identifier}/{name}")
+        snapshot = snapshot_of(self.cluster.monitor, self.cluster.recent().value)
+        return api.CephVersionsRow(versions.running(snapshot)[::-1], [], [], [])
+
+    def update(self, identifier: str, given: api.OrchestratorUpdate, caller: Caller) -> Any:
+        with self.cluster.changing() as check:
+            if given.max_parallel_osds not in (UNSET, 1):
+                what = "Calamari restarts the OSDs of cephadm one at a time"
+                raise Invalid(what, field="max_parallel_osds")
+            if given.paused in (UNSET, check.state.paused):
+                return self.get(identifier)
+            words = "pause" if given.paused else "resume"
+            request = self._switch(check, words, HEADLINES[words], orch(words), caller)
+        return self._after(request)
+
+    def apply(self, identifier: str, command: str, arguments: Any, caller: Caller) -> Any:
+        if not command.endswith("_upgrade"):
+            raise self._refusal(command, identifier)
+        words = f"upgrade {command.removesuffix('_upgrade')}"
+        with self.cluster.changing() as check:
+            if command in ("start_upgrade", "resume_upgrade"):
+                self._require_quiet(check.state)
+            if isinstance(arguments, api.StartUpgrade):
+                headline = f"Starting the upgrade to Ceph {arguments.version}"
+                request = self._switch(
+                    check, words, headline, self._start(check, arguments), caller
+                )
+            elif check.state.upgrade is None:
+                raise Conflict("No upgrade is in progress")
+            else:
+                request = self._switch(check, words, HEADLINES[words], orch(words), caller)
+        return self._after(request)
+
+    def _require_quiet(self, state: State) -> None:
+        """cephadm's own check does not know of the stops that it has only scheduled."""
+        if state.paused:
+            raise Conflict(PAUSED)
+        for request, step in self.cluster.steps():
+            if step.interrupts:
+                raise in_progress(request)
+
+    def _start(self, check: Check, given: api.StartUpgrade) -> Command:
+        """Raises Invalid, Conflict."""
+        state, snapshot = check.state, snapshot_of(self.cluster.monitor, check.state)
+        versions.check(snapshot, given.version, "version")
+        for field, names, known in (
+            ("types", given.types, {*CEPH_TYPES, "iscsi", "nfs"}),
+            ("hosts", given.hosts, state.host_by_name.keys()),
+            ("services", given.services, state.service_by_name.keys()),
+        ):
+            if wrong := set(names) - known:
+                raise Invalid(f"{min(wrong)} is not one of the cluster's {field}", field=field)
+        if reasons := prerequisites.unmet(snapshot, given.version):
+            raise Conflict(". ".join(reasons), field="version")
+        if state.upgrade:
+            raise Conflict(
+                f"An upgrade to {state.upgrade.target_image} is in progress: stop it first"
+            )
+        return orch(
+            "upgrade start",
+            image=given.image,
+            ceph_version=None if given.image else given.version,
+            daemon_types=",".join(given.types),
+            hosts=",".join(given.hosts),
+            services=",".join(given.services),
+            limit=given.limit,
+        )
+
+    def _switch(
+        self, check: Check, words: str, headline: str, command: Command, caller: Caller
+    ) -> str:
+        plan = plan_of(Switch(command=words), headline, [self.name, self.cluster.fsid], command)
+        return self.cluster.submit(check, plan, caller)
+
+    def _after(self, request: str) -> api.OrchestratorRow:
+        self.cluster.await_briefly(request)
+        return self.rows()[0]
+
+
+def _upgrade_row(state: State) -> api.UpgradeRow | None:
+    if (upgrade := state.upgrade) is None:
+        return None
+    image = upgrade.target_image or ""
+    daemons = [it for kind in CEPH_TYPES for it in state.daemon_by_name.values() if it.type == kind]
+    left = [
+        it for it in daemons if image not in (it.container_image_name, *it.container_image_digests)
+    ]
+    names = {daemon.name for daemon in left}
+    # cephadm replaces the image's tag with its digest
+    tags = re.findall(r":v(\d+\.\d+\.\d+)", image)
+    upgraded = [it.version for it in daemons if it.version and it.name not in names]
+    done = re.match(r"\d+", upgrade.progress or "")
+    return api.UpgradeRow(
+        version=next(iter(tags + upgraded), image),
+        done=int(done[0]) if done else len(daemons) - len(left),
+        left=[daemon.name for daemon in left],
+        paused=upgrade.is_paused,
+        why=upgrade.message or "",
+        image=image,
+    )
