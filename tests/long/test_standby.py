@@ -84,6 +84,34 @@ def test_a_switchover_keeps_the_session_and_ceph_orch(both):
     assert "active already" in standby.ctl("standby", "switchover", "--to", active.name).stdout
 
 
+def test_a_connection_works_after_a_takeover_and_only_the_active_server_has_its_keyring(both):
+    servers, lab = both
+    old, new = servers.wait_until_both_are_ready()
+    files = {
+        "ceph_conf": lab.says("config generate-minimal-conf"),
+        "keyring": lab.says("auth get-or-create client.remote mon 'allow rw' mgr 'allow rw'"),
+    }
+    path = f"connection/{lab.fsid}"
+
+    def change_is_made_by(weight):
+        lab.until(lambda: lab.admin.get(path).json()["state"] == "connected")
+        return lab.wait_for_request(lab.admin.patch(lab.path("osd/0"), {"reweight": weight}))[
+            "server"
+        ]
+
+    assert lab.admin.post("connection", files).status_code == 201
+    try:
+        first = change_is_made_by(0.6)
+        switch_over(servers)
+        second = change_is_made_by(0.7)
+        assert first != second, "each server's minion has a journal of its own"
+        assert all(name.startswith("calamari-server-") for name in (first, second))
+        kept = [(each.server.directory / "run/connections").exists() for each in (old, new)]
+        assert kept == [False, True]
+    finally:
+        assert lab.admin.delete(path).status_code == 204
+
+
 def test_the_client_makes_a_change_while_the_active_server_is_lost(both):
     servers, lab = both
     old, new = servers.wait_until_both_are_ready()

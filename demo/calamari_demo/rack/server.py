@@ -9,7 +9,7 @@ from calamari_demo import processes
 from calamari_demo.rack.switch import Switch
 from calamari_demo.server import CalamariServer
 
-INSIDE = ("salt-gateway", "carbon-cache", "cthulhu")
+INSIDE = ("salt-gateway", "carbon-cache", "cthulhu", "calamari-minion")
 
 
 class RackServer(CalamariServer):
