@@ -67,6 +67,9 @@ class Manager(Core):
         self.hosts = HostInventory(store, servers, self.jobs, self.gateway)
         self.diamond = DiamondKeeper(config, self.jobs, eventer, self.hosts, self.agents)
         self.diamond.servers = lambda: self.management_servers.addresses
+        self.hooks.on_tick.append(
+            lambda: self.connections.minion.send_points_to(self.management_servers.addresses)
+        )
         self.sources = Sources(self.jobs)
         self.orchestrator = Engine(
             store, self.hosts, requests, self.cluster_table, self.stream, self.flags, self.sources

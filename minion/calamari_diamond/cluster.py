@@ -52,8 +52,7 @@ def status_points(status: Reply) -> Iterator[Point]:
     yield "health.checks", len(health.get("checks") or {})
     yield "mons.total", status["monmap"]["num_mons"]
     yield "mons.in_quorum", len(status["quorum"])
-    # Nautilus has these one level deeper
-    osdmap = status["osdmap"].get("osdmap", status["osdmap"])
+    osdmap = osd_map(status)
     yield "osds.total", osdmap["num_osds"]
     yield "osds.up", osdmap["num_up_osds"]
     yield "osds.in", osdmap["num_in_osds"]
@@ -61,6 +60,11 @@ def status_points(status: Reply) -> Iterator[Point]:
     yield "mds.active", sum(str(one.get("status", "")).startswith("up:active") for one in ranks)
     yield "mds.standby", status.get("fsmap", {}).get("up:standby", 0)
     yield "rgws.total", _rgws(status)
+
+
+def osd_map(status: Reply) -> Any:
+    """Nautilus has it one level deeper."""
+    return status["osdmap"].get("osdmap", status["osdmap"])
 
 
 def _rgws(status: Reply) -> int:

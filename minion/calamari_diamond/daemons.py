@@ -22,8 +22,6 @@ log = logging.getLogger("diamond")
 # Backoff, in intervals, for a daemon that does not respond; it doubles up to the maximum
 FIRST_BACKOFF = 1
 MAX_BACKOFF = 8
-# Rates over less than this would be noise
-LEAST_TIME = 1.0
 
 
 @dataclass
@@ -31,9 +29,8 @@ class DaemonState:
     """One run of a daemon: its constant data, and its last counters."""
 
     socket: AdminSocket
+    counters: perf.Counters
     fsid: str = ""
-    plan: perf.Plan | None = None
-    last: perf.Sample | None = None
     silent: int = 0
     backoff: int = 0
 
@@ -70,7 +67,8 @@ class DaemonWatch:
             known = self._known.get(socket.path)
             if known is None or known.socket.incarnation != socket.incarnation:
                 # The daemon has restarted: its old counters are not comparable
-                known = DaemonState(socket, fsid=known.fsid if known else "")
+                counters = perf.Counters(self._detail, self._clock)
+                known = DaemonState(socket, counters, fsid=known.fsid if known else "")
             found[socket.path] = known
             if known.backoff:
                 known.backoff -= 1
@@ -111,14 +109,7 @@ class DaemonWatch:
         path = known.socket.path
         if not known.fsid:
             known.fsid = str(self._ask(path, "config get", var="fsid")["fsid"])
-        dump = self._ask(path, "perf dump")
-        at = self._clock()
-        # An MDS that becomes active gains counters
-        if known.plan is None or dump.keys() - known.plan.sections:
-            known.plan = perf.plan(self._ask(path, "perf schema"), self._detail)
-        now = perf.sample(dump, known.plan, at)
-        before, known.last = known.last, now
-        return perf.points(before, now, LEAST_TIME)
+        return known.counters.points(lambda prefix: self._ask(path, prefix))
 
     def _ask(self, path: Path, prefix: str, **arguments: str) -> dict[str, Any]:
         answer = admin_socket.ask(path, prefix, self._timeout, **arguments)

@@ -13,7 +13,7 @@ from calamari_agent.mon_client import MonClient
 from calamari_agent.protocol import rbd_load
 from calamari_agent.protocol.problems import CommandError
 from calamari_agent.protocol.rbd_spec import Spec
-from calamari_diamond.cluster import Point, Reply
+from calamari_diamond.cluster import Point, Reply, osd_map
 
 TOP = 10
 """Images by operations, and as many by bytes."""
@@ -32,7 +32,7 @@ class BusiestImages:
 
     def points(self, client: MonClient, status: Reply) -> list[Point]:
         """Raises CommandError."""
-        epoch = status["osdmap"].get("osdmap", status["osdmap"])["epoch"]
+        epoch = osd_map(status)["epoch"]
         if epoch != self._epoch:
             applications = client.json("osd pool application get")
             self._pools = [pool for pool, names in applications.items() if "rbd" in names]

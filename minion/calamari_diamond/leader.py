@@ -6,8 +6,6 @@ leader's host takes over at its next interval.
 
 from __future__ import annotations
 
-import errno
-import logging
 import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
@@ -15,17 +13,12 @@ from pathlib import Path
 from typing import Any
 
 from calamari_agent import admin_socket, ceph_conf, mon_client
-from calamari_agent.protocol import rbd_load
 from calamari_agent.protocol.problems import AgentError, CommandError
 from calamari_agent.settings import Settings
 from calamari_diamond import cluster
-from calamari_diamond.images import BusiestImages
-from calamari_diamond.totals import Totals
+from calamari_diamond.cluster_state import LONGEST_GAP, ClusterState
 
 Publish = Callable[[str, float], None]
-
-log = logging.getLogger("diamond")
-WARN_EVERY = 3600.0
 
 
 @dataclass(frozen=True)
@@ -40,24 +33,6 @@ class Access:
 
 # Seconds between polls of a monitor during an election
 ELECTION_PAUSE = 0.25
-# Intervals after which saved totals are too old to use
-LONGEST_GAP = 3
-
-
-@dataclass
-class ClusterState:
-    """A cluster with a monitor on this host: its previous totals, and the connection to it."""
-
-    totals: Totals
-    groups: cluster.PlacementGroups
-    images: BusiestImages
-    client: mon_client.MonClient | None = None
-
-    def close(self) -> None:
-        self.images.stop()
-        client, self.client = self.client, None
-        if client is not None:
-            client.close()
 
 
 class LeaderWatch:
@@ -76,7 +51,6 @@ class LeaderWatch:
         self._election_timeout = interval / 3
         self._interval = interval
         self._followed: dict[str, ClusterState] = {}
-        self._warned: dict[str, float] = {}
 
     def collect(self, publish: Publish) -> None:
         """Publish the points of this interval, for the clusters led from here."""
@@ -88,11 +62,9 @@ class LeaderWatch:
             try:
                 for point in self._points(fsid, path):
                     points.append(point)
-            except AgentError as error:
-                self._warn(fsid, f"{error}. {error.problem['fix']}")
-            except CommandError as error:
+            except (AgentError, CommandError) as error:
                 # Without a mgr, for instance, the monitors' own metrics remain
-                self._warn(fsid, str(error))
+                self._followed[fsid].warn(error)
             # Checked last: commands block during an election, which may change the leader
             if points and self._leads(path):
                 for name, value in points:
@@ -141,64 +113,22 @@ class LeaderWatch:
         if fsid not in self._followed:
             state_dir = self._access.state_dir
             keep = state_dir / f"totals-{fsid}.json" if state_dir else None
-            totals = Totals(self._least_time, keep, LONGEST_GAP * self._interval, time.monotonic())
+            settings = self._access.settings
             self._followed[fsid] = ClusterState(
-                totals, cluster.PlacementGroups(totals), BusiestImages(self._interval)
+                fsid,
+                lambda: mon_client.connect(settings, ceph_conf.of_monitor(settings, fsid)),
+                self._interval,
+                self._least_time,
+                keep,
             )
         return self._followed[fsid]
 
-    def _connected(self, fsid: str, followed: ClusterState) -> mon_client.MonClient:
-        """Raises AgentError."""
-        if followed.client is None:
-            settings = self._access.settings
-            client = mon_client.connect(settings, ceph_conf.of_monitor(settings, fsid))
-            client.open()
-            followed.client = client
-        return followed.client
-
     def _points(self, fsid: str, path: Path) -> Iterator[cluster.Point]:
         followed = self._follow(fsid)
-        followed.images.stop()
-        client = self._connected(fsid, followed)
-        try:
-            status = client.json("status")
-        except CommandError:
-            followed.close()  # a client borrowed from a container dies with it
-            raise
-        if status["fsid"] != fsid:
-            followed.close()
-            words = f"{client.conf.path} leads to the monitors of {status['fsid']}"
-            raise CommandError(errno.EINVAL, words)
-        for name, value in self._cluster_points(followed, client, status):
-            yield f"ceph.cluster.{fsid}.{name}", value
-        if self._rbd_images and cluster.mgr_is_available(status) and self._leads(path):
-            for name, value in followed.images.points(client, status):
-                yield f"{rbd_load.SERIES}.{fsid}.{name}", value
-
-    def _cluster_points(
-        self, followed: ClusterState, client: mon_client.MonClient, status: cluster.Reply
-    ) -> Iterator[cluster.Point]:
-        yield from cluster.status_points(status)
-        yield f"publisher.{self._host}", 1
-        if not cluster.mgr_is_available(status):
-            return
-        yield from cluster.df_points(client.json("df", detail="detail"))
-        yield from followed.groups.state_points(status)
-        dump = client.json("pg dump", dumpcontents=["pools"])
-        # Before Nautilus the reply was the bare list
-        pools = dump["pool_stats"] if isinstance(dump, dict) else dump
-        yield from followed.groups.pool_points(pools, time.monotonic())
-        try:
-            followed.totals.save()
-        except OSError as error:
-            self._warn(status["fsid"], f"cannot save the totals: {error}")
-
-    def _warn(self, fsid: str, text: str) -> None:
-        """Log a warning, at most hourly."""
-        now = time.monotonic()
-        if now - self._warned.get(fsid, -WARN_EVERY) >= WARN_EVERY:
-            self._warned[fsid] = now
-            log.warning("Cluster %s: %s", fsid, text)
+        status = followed.status()
+        yield from followed.points(status, self._host)
+        if self._rbd_images and self._leads(path):
+            yield from followed.image_points(status)
 
     def close(self) -> None:
         for followed in self._followed.values():

@@ -5,7 +5,8 @@ Kinds are those of Ceph's `perfcounter_type_d` (src/common/perf_counters.h), sen
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+import time
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -14,6 +15,9 @@ from calamari_diamond import names
 LONG_RUNNING_AVERAGE = 4
 COUNTER = 8
 HISTOGRAM = 16
+
+# Rates over fewer seconds than this would be noise
+LEAST_TIME = 1.0
 
 # Ceph's priorities (PerfCountersBuilder): 10 critical, 8 interesting, 5 useful, below: debugging.
 USEFUL = 5
@@ -164,3 +168,23 @@ def points(before: Sample | None, now: Sample, least_time: float) -> Iterator[tu
         yield f"{name}.ops", done / elapsed
         if done:
             yield f"{name}.last_interval_avg", spent / done
+
+
+@dataclass
+class Counters:
+    """Those of one daemon, from one interval to the next."""
+
+    detail: str = "useful"
+    clock: Callable[[], float] = time.monotonic
+    chosen: Plan | None = None
+    last: Sample | None = None
+
+    def points(self, ask: Callable[[str], Any]) -> Iterator[tuple[str, float]]:
+        """`ask` returns the daemon's reply to a command."""
+        dump = ask("perf dump")
+        at = self.clock()
+        # An MDS that becomes active gains counters
+        if self.chosen is None or dump.keys() - self.chosen.sections:
+            self.chosen = plan(ask("perf schema"), self.detail)
+        before, self.last = self.last, sample(dump, self.chosen, at)
+        return points(before, self.last, LEAST_TIME)

@@ -219,6 +219,8 @@ def test_the_latest_values_of_the_cluster_come_without_being_asked_for_by_name(
         "state": "no_data",
         "newest": None,
         "age": None,
+        "needs_agent": False,
+        "needs_cap": None,
         "values": [None],
     }
 

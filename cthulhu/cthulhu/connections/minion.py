@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import logging
 import os
 import pwd
@@ -12,10 +13,12 @@ from typing import Any
 import yaml
 
 from calamari_agent.protocol.connections import MINION_PREFIX
+from calamari_agent.protocol.hosts import is_loopback
 from calamari_agent.protocol.minion_keys import fingerprint_of
 
 from ..config import Config
 from ..errors import GatewayError, GatewayUnavailable
+from ..metrics.carbon_files import line_port
 from ..remote.gateway import Gateway
 from .files import write_private
 
@@ -33,6 +36,7 @@ class ServersMinion:
         self._config = config
         self._gateway = gateway
         self._home = config.state_dir / "minion"
+        self._other_carbons = config.minion_conf.with_name("other_carbons.json")
         kept = self._home / "id"
         self.id = (
             kept.read_text().strip() if kept.exists() else MINION_PREFIX + secrets.token_hex(6)
@@ -94,5 +98,29 @@ class ServersMinion:
             "module_dirs": [str(TREE / "salt/_modules")],
             "utils_dirs": [str(TREE / "salt/_utils")],
             "engines_dirs": [str(TREE / "salt/_engines")],
-            "calamari": {"connections": str(self._config.connections_dir)},
+            "calamari": {
+                "connections": str(self._config.connections_dir),
+                "metrics": self._metrics(),
+            },
         }
+
+    def _metrics(self) -> dict[str, Any] | None:
+        config = self._config
+        if config.carbon_line is None:
+            return None
+        return {
+            "carbon": list(config.carbon_line),
+            "other_carbons": str(self._other_carbons),
+            "interval": config.metrics_interval,
+            "whisper": str(config.whisper_path),
+        }
+
+    def send_points_to(self, servers: list[str]) -> None:
+        """The addresses of all servers. A standby needs the history of the graphs too."""
+        config = self._config
+        if config.standby and config.minion_conf.exists() and not is_loopback(config.carbon_bind):
+            others = [(it, line_port(config)) for it in servers if it != config.standby.address]
+            try:
+                write_private(self._other_carbons, json.dumps(others))
+            except OSError as error:
+                log.warning("The standby gets no points of connected clusters: %s", error)

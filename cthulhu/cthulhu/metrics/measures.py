@@ -118,6 +118,7 @@ MEASURES: Final[tuple[Measure, ...]] = (
     _osd("latency", "seconds", "Latency", "osd.op_latency.last_interval_avg"),
     _osd("read_latency", "seconds", "Read latency", "osd.op_r_latency.last_interval_avg"),
     _osd("write_latency", "seconds", "Write latency", "osd.op_w_latency.last_interval_avg"),
+    _osd("commit_latency", "seconds", "Commit latency", "bluestore.commit_lat.last_interval_avg"),
     _osd("fill", "ratio", "Space used", "osd.stat_bytes_used", "osd.stat_bytes", by=_ratio),
     _osd("used_bytes", "bytes", "Space used", "osd.stat_bytes_used"),
     _osd("ops", "ops/s", "Operations", "osd.op"),
@@ -166,6 +167,7 @@ def _top(id: str, title: str, scope: Scope, measure: str, window: int = 300) -> 
 
 TOP_LISTS: Final[tuple[TopList, ...]] = (
     _top("slowest_osds", "Slowest OSDs", Scope.OSD, "latency"),
+    _top("slowest_commits", "OSDs with the slowest commits", Scope.OSD, "commit_latency"),
     _top("fullest_osds", "Fullest OSDs", Scope.OSD, "fill", 0),
     _top("busiest_osds", "Busiest OSDs", Scope.OSD, "ops"),
     _top("busiest_pools", "Busiest pools", Scope.POOL, "ops"),

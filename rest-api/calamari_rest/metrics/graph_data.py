@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any, Final
 
@@ -12,6 +12,7 @@ from cthulhu.metrics.readings import check_store
 
 from .direct import Line
 from .graphs.graph import Graph
+from .missing import NOTHING, Missing
 from .source import series
 from .times import TimeRange
 
@@ -20,7 +21,11 @@ LATE: Final = 3
 
 
 def graph_data(
-    graph: Graph, names: Mapping[str, str], identifier: str | None, times: TimeRange
+    graph: Graph,
+    names: Mapping[str, str],
+    identifier: str | None,
+    times: TimeRange,
+    why_empty: Callable[[], Missing] = Missing,
 ) -> dict[str, Any]:
     """Raises StoreUnavailable, ProblemError."""
     check_store(Path(settings.CALAMARI_WHISPER_PATH))
@@ -38,7 +43,10 @@ def graph_data(
     interval: int = settings.CALAMARI_METRICS_INTERVAL
     step = max((line["step"] for line in lines), default=interval)
     state, message = freshness_state(newest, min(until, now), max(interval, step), graph.sparse)
-    if state == "no_data" and graph.needs:
+    missing = why_empty() if state == "no_data" else NOTHING
+    if missing != NOTHING:
+        message = missing.sentence
+    elif state == "no_data" and graph.needs:
         message += f" It needs {graph.needs}."
     return {
         "graph": graph.id,
@@ -51,6 +59,7 @@ def graph_data(
         "interval": interval,
         "state": state,
         "message": message,
+        **missing.members(),
         "age": None if newest is None else max(0.0, round(now - newest, 1)),
         "series": lines,
     }

@@ -16,6 +16,7 @@ from cthulhu.metrics.readings import Readings, check_store, read_measure
 
 from .computed import computed
 from .graph_data import freshness_state
+from .missing import NOTHING, missing_for
 from .objects import Objects
 
 WINDOWS: Final = (0, 300, 900, 3600, 21600)
@@ -38,6 +39,7 @@ def table(
             "unit": measure.unit,
             "title": measure.title,
             **_freshness(found),
+            **_missing(objects, measure, ids, found),
             "values": [found.values.get(each) for each in ids],
         }
     return {
@@ -68,6 +70,7 @@ def top(objects: Objects, top_list: TopList, window: int, limit: int) -> dict[st
         "window": window,
         "state": freshness["state"],
         "age": freshness["age"],
+        **_missing(objects, measure, ids, found),
         "count": len(existing),
         "total": len(ids),
         "results": [
@@ -97,6 +100,14 @@ def _freshness(found: Readings) -> dict[str, Any]:
     state, _ = freshness_state(found.newest, now, settings.CALAMARI_METRICS_INTERVAL)
     age = None if found.newest is None else max(0.0, round(now - found.newest, 1))
     return {"state": state, "newest": found.newest, "age": age}
+
+
+def _missing(
+    objects: Objects, measure: Measure, ids: Sequence[str], found: Readings
+) -> dict[str, Any]:
+    if found.values:
+        return NOTHING.members()
+    return missing_for(objects, measure.scope, measure.series, ids).members()
 
 
 def _names(

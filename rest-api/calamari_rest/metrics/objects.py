@@ -63,6 +63,7 @@ class Objects:
     def __init__(self, request: Request, fsid: str) -> None:
         self.fsid = fsid
         self._caller = caller_of(request)
+        self.is_connected = False
 
     @classmethod
     def forget(cls) -> None:
@@ -70,8 +71,10 @@ class Objects:
 
     @classmethod
     def of_known_cluster(cls, request: Request, fsid: str) -> Objects:
-        rpc().get("cluster", fsid, caller=caller_of(request))
-        return cls(request, fsid)
+        objects = cls(request, fsid)
+        row = rpc().get("cluster", fsid, caller=objects._caller).decode()
+        objects.is_connected = bool(row.get("connected"))
+        return objects
 
     def checked(self, scope: Scope, identifier: str) -> str:
         """The id as used in series names. Raises RpcError (404) for an unknown object."""

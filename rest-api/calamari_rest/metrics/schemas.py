@@ -92,7 +92,18 @@ class GraphSeriesSerializer(serializers.Serializer[Any]):
     )
 
 
-class GraphDataSerializer(serializers.Serializer[Any]):
+class _NeedsSerializer(serializers.Serializer[Any]):
+    needs_agent = serializers.BooleanField(
+        help_text="There is no data, and an agent with Diamond on the host would collect it"
+    )
+    needs_cap = serializers.CharField(
+        allow_null=True,
+        help_text="The cap with which the connection's key would do as well, such as "
+        "`osd 'allow *'`",
+    )
+
+
+class GraphDataSerializer(_NeedsSerializer):
     graph = serializers.CharField()
     title = serializers.CharField()
     unit = serializers.CharField()
@@ -113,7 +124,7 @@ class GraphDataSerializer(serializers.Serializer[Any]):
         }
 
 
-class LatestMeasureSerializer(serializers.Serializer[Any]):
+class LatestMeasureSerializer(_NeedsSerializer):
     unit = serializers.CharField()
     title = serializers.CharField()
     state = serializers.ChoiceField(STATES, help_text=_STATE)
@@ -148,7 +159,7 @@ class TopRowSerializer(serializers.Serializer[Any]):
     value = serializers.FloatField()
 
 
-class TopSerializer(serializers.Serializer[Any]):
+class TopSerializer(_NeedsSerializer):
     list = serializers.CharField()
     title = serializers.CharField()
     scope = serializers.CharField()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 from typing import Any, Final, TypeVar
 
 import msgspec
@@ -37,6 +38,7 @@ from . import forecast, latest, schemas
 from .catalogue import GRAPH, GRAPHS
 from .graph_data import filled, graph_data
 from .graphs.graph import Graph
+from .missing import AGENT, NOTHING, missing_for
 from .objects import Objects
 from .times import RANGE_PARAMETERS, TimeRange, read_range
 
@@ -176,9 +178,10 @@ class HostGraphView(MetricsView):
     def get(self, request: Request, parent: str, id: str) -> HttpResponseBase:
         params = dict(read_parameters(request, RANGE_PARAMETERS))
         times = read_range(params)
-        rpc().get("server", parent, caller=caller_of(request))
+        server = rpc().get("server", parent, caller=caller_of(request)).decode()
         graph, names = _graph(id, Scope.HOST), {"host": component(parent)}
-        return self.respond(request, graph_data(graph, names, parent, times))
+        missing = AGENT if server.get("managed") is False else NOTHING
+        return self.respond(request, graph_data(graph, names, parent, times, lambda: missing))
 
 
 class LatestView(MetricsView):
@@ -253,7 +256,9 @@ def graph_of(objects: Objects, id: str, given: str | None, times: TimeRange) -> 
     elif identifier is not None:
         identifier = objects.checked(graph.scope, identifier)
         names[str(graph.scope)] = component(identifier)
-    return graph_data(graph, names, identifier, times)
+    series = [target.expression for target in graph.targets]
+    why_empty = partial(missing_for, objects, graph.scope, series, [identifier or ""])
+    return graph_data(graph, names, identifier, times, why_empty)
 
 
 def top_of(objects: Objects, id: str, params: dict[str, str]) -> dict[str, Any]:

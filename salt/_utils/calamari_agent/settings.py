@@ -52,6 +52,8 @@ class Settings:
     """Where this host finds salt-master, and so Calamari."""
     connections: Path | None = None
     """Only on the server's own minion: where cthulhu writes each connection's files."""
+    metrics: Mapping[str, Any] | None = None
+    """Only there too: what `calamari_diamond.connected` needs. None: it collects no series."""
 
     @classmethod
     def from_salt(cls, opts: Mapping[str, Any], grains: Mapping[str, Any] | None) -> Settings:
@@ -83,6 +85,7 @@ class Settings:
             master=_listed(opts.get("master") or "")[0],
             pki_dir=Path(opts.get("pki_dir") or "/etc/salt/pki/minion"),
             connections=Path(connections) if connections else None,
+            metrics=section.get("metrics"),
         )
 
     def make_state_dir(self) -> Path:

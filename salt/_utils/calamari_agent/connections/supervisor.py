@@ -9,6 +9,8 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+from calamari_diamond.connected import Collectors
+
 from .. import job_cache
 from ..program_reports import ProgramReports
 from ..protocol.connections import KEYRING
@@ -32,6 +34,7 @@ class Supervisor:
         self._outbox: queue.Queue[Message] = queue.Queue()
         self._watches: dict[tuple[str, bytes], ConnectionWatch] = {}
         """By fsid and keyring: a new key needs a new session."""
+        self._collectors = Collectors(settings)
         self._written = 0
 
     def run(self, should_run: Callable[[], bool]) -> None:
@@ -51,6 +54,7 @@ class Supervisor:
                     self._send(*self._outbox.get(timeout=max(0.0, next_scan - time.monotonic())))
         finally:
             programs.stop()
+            self._collectors.follow(set())
             for watch in self._watches.values():
                 watch.stop()
 
@@ -70,6 +74,7 @@ class Supervisor:
         for new in wanted - self._watches.keys():
             self._watches[new] = ConnectionWatch(self._settings, new[0], self._outbox)
             self._watches[new].start()
+        self._collectors.follow(wanted)
 
 
 def _identity(keyring: Path) -> tuple[str, bytes] | None:
