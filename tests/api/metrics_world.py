@@ -73,6 +73,7 @@ def script(cthulhu: FakeCthulhu, osds: int = 3) -> None:
     }
     for name, content in maps.items():
         cthulhu.script("GET", f"{RPC}/sync_object/{name}", content)
+    cthulhu.script("GET", f"{RPC}/prometheus", [])
     status = {
         "version": "1",
         "started": "2026-11-21T20:00:00+00:00",

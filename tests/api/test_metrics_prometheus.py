@@ -1,4 +1,4 @@
-"""`/metrics/prometheus`: its format, who may read it, and that it asks no cluster."""
+"""`/metrics/prometheus`: its format, who may read it, and that it waits for no cluster."""
 
 from __future__ import annotations
 
@@ -11,16 +11,16 @@ from django.test import Client
 
 from calamari_rest import remote
 from calamari_rest.metrics.computed import computed
-from calamari_rest.metrics.exposition import Exposition
 from calamari_rest.metrics.objects import Objects
 from calamari_rest.metrics.web_counters import WebCounters
 from calamari_rest.models import ApiToken
 from calamari_rest.roles import Role
+from cthulhu.metrics.exposition import Exposition
 from tests.prometheus_text import Samples, parse
 
 from .conftest import client_of, make_user
 from .fake_cthulhu import FSID, FakeCthulhu
-from .metrics_world import STEP, C, script, write
+from .metrics_world import RPC, STEP, C, script, write
 
 URL = "/metrics/prometheus"
 CLUSTER = {"cluster": FSID}
@@ -70,12 +70,12 @@ def test_it_shows_what_cthulhu_holds_and_what_the_store_has(store: Path, token: 
     assert found.value("ceph_metrics_age_seconds", **CLUSTER) < 2 * STEP
 
 
-def test_a_scrape_asks_cthulhu_for_nothing_that_asks_the_cluster(
+def test_a_scrape_asks_cthulhu_for_nothing_that_waits_for_the_cluster(
     store: Path, token: str, cthulhu: FakeCthulhu
 ) -> None:
     scrape(token)
     asked = {call.path.rpartition("/")[2] for call in cthulhu.calls}
-    assert asked == {"status", "cluster", "osd", "pool", "pg_summary"}
+    assert asked == {"status", "cluster", "osd", "pool", "pg_summary", "prometheus"}
 
 
 def test_without_cthulhu_and_without_a_store_it_still_tells_of_itself(
@@ -162,3 +162,22 @@ def test_without_a_manager_the_pgs_are_unknown(store: Path, token: str, cthulhu:
     assert found.value("ceph_pgs_stale", **CLUSTER) == 1
     assert found.value("ceph_pgs", **CLUSTER, state="unknown") > 2
     assert b"active+" not in Client().get(URL, headers={"Authorization": f"Bearer {token}"}).content
+
+
+def family(name: str, lines: str, scope: str = "metrics") -> dict[str, str]:
+    return {"name": name, "kind": "gauge", "help": "Some", "lines": lines, "scope": scope}
+
+
+def test_a_cluster_out_of_contact_has_no_health(store: Path, token: str, cthulhu: FakeCthulhu):
+    row = {"id": FSID, "name": "ceph", "age": 900, "stale": True, "health": "HEALTH_OK"}
+    cthulhu.script("GET", "/v1/cluster", [row])
+    found = scrape(token)
+    assert found.value("ceph_state_stale", **CLUSTER) == 1
+    assert "ceph_health_status" not in found
+
+
+def test_a_pools_objects_are_told_once(store: Path, token: str, cthulhu: FakeCthulhu) -> None:
+    write(store, f"{C}.pool.1.objects", [7])
+    line = f'ceph_pool_objects{{cluster="{FSID}",pool_id="1",pool="rbd"}} 8\n'
+    cthulhu.script("GET", f"{RPC}/prometheus", [family("ceph_pool_objects", line)])
+    assert scrape(token).value("ceph_pool_objects", **CLUSTER, pool_id="1", pool="rbd") == 8

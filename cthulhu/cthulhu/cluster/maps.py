@@ -64,6 +64,7 @@ class MdsInfo(msgspec.Struct):
     state: str = ""
     laggy_since: str = ""
     rank: int = -1
+    addr: str = ""
 
 
 class RankMap(msgspec.Struct):
@@ -98,6 +99,7 @@ class MdsMetadata(msgspec.Struct):
 
     name: str = ""
     hostname: str = ""
+    ceph_version: str = ""
 
 
 class MdsMap(msgspec.Struct):

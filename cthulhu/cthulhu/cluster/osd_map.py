@@ -140,6 +140,7 @@ class OsdMetadata(msgspec.Struct, gc=False):
     bluestore_bdev_access_mode: str = ""
     bluefs_db_access_mode: str = ""
     bluefs_wal_access_mode: str = ""
+    ceph_version: str = ""
 
     @property
     def access_modes(self) -> set[str]:
@@ -163,6 +164,7 @@ class OsdMap(msgspec.Struct, dict=True):
     nearfull_ratio: float = 0.85
     backfillfull_ratio: float = 0.9
     """A fuller OSD accepts no backfill."""
+    full_ratio: float = 0.95
     require_osd_release: str = ""
     """The oldest release allowed for OSDs, such as `pacific`; empty if unknown."""
     stretch_mode: dict[str, Any] = {}

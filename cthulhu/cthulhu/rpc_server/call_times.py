@@ -21,7 +21,7 @@ class CallTimes:
     """Only `known` resources are named, so that arbitrary paths cannot create new series."""
 
     def __init__(self, known: Collection[str]) -> None:
-        self._known = frozenset(known) | {"stream", "status"}
+        self._known = frozenset(known) | {"stream", "status", "prometheus"}
         self._calls: dict[str, Calls] = {}
 
     def record(self, path: str, seconds: float) -> None:

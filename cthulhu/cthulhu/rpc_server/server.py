@@ -23,6 +23,7 @@ from ..base.clock import iso, now
 from ..config import Config
 from ..errors import GatewayError, GatewayUnavailable, Invalid, NotFound, TooLarge
 from ..manager import Manager
+from ..monitoring.prometheus.exporter import Exporter
 from ..remote.gateway import Gateway
 from ..resource import AnyResource, Caller, ClusterResource, Query
 from .bulk import parse_bulk
@@ -44,6 +45,7 @@ class RpcServer:
     def __init__(self, config: Config, manager: Manager) -> None:
         self._manager = manager
         self._path = config.rpc_socket
+        self._interval = config.metrics_interval
         self._started = now()
         self._cluster_calls = ClusterCalls(manager)
         self._service_calls = ServiceCalls(manager)
@@ -125,6 +127,9 @@ class RpcServer:
         caller = _caller(environ, f"{method} {path}", body)
         if fsid is not None and not caller.has(fsid):
             raise NotFound.of("cluster", fsid)
+        if fsid is not None and (method, parts) == ("GET", ["prometheus"]):
+            cluster = self._manager.cluster(fsid)
+            return Answer.of(cluster.view.state(Exporter).families(cluster, self._interval))
         if not isinstance(resource, AnyResource) or (
             isinstance(resource, ClusterResource) and fsid is None
         ):

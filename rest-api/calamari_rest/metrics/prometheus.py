@@ -1,7 +1,8 @@
-"""`/metrics/prometheus`: metrics of Calamari's processes and the main cluster metrics.
+"""`/metrics/prometheus`: metrics of Calamari's processes and of all clusters.
 
-A scrape queries no cluster: it exports cthulhu's cache and the metrics store, and omits unknown
-values. MAX_POOLS and MAX_STATES bound the number of samples.
+A scrape waits for no cluster: it exports cthulhu's cache and the metrics store, and omits unknown
+values. The series under Ceph's names are from `cthulhu.monitoring.prometheus`. MAX_POOLS and
+MAX_STATES bound the number of the others.
 """
 
 from __future__ import annotations
@@ -13,27 +14,31 @@ from functools import partial
 from pathlib import Path
 from typing import Any, Final
 
+import msgspec
 from django.conf import settings
 from django.contrib.auth.models import User
 from django.http import HttpResponse
+from rest_framework import serializers
 from rest_framework.request import Request
 
+from calamari_api.scopes import Permission
 from calamari_rest.authentication import CalamariAuthentication
 from calamari_rest.base import CalamariView
+from calamari_rest.inputs import Parameter, read_parameters
 from calamari_rest.negotiation import JsonForErrors
+from calamari_rest.problems import ProblemError
 from calamari_rest.remote import caller_of, rpc
-from calamari_rest.roles import clusters_of_request
+from calamari_rest.roles import GrantedRole, clusters_of_request, role_of_request
 from cthulhu import __version__
+from cthulhu.metrics.exposition import CONTENT_TYPE, Exposition, Family
 from cthulhu.metrics.names import component
 from cthulhu.metrics.readings import Point, StoreUnavailable, names_below, newest_points
 from cthulhu.rpc.client import LostRemote, RpcError
 
 from .computed import computed
-from .exposition import CONTENT_TYPE, Exposition
 from .objects import Objects
 from .web_counters import BUCKETS, counters
 
-MAX_CLUSTERS: Final = 50
 MAX_POOLS: Final = 1000
 MAX_STATES: Final = 100
 HEALTH: Final = {"HEALTH_OK": 0, "HEALTH_WARN": 1, "HEALTH_ERR": 2}
@@ -92,6 +97,7 @@ OF_CALLS: Final = {
 SERVICE: Final = "calamari.cthulhu"
 FRESH: Final = 3
 """Points older than this many intervals are not exported."""
+CLUSTER: Final = Parameter("cluster", serializers.UUIDField(), "Only the cluster with this fsid")
 
 
 class BearerAuthentication(CalamariAuthentication):
@@ -105,7 +111,7 @@ class BearerAuthentication(CalamariAuthentication):
 
 
 class PrometheusView(CalamariView):
-    """The Prometheus scrape target; see docs/metrics.md."""
+    """The Prometheus scrape target; see docs/prometheus.md."""
 
     resource = "metrics"
     serves_limited = True
@@ -114,14 +120,16 @@ class PrometheusView(CalamariView):
     content_negotiation_class = JsonForErrors
 
     def get(self, request: Request) -> HttpResponse:
+        only = dict(read_parameters(request, (CLUSTER,))).get("cluster")
         out = Exposition()
         out.gauge("calamari_info", "Version of Calamari", 1, {"version": __version__})
         # The server's own figures count the calls, requests and events of all clusters.
-        of_server = clusters_of_request(request) is None
+        of_server = only is None and clusters_of_request(request) is None
         if of_server:
             _web(out)
-        clusters = _service(out, request)
-        _from_store(out, request, clusters, of_server)
+        clusters = _service(out, request, only)
+        counted = {row["id"] for row in clusters if _as_ceph(out, request, row["id"])}
+        _from_store(out, request, clusters, of_server, counted)
         self.headers["Cache-Control"] = "no-store"
         return HttpResponse(out.text(), content_type=CONTENT_TYPE)
 
@@ -141,14 +149,17 @@ def _web(out: Exposition) -> None:
     out.add(name, counts[-1], suffix="_count")
 
 
-def _service(out: Exposition, request: Request) -> list[dict[str, Any]]:
+def _service(out: Exposition, request: Request, only: str | None) -> list[dict[str, Any]]:
     """Export cthulhu's status and its cached cluster state; return the cluster rows."""
     try:
         status = rpc().status()
-        clusters = rpc().list("cluster", caller=caller_of(request)).decode()[:MAX_CLUSTERS]
+        clusters = rpc().list("cluster", caller=caller_of(request)).decode()
     except (LostRemote, RpcError):
         out.gauge("calamari_cthulhu_up", "cthulhu responds", 0)
         return []
+    clusters = [row for row in clusters if only in (None, row["id"])]
+    if only is not None and not clusters:
+        raise ProblemError(404, "not_found", f"Object of type cluster with id {only} not found")
     out.gauge("calamari_cthulhu_up", "cthulhu responds", 1)
     out.gauge(
         "calamari_cthulhu_start_time_seconds",
@@ -178,7 +189,8 @@ def _cluster(out: Exposition, request: Request, row: dict[str, Any]) -> None:
     out.gauge("ceph_state_stale", "The cluster is out of contact", int(row["stale"]), labels)
     no_manager = bool(row.get("pg_summary_stale"))
     out.gauge("ceph_pgs_stale", "No manager reports the states of PGs", int(no_manager), labels)
-    health = HEALTH.get(row["health"] or "")
+    # Ceph's rules read this one, and know nothing of ceph_state_stale
+    health = None if row["stale"] else HEALTH.get(row["health"] or "")
     out.gauge("ceph_health_status", "0: HEALTH_OK, 1: HEALTH_WARN, 2: HEALTH_ERR", health, labels)
     objects = Objects(request, fsid)
     try:
@@ -194,10 +206,32 @@ def _cluster(out: Exposition, request: Request, row: dict[str, Any]) -> None:
         out.gauge("ceph_pgs", "Placement groups by state", count, {**labels, "state": state})
 
 
+def _as_ceph(out: Exposition, request: Request, fsid: str) -> bool:
+    """The series under the names of Ceph's exporter. Returns whether they count the pools' objects:
+    the store has that series too."""
+    try:
+        reply = rpc().list("prometheus", fsid=fsid, caller=caller_of(request))
+    except (LostRemote, RpcError):
+        return False  # Just deleted.
+    families = msgspec.json.decode(reply.body, type=list[Family])
+    role = role_of_request(request)
+    for family in families:
+        if not isinstance(role, GrantedRole) or Permission.READ in role.grants.get(
+            family.scope, ()
+        ):
+            out.extend(family)
+    return any(family.name == OF_POOL["objects"][0] for family in families)
+
+
 def _from_store(
-    out: Exposition, request: Request, clusters: list[dict[str, Any]], of_server: bool
+    out: Exposition,
+    request: Request,
+    clusters: list[dict[str, Any]],
+    of_server: bool,
+    counted: set[str],
 ) -> None:
-    """The newest points, read once an interval."""
+    """The newest points, read once an interval. The clusters in `counted` have their pools'
+    objects already."""
     pools: dict[str, dict[str, str]] = {}
     for row in clusters:
         try:
@@ -231,9 +265,10 @@ def _from_store(
             max(0.0, time.time() - newest) if newest else None,
             {"cluster": fsid},
         )
+        table = {key: it for key, it in OF_POOL.items() if key != "objects" or fsid not in counted}
         for pool, name in names.items():
             labels = {"cluster": fsid, "pool_id": pool, "pool": name}
-            _add_gauges(out, points, f"{prefix}.pool.{pool}", OF_POOL, labels)
+            _add_gauges(out, points, f"{prefix}.pool.{pool}", table, labels)
 
 
 def _read(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ..own_commands import commands_of
-from . import rados_clients, rgw
+from . import rados_clients, rgw, statistics
 
 COMMANDS = commands_of(
     "calamari usage",
@@ -11,6 +11,7 @@ COMMANDS = commands_of(
         "rados_clients": rados_clients.measure,
         "rados_clean_up": rados_clients.clean_up,
         "s3_log": rgw.usage_log,
+        "statistics": statistics.read,
         "zone_pools": rgw.zone_pools,
     },
 )

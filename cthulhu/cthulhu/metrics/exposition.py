@@ -7,11 +7,26 @@ import re
 from collections.abc import Mapping
 from typing import Final, Literal
 
+import msgspec
+
+from calamari_api.scopes import Scope
+
 CONTENT_TYPE: Final = "text/plain; version=0.0.4; charset=utf-8"
 _NAME = re.compile(r"[a-zA-Z_:][a-zA-Z0-9_:]*\Z")
 _LABEL = re.compile(r"[a-zA-Z_][a-zA-Z0-9_]*\Z")
 
-Type = Literal["gauge", "counter", "histogram"]
+Type = Literal["gauge", "counter", "histogram", "untyped"]
+
+
+class Family(msgspec.Struct):
+    """The samples of one name in one cluster, as cthulhu passes them to the web process."""
+
+    name: str
+    kind: Type
+    help: str
+    lines: str
+    scope: Scope
+    """What a role must be allowed to read."""
 
 
 class Exposition:
@@ -23,7 +38,7 @@ class Exposition:
     def family(self, name: str, kind: Type, help: str) -> None:
         assert _NAME.match(name), name
         text = help.replace("\\", r"\\").replace("\n", r"\n")
-        self._families[name] = [f"# HELP {name} {text}", f"# TYPE {name} {kind}"]
+        self._families[name] = [f"# HELP {name} {text}\n# TYPE {name} {kind}\n"]
 
     def add(
         self,
@@ -35,10 +50,15 @@ class Exposition:
         """A sample; none for a value that is not known. `suffix`: `_bucket`, `_sum` or `_count`."""
         if value is None:
             return
-        shown = ",".join(f'{name}="{_escaped(text)}"' for name, text in (labels or {}).items())
         assert all(_LABEL.match(name) for name in labels or ())
-        braces = f"{{{shown}}}" if shown else ""
-        self._families[family].append(f"{family}{suffix}{braces} {number(value)}")
+        self._families[family].append(f"{family}{suffix}{labels_text(labels)} {number(value)}\n")
+
+    def extend(self, family: Family) -> None:
+        """Add its samples, creating the family if needed."""
+        if family.name not in self._families:
+            self.family(family.name, family.kind, family.help)
+        if family.lines:
+            self._families[family.name].append(family.lines)
 
     def gauge(
         self, name: str, help: str, value: float | None, labels: Mapping[str, object] | None = None
@@ -50,12 +70,19 @@ class Exposition:
 
     def text(self) -> str:
         """Families without a sample are left out."""
-        lines = [line for family in self._families.values() if len(family) > 2 for line in family]
-        return "".join(f"{line}\n" for line in lines)
+        return "".join(part for parts in self._families.values() if parts[1:] for part in parts)
+
+
+def labels_text(labels: Mapping[str, object] | None) -> str:
+    """With its braces."""
+    shown = ",".join([f'{name}="{_escaped(text)}"' for name, text in (labels or {}).items()])
+    return f"{{{shown}}}" if shown else ""
 
 
 def number(value: float) -> str:
     """`NaN`, `+Inf`, `-Inf`, or a form that Go's ParseFloat accepts."""
+    if type(value) is int:
+        return str(value)
     if math.isnan(value):
         return "NaN"
     if math.isinf(value):
