@@ -183,7 +183,7 @@ class States:
                 ui.open(where)
                 waiting = page.locator("#content [role=status][aria-label]")
                 expect(waiting.first).to_be_visible(timeout=PATIENCE)
-                self._judge(page, f"{where}, loading")
+                self.judge(page, f"{where}, loading")
                 held.let_go()
                 page.unroute(pattern)
             else:
@@ -191,7 +191,7 @@ class States:
             expect(page.locator("#content").get_by_text(loaded).first).to_be_visible(
                 timeout=PATIENCE
             )
-            self._judge(page, f"{where}, loaded")
+            self.judge(page, f"{where}, loaded")
             assert cut_off(page) == []
             if not self._every:
                 return
@@ -199,16 +199,16 @@ class States:
                 dialog(ui)
                 expect(ui.dialog).to_be_visible(timeout=PATIENCE)
                 expect(ui.dialog.locator("[aria-busy=true]")).to_have_count(0, timeout=PATIENCE)
-                self._judge(page, f"{where}, dialog")
+                self.judge(page, f"{where}, dialog")
             self._answer(page, pattern, 503, PROBLEM)
             ui.open(where)
             expect(page.get_by_text("no monitor answers").first).to_be_visible(timeout=PATIENCE)
-            self._judge(page, f"{where}, error")
+            self.judge(page, f"{where}, error")
             if empty is not None:
                 self._answer(page, pattern, 200, [] if empty == () else empty)
                 ui.open(where)
                 expect(page.locator("#content [aria-busy=true]")).to_have_count(0, timeout=PATIENCE)
-                self._judge(page, f"{where}, empty")
+                self.judge(page, f"{where}, empty")
         finally:
             context.close()
 
@@ -222,7 +222,8 @@ class States:
         )
 
     @staticmethod
-    def _judge(page: Page, what: str) -> None:
+    def judge(page: Page, what: str) -> None:
+        """axe in both themes; over the frame too if `what` has the word "loaded"."""
         root = page.locator(":root")
         themes: tuple[Theme, ...] = ("light", "dark")
         for theme in themes:

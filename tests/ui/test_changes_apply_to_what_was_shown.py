@@ -105,7 +105,7 @@ def test_neither_a_form_nor_an_undo_overwrites_a_later_quota(
     ui.field("Quota, objects").fill("900")
     set_quota(5 * MIB)
     refused(ui, "Save", "Quota, bytes", "5 MiB")
-    States._judge(ui.page, "quota")
+    States.judge(ui.page, "quota")
     button(ui, "Use the current state").click()
     ui.field("Quota, bytes").fill("3 MiB")
     held_back(ui, "Save", "Open this dialog again")
@@ -135,10 +135,10 @@ def test_saving_a_policy_keeps_a_deny_that_was_added_meanwhile(ui: Ui, s3: S3) -
     expect(button(ui, "Save")).to_be_disabled()
     ui.field("Policy").fill(policy(allow).replace("/a/", "/b/"))
     expect(ui.dialog.get_by_test_id("warnings")).to_contain_text("to everybody", timeout=DONE)
-    States._judge(ui.page, "public")
+    States.judge(ui.page, "public")
     colleague.put_bucket_policy(Bucket="site", Policy=policy(allow, deny))
     refused(ui, "Save", '"Effect": "Deny"', "Open this dialog again")
-    States._judge(ui.page, "policy")
+    States.judge(ui.page, "policy")
     assert colleague.get_bucket_policy(Bucket="site")["Policy"] == policy(allow, deny)
 
 

@@ -43,6 +43,13 @@ beforeEach(() => {
 });
 
 describe("a cluster", () => {
+  it("has the list of connections read again when its connection changes", () => {
+    applier.message(message("cluster", { resources: ["pool"] }));
+    expect(stale).not.toContainEqual(keys.connections());
+    applier.message(message("cluster", { resources: ["connection"] }));
+    expect(stale).toContainEqual(keys.connections());
+  });
+
   it("is asked about again when Calamari begins to run its daemons, and not each time", () => {
     const told = message("map", { map: "orchestrator", version: 1, resources: ["host"], summary: {} });
     const known = (orchestrated: boolean) => client.setQueryData(keys.clusters(), reply([{ id: FSID, orchestrated }]));

@@ -15,6 +15,11 @@ export function useCluster(fsid: string): ClusterRow | undefined {
   return useQuery(queries.clusters()).data?.data.find(({ id }) => id === fsid);
 }
 
+/** Whether the server reaches the cluster with a key. Hosts without agents are normal there. */
+export function useIsConnected(fsid: string): boolean {
+  return useCluster(fsid)?.connected === true;
+}
+
 /** Set while no manager answers; `answeredAt` is in epoch milliseconds, null if none ever has. */
 export function useLostManager(fsid: string): { answeredAt: number | null } | undefined {
   const reply = useQuery(queries.clusters()).data;

@@ -5,6 +5,7 @@ export const keys = {
   role: (name: string) => ["role", name] as const,
   declared: () => ["cluster_spec"] as const,
   clusters: () => ["clusters"] as const,
+  connections: () => ["connections"] as const,
   servers: () => ["servers"] as const,
   agents: () => ["keys"] as const,
   resource: (fsid: string, resource: string) => ["cluster", fsid, resource] as const,

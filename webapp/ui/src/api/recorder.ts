@@ -52,14 +52,14 @@ function isReadOnly(method: string, path: string): boolean {
   return method === "GET" || /\/preview(\/|$)/.test(path);
 }
 
+/** A ceph.conf can hold keys and passwords, too. */
+const SECRET = /password|secret|webhook_url|^(key|keyring|ceph_conf)$/;
+
 /** A body as it may be shown and kept. */
 export function withoutSecrets(body: unknown): unknown {
   if (typeof body !== "object" || body === null || Array.isArray(body)) return body;
   return Object.fromEntries(
-    Object.entries(body).map(([key, value]) => [
-      key,
-      /password|secret|webhook_url/.test(key) ? "…" : (value as unknown),
-    ]),
+    Object.entries(body).map(([key, value]) => [key, SECRET.test(key) ? "…" : (value as unknown)]),
   );
 }
 

@@ -1,20 +1,25 @@
 import { useQuery } from "@tanstack/react-query";
 import { Navigate } from "@tanstack/react-router";
-import { lazy, Suspense } from "react";
+import { lazy, Suspense, useState } from "react";
 import { queries } from "@/api/queries";
+import { loadCatalogues } from "@/i18n";
 
 const NoClusterPage = lazy(() =>
-  import("@/pages/overview/NoClusterPage").then(({ NoClusterPage: page }) => ({ default: page })),
+  Promise.all([import("@/pages/overview/NoClusterPage"), loadCatalogues(["connections"])]).then(([found]) => ({
+    default: found.NoClusterPage,
+  })),
 );
 
 export function HomePage() {
   const clusters = useQuery(queries.clusters());
   const first = clusters.data?.data[0];
-  if (first) return <Navigate to="/cluster/$fsid" params={{ fsid: first.id }} replace />;
+  // The form opens a cluster that it has connected, once the maps are there.
+  const [connecting, setConnecting] = useState(false);
+  if (first && !connecting) return <Navigate to="/cluster/$fsid" params={{ fsid: first.id }} replace />;
   if (clusters.isPending) return null;
   return (
     <Suspense fallback={null}>
-      <NoClusterPage clusters={clusters} />
+      <NoClusterPage clusters={clusters} onConnecting={setConnecting} />
     </Suspense>
   );
 }

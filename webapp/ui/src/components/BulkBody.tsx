@@ -46,7 +46,7 @@ function useItemChecks(items: readonly BulkItem[]): Record<number, BulkCheck[]> 
 }
 
 /** One action on several objects. Each has its own checks, confirmation, API call and outcome. */
-export function BulkBody({ bulk, seen }: { bulk: Bulk; seen: Seen }) {
+export function BulkBody({ bulk, seen, lockedBy }: { bulk: Bulk; seen: Seen; lockedBy?: string }) {
   const { t } = useTranslation();
   const client = useQueryClient();
   const checks = useItemChecks(bulk.items);
@@ -80,7 +80,7 @@ export function BulkBody({ bulk, seen }: { bulk: Bulk; seen: Seen }) {
   const complete = checked && actions.length > 0 && (!bulk.input || input.trim() !== "");
   const planned = phase === "asking" && complete && actions.length <= PLANNED ? actions : [];
   const warnings = useWarnings(planned, null).list;
-  const ready = phase === "asking" && complete && (!bulk.final || count === String(actions.length));
+  const ready = !lockedBy && phase === "asking" && complete && (!bulk.final || count === String(actions.length));
 
   async function submit(event: FormEvent) {
     event.preventDefault();
@@ -174,7 +174,7 @@ export function BulkBody({ bulk, seen }: { bulk: Bulk; seen: Seen }) {
           {t("bulk.some", { chosen: actions.length, total: rows.length })}
         </Text>
       )}
-      {bulk.final && phase === "asking" && complete && (
+      {bulk.final && !lockedBy && phase === "asking" && complete && (
         <TextInput
           label={t("bulk.typeCount", { number: actions.length })}
           value={count}
@@ -188,7 +188,13 @@ export function BulkBody({ bulk, seen }: { bulk: Bulk; seen: Seen }) {
           {t(phase === "sent" ? "bulk.close" : "cancel")}
         </Button>
         {phase !== "sent" && (
-          <Button type="submit" color={bulk.danger ? "red" : undefined} loading={phase === "sending"} disabled={!ready}>
+          <Button
+            type="submit"
+            color={bulk.danger ? "red" : undefined}
+            loading={phase === "sending"}
+            disabled={!ready}
+            aria-describedby={lockedBy}
+          >
             {bulk.button}
           </Button>
         )}

@@ -8,7 +8,7 @@ import { Icon } from "@/icons";
 import { Age } from "./Age";
 import classes from "./Card.module.css";
 import { ProblemNote } from "./ProblemNote";
-import { isForbidden } from "./problemText";
+import { isForbidden, isLacking } from "./problemText";
 
 interface Frame {
   title: string;
@@ -61,7 +61,7 @@ export function Card<T>(props: Loaded<T> | Plain) {
       {error && (
         <ProblemNote
           error={error}
-          title={reply || isForbidden(error) ? undefined : t("error.cardTitle")}
+          title={reply || isForbidden(error) || isLacking(error) ? undefined : t("error.cardTitle")}
           refetch={() => query?.refetch()}
         />
       )}

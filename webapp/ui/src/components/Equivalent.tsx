@@ -1,11 +1,11 @@
-import { CopyButton, SegmentedControl, Text, UnstyledButton } from "@mantine/core";
+import { SegmentedControl, Text } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { type Action, asCurl, asPython } from "@/api/action";
 import { usePlanOf } from "@/api/commands";
 import { withoutSecrets } from "@/api/recorder";
 import { serverUrl } from "@/base";
-import { Icon } from "@/icons";
+import { CodeBlock } from "./CodeBlock";
 import classes from "./Equivalent.module.css";
 import { Hint } from "./Hint";
 import { problemText } from "./problemText";
@@ -55,31 +55,5 @@ export function Equivalent({ actions, ran }: Props) {
           </Hint>
         ))}
     </section>
-  );
-}
-
-/** Text to be copied: a command, a program, a fingerprint. */
-export function CodeBlock({ text, label }: { text: string; label: string }) {
-  const { t } = useTranslation();
-  return (
-    <div className={classes.block}>
-      {/* Focusable, so that a long line can be scrolled with the keyboard. */}
-      {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex */}
-      <pre className={classes.code} tabIndex={0} role="group" aria-label={label}>
-        {text}
-      </pre>
-      <CopyButton value={text}>
-        {({ copied, copy }) => (
-          <UnstyledButton
-            className={classes.copy}
-            onClick={copy}
-            aria-label={t(copied ? "copied" : "copy")}
-            title={t("copy")}
-          >
-            <Icon name={copied ? "ok" : "copy"} size={14} />
-          </UnstyledButton>
-        )}
-      </CopyButton>
-    </div>
   );
 }

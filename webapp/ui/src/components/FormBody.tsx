@@ -14,7 +14,7 @@ import { type FieldValue, type Form, type FormField, openSheet } from "./sheets"
 import { useSend } from "./useSend";
 
 /** A form's fields with their errors: validated here immediately, and by the server on submit. */
-export function FormBody({ form, seen }: { form: Form; seen: Seen }) {
+export function FormBody({ form, seen, lockedBy }: { form: Form; seen: Seen; lockedBy?: string }) {
   const { t } = useTranslation();
   const [values, setValues] = useState(form.initial);
   const [faults, setFaults] = useState<Record<string, Fault>>({});
@@ -91,6 +91,7 @@ export function FormBody({ form, seen }: { form: Form; seen: Seen }) {
           results={results}
           send={send}
           actions={actions}
+          lockedBy={lockedBy}
           ready={changed || !valid}
           fields={new Set(fields.map(({ name }) => name))}
         >

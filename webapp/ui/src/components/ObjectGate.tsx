@@ -5,7 +5,8 @@ import { useTranslation } from "react-i18next";
 import { PageLink } from "@/app/links";
 import type { PageName } from "@/app/page";
 import { Icon } from "@/icons";
-import { problemText } from "./problemText";
+import { NeedsNote } from "./NeedsNote";
+import { isLacking, problemText } from "./problemText";
 
 interface Props<T> {
   page: PageName;
@@ -28,6 +29,7 @@ export function ObjectGate<T>({ page, name, query, found, children }: Props<T>) 
       </div>
     );
   }
+  if (isLacking(query.error)) return <NeedsNote problem={query.error} />;
   return (
     <Alert color="orange" variant="light" icon={<Icon name="question" />}>
       <p>{query.error ? problemText(query.error, t) : t("detail.gone", { name })}</p>

@@ -11,6 +11,7 @@ import { Icon } from "@/icons";
 import { BlockedIo } from "./BlockedIo";
 import { LostManagerBanner } from "./LostManager";
 import classes from "./Page.module.css";
+import { ReadOnlyNote } from "./ReadOnlyNote";
 import { StaleBanner } from "./StaleBanner";
 
 interface Props {
@@ -69,6 +70,7 @@ export function Page({ page, object, summary, actions, lead, children }: Props) 
         {actions && <div className={classes.actions}>{actions}</div>}
       </div>
       {lead && <p className={classes.lead}>{lead}</p>}
+      {fsid && <ReadOnlyNote fsid={fsid} where="page" />}
       {fsid && <StaleBanner fsid={fsid} />}
       {fsid && OF_HEALTH.includes(page) && <BlockedIo fsid={fsid} />}
       {fsid && <LostManagerBanner fsid={fsid} />}

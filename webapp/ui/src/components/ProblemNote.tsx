@@ -3,7 +3,8 @@ import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
 import { CardButton } from "./buttons";
 import classes from "./Card.module.css";
-import { isForbidden, problemText } from "./problemText";
+import { NeedsNote } from "./NeedsNote";
+import { isForbidden, isLacking, problemText } from "./problemText";
 
 interface Props {
   error: Error;
@@ -13,10 +14,11 @@ interface Props {
   children?: ReactNode;
 }
 
-/** Why data is missing, with a retry button. A missing permission is not styled as an error. */
+/** Why data is missing, with a retry button. A missing permission, agent or cap is not styled as an error. */
 export function ProblemNote({ error, title, refetch, children }: Props) {
   const { t } = useTranslation();
   const text = problemText(error, t);
+  if (isLacking(error)) return <NeedsNote problem={error} title={title} />;
   if (isForbidden(error)) {
     return (
       <Text size="sm" className={`calamari-quiet ${classes.error}`} role="status">

@@ -8,7 +8,7 @@ import type { Sheet } from "./sheets";
 import { useSend } from "./useSend";
 
 /** A confirmation dialog for an action. */
-export function SheetBody({ sheet, seen }: { sheet: Sheet; seen: Seen }) {
+export function SheetBody({ sheet, seen, lockedBy }: { sheet: Sheet; seen: Seen; lockedBy?: string }) {
   const { i18n } = useTranslation();
   const { title, text, facts, headline } = sheet;
   const results = useChecks(sheet.checks);
@@ -32,7 +32,15 @@ export function SheetBody({ sheet, seen }: { sheet: Sheet; seen: Seen }) {
             </Text>
           </div>
         ))}
-        <SheetEnd open={sheet} results={results} send={send} actions={sheet.actions} sent={actions} ready>
+        <SheetEnd
+          open={sheet}
+          results={results}
+          send={send}
+          actions={sheet.actions}
+          sent={actions}
+          lockedBy={lockedBy}
+          ready
+        >
           <Equivalent actions={actions} />
         </SheetEnd>
       </div>

@@ -7,8 +7,9 @@ import type { Action } from "@/api/action";
 import { usePlanOf } from "@/api/commands";
 import { impactOf } from "@/api/impact";
 import { ApiProblem } from "@/api/problem";
+import { NeedsNote } from "./NeedsNote";
 import { OutdatedNote } from "./OutdatedNote";
-import { problemText } from "./problemText";
+import { isLacking, problemText } from "./problemText";
 import classes from "./Sheet.module.css";
 import { type Check, closeSheet, type Form, type Sheet } from "./sheets";
 import { StateMark } from "./StateMark";
@@ -30,6 +31,8 @@ interface Props {
   sent?: readonly Action[];
   /** Whether there is anything to send. */
   ready: boolean;
+  /** The id of the note that says why nothing can be sent. */
+  lockedBy?: string;
   /** Names of the fields that show their own errors. */
   fields?: ReadonlySet<string>;
   /** The equivalents. */
@@ -37,7 +40,7 @@ interface Props {
 }
 
 /** The lower half of sheets and forms: checks, safer ways, equivalents, the word to type, the buttons. */
-export function SheetEnd({ open, results, send, actions, sent = actions, ready, fields, children }: Props) {
+export function SheetEnd({ open, results, send, actions, sent = actions, ready, lockedBy, fields, children }: Props) {
   const { t } = useTranslation();
   const [typed, setTyped] = useState("");
   const impact = useImpact(open, actions);
@@ -45,9 +48,10 @@ export function SheetEnd({ open, results, send, actions, sent = actions, ready, 
   const pending = results.pending || impact.pending;
   const list = [...results.list, ...impact.list];
   const risky = isRisky(list);
-  const demanded = open.typed !== undefined && (open.always || risky);
+  const demanded = !lockedBy && open.typed !== undefined && (open.always || risky);
   const warnings = useWarnings(sent, send.error);
   const may = ready && !pending && !warnings.pending && !send.outdated && (!demanded || typed === open.typed);
+  const lacking = isLacking(send.error) ? send.error : null;
   const shownAtField = Object.keys(send.error?.errors ?? {}).some((name) => fields?.has(name));
   return (
     <>
@@ -88,9 +92,10 @@ export function SheetEnd({ open, results, send, actions, sent = actions, ready, 
           data-autofocus
         />
       )}
-      {(send.error || send.accepted) && !shownAtField && (
+      {lacking && <NeedsNote problem={lacking} />}
+      {((send.error && !lacking) || send.accepted) && !shownAtField && (
         <Alert color="red" variant="light" role="alert">
-          {send.error && problemText(send.error, t)}
+          {send.error && !lacking && problemText(send.error, t)}
           {send.accepted && <div>{t("confirm.accepted", send.accepted)}</div>}
         </Alert>
       )}
@@ -102,7 +107,8 @@ export function SheetEnd({ open, results, send, actions, sent = actions, ready, 
           type="submit"
           color={open.danger || risky || isRisky(warnings.list) ? "red" : undefined}
           loading={send.isPending}
-          disabled={!may}
+          disabled={!may || lockedBy !== undefined}
+          aria-describedby={lockedBy}
         >
           {open.button}
         </Button>

@@ -1,5 +1,7 @@
 import { Alert } from "@mantine/core";
 import { useTranslation } from "react-i18next";
+import { useIsConnected } from "@/api/clusters";
+import { PageLink } from "@/app/links";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import { Icon } from "@/icons";
@@ -11,11 +13,17 @@ export function StaleBanner({ fsid }: { fsid: string }) {
   const format = useFormat();
   const now = useNow();
   const contact = useLive().contacts[fsid];
+  const connected = useIsConnected(fsid);
   if (!contact?.stale) return null;
   // Not a live region: the age would be read aloud each second. The chip announces the change.
   return (
     <Alert role="note" color="orange" variant="light" mb="md" icon={<Icon name="clock" />} data-testid="stale-banner">
-      {t("live.staleHelp", { age: format.age(contact.confirmedAt, now), error: contact.error ?? "" })}
+      {t("live.staleHelp", { age: format.age(contact.confirmedAt, now), error: contact.error ?? "" })}{" "}
+      {connected && (
+        <PageLink page="connections" id={fsid} className="calamari-inlink">
+          {t("connection.show")}
+        </PageLink>
+      )}
     </Alert>
   );
 }

@@ -6,6 +6,11 @@ export function isForbidden(error: unknown): boolean {
   return error instanceof ApiProblem && ["permission_denied", "cluster_limited"].includes(error.code);
 }
 
+/** The call needs an agent on a host, or a cap that the key does not have. Nothing is broken. */
+export function isLacking(error: unknown): error is ApiProblem & { code: "needs_agent" | "missing_cap" } {
+  return error instanceof ApiProblem && ["needs_agent", "missing_cap"].includes(error.code);
+}
+
 /** Why something could not be loaded or done, in words. */
 export function problemText(error: unknown, t: TFunction<"common">): string {
   if (!(error instanceof ApiProblem)) {
@@ -25,6 +30,8 @@ export function problemText(error: unknown, t: TFunction<"common">): string {
     case "permission_denied":
       return t("error.forbidden");
     case "cluster_limited":
+    case "needs_agent":
+    case "missing_cap":
       return detail;
     default:
       return t("error.other", { detail, code });

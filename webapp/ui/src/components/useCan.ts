@@ -38,6 +38,12 @@ export function useIsLimited(): boolean {
   return Boolean(useQuery(queries.me()).data?.data.clusters);
 }
 
+/** Whether the signed-in user manages users, roles and connections. */
+export function useIsSuperuser(): boolean {
+  const me = useQuery(queries.me()).data?.data;
+  return me?.role === "superuser" && !me.clusters;
+}
+
 /** These changes concern all clusters. */
 function needsAllClusters(scope: Scope, right: Permission): boolean {
   return (scope === "key" && right !== "read") || (scope === "cluster" && right === "create");

@@ -4,7 +4,7 @@ import i18next from "i18next";
 import { useId, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Reply } from "@/api/client";
-import { CodeBlock } from "@/components/Equivalent";
+import { CodeBlock } from "@/components/CodeBlock";
 import { problemText } from "@/components/problemText";
 import { type Look, StateMark } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";

@@ -156,8 +156,9 @@ export function hostsOf(rows: readonly ServerRow[], fsid: string): ServerRow[] {
   return rows.filter(({ services }) => services.length === 0 || services.some((one) => one.fsid === fsid));
 }
 
-/** Whether the host, or its connection to this server, has a problem. */
-export function needsAttention({ row, maintenance, drain, managed }: HostView): boolean {
+/** Whether the host, or its connection to this server, has a problem. The hosts of a `connected` cluster need no agent. */
+export function needsAttention({ row, maintenance, drain, managed }: HostView, connected: boolean): boolean {
   const rests = (maintenance ?? drain) !== undefined || (managed !== undefined && managed.status !== "ok");
-  return row.agent.state !== "ok" || row.services.some(({ running }) => !running) || rests;
+  const reports = row.agent.state === "ok" || (connected && row.agent.state === "unmanaged");
+  return !reports || row.services.some(({ running }) => !running) || rests;
 }

@@ -2,7 +2,7 @@ import { Text } from "@mantine/core";
 import type { TFunction } from "i18next";
 import { acceptKey } from "@/api/actions";
 import type { KeyRow } from "@/api/types";
-import { CodeBlock } from "@/components/Equivalent";
+import { CodeBlock } from "@/components/CodeBlock";
 import { applicable, type RowAction } from "@/components/RowMenu";
 import { type Focus, openSheet } from "@/components/sheets";
 import { acceptKeys, deleteKey, rejectKey } from "./actions";

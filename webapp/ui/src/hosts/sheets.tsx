@@ -3,7 +3,7 @@ import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { osdAction, together } from "@/api/actions";
 import type { FlagRow, ServerRow } from "@/api/types";
-import { CodeBlock } from "@/components/Equivalent";
+import { CodeBlock } from "@/components/CodeBlock";
 import { applicable, removeAction, type RowAction } from "@/components/RowMenu";
 import { closeSheet, type Focus, openForm, openSheet } from "@/components/sheets";
 import { useCan } from "@/components/useCan";

@@ -5,6 +5,7 @@ import type cephx from "./en/cephx.json";
 import type clusters from "./en/clusters.json";
 import type common from "./en/common.json";
 import type configuration from "./en/configuration.json";
+import type connections from "./en/connections.json";
 import type crush from "./en/crush.json";
 import type declared from "./en/declared.json";
 import type devices from "./en/devices.json";
@@ -46,6 +47,7 @@ declare module "i18next" {
       clusters: typeof clusters;
       common: typeof common;
       configuration: typeof configuration;
+      connections: typeof connections;
       crush: typeof crush;
       declared: typeof declared;
       devices: typeof devices;

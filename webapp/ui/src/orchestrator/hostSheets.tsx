@@ -8,7 +8,7 @@ import { safeToDestroy } from "@/api/checks";
 import { impactOf } from "@/api/impact";
 import { queries } from "@/api/queries";
 import type { ServerRow } from "@/api/types";
-import { CodeBlock } from "@/components/Equivalent";
+import { CodeBlock } from "@/components/CodeBlock";
 import { removeAction, type RowAction } from "@/components/RowMenu";
 import { type Check, type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
 import { useCan } from "@/components/useCan";

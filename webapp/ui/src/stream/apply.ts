@@ -142,6 +142,7 @@ export class StreamApplier {
         break;
       case "cluster":
         this.stale.add(keys.clusters());
+        if (message.data.resources.includes("connection")) this.stale.add(keys.connections());
         if (fsid) for (const resource of message.data.resources) this.stale.add(keys.resource(fsid, resource));
         break;
       case "contact":

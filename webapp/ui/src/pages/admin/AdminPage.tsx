@@ -8,6 +8,7 @@ import { Card } from "@/components/Card";
 import { Facts } from "@/components/Facts";
 import { Page } from "@/components/Page";
 import { type Tab, TabbedView } from "@/components/TabbedView";
+import { useIsLimited, useIsSuperuser } from "@/components/useCan";
 import { AuditCard } from "./AuditCard";
 import { RolesCard } from "./RolesCard";
 import { ServersCard } from "./ServersCard";
@@ -19,9 +20,8 @@ const DOCS = `${PREFIX}/api/v2/docs`;
 
 export default function AdminPage() {
   const { t } = useTranslation("admin");
-  const me = useQuery(queries.me()).data?.data;
-  const limited = Boolean(me?.clusters);
-  const superuser = me?.role === "superuser" && !limited;
+  const limited = useIsLimited();
+  const superuser = useIsSuperuser();
   const tabs = useMemo<Tab[]>(
     () => [
       { key: "users", label: t("tab.users"), content: () => <UsersCard superuser={superuser} /> },

@@ -6,7 +6,7 @@ import { asCurl, asPython } from "@/api/action";
 import { queries } from "@/api/queries";
 import { PREFIX, serverUrl } from "@/base";
 import { Card } from "@/components/Card";
-import { CodeBlock } from "@/components/Equivalent";
+import { CodeBlock } from "@/components/CodeBlock";
 import { Hint } from "@/components/Hint";
 import { useFormat } from "@/format/useFormat";
 import type { Operation } from "./schema";

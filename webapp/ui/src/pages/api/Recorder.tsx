@@ -5,7 +5,7 @@ import { asCurl, asPython } from "@/api/action";
 import { recorder, useRecording } from "@/api/recorder";
 import { serverUrl } from "@/base";
 import { Card } from "@/components/Card";
-import { CodeBlock } from "@/components/Equivalent";
+import { CodeBlock } from "@/components/CodeBlock";
 import { StateMark } from "@/components/StateMark";
 
 /** What was done on these pages since "Record", as a script. */

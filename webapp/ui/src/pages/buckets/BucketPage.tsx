@@ -3,7 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useObjectId } from "@/app/links";
 import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
-import { CodeBlock } from "@/components/Equivalent";
+import { CodeBlock } from "@/components/CodeBlock";
 import { Facts } from "@/components/Facts";
 import { UsedByCard } from "@/components/UsedByCard";
 import { bucketColumns } from "@/s3/BucketList";

@@ -16,6 +16,7 @@ import { Page } from "@/components/Page";
 import { StateMark } from "@/components/StateMark";
 import { useCan } from "@/components/useCan";
 import { problemText } from "@/components/problemText";
+import { ConnectButton } from "@/connections/ConnectButton";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import { useLive } from "@/api/live";
@@ -36,7 +37,7 @@ export default function ClustersPage() {
   const { t } = useTranslation("clusters");
   const query = useQuery(queries.clusters());
   return (
-    <Page page="clusters" lead={t("lead")}>
+    <Page page="clusters" lead={t("lead")} actions={<ConnectButton />}>
       <Card title={t("title")} titleHidden query={query} lines={3}>
         {(clusters) => <Clusters clusters={clusters} />}
       </Card>
@@ -148,12 +149,18 @@ function Clusters({ clusters }: { clusters: ClusterRow[] }) {
       {
         key: "agents",
         title: t("column.agents"),
-        cell: ({ servers: list }) =>
-          list &&
-          t("agents", {
-            ok: list.filter(({ agent }) => agent.state === "ok").length,
-            total: list.filter(({ agent }) => agent.state !== "unmanaged").length,
-          }),
+        cell: ({ cluster, servers: list }) =>
+          cluster.connected && list?.every(({ managed }) => !managed) ? (
+            <PageLink page="connections" id={cluster.id}>
+              {t("byKey")}
+            </PageLink>
+          ) : (
+            list &&
+            t("agents", {
+              ok: list.filter(({ agent }) => agent.state === "ok").length,
+              total: list.filter(({ agent }) => agent.state !== "unmanaged").length,
+            })
+          ),
         optional: true,
       },
     ],
@@ -171,10 +178,20 @@ function Clusters({ clusters }: { clusters: ClusterRow[] }) {
       empty={t("empty")}
       actions={
         mayForget || mayName
-          ? ({ cluster }) => [
-              ...(declared?.every(({ fsid }) => fsid !== cluster.id) ? [giveName(cluster, t)] : []),
-              ...(mayForget ? [forget(cluster, t)] : []),
-            ]
+          ? ({ cluster }) =>
+              cluster.connected
+                ? [
+                    {
+                      key: "connection",
+                      label: common("connection.show"),
+                      icon: "connections",
+                      run: () => void navigate({ to: `/connections/${cluster.id}` }),
+                    },
+                  ]
+                : [
+                    ...(declared?.every(({ fsid }) => fsid !== cluster.id) ? [giveName(cluster, t)] : []),
+                    ...(mayForget ? [forget(cluster, t)] : []),
+                  ]
           : undefined
       }
     />

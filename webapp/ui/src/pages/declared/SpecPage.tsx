@@ -3,7 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { PageLink, useObjectId } from "@/app/links";
 import { Card } from "@/components/Card";
-import { CodeBlock } from "@/components/Equivalent";
+import { CodeBlock } from "@/components/CodeBlock";
 import { ObjectGate } from "@/components/ObjectGate";
 import { Page } from "@/components/Page";
 import { type RowAction, RowMenu } from "@/components/RowMenu";

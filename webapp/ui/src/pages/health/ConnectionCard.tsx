@@ -4,26 +4,44 @@ import { queries } from "@/api/queries";
 import type { AgentProblem } from "@/api/types";
 import { PageLink, useFsid } from "@/app/links";
 import { Card } from "@/components/Card";
+import { Missing } from "@/components/Missing";
 import { StateMark } from "@/components/StateMark";
+import { useConnection } from "@/connections/data";
+import { ConnectionProblems } from "@/connections/marks";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import { useLive } from "@/api/live";
 import classes from "@/health/Health.module.css";
 
-/** Calamari's own problems: lost contact, and agents with errors. */
+/** Calamari's own problems: lost contact, a connection with problems, and agents with errors. */
 export function ConnectionCard() {
   const { t } = useTranslation("health");
   const fsid = useFsid();
   const query = useQuery(queries.servers(fsid));
   const contact = useLive().contacts[fsid];
+  const { connected, row, query: connections } = useConnection(fsid);
+  const troubled = row !== undefined && row.problems.length > 0;
   return (
-    <Card title={t("connection.title")} query={query} lines={2}>
+    <Card
+      title={t("connection.title")}
+      query={query}
+      lines={2}
+      actions={
+        connected && (
+          <PageLink page="connections" id={fsid}>
+            {t("connection.show", { ns: "common" })}
+          </PageLink>
+        )
+      }
+    >
       {(servers) => {
         const hosts = servers.filter(({ agent }) => agent.problems.length > 0);
         const managed = servers.filter((server) => server.managed).length;
         return (
           <>
             {contact?.stale && <Stale since={contact.confirmedAt} error={contact.error} />}
+            {connected && <Missing parts={[{ what: t("connection.title"), query: connections }]} />}
+            {troubled && <ConnectionProblems row={row} />}
             {hosts.length > 0 && (
               <ul className={classes.list} aria-label={t("connection.agents")}>
                 {hosts.map(({ fqdn, agent }) => (
@@ -38,10 +56,12 @@ export function ConnectionCard() {
                 ))}
               </ul>
             )}
-            {hosts.length === 0 && !contact?.stale && (
+            {hosts.length === 0 && !contact?.stale && !troubled && (!connected || row) && (
               <p className={classes.plain}>
                 <StateMark tone="ok" wrap>
-                  {t("connection.none", { count: managed })}
+                  {row && managed === 0
+                    ? t("connection.byKey", { user: row.user })
+                    : t("connection.none", { count: managed })}
                 </StateMark>
               </p>
             )}

@@ -3,6 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { type ComponentProps, lazy, Suspense, useMemo } from "react";
 import { useTranslation } from "react-i18next";
+import { useIsConnected } from "@/api/clusters";
 import { keys } from "@/api/keys";
 import { queries } from "@/api/queries";
 import type { FlagRow, KeyRow, ServerRow } from "@/api/types";
@@ -12,6 +13,7 @@ import { CardButton, PageButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { Facts } from "@/components/Facts";
 import { Hint } from "@/components/Hint";
+import { NeedsAgent } from "@/components/NeedsNote";
 import { ObjectGate } from "@/components/ObjectGate";
 import { ObjectHistory } from "@/components/ObjectHistory";
 import { Page } from "@/components/Page";
@@ -211,6 +213,7 @@ interface PartsProps {
 
 function Parts({ fsid, row, managed, fetchedAt }: PartsProps) {
   const { t } = useTranslation("hosts");
+  const agentless = useIsConnected(fsid) && !row.managed;
   const tabs = [
     {
       key: "summary",
@@ -231,7 +234,18 @@ function Parts({ fsid, row, managed, fetchedAt }: PartsProps) {
         </div>
       ),
     },
-    { key: "doctor", label: t("tab.doctor"), content: () => <ServerDoctor fqdn={row.fqdn} /> },
+    {
+      key: "doctor",
+      label: t("tab.doctor"),
+      content: () =>
+        agentless ? (
+          <Card title={t("tab.doctor")} titleHidden>
+            <NeedsAgent>{t("noAgentToCheck")}</NeedsAgent>
+          </Card>
+        ) : (
+          <ServerDoctor fqdn={row.fqdn} />
+        ),
+    },
     {
       key: "graphs",
       label: t("tab.graphs"),

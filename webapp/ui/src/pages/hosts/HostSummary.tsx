@@ -6,10 +6,11 @@ import type { Data } from "@/api/read";
 import type { ServerRow } from "@/api/types";
 import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
+import { CodeBlock } from "@/components/CodeBlock";
 import { type Column, DataTable, numberColumn, plainColumn } from "@/components/DataTable";
-import { CodeBlock } from "@/components/Equivalent";
 import { Facts } from "@/components/Facts";
 import { Meter } from "@/components/Meter";
+import { NeedsAgent } from "@/components/NeedsNote";
 import { StateMark } from "@/components/StateMark";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
@@ -55,7 +56,7 @@ export function HostSummary({ fsid, row, managed, fetchedAt }: Props) {
       <div className="calamari-grid">
         <Host fsid={fsid} row={row} managed={managed} fetchedAt={fetchedAt} />
         {row.managed && <Machine fqdn={row.fqdn} />}
-        <Use fsid={fsid} fqdn={row.fqdn} />
+        <Use fsid={fsid} row={row} />
         {row.managed && <Plugins fqdn={row.fqdn} />}
       </div>
     </div>
@@ -193,8 +194,8 @@ function Host({ fsid, row, managed, fetchedAt }: Props) {
       <Facts
         facts={[
           { label: t("column.agent"), value: <AgentMark agent={row.agent} /> },
-          { label: t("column.contact"), value: <Contact row={row} fetchedAt={fetchedAt} /> },
-          { label: t("column.clock"), value: row.clock_ahead !== null && <HostClock ahead={row.clock_ahead} /> },
+          { label: t("column.contact"), value: row.managed ? <Contact row={row} fetchedAt={fetchedAt} /> : null },
+          { label: t("column.clock"), value: row.clock_ahead === null ? null : <HostClock ahead={row.clock_ahead} /> },
           { label: t("column.agentVersion"), value: row.agent.version },
           { label: t("fact.minion"), value: row.agent.minion_id === row.fqdn ? null : row.agent.minion_id },
           { label: t("column.version"), value: row.ceph_version },
@@ -219,15 +220,16 @@ function Host({ fsid, row, managed, fetchedAt }: Props) {
   );
 }
 
-function Use({ fsid, fqdn }: { fsid: string; fqdn: string }) {
+function Use({ fsid, row }: Pick<Props, "fsid" | "row">) {
   const { t } = useTranslation("hosts");
   const format = useFormat();
   const query = useQuery(hostQueries.load(fsid));
   return (
     <Card title={t("card.use")} query={query} lines={3}>
       {(body) => {
-        const known = hostLoad(body).get(fqdn);
-        if (!known || (known.cpu === null && known.memory === null && known.load === null)) return t("noPoints");
+        const known = hostLoad(body).get(row.fqdn);
+        if (!known || (known.cpu === null && known.memory === null && known.load === null))
+          return row.managed ? t("noPoints") : <NeedsAgent />;
         return (
           <Facts
             facts={[

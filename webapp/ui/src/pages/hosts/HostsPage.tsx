@@ -2,6 +2,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { lazy, Suspense } from "react";
 import { useTranslation } from "react-i18next";
+import { waitingHosts } from "@/api/minions";
 import { queries } from "@/api/queries";
 import { useFsid } from "@/app/links";
 import { NewButton } from "@/components/buttons";
@@ -20,7 +21,7 @@ const ServicesTab = lazy(() => import("@/orchestrator/ServicesTab"));
 export default function HostsPage() {
   const { t } = useTranslation("hosts");
   const fsid = useFsid();
-  const waiting = useQuery(queries.agents()).data?.data.filter(({ status }) => status === "pre").length ?? 0;
+  const waiting = waitingHosts(useQuery(queries.agents()).data?.data).length;
   const canAdd = useCanWrite("key");
   const navigate = useNavigate();
   const disks = {

@@ -3,6 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
+import { useIsConnected } from "@/api/clusters";
 import { queries } from "@/api/queries";
 import type { ServerRow } from "@/api/types";
 import { useFsid } from "@/app/links";
@@ -10,7 +11,8 @@ import { choice, useUrlState } from "@/app/urlState";
 import { Card } from "@/components/Card";
 import { DataTable } from "@/components/DataTable";
 import { Missing } from "@/components/Missing";
-import type { RowAction } from "@/components/RowMenu";
+import { NeedsAgent } from "@/components/NeedsNote";
+import { applicable, type RowAction } from "@/components/RowMenu";
 import { useFormat } from "@/format/useFormat";
 import { orchestrator } from "@/orchestrator/data";
 import { useManagedHostSheets } from "@/orchestrator/hostSheets";
@@ -29,6 +31,8 @@ import {
 import { useHostActions } from "./hostActions";
 
 const SEARCH = { show: choice(["all", "trouble"], "all") };
+/** The columns that only an agent on the host fills. */
+const OF_AGENTS = ["contact", "cpu", "memory", "load", "network", "clock", "agentVersion", "boot"];
 
 export function HostsTab() {
   const { t } = useTranslation("hosts");
@@ -85,49 +89,64 @@ function Hosts({ fsid, rows, fetchedAt, known }: Props) {
   const views = useMemo(() => hostsOf(rows, fsid).map((row) => hostView(row, fsid, known)), [rows, fsid, known]);
   const { bulk } = useManagedHostSheets(fsid);
   const addable = views.some(({ row, managed }) => row.agent.manage && !managed);
-  const shown = useMemo(() => (show === "all" ? views : views.filter(needsAttention)), [views, show]);
+  const connected = useIsConnected(fsid);
+  const troubled = useMemo(() => views.filter((view) => needsAttention(view, connected)), [views, connected]);
+  const shown = show === "all" ? views : troubled;
+  const agentless = connected && views.every(({ row }) => !row.managed);
   const isManaged = known.managed !== undefined;
   const columns = useMemo(() => {
     const [name, agent, contact, ...rest] = hostColumns(t, format, fetchedAt);
     // One more, and the menu would be off a laptop's screen.
-    return isManaged
+    const all = isManaged
       ? [name!, agent!, ...managedColumns(ofManaged), { ...contact!, extra: true }, ...rest]
       : [name!, agent!, contact!, ...rest];
-  }, [t, ofManaged, format, fetchedAt, isManaged]);
+    return agentless ? all.filter(({ key }) => !OF_AGENTS.includes(key)) : all;
+  }, [t, ofManaged, format, fetchedAt, isManaged, agentless]);
   const open = (row: ServerRow, tab?: string) =>
     void navigate({ to: `/cluster/${fsid}/hosts/${encodeURIComponent(row.fqdn)}`, search: () => (tab ? { tab } : {}) });
   const actions = (view: HostView): RowAction[] => [
-    { key: "doctor", label: t("examine"), icon: "health", run: () => open(view.row, "doctor") },
-    { key: "graphs", label: t("tab.graphs"), icon: "graphs", run: () => open(view.row, "graphs") },
+    ...applicable([
+      {
+        key: "doctor",
+        label: t("examine"),
+        icon: "health",
+        when: view.row.managed || !connected,
+        run: () => open(view.row, "doctor"),
+      },
+      { key: "graphs", label: t("tab.graphs"), icon: "graphs", run: () => open(view.row, "graphs") },
+    ]),
     ...actionsOf(view),
   ];
   return (
-    <DataTable
-      main="hosts"
-      caption={t("caption")}
-      columns={columns}
-      rows={shown}
-      rowKey={({ row }) => row.fqdn}
-      onOpen={({ row }) => open(row)}
-      actions={actions}
-      bulk={
-        addable
-          ? (chosen) => (chosen.some(({ managed }) => managed) ? [] : bulk(chosen.map(({ row }) => row)))
-          : undefined
-      }
-      empty={t(show === "all" ? "empty" : "noProblems")}
-      toolbar={
-        <SegmentedControl
-          size="xs"
-          aria-label={t("show")}
-          value={show}
-          onChange={(value) => set({ show: value as "all" | "trouble" })}
-          data={[
-            { value: "all", label: t("showAll") },
-            { value: "trouble", label: t("showProblems", { count: views.filter(needsAttention).length }) },
-          ]}
-        />
-      }
-    />
+    <>
+      {agentless && <NeedsAgent>{t("agentless")}</NeedsAgent>}
+      <DataTable
+        main="hosts"
+        caption={t("caption")}
+        columns={columns}
+        rows={shown}
+        rowKey={({ row }) => row.fqdn}
+        onOpen={({ row }) => open(row)}
+        actions={actions}
+        bulk={
+          addable
+            ? (chosen) => (chosen.some(({ managed }) => managed) ? [] : bulk(chosen.map(({ row }) => row)))
+            : undefined
+        }
+        empty={t(show === "all" ? "empty" : "noProblems")}
+        toolbar={
+          <SegmentedControl
+            size="xs"
+            aria-label={t("show")}
+            value={show}
+            onChange={(value) => set({ show: value as "all" | "trouble" })}
+            data={[
+              { value: "all", label: t("showAll") },
+              { value: "trouble", label: t("showProblems", { count: troubled.length }) },
+            ]}
+          />
+        }
+      />
+    </>
   );
 }

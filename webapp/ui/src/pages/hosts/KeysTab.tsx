@@ -2,11 +2,13 @@ import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
+import { isServersMinion } from "@/api/minions";
 import { queries } from "@/api/queries";
 import type { KeyRow } from "@/api/types";
 import { PageLink, useFsid } from "@/app/links";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
+import { Hint } from "@/components/Hint";
 import type { RowAction } from "@/components/RowMenu";
 import { useCanWrite } from "@/components/useCan";
 import classes from "@/hosts/Hosts.module.css";
@@ -40,11 +42,17 @@ function Keys({ rows }: { rows: KeyRow[] }) {
       {
         key: "host",
         title: t("column.host"),
-        cell: ({ id, agent }) => (
-          <PageLink page="hosts" id={agent.server ?? id}>
-            {id}
-          </PageLink>
-        ),
+        cell: ({ id, agent }) =>
+          isServersMinion(id) ? (
+            <>
+              {id}
+              <Hint>{t(agent.state === "ok" ? "keys.ofThisServer" : "keys.ofAServer")}</Hint>
+            </>
+          ) : (
+            <PageLink page="hosts" id={agent.server ?? id}>
+              {id}
+            </PageLink>
+          ),
         sort: ({ id }) => id,
       },
       {
@@ -66,7 +74,7 @@ function Keys({ rows }: { rows: KeyRow[] }) {
       {
         key: "agent",
         title: t("column.agent"),
-        cell: ({ agent }) => <AgentMark agent={agent} />,
+        cell: ({ id, agent }) => !isServersMinion(id) && <AgentMark agent={agent} />,
         sort: ({ agent }) => agent.state,
         optional: true,
       },
@@ -78,11 +86,16 @@ function Keys({ rows }: { rows: KeyRow[] }) {
       to: `/cluster/${fsid}/hosts/${encodeURIComponent(agent.server ?? id)}`,
       search: () => (tab ? { tab } : {}),
     });
-  const actions = (row: KeyRow): RowAction[] => [
-    ...(canWrite ? keyActions(row, t).slice(0, -1) : []),
-    { key: "doctor", label: t("examine"), icon: "health", run: () => open(row, "doctor") },
-    ...(canWrite ? keyActions(row, t).slice(-1) : []),
-  ];
+  const actions = (row: KeyRow): RowAction[] => {
+    const changes = canWrite ? keyActions(row, t) : [];
+    // This server would accept its own key again.
+    if (isServersMinion(row.id)) return row.agent.state === "ok" ? [] : changes;
+    return [
+      ...changes.slice(0, -1),
+      { key: "doctor", label: t("examine"), icon: "health", run: () => open(row, "doctor") },
+      ...changes.slice(-1),
+    ];
+  };
   return (
     <DataTable
       main="keys"
@@ -90,7 +103,7 @@ function Keys({ rows }: { rows: KeyRow[] }) {
       columns={columns}
       rows={sorted}
       rowKey={({ id }) => id}
-      onOpen={(row) => open(row)}
+      onOpen={(row) => isServersMinion(row.id) || open(row)}
       actions={actions}
       bulk={canWrite ? (chosen) => bulkKeys(chosen, t) : undefined}
       empty={t("keys.empty")}

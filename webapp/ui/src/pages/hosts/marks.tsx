@@ -14,7 +14,7 @@ const AGENTS: Record<Agent["state"], Look> = {
   error: { tone: "warn", icon: "warning" },
   late: { tone: "err", icon: "clock" },
   unknown: { tone: "quiet", icon: "question" },
-  unmanaged: { tone: "quiet", icon: "question" },
+  unmanaged: { tone: "quiet", icon: "info" },
   silent: { tone: "err", icon: "clock" },
   not_accepted: { tone: "quiet", icon: "question" },
 };

@@ -7,7 +7,7 @@ import type { Reply } from "@/api/client";
 import type { RequestRow } from "@/api/types";
 import { PageLink, useFsid } from "@/app/links";
 import { Card } from "@/components/Card";
-import { CodeBlock } from "@/components/Equivalent";
+import { CodeBlock } from "@/components/CodeBlock";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import { Icon } from "@/icons";

@@ -5,8 +5,9 @@ import { queries } from "@/api/queries";
 import type { OsdRow } from "@/api/types";
 import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
-import { CodeBlock } from "@/components/Equivalent";
+import { CodeBlock } from "@/components/CodeBlock";
 import { Facts } from "@/components/Facts";
+import { NeedsAgent } from "@/components/NeedsNote";
 import { problemText } from "@/components/problemText";
 import { StateMark } from "@/components/StateMark";
 import { useCanWrite } from "@/components/useCan";
@@ -108,6 +109,7 @@ export function OsdDown({ fsid, osd, daemon }: Props) {
               </PageLink>
             )}
           </section>
+          {server && !server.managed && <NeedsAgent>{t("down.logNeedsAgent", { host })}</NeedsAgent>}
           {answers && (
             <section>
               <h3>{t("down.log")}</h3>

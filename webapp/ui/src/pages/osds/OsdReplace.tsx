@@ -5,7 +5,7 @@ import { useTranslation } from "react-i18next";
 import { word } from "@/api/action";
 import type { OsdRow } from "@/api/types";
 import { Card } from "@/components/Card";
-import { CodeBlock } from "@/components/Equivalent";
+import { CodeBlock } from "@/components/CodeBlock";
 import { Hint } from "@/components/Hint";
 import { problemText } from "@/components/problemText";
 import { StateMark } from "@/components/StateMark";

@@ -7,6 +7,7 @@ import { Missing } from "@/components/Missing";
 import { ObjectLink } from "@/components/ObjectLink";
 import { isForbidden } from "@/components/problemText";
 import { StateMark } from "@/components/StateMark";
+import { useConnection } from "@/connections/data";
 import { useFormat } from "@/format/useFormat";
 import { openRequests, useUnseenFailures } from "@/tray/data";
 import { overview, tightQuotas } from "./data";
@@ -22,7 +23,7 @@ interface Item {
   why: string;
 }
 
-/** What needs attention besides Ceph's health checks: alerts, quotas and failed requests. */
+/** What needs attention besides Ceph's health checks: the connection, alerts, quotas and failed requests. */
 export default function Attention({ fsid }: { fsid: string }) {
   const { t } = useTranslation("overview");
   const format = useFormat();
@@ -32,7 +33,22 @@ export default function Attention({ fsid }: { fsid: string }) {
   const { failed } = useUnseenFailures(fsid);
   const tight = tightQuotas(quotas.data?.data ?? []);
   const firing = (alerts.data?.data ?? []).filter(({ muted }) => !muted);
+  const connection = useConnection(fsid);
   const kinds = [
+    {
+      kind: "connection",
+      query: connection.query,
+      all: { page: "connections", id: fsid },
+      items: (connection.row?.problems ?? []).map(({ code, message }, at): Item => {
+        const severe = connection.row?.state === "lost" && at === 0;
+        const what = (
+          <PageLink page="connections" id={fsid}>
+            {t(severe ? "attention.lost" : "attention.limited")}
+          </PageLink>
+        );
+        return { key: `${code} ${message}`, severe, what, why: message };
+      }),
+    },
     {
       kind: "alerts",
       query: alerts,
@@ -74,13 +90,16 @@ export default function Attention({ fsid }: { fsid: string }) {
       })),
     },
   ] as const;
-  const readable = kinds.filter(({ query }) => !isForbidden(query.error));
+  const present = kinds.filter(({ kind }) => kind !== "connection" || connection.connected);
+  const readable = present.filter(({ query }) => !isForbidden(query.error));
   const allWell = readable.every(({ query, items }) => query.isSuccess && items.length === 0);
   return (
     <Card title={t("attention.title")}>
       <Missing parts={readable.map(({ kind, query }) => ({ what: t(`attention.${kind}`), query }))} />
       {allWell && (
-        <p className={classes.said}>{t(readable.length < kinds.length ? "attention.noneVisible" : "attention.none")}</p>
+        <p className={classes.said}>
+          {t(readable.length < present.length ? "attention.noneVisible" : "attention.none")}
+        </p>
       )}
       {readable.map(
         ({ kind, all, items }) =>

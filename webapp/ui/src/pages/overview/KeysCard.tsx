@@ -1,5 +1,6 @@
 import { useQuery } from "@tanstack/react-query";
 import { lazy, Suspense } from "react";
+import { waitingHosts } from "@/api/minions";
 import { queries } from "@/api/queries";
 
 const WaitingKeys = lazy(() => import("./WaitingKeys"));
@@ -7,7 +8,7 @@ const WaitingKeys = lazy(() => import("./WaitingKeys"));
 /** Pending minion keys; loaded and shown only when there are any. */
 export function KeysCard() {
   const query = useQuery(queries.agents());
-  const waiting = query.data?.data.filter((key) => key.status === "pre") ?? [];
+  const waiting = waitingHosts(query.data?.data);
   if (waiting.length === 0) return null;
   return (
     <Suspense fallback={null}>

@@ -58,7 +58,7 @@ const AGENTS: Record<ServerRow["agent"]["state"], { tone: Tone; icon: IconName; 
   late: { tone: "err", icon: "clock", rank: 0 },
   error: { tone: "warn", icon: "warning", rank: 1 },
   unknown: { tone: "quiet", icon: "question", rank: 2 },
-  unmanaged: { tone: "quiet", icon: "question", rank: 2 },
+  unmanaged: { tone: "quiet", icon: "info", rank: 2 },
   ok: { tone: "ok", icon: "ok", rank: 3 },
 };
 
@@ -108,9 +108,11 @@ function Host({ server }: { server: ServerRow }) {
         </span>
         {down > 0 && <StateMark tone="err">{t("hosts.down", { count: down })}</StateMark>}
         <span className={classes.agent}>
-          <span className={classes.time}>
-            {contact === null ? t("hosts.never") : t("hosts.heard", { age: format.age(contact, now) })}
-          </span>
+          {server.managed && (
+            <span className={classes.time}>
+              {contact === null ? t("hosts.never") : t("hosts.heard", { age: format.age(contact, now) })}
+            </span>
+          )}
           <StateMark tone={tone} icon={icon}>
             {agent.state === "error"
               ? t("hosts.agentProblems", { count: agent.problems.length })

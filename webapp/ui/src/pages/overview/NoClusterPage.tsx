@@ -3,11 +3,13 @@ import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { lazy, Suspense, useEffect } from "react";
 import { useTranslation } from "react-i18next";
 import type { Reply } from "@/api/client";
+import { isServersMinion } from "@/api/minions";
 import { queries } from "@/api/queries";
 import type { ClusterRow, KeyRow } from "@/api/types";
 import { Card } from "@/components/Card";
 import { StateMark } from "@/components/StateMark";
 import { useIsLimited } from "@/components/useCan";
+import { Connect } from "@/connections/Connect";
 import { Doctor } from "@/doctor/Doctor";
 import { waitingDoctor } from "@/doctor/queries";
 import { KeysCard } from "./KeysCard";
@@ -19,8 +21,13 @@ const NewCluster = lazy(() => import("@/orchestrator/NewCluster"));
 /** How many hosts are checked automatically: each costs the server a call, an unresponsive one eight seconds. */
 const EXAMINED = 8;
 
-/** Shown while there is no cluster: each host's status, and what to do. */
-export function NoClusterPage({ clusters }: { clusters: UseQueryResult<Reply<ClusterRow[]>> }) {
+interface Props {
+  clusters: UseQueryResult<Reply<ClusterRow[]>>;
+  onConnecting: (connecting: boolean) => void;
+}
+
+/** Shown while there is no cluster: the form that connects one, and the status of each host with an agent. */
+export function NoClusterPage({ clusters, onConnecting }: Props) {
   const { t } = useTranslation("overview");
   const agents = useQuery(queries.agents());
   const limited = useIsLimited();
@@ -29,13 +36,26 @@ export function NoClusterPage({ clusters }: { clusters: UseQueryResult<Reply<Clu
     document.title = t("noCluster.documentTitle");
   }, [t]);
 
-  if (clusters.error) {
+  if (clusters.error && !clusters.data) {
     return (
       <Card title={t("title")} query={clusters}>
         {() => null}
       </Card>
     );
   }
+  const hosts = agents.data?.data.filter(({ id }) => !isServersMinion(id)) ?? [];
+  const ways = [
+    <Connect key="connect" onConnecting={onConnecting} />,
+    <Stack key="agents">
+      <KeysCard />
+      <Suspense fallback={null}>
+        <NewCluster />
+      </Suspense>
+      <Card title={t("noCluster.agents")} query={agents}>
+        {() => <Agents rows={hosts} />}
+      </Card>
+    </Stack>,
+  ];
   return (
     <Stack maw={800} mx="auto">
       <Paper withBorder p="lg">
@@ -44,17 +64,8 @@ export function NoClusterPage({ clusters }: { clusters: UseQueryResult<Reply<Clu
         </Title>
         <Text>{t(limited ? "noCluster.limited" : "noCluster.lead")}</Text>
       </Paper>
-      {!limited && (
-        <>
-          <KeysCard />
-          <Suspense fallback={null}>
-            <NewCluster />
-          </Suspense>
-          <Card title={t("hosts.title")} query={agents}>
-            {(rows) => <Agents rows={rows} />}
-          </Card>
-        </>
-      )}
+      {/* Somebody who has installed an agent has chosen that way. */}
+      {!limited && (hosts.length > 0 ? ways.toReversed() : ways)}
     </Stack>
   );
 }
@@ -66,6 +77,7 @@ function Agents({ rows }: { rows: KeyRow[] }) {
       <>
         <Text fw={500}>{t("noCluster.noHosts")}</Text>
         <Text size="sm">{t("noCluster.noHostsFix")}</Text>
+        <Text size="sm">{t("noCluster.bootstrap")}</Text>
       </>
     );
   }

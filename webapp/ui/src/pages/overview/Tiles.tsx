@@ -3,7 +3,7 @@ import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { type ReactNode, useId } from "react";
 import { useTranslation } from "react-i18next";
 import type { Reply } from "@/api/client";
-import { useCluster, useLostManager } from "@/api/clusters";
+import { useCluster, useIsConnected, useLostManager } from "@/api/clusters";
 import { queries } from "@/api/queries";
 import { type Status, statusQuery } from "@/api/status";
 import { PageLink } from "@/app/links";
@@ -11,7 +11,7 @@ import type { PageName } from "@/app/page";
 import { Age } from "@/components/Age";
 import { Contained } from "@/components/Card";
 import { LostManagerMark } from "@/components/LostManager";
-import { isForbidden, problemText } from "@/components/problemText";
+import { isForbidden, isLacking, problemText } from "@/components/problemText";
 import { StateMark, type Tone } from "@/components/StateMark";
 import { useFormat } from "@/format/useFormat";
 import { poolLevel } from "@/health/pools";
@@ -34,6 +34,7 @@ export function Tiles({ fsid }: { fsid: string }) {
   const quotas = useQuery(overview.quotas(fsid));
   const full = fullOsds(checks.data?.data ?? []);
   const blocked = useCluster(fsid)?.client_io === "blocked";
+  const connected = useIsConnected(fsid);
   const lostManager = useLostManager(fsid) !== undefined;
   return (
     <div className={classes.tiles}>
@@ -173,6 +174,8 @@ export function Tiles({ fsid }: { fsid: string }) {
       <Tile title={t("hosts.title")} page="hosts" query={servers}>
         {(rows) => {
           const well = rows.filter(({ agent }) => agent.state === "ok").length;
+          // The hosts of a connected cluster need no agent, so "0 of 3" would be a false alarm.
+          const byMaps = connected && rows.some(({ managed }) => !managed);
           const stopped = rows.flatMap(({ services }) => services).filter(({ running }) => !running).length;
           const silent = rows.filter(({ agent }) => agent.state === "late").length;
           const unknown = rows.filter(({ agent }) => agent.state === "unknown").length;
@@ -185,9 +188,14 @@ export function Tiles({ fsid }: { fsid: string }) {
           ].filter(Boolean);
           return (
             <>
-              <Big testId="hosts" value={t("hosts.answer", { count: well, total: rows.length })} />
+              <Big
+                testId="hosts"
+                value={byMaps ? format.number(rows.length) : t("hosts.answer", { count: well, total: rows.length })}
+              />
               <StatusLine tone={stopped || silent ? "err" : troubled ? "warn" : unknown || !well ? "quiet" : "ok"}>
-                {wrong.length ? wrong.join(" · ") : t(rows.length ? "hosts.allWell" : "hosts.empty")}
+                {wrong.length
+                  ? wrong.join(" · ")
+                  : t(byMaps ? "hosts.allRunning" : rows.length ? "hosts.allWell" : "hosts.empty")}
               </StatusLine>
             </>
           );
@@ -331,8 +339,8 @@ function Tile<T>({ title, page, search, query, children }: Props<T>) {
       )}
       {error && (
         <span className={classes.said} role="status">
-          <StateMark tone="quiet" wrap>
-            {problemText(error, t)}
+          <StateMark tone="quiet" icon={isLacking(error) ? "info" : undefined} wrap>
+            {isLacking(error) ? t(error.code === "needs_agent" ? "needs.agent" : "needs.cap") : problemText(error, t)}
           </StateMark>
         </span>
       )}

@@ -5,7 +5,7 @@ import { useTranslation } from "react-i18next";
 import { type Command, useCommands } from "@/app/commands";
 import { useFsid, useObjectId } from "@/app/links";
 import { Card } from "@/components/Card";
-import { CodeBlock } from "@/components/Equivalent";
+import { CodeBlock } from "@/components/CodeBlock";
 import { ObjectGate } from "@/components/ObjectGate";
 import { Page } from "@/components/Page";
 import { PgState } from "@/components/PgState";

@@ -1,0 +1,12 @@
+import { definePage } from "@/app/page";
+
+export const page = definePage({
+  name: "connections",
+  group: "server",
+  position: 12,
+  icon: "connections",
+  scope: "server",
+  reads: ["cluster"],
+  load: () => import("./ConnectionsPage"),
+  below: { new: () => import("./NewConnectionPage"), $id: () => import("./ConnectionPage") },
+});
