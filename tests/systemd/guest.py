@@ -80,6 +80,8 @@ class Guest:
         self.disks: list[str] = []
         self.nspawn_options: list[str] = []
         """More options of systemd-nspawn, from the next boot on."""
+        self.nspawn_environment: list[str] = []
+        """Its variables, as NAME=VALUE."""
         self._image, self._cgroup = root, cgroup
         self._init: int | None = None
         for name, text in {
@@ -101,6 +103,7 @@ class Guest:
     def boot(self) -> None:
         """On return systemd takes commands; its units may still be starting."""
         words = ["nsenter", f"--net={self.network}", "env", "-i", f"PATH={PATH}"]
+        words += self.nspawn_environment
         words += ["unshare", "--mount", HERE / "boot.sh", self.home, self._image, REPOSITORY]
         words += [self._cgroup, f"--machine={self.name}", *self.nspawn_options]
         console = self.home / "console.log"
