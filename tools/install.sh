@@ -8,12 +8,17 @@
 # and the build of the user interface. Each part leaves a stamp: a second run takes a moment.
 # `server` (docs/install.md) also installs the systemd units and the configuration.
 # `package` is for tools/debian/: a server's environment alone.
+# `libraries` and `node` are layers of conf/container/Containerfile: that environment without Calamari's
+# own code, and what builds the user interface.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . tools/apt.sh
 
 kind=${1:-run}
-case $kind in run | hosts | test | bench | server | package) ;; *) echo "usage: $0 run|hosts|test|bench|server" >&2; exit 2 ;; esac
+case $kind in
+  run | hosts | test | bench | server | package | libraries | node) ;;
+  *) echo "usage: $0 run|hosts|test|bench|server" >&2; exit 2 ;;
+esac
 venv=$PWD/.venv
 export PATH=$venv/bin:$PATH
 ui=webapp/ui
@@ -29,6 +34,8 @@ for_python=(python3-venv python3-dev gcc libc6-dev libldap-dev libsasl2-dev)
 packages=(libcairo2 fonts-dejavu-core)
 [[ $kind = server || $kind = package ]] || packages+=(ceph-mon ceph-mgr ceph-osd ceph-common ceph-mgr-modules-core
   python3-rados python3-ceph-argparse)
+# For connections. ceph-base has crushtool and osdmaptool.
+[ "$kind" != server ] || packages+=(python3-rados ceph-common ceph-base)
 case $kind in hosts | test) packages+=(udev iproute2 rbd-mirror nfs-ganesha nfs-ganesha-ceph nfs-ganesha-rgw
   nfs-ganesha-rados-grace) ;; esac
 case $kind in hosts | test | bench) packages+=(ceph-mds radosgw) ;; esac
@@ -123,7 +130,7 @@ fill_venv() {
   [ "$(cat "$stamp" 2>/dev/null)" != "$want" ] || return 0
   say "Installing the locked Python packages of requirements/"
   # A server's processes may not write there, and would compile at each start
-  case $kind in server | package) export UV_COMPILE_BYTECODE=1 ;; esac
+  case $kind in server | package | libraries) export UV_COMPILE_BYTECODE=1 ;; esac
   install_locked "${locks[@]}"
   PYTHONPATH=$PWD/tools/old_setups install_locked --no-build-isolation -r requirements/as-is.txt
   printf '%s' "$want" >"$stamp"
@@ -177,6 +184,10 @@ install_node_tool() {
   )
 }
 
+case $kind in
+  libraries) install_packages "${for_python[@]}"; make_venv; fill_venv; exit ;;
+  node) install_node; install_node_tool $ui; exit ;;
+esac
 if [ "$kind" = server ]; then
   [ "$(id -u)" = 0 ] || die "a server is installed by root"
   [ "$PWD" = /opt/calamari ] || die "systemd's units expect this repository in /opt/calamari, not in $PWD"

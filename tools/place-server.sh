@@ -26,6 +26,7 @@ for unit in conf/systemd/*.service conf/systemd/*.target; do
   [ ! -e "/lib/systemd/system/${unit##*/}" ] || continue
   install -m 644 "$unit" /etc/systemd/system/
 done
+install -D -m 644 -t /etc/systemd/system/ceph-crash.service.d conf/systemd/ceph-crash.service.d/calamari.conf
 [ ! -d /run/systemd/system ] || systemctl daemon-reload
 for program in calamari calamari-ctl salt salt-key; do
   [ -e /usr/bin/$program ] || ln -sfn "$venv/bin/$program" /usr/local/bin/$program

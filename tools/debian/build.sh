@@ -43,6 +43,7 @@ install -D -m 644 -t "$stage/etc/salt/master.d" conf/salt/master.d/calamari.conf
 echo '# Settings are in master.d/' >"$stage/etc/salt/master"
 find "$stage/etc" -type f -printf '/etc/%P\n' >"$stage/DEBIAN/conffiles"
 install -m 644 conf/systemd/*.{service,target} "$stage/usr/lib/systemd/system/"
+cp -r conf/systemd/ceph-crash.service.d "$stage/usr/lib/systemd/system/"
 install -D -m 644 conf/systemd/calamari.sysusers "$stage/usr/lib/sysusers.d/calamari.conf"
 install -D -m 644 conf/systemd/calamari.tmpfiles "$stage/usr/lib/tmpfiles.d/calamari.conf"
 ln -s /opt/calamari/.venv/bin/{calamari,calamari-ctl,salt,salt-key} "$stage/usr/bin/"
