@@ -32,8 +32,10 @@ help:
 	@echo "make release-set NAME=2.1.0  record a release's interfaces and data for the compatibility tests"
 	@echo "make test-newer-ceph  the tests on real daemons against Ceph 18 and 20"
 	@echo "make test-guests  the packages on Debian 12 and 13, in guests with LVM and encryption (DEBIANS=trixie: one)"
+	@echo "make test-image  the container image with podman on Ceph 16, 18 and 20, and its manifests"
 	@echo "make wheel      build/*.whl: the server with the web UI and Graphite, and the client alone"
 	@echo "make packages   build/*.deb: server and agent for Debian 12 and 13"
+	@echo "make image      the whole server as the container image localhost/calamari (ENGINE=docker, BASE=, IMAGE=)"
 	@echo "make bench      run the benchmarks, write bench/results/"
 	@echo "make docs       generate docs/reference from the schema and a live run"
 	@echo "make lint       ruff, mypy, import-linter"
@@ -90,10 +92,11 @@ test-soak: install-test
 
 test-long: install-test
 	@$(PYTHON) -m pytest -m "long and not soak" --ignore=tests/long --ignore=tests/guests --ignore=tests/systemd/test_cephadm.py \
-	  -n $(WORKERS) --dist loadfile $(ARGS)
+	  --ignore=tests/container -n $(WORKERS) --dist loadfile $(ARGS)
 	@$(PYTHON) -m pytest -m "long and not soak" tests/long $(ARGS)
 	@$(MAKE) --no-print-directory test-newer-ceph
 	@$(MAKE) --no-print-directory test-guests
+	@$(MAKE) --no-print-directory test-image
 
 # What `make test` runs on real daemons, against Ceph 18 (trixie) and 20 (forky). The hosts of
 # tests/hosts take Ceph from the machine's packages.
@@ -109,6 +112,18 @@ DEBIANS ?= bookworm trixie
 .PHONY: packages
 packages: install
 	@tools/debian/packages.sh build $(DEBIANS)
+
+# docs/container-image.md. In podman's own format an image cannot have a health check.
+ENGINE ?= podman
+IMAGE ?= localhost/calamari
+.PHONY: image
+image:
+	@BUILDAH_FORMAT=docker $(ENGINE) build --file conf/container/Containerfile --tag $(IMAGE) \
+	  $(if $(BASE),--build-arg BASE=$(BASE)) $(ARGS) .
+
+.PHONY: test-image
+test-image: install-test
+	@$(PYTHON) -m pytest -m long tests/container $(ARGS)
 
 .PHONY: test-guests
 test-guests: install-test

@@ -1,0 +1,24 @@
+"""The files of conf/container and the commands of the manual, as the tests read them."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+import yaml
+
+from calamari_ctl.container import SHIPPED as SHIPPED
+from calamari_demo.salt_conf import REPOSITORY
+
+
+def rook_object(kind: str) -> dict[str, Any]:
+    documents = yaml.safe_load_all((SHIPPED / "rook.yaml").read_text())
+    (found,) = (it for it in documents if it["kind"] == kind)
+    return found
+
+
+def commands(page: str, words: str) -> list[str]:
+    """The commands of the page's only block that has these words."""
+    blocks = re.findall(r"```sh\n(.*?)```", (REPOSITORY / page).read_text(), re.DOTALL)
+    (block,) = (it for it in blocks if words in it)
+    return block.replace("\\\n", "").splitlines()

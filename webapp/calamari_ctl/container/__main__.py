@@ -1,0 +1,114 @@
+"""The image's entry point: prepare the volume, then become supervisord, or the command that is given."""
+
+from __future__ import annotations
+
+import fcntl
+import os
+import resource
+import secrets
+import shutil
+import signal
+import sys
+from pathlib import Path
+
+from cthulhu.config import Config, ConfigError
+
+from ..config_file import write_private
+from ..errors import CommandError
+from ..main import main as calamari_ctl
+from . import PORT, RUN, SHIPPED, certificate, https_address
+
+UID = 10001
+VOLUME = Path("/var/lib/calamari")
+OWN_CERTIFICATE = Path("/etc/calamari/tls")
+
+
+def take_volume() -> None:
+    """Lock it until the container ends. The sockets of a second container are not visible here."""
+    if os.geteuid() != UID or not os.access(VOLUME, os.W_OK):
+        raise CommandError(
+            f"The container must run as user {UID}, who must be able to write {VOLUME}"
+        )
+    descriptor = os.open(VOLUME / "container.lock", os.O_RDWR | os.O_CREAT, 0o600)
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        raise CommandError("Another container uses this volume: stop it first") from None
+    os.set_inheritable(descriptor, True)
+
+
+def set_limits() -> None:
+    """As systemd's units have them. A core dump would hold keys and passwords."""
+    resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
+    most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (min(most, 65536), most))
+
+
+def prepare() -> None:
+    # The settings are on the volume: operators edit them, and `calamari-ctl restore` replaces them
+    for default in (SHIPPED / "etc").rglob("*"):
+        place = VOLUME / default.relative_to(SHIPPED)
+        if default.is_file() and not place.exists():
+            place.parent.mkdir(parents=True, exist_ok=True)
+            write_private(VOLUME / "new", default.read_bytes())
+            (VOLUME / "new").replace(place)
+    Config.load().log_dir.mkdir(exist_ok=True)
+    # A restart may leave the sockets and keyrings of the last run there
+    shutil.rmtree(RUN, ignore_errors=True)
+    RUN.mkdir(0o700)
+
+
+def set_up_https() -> None:
+    """Write the part of nginx's configuration that depends on how the container was started."""
+    if OWN_CERTIFICATE.is_dir():
+        public, key = OWN_CERTIFICATE / "server.crt", OWN_CERTIFICATE / "server.key"
+    else:
+        public, key = certificate.provide(VOLUME / "tls", os.environ.get("CALAMARI_TLS_NAMES", ""))
+    print(f"The certificate {public} has the SHA-256 fingerprint {certificate.check(public, key)}")
+    addresses = [
+        ("0.0.0.0", PORT),
+        *([("[::]", PORT)] if Path("/proc/net/if_inet6").exists() else []),
+    ]
+    if chosen := https_address():
+        addresses = [chosen]
+    lines = [f"listen {host}:{port} ssl" for host, port in addresses]
+    lines += [f"ssl_certificate {public}", f"ssl_certificate_key {key}"]
+    (RUN / "https.conf").write_text("".join(f"{line};\n" for line in lines))
+
+
+def add_first_user() -> None:
+    from django.contrib.auth.models import User
+    from django.db import transaction
+
+    from calamari_rest.roles import Role, assign_role
+
+    if User.objects.exists():
+        return
+    password = secrets.token_hex(12)
+    # Printed before it is committed: a kill leaves no user whose password nobody knows
+    with transaction.atomic():
+        assign_role(User.objects.create_user("admin", "", password), Role.SUPERUSER)
+        print(f"Log in as admin with the password {password} (it is printed only this once)")
+
+
+def main(command: list[str]) -> None:
+    # Process 1 ignores each signal that it does not handle
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
+    os.umask(0o027)
+    set_limits()
+    try:
+        take_volume()
+        prepare()
+        if not command:
+            set_up_https()
+            if status := calamari_ctl(["initialize", "--no-admin"]):
+                sys.exit(status)
+            add_first_user()
+            command = ["supervisord", "--configuration", str(SHIPPED / "supervisord.conf")]
+        os.execvp(command[0], command)
+    except (CommandError, ConfigError, OSError) as error:
+        sys.exit(f"Calamari cannot start: {error}")
+
+
+if __name__ == "__main__":
+    main(sys.argv[1:])
