@@ -45,7 +45,7 @@ START_TIMEOUT = 60.0
 RECHECK_LOST, RECHECK_PROBLEMS, RECHECK = 30.0, 300.0, 6 * 3600.0
 """Seconds between two checks. Each leaves some lines in the cluster's audit log."""
 _FIRST_MAPS = (SyncType.OSD_MAP, SyncType.MON_MAP, SyncType.HEALTH)
-_CHANGES_CAPS = re.compile(r"auth (caps|import|del|rm|rotate|add)")
+_CHANGES_A_USER = re.compile(r"auth (caps|del|rm|rotate|add|commit-pending)")
 
 
 @dataclass
@@ -290,9 +290,12 @@ class ConnectionKeeper:
             self._attach(self._connections[fsid])
 
     def _on_log(self, fsid: str, minion_id: str, payload: dict[str, Any]) -> None:
-        """The audit log tells when somebody changes caps, which may be ours."""
-        if fsid in self._watches and _CHANGES_CAPS.search(str(payload.get("lines"))):
-            self._check_soon(fsid)
+        """The audit log tells when somebody changes our user. It does not show what is imported."""
+        if fsid in self._connections:
+            lines = str(payload.get("lines"))
+            is_ours = self._connections[fsid].user in lines and _CHANGES_A_USER.search(lines)
+            if is_ours or "auth import" in lines:
+                self._check_soon(fsid)
 
     def _on_change(self, fsid: str) -> None:
         """librados follows the monitor map by itself, but each job starts from ceph.conf."""

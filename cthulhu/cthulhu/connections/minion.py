@@ -50,6 +50,7 @@ class ServersMinion:
             write_private(self._home / "id", f"{self.id}\n")
             master = self._gateway.call("master")
             if master["fingerprint"] and self._config.connections_dir.exists():
+                self._forget_other_master(master["fingerprint"])
                 write_private(self._config.minion_conf, yaml.safe_dump(self._settings(master)))
             self._accept()
         except (GatewayUnavailable, GatewayError, OSError) as error:
@@ -58,6 +59,12 @@ class ServersMinion:
             self.error = str(error)
         else:
             self.error = None
+
+    def _forget_other_master(self, fingerprint: str) -> None:
+        """A restore, or joining as the standby, replaces the master's key."""
+        known = self._home / "pki" / "minion_master.pub"
+        if known.exists() and fingerprint_of(known.read_text()) != fingerprint:
+            known.unlink()
 
     def _accept(self) -> None:
         public = self._home / "pki" / "minion.pub"
