@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import errno
 from collections.abc import Collection
+from contextlib import suppress
+
+import gevent
 
 from calamari_agent.protocol.orchestrator import BACKEND, ROOK
 from calamari_agent.protocol.orchestrator import CEPHADM as CEPHADM
 
-from ..errors import CommandRefused
+from ..errors import CalamariError, CommandRefused
 from .query_cache import QueryCache
 from .servers import ServerMonitor
 from .view import ClusterView
@@ -16,7 +19,7 @@ from .view import ClusterView
 MAX_AGE = 120.0
 
 
-class _Backend(QueryCache[None, str | None]):
+class _Backend(QueryCache[None, str]):
     """No request of Calamari changes it."""
 
     def __init__(self) -> None:
@@ -29,17 +32,28 @@ def foreign_backend(view: ClusterView) -> str | None:
     if view.connection is None and not deployment_tool(view.servers, view.fsid, ("mon", "mgr")):
         return None
     known = view.state(_Backend)
-    return known.get(None, lambda: _ask(view), MAX_AGE).value
+
+    def current() -> str:
+        return known.get(None, lambda: _ask(view), MAX_AGE).value
+
+    def refresh() -> None:
+        with suppress(CalamariError):
+            current()
+
+    if (last := known.peek(None)) is None:
+        return current() or None
+    gevent.spawn(refresh)  # it hardly ever changes, so nobody waits for that
+    return last or None
 
 
-def _ask(view: ClusterView) -> str | None:
+def _ask(view: ClusterView) -> str:
     try:
         (name,) = view.ask([(BACKEND, {})])
     except CommandRefused as error:
         if error.errno != errno.ENOENT:  # the option is unknown until a manager has run
             raise
-        return None
-    return str(name) if name in (CEPHADM, ROOK) else None
+        return ""
+    return str(name) if name in (CEPHADM, ROOK) else ""
 
 
 def deployment_tool(servers: ServerMonitor, fsid: str, types: Collection[str] = ()) -> str | None:

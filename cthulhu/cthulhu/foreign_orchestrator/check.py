@@ -11,6 +11,7 @@ from ..orchestrator import live_state
 from ..orchestrator.admission import Admission, Refusal
 from ..orchestrator.disruptions import NEVER
 from ..orchestrator.live_state import LiveState, osd_ids
+from ..orchestrator.prerequisites import NO_LEVELDB
 from ..orchestrator.reports import DaemonReport, HostReport
 from ..orchestrator.snapshot import ClusterSnapshot, HostState
 from ..orchestrator.snapshot_builder import mon_states
@@ -23,7 +24,6 @@ CEPH_TYPES = (
     *("rbd-mirror", "cephfs-mirror", "ceph-exporter"),
 )
 """The daemons that have Ceph's version, in the order in which cephadm upgrades them."""
-NO_LEVELDB = 17
 
 
 @dataclass(frozen=True)

@@ -18,7 +18,7 @@ from ..cluster.deployment_tool import advice
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.query_cache import Cached
 from ..cluster.sync_objects import SyncType
-from ..errors import Conflict, NoReply
+from ..errors import ClusterUnavailable, Conflict, NoReply
 from ..orchestrator.actions.lookup import NotManaged
 from ..orchestrator.engine import RESOURCES, Engine
 from ..persistence import requests as journal
@@ -36,7 +36,6 @@ from .steps import KIND, NOTE, AnyStep, Step, step_of
 T = TypeVar("T")
 
 MAX_AGE, REFRESH_EVERY = 30.0, 20.0
-DISKS_MAX_AGE = 60.0
 READ_WAIT = 3.0
 """Seconds after which a reader gets the last list: cephadm answers nothing while it adds an OSD."""
 LOCK_WAIT = 20.0
@@ -74,12 +73,22 @@ class ForeignCluster:
         return self._cached("orch", self._read_state, MAX_AGE, REFRESH_EVERY)
 
     def recent_disks(self) -> Cached[Inventory]:
-        return self._cached("orch disks", lambda: inventory.read(self.monitor.view), DISKS_MAX_AGE)
+        return self._cached("orch disks", lambda: inventory.read(self.monitor.view), REFRESH_EVERY)
+
+    def remember(self, found: State) -> None:
+        """So that the lists agree with a request that ends, even if cephadm is slow to answer next."""
+        self.monitor.view.cache("orch").get(None, lambda: found, max_age=0)
 
     def _cached(
         self, name: str, fetch: Callable[[], T], max_age: float, every: float | None = None
     ) -> Cached[T]:
         cache = self.monitor.view.cache(name)
+        if self.monitor.stale or self.monitor.view.manager_contact.lost:
+            if cache.peek(None) is None:
+                raise ClusterUnavailable(
+                    f"{self.backend} cannot be asked: no manager is in contact"
+                )
+            return cache.last_known([None])[None]
         late = NoReply(f"{self.backend} is busy")
         try:
             with gevent.Timeout(None if cache.peek(None) is None else READ_WAIT, late):

@@ -27,6 +27,8 @@ class ForeignClusters:
     def __init__(self, store: Store, engine: Engine) -> None:
         self.engine = engine
         self._store = store
+        self._silent: set[str] = set()
+        """The clusters for which no list waits again until they have answered."""
         kind = CephadmKind(lambda fsid: self._cluster(fsid, CEPHADM))
         engine.requests.register(kind, CephadmRunner)
 
@@ -46,17 +48,27 @@ class ForeignClusters:
     def gather(
         self, read: Callable[[ForeignCluster], list[T]], fsids: Iterable[str] | None = None
     ) -> list[T]:
-        """The rows of all of them, or of those among `fsids`. One that hangs delays no other."""
+        """The rows of all that answer, or of those among `fsids`."""
+        return [row for rows in self.ask_each(read, fsids) for row in rows or ()]
 
-        def rows(fsid: str) -> list[T]:
+    def ask_each(
+        self, read: Callable[[ForeignCluster], list[T]], fsids: Iterable[str] | None = None
+    ) -> list[list[T] | None]:
+        """None for each cluster that does not answer. One that hangs delays no other."""
+
+        def rows(fsid: str) -> list[T] | None:
             with suppress(CalamariError):
-                return read(cluster) if (cluster := self.of(fsid)) else []
-            return []
+                found = read(cluster) if (cluster := self.of(fsid)) else []
+                self._silent.discard(fsid)
+                return found
+            return None
 
         chosen = [it.fsid for it in self.engine.monitors.all()] if fsids is None else fsids
-        readers = [gevent.spawn(rows, fsid) for fsid in chosen]
-        gevent.joinall(readers, WAIT)
-        return [row for reader in readers if reader.ready() for row in reader.get()]
+        readers = {fsid: gevent.spawn(rows, fsid) for fsid in chosen}
+        gevent.sleep(0)  # enough for a cluster whose lists are cached
+        gevent.joinall([it for fsid, it in readers.items() if fsid not in self._silent], WAIT)
+        self._silent |= {fsid for fsid, reader in readers.items() if not reader.ready()}
+        return [reader.get() if reader.ready() else None for reader in readers.values()]
 
     def _cluster(self, fsid: str, backend: str) -> ForeignCluster:
         return ForeignCluster(self.engine.cluster_of(fsid), backend, self.engine, self._store)

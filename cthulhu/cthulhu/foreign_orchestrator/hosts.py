@@ -37,7 +37,7 @@ class ForeignHosts(ForeignResource):
     @classmethod
     def cluster_of(cls, clusters: ForeignClusters, call: Call) -> ForeignCluster | None:
         """A name means Calamari's own host if there is one, as it always has. Raises Conflict if it
-        fits several others."""
+        may fit several others."""
         if call.fsid is not None or call.verb == "list":
             return super().cluster_of(clusters, call)
         if call.verb == "create":
@@ -48,9 +48,10 @@ class ForeignHosts(ForeignResource):
             return None
         if named := clusters.of(name.rpartition(".")[2]):
             return named
-        found = clusters.gather(lambda it: [it] if name in it.recent().value.host_by_name else [])
-        if len(found) > 1:
-            raise Conflict(f"Several clusters have a host called {name}: use {name}.FSID")
+        answers = clusters.ask_each(lambda it: [it] * (name in it.recent().value.host_by_name))
+        found = [each[0] for each in answers if each]
+        if len(found) > 1 or (found and call.verb == "apply" and None in answers):
+            raise Conflict(f"Several clusters may have a host called {name}: use {name}.FSID")
         return found[0] if found else None
 
     def rows(self) -> list[HostRow]:

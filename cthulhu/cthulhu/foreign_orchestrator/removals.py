@@ -68,13 +68,15 @@ class ForeignRemovals(ForeignResource):
             if not given.new_disk or given.new_disk == row.new_disk:
                 return row
             _require_new_disk(check.state, row)
-            disks = inventory.read(self.cluster.monitor.view, [row.host])
+            disks = inventory.read(self.cluster.monitor.view, [row.host], refresh=True)
             try:
                 disk = disks.find(id_of(row.host, given.new_disk))[1]
             except NotFound:
-                what = f"cephadm has not found {given.new_disk} on {row.host}"
-                remedy = f"`ceph orch device ls {row.host} --refresh` looks again"
-                raise Invalid(f"{what}; {remedy}", field="new_disk") from None
+                raise Invalid(
+                    f"cephadm has not found {given.new_disk} on {row.host}. It is scanning the disks"
+                    " now: if that one is new, try again in a minute",
+                    field="new_disk",
+                ) from None
             step = AddOsd(host=row.host, path=disk.path, identity=disk.identity, replaces=row.osd)
             self.cluster.submit(check, add_osd(step, disks, row.encrypted), caller)
         return self._among(self._rows(check.state), identifier)

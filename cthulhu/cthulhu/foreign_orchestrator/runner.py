@@ -188,7 +188,7 @@ class CephadmRunner(SeparateRunner):
         return isinstance(self._look(lambda _: None), Done)
 
     def _verify(self) -> None:
-        verdict = self._look(self._submit_next)
+        verdict = self._look(self._finish)
         if isinstance(verdict, Done):
             self._cluster.store_maps()
             remark = f" ({verdict.remark})" if verdict.remark else ""
@@ -214,6 +214,10 @@ class CephadmRunner(SeparateRunner):
         except (CalamariError, NoAnswer, JobFailed) as error:
             return Waiting(f"Waiting for cephadm to answer: {error}")
         return verdict
+
+    def _finish(self, found: state.State) -> None:
+        self._foreign.remember(found)
+        self._submit_next(found)
 
     def _submit_next(self, found: state.State) -> None:
         """The id of the next request follows from this one's, so a restart cannot double it."""

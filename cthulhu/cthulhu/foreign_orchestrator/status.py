@@ -12,6 +12,7 @@ from ..base.clock import from_epoch, iso
 from ..errors import CalamariError, Conflict, Invalid, NotFound
 from ..orchestrator import prerequisites, versions
 from ..orchestrator.actions.clusters import work_rows
+from ..orchestrator.prerequisites import NO_LEVELDB
 from ..requests.caller import Caller
 from ..requests.plan import Command
 from .check import CEPH_TYPES, Check, snapshot_of
@@ -133,6 +134,8 @@ class ForeignStatus(ForeignResource):
             if wrong := set(names) - known:
                 raise Invalid(f"{min(wrong)} is not one of the cluster's {field}", field=field)
         if reasons := prerequisites.unmet(snapshot, given.version):
+            if versions.numbers(min(versions.running(snapshot), default="")) < (NO_LEVELDB,):
+                reasons.append("If you have checked that yourself, use `ceph orch upgrade start`")
             raise Conflict(". ".join(reasons), field="version")
         if state.upgrade:
             raise Conflict(
