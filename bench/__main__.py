@@ -27,6 +27,7 @@ from . import (
     mgr_module,
     osd_change,
     pool_create,
+    prometheus,
     rbd_images,
     subvolumes,
     thousand_hosts,
@@ -51,6 +52,7 @@ BIG: dict[str, Callable[[Stack], Report]] = {
     "osd_change": osd_change.run,
     "big_lists": lambda stack: big_lists.run(stack, _dashboard(stack)),
     "metrics_api": metrics_api.run,
+    "prometheus": prometheus.run,
 }
 STORAGE: dict[str, Callable[[Stack], Report]] = {
     "rbd_images": lambda stack: rbd_images.run(stack, _dashboard(stack)),

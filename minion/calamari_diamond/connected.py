@@ -117,6 +117,9 @@ class Collector(threading.Thread):
             self.collect(stamp)
             stamp, begin = windows.next(time.time())
             self._ending.wait(begin - time.time())
+        self.close()
+
+    def close(self) -> None:
         self._cluster.close()
 
     def collect(self, stamp: int) -> None:

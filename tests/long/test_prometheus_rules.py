@@ -24,6 +24,10 @@ Servers = dict[int, Prometheus]
 
 @pytest.fixture(scope="module", params=["read-only key", "agents"])
 def stack(request: pytest.FixtureRequest, ceph: CephCluster) -> Iterator[Calamari]:
+    # Otherwise MON_DOWN is not raised in the first minutes of a cluster
+    for name in ceph.command("config ls"):
+        if name.startswith("mon_down_") and name.endswith("_grace"):
+            ceph.command("config set", who="mon", name=name, value="0")
     if request.param == "agents":
         yield request.getfixturevalue("calamari")
     else:

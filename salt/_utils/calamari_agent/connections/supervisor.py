@@ -9,8 +9,6 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from calamari_diamond.connected import Collectors
-
 from .. import job_cache
 from ..program_reports import ProgramReports
 from ..protocol.connections import KEYRING
@@ -27,6 +25,9 @@ class Supervisor:
     """`send(tag, payload)` hands an event to Salt; it is only called from `run`'s thread."""
 
     def __init__(self, settings: Settings, send: Callable[[str, dict[str, Any]], None]) -> None:
+        # Hosts get this file too, but not that package
+        from calamari_diamond.connected import Collectors
+
         assert settings.connections is not None
         self._settings = settings
         self._directory = settings.connections
