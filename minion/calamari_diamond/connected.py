@@ -96,6 +96,7 @@ class Collector(threading.Thread):
         self._handlers = handlers
         self._interval = interval
         self._series = whisper / "ceph/cluster" / fsid
+        self._recent: dict[str, set[Path]] = {}
         self._ending = threading.Event()
         # Short enough for the first rates, which follow the first points after a third of it
         least_time = interval / 4
@@ -159,13 +160,17 @@ class Collector(threading.Thread):
         yield from self._mons.points(ours)
 
     def _diamond_publishes(self) -> bool:
-        publishers = self._series.glob("publisher/*.wsp")
-        return any(path.stem != PUBLISHER and self._is_recent(path) for path in publishers)
+        return any(path.stem != PUBLISHER for path in self._written("publisher/*.wsp"))
 
     def _with_diamond(self, kind: str) -> set[str]:
         """The daemons whose hosts send their series. Only Diamond knows a daemon's uptime."""
-        uptimes = self._series.glob(f"{kind}/*/daemon/uptime.wsp")
-        return {path.parts[-3] for path in uptimes if self._is_recent(path)}
+        return {path.parts[-3] for path in self._written(f"{kind}/*/daemon/uptime.wsp")}
+
+    def _written(self, pattern: str) -> set[Path]:
+        """The files that get points, and did an interval ago: Diamond's first has no rates."""
+        recent = set(filter(self._is_recent, self._series.glob(pattern)))
+        before, self._recent[pattern] = self._recent.get(pattern, recent), recent
+        return recent & before
 
     def _is_recent(self, path: Path) -> bool:
         try:

@@ -121,8 +121,8 @@ def test_diamond_continues_the_series_and_the_server_takes_them_back(
     hosts.start()
     try:
         first = min(stack.wait_for(lambda: points(stack, "publisher.node1_calamari_demo", began)))
-        stack.wait_for(lambda: len(points(stack, "osd.0.daemon.uptime", began)) >= 4, 60, 1)
-        assert max(points(stack, "publisher.connection", began)) <= first + step
+        stack.wait_for(lambda: len(points(stack, "osd.0.daemon.uptime", began)) >= 5, 90, 1)
+        assert max(points(stack, "publisher.connection", began)) <= first + 2 * step
         for name in ("client_io.write_bytes_sec", "pool.1.objects", "osd.0.osd.stat_bytes"):
             stamps = sorted(points(stack, name, began))
             assert stamps == list(range(stamps[0], stamps[-1] + 1, step)), name
@@ -132,7 +132,10 @@ def test_diamond_continues_the_series_and_the_server_takes_them_back(
             each = [points(stack, f"osd.{osd}.osd.{name}", began) for osd in range(3)]
             before, after = (
                 sum(it[stamp] for it in each for stamp in stamps)
-                for stamps in ((first - 2 * step, first - step), (first + step, first + 2 * step))
+                for stamps in (
+                    (first - 2 * step, first - step),
+                    (first + 2 * step, first + 3 * step),
+                )
             )
             assert before == pytest.approx(after, rel=0.4), name
     finally:

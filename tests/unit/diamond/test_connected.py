@@ -161,6 +161,7 @@ def test_what_diamond_sends_is_left_to_it_until_it_stops(world: World) -> None:
         "osd.1"
     }
     world.hear_from_diamond("osd/1/daemon/uptime")
+    assert "osd.1.osd.op" in world.interval(), "Diamond's first interval has no rates"
     assert (world.interval(), world.asked) == ({}, ["status"])
     for name in ("publisher/node1", "osd/0/daemon/uptime"):
         world.hear_from_diamond(name, seconds_ago=121)
