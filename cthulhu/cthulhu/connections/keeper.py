@@ -6,12 +6,14 @@ import logging
 import re
 import time
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Any
 
 import gevent
 import msgspec
 from gevent.lock import Semaphore
 
+from calamari_agent.protocol.connections import BATCH
 from calamari_api.inputs import Unset
 from calamari_api.resources.connection import ConnectionCreate, ConnectionUpdate
 from calamari_api.resources.server import AgentProblem
@@ -98,6 +100,7 @@ class ConnectionKeeper:
         hooks.subscribe("salt/auth", self._on_login)
         hooks.subscribe("ceph/cluster/*", self._on_report)
         hooks.subscribe("ceph/log/*", self._on_log)
+        hooks.subscribe(BATCH, partial(self._on_batch, hooks))
 
     def all(self) -> list[Connection]:
         return [self._connections[fsid] for fsid in sorted(self._connections)]
@@ -276,6 +279,13 @@ class ConnectionKeeper:
     def _on_login(self, data: dict[str, Any]) -> None:
         if (data.get("id"), data.get("act")) == (self.minion.id, "pend"):
             self._set_up_minion()
+
+    def _on_batch(self, hooks: Hooks, minion_id: str, batch: dict[str, Any]) -> None:
+        for tag, payload in batch["events"] if minion_id == self.minion.id else ():
+            try:
+                hooks.dispatch(tag, {"id": minion_id, "data": payload})
+            except Exception:  # one cluster's report must not cost those of the others
+                log.exception("Handling the event %s failed", tag)
 
     def _on_report(self, fsid: str, minion_id: str, payload: dict[str, Any]) -> None:
         watch = self._watches.get(fsid)

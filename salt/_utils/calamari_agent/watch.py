@@ -112,7 +112,7 @@ class ClusterWatch(threading.Thread):
             reporter = self._reporter(conf, client)
             self._report(reporter, keepalive=True, reasons={"config"})
             self.problem = None
-            next_keepalive = time.monotonic() + self._settings.pulse_period
+            next_keepalive = self._keepalive_after(time.monotonic())
             second_poll: float | None = None
             debounce = DEBOUNCE
             while not self._ending.is_set():
@@ -124,7 +124,7 @@ class ClusterWatch(threading.Thread):
                 now = time.monotonic()
                 keepalive = now >= next_keepalive
                 if keepalive:
-                    next_keepalive = now + self._settings.pulse_period
+                    next_keepalive = self._keepalive_after(now)
                     if now - self._last_line_at > self._settings.pulse_period:
                         self._monitor()  # the managers log every 1-2 s: is there still a quorum?
                 second_poll = now + SECOND_POLL if "command" in reasons else None
@@ -132,6 +132,9 @@ class ClusterWatch(threading.Thread):
                     second_poll, debounce = None, DEBOUNCE
                 else:
                     debounce = next_delay(debounce, LONGEST_DEBOUNCE)
+
+    def _keepalive_after(self, now: float) -> float:
+        return now + self._settings.pulse_period
 
     def _reporter(self, conf: ceph_conf.ClusterConf, client: mon_client.MonClient) -> Reporter:
         return Reporter(self._settings, conf.name, client, self._monitor)

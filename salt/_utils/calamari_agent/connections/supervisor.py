@@ -11,7 +11,7 @@ from typing import Any
 
 from .. import job_cache
 from ..program_reports import ProgramReports
-from ..protocol.connections import KEYRING
+from ..protocol.connections import BATCH, KEYRING
 from ..settings import Settings
 from ..watch import Message
 from .watch import ConnectionWatch
@@ -19,6 +19,9 @@ from .watch import ConnectionWatch
 SCAN = 0.5
 """Seconds within which a new or deleted connection is noticed."""
 PRUNE_EVERY = 60.0
+GATHER = 0.2
+"""Seconds for which a keepalive waits for those of the other connections. Salt spends 10 ms of CPU
+time on each event, which is more than all else that an idle cluster costs."""
 
 
 class Supervisor:
@@ -52,12 +55,24 @@ class Supervisor:
                     job_cache.prune(self._settings)
                     next_prune = time.monotonic() + PRUNE_EVERY
                 with contextlib.suppress(queue.Empty):
-                    self._send(*self._outbox.get(timeout=max(0.0, next_scan - time.monotonic())))
+                    self._send_from(self._next(until=next_scan))
         finally:
             programs.stop()
             self._collectors.follow(set())
             for watch in self._watches.values():
                 watch.stop()
+
+    def _next(self, until: float) -> Message:
+        """Raises queue.Empty."""
+        return self._outbox.get(timeout=max(0.0, until - time.monotonic()))
+
+    def _send_from(self, first: Message) -> None:
+        """News is sent at once, with the keepalives that have waited before it."""
+        events, until = [first], time.monotonic() + GATHER
+        with contextlib.suppress(queue.Empty):
+            while len(events) < len(self._watches) and _is_keepalive(events[-1][1]):
+                events.append(self._next(until))
+        self._send(*(first if len(events) == 1 else (BATCH, {"events": events})))
 
     def _scan(self) -> None:
         """cthulhu touches the directory after each change."""
@@ -76,6 +91,10 @@ class Supervisor:
             self._watches[new] = ConnectionWatch(self._settings, new[0], self._outbox)
             self._watches[new].start()
         self._collectors.follow(wanted)
+
+
+def _is_keepalive(payload: dict[str, Any]) -> bool:
+    return "versions" in payload and not payload["objects"] and "changes" not in payload
 
 
 def _identity(keyring: Path) -> tuple[str, bytes] | None:

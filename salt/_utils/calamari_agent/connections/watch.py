@@ -33,5 +33,10 @@ class ConnectionWatch(ClusterWatch):
     def _monitor(self) -> _AnyMonitor:
         return _AnyMonitor(self.fsid)
 
+    def _keepalive_after(self, now: float) -> float:
+        """All connections are due at the same moments, so that one event carries their reports."""
+        period = self._settings.pulse_period
+        return (now // period + 1) * period
+
     def _reporter(self, conf: ceph_conf.ClusterConf, client: MonClient) -> Reporter:
         return Reporter(self._settings, conf.stem, client, self._monitor, DaemonList(client).member)

@@ -8,6 +8,8 @@ import re
 MINION_PREFIX = "calamari-server-"
 CONF, KEYRING = "ceph.conf", "keyring"
 """The files in a connection's directory, which is named by the fsid."""
+BATCH = "ceph/batch"
+"""The event `{"events": [[tag, payload], ...]}`, which stands for those events."""
 V2_PORT, V1_PORT = 3300, 6789
 
 _MINION_ID = re.compile(MINION_PREFIX + "[0-9a-f]{12}")
