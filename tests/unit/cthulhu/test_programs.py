@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from cthulhu.cluster.contacts import Connected
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import CommandNotValid, Invalid
 from cthulhu.rados import command_lines
@@ -88,6 +89,14 @@ REFUSED = [
     "rbd journal --pool data export x /root/x",
     "rbd mirror pool peer bootstrap import data /etc/shadow",
     "rbd migration prepare --import-only --source-spec {} x",
+    "status -M /tmp/monmap",
+    "rbd ls --monmap=/tmp/monmap",
+    "radosgw-admin user list --mon-host-override 10.0.0.1",
+    "rbd ls --secret /etc/shadow",
+    "rbd mirror pool peer set data 1234 key-file /etc/shadow",
+    "rbd -p --rgw-zone=a data import /etc/shadow x",
+    "rbd --namespace --rgw-zone a n export x /root/x",
+    "rbd persistent-cache invalidate data/x",
 ]
 
 
@@ -158,6 +167,26 @@ def test_every_setting_of_real_ceph_that_names_a_file_is_refused_without_its_con
     for name in names:
         with pytest.raises(CommandNotValid):
             checked(parse(["status", f"--{name}=/tmp/x"]), Maps().view)
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        "status --ms-type=async+rdma",
+        "rbd info x --rbd-plugins pwl_cache",
+        "radosgw-admin user list --default-debug-auth=30",
+        "radosgw-admin realm pull --url=http://other.example.com",
+        "radosgw-admin script-package add --package x",
+    ],
+)
+def test_the_server_refuses_more_and_needs_no_options_of_the_cluster_for_that(command: str) -> None:
+    view = Maps().view
+    checked(parse(command), view)
+    view.connection = Connected("calamari-server-0123456789ab", "lab", None, None)
+    with pytest.raises(CommandNotValid):
+        checked(parse(command), view)
+    for allowed in ALLOWED:
+        checked(parse(allowed), view)
 
 
 def test_secrets_are_not_shown_and_long_lines_are_cut() -> None:
