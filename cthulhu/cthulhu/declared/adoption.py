@@ -28,6 +28,7 @@ def adopt(
     `Registry.declare`."""
     engine, fsid = registry.engine, given.fsid
     engine.cluster_of(fsid).require_contact()
+    registry.require_writable(fsid)
     if registry.versions(name):
         raise Conflict(f"A cluster named {name} is already declared")
     managed = {

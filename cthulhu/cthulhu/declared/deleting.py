@@ -28,6 +28,7 @@ def delete(registry: Registry, name: str, confirmation: str | None, user: str) -
         return
     if deletion.is_due(snapshot):
         return
+    registry.require_writable(snapshot.fsid)
     if confirmation not in (None, name):
         raise Invalid(f"To confirm, give the cluster's name: {name}", field="confirm")
     for host, daemon in with_unmanaged(snapshot, engine.hosts.servers).all_daemons():

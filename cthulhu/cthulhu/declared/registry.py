@@ -175,6 +175,11 @@ class Registry:
     def _is_known(self, fsid: str) -> bool:
         return any(cluster.fsid == fsid for cluster in self.engine.monitors.all())
 
+    def require_writable(self, fsid: str) -> None:
+        """Raises MissingCap: a spec would change a read-only cluster once its key allows that."""
+        if self._is_known(fsid):
+            self.engine.cluster_of(fsid).require_writable()
+
     def _snapshot(self, row: Declaration) -> ClusterSnapshot:
         """Raises ClusterUnavailable if a plan would leave out steps."""
         if row.version == 1 and not self._is_known(row.fsid):
@@ -247,6 +252,7 @@ class Registry:
         `SpecPlan.check`."""
         controller, store = draft.controller, self._store
         row = controller.row
+        self.require_writable(row.fsid)
         with self._writing:
             self._check_free(row, Conflict if plan_id is None else PlanChanged)
             # Again, because the draft has waited for hosts, and this call for the lock

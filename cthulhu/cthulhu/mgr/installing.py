@@ -39,6 +39,7 @@ def row_of(modules: Modules, snapshot: ClusterSnapshot) -> BackendRow:
 
 def install(modules: Modules, fsid: str, replace: bool) -> None:
     """Reinstalling issues a new token and re-enables the module. Raises Conflict, NotManaged."""
+    modules.orchestrator.cluster_of(fsid).require_writable()
     backend = check(modules.orchestrator, modules.orchestrator.snapshot(fsid), replace)
     _set_state(modules, fsid, "installed", backend)
 

@@ -11,7 +11,7 @@ import pytest
 from cthulhu.base.clock import now
 from cthulhu.cluster.monitor import ClusterMonitor
 from cthulhu.cluster.sync_objects import SyncType
-from cthulhu.errors import Invalid, NotFound
+from cthulhu.errors import Invalid, MissingCap, NotFound
 from cthulhu.persistence import flags as table
 from cthulhu.rados.flags import keeper as module
 from cthulhu.rados.flags.keeper import FlagKeeper
@@ -59,8 +59,9 @@ class Setting:
     def __init__(self, world: World) -> None:
         self.world = world
         self.requests = Requests()
-        self.stale = False
+        self.stale = self.read_only = False
         self.maps = Maps()
+        self.name, self.sync_objects = "ceph", self.maps.sync_objects
         self.map_with()
         self.keeper = self._keeper()
 
@@ -69,11 +70,12 @@ class Setting:
             self.world.store,
             self.world.eventer,
             cast(RequestCollection, self.requests),
-            lambda _: cast(
-                ClusterMonitor,
-                SimpleNamespace(name="ceph", stale=self.stale, sync_objects=self.maps.sync_objects),
-            ),
+            lambda _: cast(ClusterMonitor, self),
         )
+
+    def require_writable(self) -> None:
+        if self.read_only:
+            raise MissingCap("read-only")
 
     def again(self) -> None:
         """After a restart."""
@@ -124,6 +126,23 @@ def test_an_expired_flag_is_unset_once(setting: Setting) -> None:
         ("INFO", "Flag noout of cluster 'ceph' has expired (set by admin: why)")
     ]
     assert setting.world.store.run(table.load) == []
+
+
+def test_a_flag_that_expires_in_a_read_only_cluster_is_one_event_and_is_unset_later(
+    setting: Setting,
+) -> None:
+    setting.end(setting.set(-1), "complete", "noout")
+    setting.read_only = True
+    held = setting.world.store.run(table.load)
+    for change in (setting.set, lambda: setting.keeper.unset(FSID, NOOUT, ADMIN)):
+        with pytest.raises(MissingCap):
+            change()
+        setting.check()
+    assert [severity for severity, _ in setting.world.events()] == ["WARNING"]
+    assert (len(setting.requests.plans), setting.world.store.run(table.load)) == (1, held)
+    setting.read_only = False
+    setting.check()
+    assert setting.unsetting in setting.requests.phases
 
 
 def test_a_check_while_the_request_is_being_written_keeps_the_expiry(

@@ -5,7 +5,9 @@ from __future__ import annotations
 import gevent
 import pytest
 
-from cthulhu.errors import CalamariError, Conflict
+from cthulhu.cluster.contacts import ReadOnly
+from cthulhu.cluster.monitor import ClusterMonitor
+from cthulhu.errors import CalamariError, Conflict, MissingCap
 from cthulhu.requests import driver
 from cthulhu.storage.rbd import schedule_runs, schedules
 
@@ -41,6 +43,19 @@ def test_it_runs_daily_from_its_start_and_asks_nothing_in_between(it):
     row = it.row()
     assert it.jobs == []
     assert (row["state"], row["created"], row["next_run"]) == ("ok", 1, "2030-02-01T02:00:00+00:00")
+
+
+def test_in_a_read_only_cluster_it_asks_nothing_and_can_only_be_disabled(it, monkeypatch):
+    it.add("a")
+    it.create(pool="rbd")
+    monkeypatch.setattr(ClusterMonitor, "read_only", ReadOnly("The key is read-only", "ceph …"))
+    it.jobs.clear()
+    run_hourly(it, 2)
+    assert (it.jobs, it.row()["error"].startswith("The key is read-only")) == ([], True)
+    for change in (lambda: it.create(image="rbd/a"), lambda: it.patch(keep=5)):
+        with pytest.raises(MissingCap):
+            change()
+    assert not it.patch(enabled=False)["enabled"]
 
 
 def test_only_its_own_old_snapshots_are_deleted_but_not_protected_or_cloned_ones(it):

@@ -226,6 +226,8 @@ class StorageController:
                 return "Storage is created when monitors, managers and OSDs are deployed"
         if not snapshot.current or not snapshot.osd_map:
             return "No host with a monitor reports this cluster"
+        if read_only := self._engine.cluster_of(self._row.fsid).read_only:
+            return read_only.reason
         if not any(osd.up for osd in snapshot.osd_map.osds):
             return "No OSD is up"
         self._progress.begun = True

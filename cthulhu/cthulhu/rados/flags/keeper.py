@@ -58,6 +58,8 @@ class FlagKeeper:
         """Requests known to have succeeded, which need no further lookup."""
         self._submitting: set[str] = set()
         """Requests that a hold names, but that are not in the journal yet."""
+        self._overdue: set[str] = set()
+        """Requests whose flags have been reported as expired in a read-only cluster."""
         self._retry_at: dict[Key, float] = {}
 
     def restore(self) -> None:
@@ -86,6 +88,7 @@ class FlagKeeper:
         caller: Caller,
     ) -> str:
         """Set a flag, or take over one that is set; returns the id of the request."""
+        self._cluster_of(fsid).require_writable()
         with self._new_request() as identifier:
             before = self._holds.get((fsid, scoped))
             hold = FlagHold(
@@ -104,6 +107,7 @@ class FlagKeeper:
 
     def unset(self, fsid: str, scoped: ScopedFlag, caller: Caller) -> str:
         """Unset a flag; returns the id of the request. The hold ends with the flag."""
+        self._cluster_of(fsid).require_writable()
         with self._new_request() as identifier:
             hold = self._holds.get((fsid, scoped))
             if hold is not None:
@@ -155,8 +159,12 @@ class FlagKeeper:
                     hold, f"Flag {scoped.label} of cluster '{cluster.name}' was unset by hand"
                 )
             self._drop(hold)
-        elif self._is_expired(key, hold):
+        elif self._is_expired(key, hold) and not cluster.read_only:
             self._expire(hold, cluster.name)
+        elif self._is_expired(key, hold) and hold.set_request not in self._overdue:
+            self._overdue.add(hold.set_request)
+            message = f"Flag {scoped.label} of cluster '{cluster.name}' has expired, but stays set"
+            self._emit(hold, f"{message} while the connection's key is read-only", Severity.WARNING)
 
     def _is_expired(self, key: Key, hold: FlagHold) -> bool:
         if hold.expires_at is None or hold.expires_at > now():
@@ -199,10 +207,10 @@ class FlagKeeper:
             self._succeeded.add(request_id)
         return row.phase
 
-    def _emit(self, hold: FlagHold, message: str) -> None:
+    def _emit(self, hold: FlagHold, message: str, severity: Severity = Severity.INFO) -> None:
         osd = hold.target if hold.scope == "osd" else None
         self._eventer.emit(
-            Severity.INFO,
+            severity,
             message,
             fsid=hold.fsid,
             service_type="osd" if osd else None,

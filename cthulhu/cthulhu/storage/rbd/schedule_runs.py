@@ -83,6 +83,7 @@ class ScheduleRun:
         schedule, commands = self._schedule, list[Command]()
         cluster = self._cluster_of(schedule.fsid)
         cluster.require_contact()
+        cluster.require_writable()
         view = cluster.view
         found = cache.readable(view, in_background=False)
         if schedule.pool_id not in cache.rbd_pools(view):

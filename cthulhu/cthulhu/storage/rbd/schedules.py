@@ -80,7 +80,8 @@ class Schedules:
         return schedule.id in self._busy and schedule.id not in self._unreachable_since
 
     def create(self, fsid: str, new: RbdScheduleCreate, user: str) -> Schedule:
-        """Raises as `new_schedule`."""
+        """Raises as `new_schedule`, and MissingCap."""
+        self._cluster_of(fsid).require_writable()
         schedule = schedule_input.new_schedule(self._cluster_of(fsid).view, new, user)
         if len(self.all(fsid)) >= MAX_SCHEDULES:
             raise Conflict(
@@ -92,7 +93,9 @@ class Schedules:
         return schedule
 
     def update(self, schedule: Schedule, change: RbdScheduleUpdate) -> None:
-        """Raises Invalid, Conflict."""
+        """Raises Invalid, Conflict, MissingCap. A read-only cluster's can only be disabled."""
+        if change.given() != {"enabled": False}:
+            self._cluster_of(schedule.fsid).require_writable()
         if changes := schedule_input.changes_to(schedule, change):
             self._store.run(table.update, schedule.id, changes)
             for name, value in changes.items():

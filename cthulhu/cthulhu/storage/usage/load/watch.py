@@ -15,7 +15,7 @@ from calamari_api.resources.load import LoadConsumer, LoadRow, LoadSource
 from ....base.clock import iso, now
 from ....base.hooks import Hooks
 from ....cluster.view import ClusterView
-from ....errors import CalamariError
+from ....errors import CalamariError, CommandRefused, MissingCap
 from .fs_clients import FsClients
 from .images import Images
 from .meter import LoadMeter
@@ -29,6 +29,8 @@ IN_USE = 30.0
 """Seconds after the last read for which a source is measured."""
 FIRST_WAIT = 1.5
 """Seconds that the first reader waits for the sources, most of which know their state by then."""
+REFUSED_PAUSE = 60.0
+"""Seconds before a source is measured again that the key may not read: Ceph logs each refusal."""
 MOST = 100
 METER_OF: Mapping[str, type[LoadMeter]] = {
     "rbd_image": Images,
@@ -82,27 +84,30 @@ class LoadWatch:
             if time.monotonic() - watched.read_at > IN_USE:
                 del self._watched[key]
                 break
-            found = _measure(meter)
+            found, pause = _measure(meter)
             watched.reading = Reading(found.state, found.message, _top(found.consumers), found.fix)
             if found.state != "no_answer":
                 watched.measured_at = iso(now())
             watched.has_round.set()
-            gevent.sleep(meter.pause)
+            gevent.sleep(pause)
         meter.close()
 
     def _forget(self, fsid: str) -> None:
         self._watched = {key: it for key, it in self._watched.items() if key[0] != fsid}
 
 
-def _measure(meter: LoadMeter) -> Reading:
-    """Without an answer there are no figures: old ones must not pass for the present load."""
+def _measure(meter: LoadMeter) -> tuple[Reading, float]:
+    """Also returns the seconds until the next round. Without an answer there are no figures: old
+    ones must not pass for the present load."""
     try:
-        return meter.measure()
+        return meter.measure(), meter.pause
     except CalamariError as error:
-        return Reading("no_answer", str(error))
+        is_denied = isinstance(error, CommandRefused) and error.status == 403
+        is_refused = is_denied or isinstance(error, MissingCap)
+        return Reading("no_answer", str(error)), REFUSED_PAUSE if is_refused else meter.pause
     except Exception:  # the other sources and the next round must go on
         log.exception("Measuring the load failed")
-        return Reading("no_answer", "Internal error in cthulhu; see its log")
+        return Reading("no_answer", "Internal error in cthulhu; see its log"), meter.pause
 
 
 def _top(consumers: Sequence[LoadConsumer]) -> list[LoadConsumer]:
