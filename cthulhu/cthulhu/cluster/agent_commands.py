@@ -5,15 +5,16 @@ from __future__ import annotations
 import errno
 import logging
 from collections import defaultdict
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass
 from typing import Any, TypeVar
 
 import gevent
 import msgspec
 
-from ..errors import AgentFailed, CalamariError, CommandRefused, MissingCap
+from ..errors import AgentFailed, CalamariError, CommandRefused, MissingCap, NeedsAgent
 from .command_output import typed
-from .queries import QUERY_TIMEOUT
+from .queries import QUERY_TIMEOUT, Command
 from .view import ClusterView
 
 log = logging.getLogger(__name__)
@@ -65,6 +66,45 @@ def ask_host(
     return reply.results[0]
 
 
+def tell(
+    view: ClusterView,
+    what: str,
+    host: str | None,
+    target: list[Any],
+    commands: Sequence[Command],
+    timeout: float = QUERY_TIMEOUT,
+) -> list[Any]:
+    """Ask one daemon over the cluster's connection, because its host has no agent that could use
+    its admin socket. `what` is as for NeedsAgent.
+
+    Raises NeedsAgent without a connection, MissingCap, and what `view.ask` raises.
+    """
+    if view.connection is None:
+        raise NeedsAgent.of(what, host)
+    try:
+        return view.ask([(it, {**given, "__target__": target}) for it, given in commands], timeout)
+    except CommandRefused as error:
+        if error.errno != errno.EACCES:
+            raise
+        raise _or_agent(what, host, error).error() from error
+
+
+@dataclass(frozen=True)
+class Lack:
+    """Why asking a daemon again will not help."""
+
+    kind: type[MissingCap | NeedsAgent]
+    message: str
+
+    def error(self, field: str | None = None) -> CalamariError:
+        return self.kind(self.message, field=field)
+
+
+def _or_agent(what: str, host: str | None, refusal: CommandRefused) -> Lack:
+    where = host or "the daemon's host"
+    return Lack(MissingCap, f"{what} needs a cap, or an agent on {where}. {refusal.detail}")
+
+
 def sessions_of(
     view: ClusterView,
     command: str,
@@ -73,11 +113,17 @@ def sessions_of(
     arguments: Callable[[list[str]], dict[str, Any]],
     parse: Callable[[str, dict[str, Any]], T],
     timeout: float,
-) -> dict[str, list[T]]:
-    """The sessions of each daemon that answers in time. All their hosts are asked at once.
+) -> tuple[dict[str, list[T]], Lack | None]:
+    """The sessions of each daemon that answers in time, and what is lacking to ask others. All
+    their hosts are asked at once; the connection stands in for a host without a working agent.
 
     `arguments` gets the daemons of one host; `parse` gets a daemon and one of its sessions.
     """
+    lacks: list[Lack] = []
+
+    def about(name: str) -> tuple[str, str | None]:
+        host = view.servers.fqdn_of_service(view.fsid, daemon_type, name)
+        return f"Listing the sessions of {daemon_type}.{name}", host
 
     def of_host(minion: str, names: list[str]) -> dict[str, list[T]]:
         resume = timeout < GUARD_TIMEOUT
@@ -87,13 +133,21 @@ def sessions_of(
             return {name: [parse(name, it) for it in found[name]] for name in found}
         except CalamariError as error:
             log.info("%s on %s: %s", command, minion, error)
+            if isinstance(error, CommandRefused) and error.errno == errno.EPERM:
+                lacks.append(_or_agent(*about(names[0]), error))
             return {}
 
     by_minion = defaultdict[str, list[str]](list)
     for name in daemons:
-        fqdn = view.servers.fqdn_of_service(view.fsid, daemon_type, name)
-        if minion := view.servers.minion_of(fqdn or ""):
+        what, host = about(name)
+        minion = view.servers.minion_of(host or "")
+        if view.connection and (not minion or view.servers.get(host or "").late):
+            minion = view.connection.minion_id
+        if minion:
             by_minion[minion].append(name)
+        elif host:
+            lacks.append(Lack(NeedsAgent, NeedsAgent.of(what, host).detail))
     calls = [gevent.spawn(of_host, *host) for host in by_minion.items()]
     gevent.joinall(calls, timeout)
-    return {name: found for call in calls for name, found in (call.value or {}).items()}
+    answered = {name: found for call in calls for name, found in (call.value or {}).items()}
+    return answered, next(iter(lacks), None)

@@ -53,6 +53,10 @@ class Found(NamedTuple):
         """None: not all are known."""
         return None if self.unknown else [each.label for each in self.dependents]
 
+    @property
+    def why_unknown(self) -> str:
+        return self.unknown[0].message if self.unknown else ""
+
 
 def find(subject: Subject, finders: Sequence[Finder]) -> Found:
     """A finder that is slow or fails holds up no other."""
@@ -112,7 +116,7 @@ def require_unused(
     if found.dependents:
         why = f"{what} is in use by {listed([each.label for each in found.dependents], 8)}"
     elif found.unknown:
-        why = f"{what} may be in use, but that is not known: {found.unknown[0].message}"
+        why = f"{what} may be in use, but that is not known: {found.why_unknown}"
     else:
         return
     way = ". Set force to proceed anyway" if field == "force" else ""

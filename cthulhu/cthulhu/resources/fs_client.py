@@ -15,6 +15,8 @@ class FsClientResource(FetchedResource):
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         found = clients.listed(view)
         lacking = found.silent.intersection(query.get("filesystem", found.silent))
+        if lacking and not found.rows and found.lack and view.connection:
+            raise found.lack.error()
         return Fetched(found.rows, lambda: (found.when, bool(lacking)))
 
     def fetch_one(self, view: ClusterView, identifier: str) -> Fetched:

@@ -20,8 +20,11 @@ class LogEntryResource(ServiceResource):
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> Any:
         """Raises NotFound for a line that is no longer among the last ones."""
-        query = {"lines": [str(MAX_LINES)], "channel": ["*"], "level": ["debug"]}
-        return self.row_among(_lines(manager, fsid, query)[0], identifier)
+        everything = {"channel": ["*"], "level": ["debug"]}
+        # Audit and debug lines soon push out those that the plain list still shows
+        queries = ({"lines": [str(MAX_LINES)], **more} for more in (everything, {}))
+        rows = (row for query in queries for row in _lines(manager, fsid, query)[0])
+        return self.row_among(rows, identifier)
 
 
 def _lines(manager: Manager, fsid: str | None, query: Query) -> tuple[list[LogEntryRow], bool]:

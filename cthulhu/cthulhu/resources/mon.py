@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from calamari_api.resources.mon import MonRow
+from cthulhu.cluster.agent_commands import tell
 from cthulhu.cluster.maps import MonMap
 from cthulhu.cluster.quorum import Quorum, quorum_of
 from cthulhu.cluster.sync_objects import SyncType
@@ -40,6 +41,10 @@ class MonResource(ClusterResource):
         """`status`: the monitor's raw mon_status, or None if unknown."""
         if name != "status" or all(mon.name != identifier for mon in _mon_map(view).mons):
             return super().detail(view, identifier, name, query)
+        host = view.servers.fqdn_of_service(view.fsid, "mon", identifier)
+        if view.connection and not view.servers.minion_of(host or ""):
+            what = f"Reading the status of mon.{identifier}"
+            return tell(view, what, host, ["mon", identifier], [("mon_status", {})])[0]
         return view.servers.raw_mon_status(view.fsid, identifier)
 
 

@@ -62,8 +62,8 @@ class MonMetadataResource(ClusterResource):
 def _sessions(view: ClusterView, name: str) -> int | None:
     host = view.servers.fqdn_of_service(view.fsid, "mon", name)
     try:
-        if host is None or view.servers.get(host).late:
-            return None  # it would time out
+        if host is None or view.servers.get(host).agent_state in ("late", "unmanaged"):
+            return None  # it would time out, or need a cap that no profile has
         reply = counters_of(view, f"mon.{name}", TIMEOUT)
     except CalamariError:
         return None

@@ -11,11 +11,12 @@ from typing import Any
 import msgspec
 
 from calamari_api.resources import pg as api
+from cthulhu.cluster.agent_commands import tell
 from cthulhu.cluster.osd_map import Pool
 from cthulhu.cluster.placement_groups import GroupList, PgBrief
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
-from cthulhu.errors import AgentFailed, CommandRefused, NoReply, NotFound
+from cthulhu.errors import AgentFailed, CommandRefused, MissingCap, NoReply, NotFound
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Fetched, FetchedResource, Query, integer_of
@@ -93,7 +94,7 @@ class PgResource(FetchedResource):
         else:
             try:
                 detail.query = _query(view, identifier, brief.acting_primary)
-            except (CommandRefused, NoReply) as error:
+            except (CommandRefused, MissingCap, NoReply) as error:
                 detail.query_error = error.detail
         return Fetched(detail, held.age)
 
@@ -123,6 +124,8 @@ def _query(view: ClusterView, pgid: str, primary: int) -> Any:
             return view.call("ceph.pg_query", view.fsid, pgid, primary, minion_id=minion_id)
         except (AgentFailed, NoReply) as error:
             log.info("pg query of %s on %s: %s", pgid, minion_id, error)
+    elif view.connection:
+        return tell(view, f"Querying PG {pgid}", host, ["pg", pgid], [("query", {"pgid": pgid})])[0]
     return view.ask([("query", {"pgid": pgid, "__target__": ["pg", pgid]})])[0]
 
 

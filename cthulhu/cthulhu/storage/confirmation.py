@@ -28,12 +28,14 @@ def deletion_of(
     return Deletion(used_bytes, entries, known, " ".join(sentence.split()))
 
 
-def require_confirmed(deletion: Deletion, typed: object) -> None:
-    """Raises ConfirmationRequired unless `typed` names the present size and number of clients."""
+def require_confirmed(deletion: Deletion, typed: object, unknown: str = "") -> None:
+    """Raises ConfirmationRequired unless `typed` names the present size and number of clients.
+    `unknown` says why these are not known."""
     if deletion.confirm is None or " ".join(str(typed or "").split()) == deletion.confirm:
         return
     why = "The confirmation does not match the present state" if typed else "It cannot be undone"
     users = f" Clients: {listed(deletion.clients, 5)}." if deletion.clients else ""
+    users += f" Its clients are not known: {unknown}." if unknown else ""
     raise ConfirmationRequired(
         f"{why}.{users} To delete it with all data, confirm with: {deletion.confirm}",
         field="confirm",

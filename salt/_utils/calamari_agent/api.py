@@ -194,7 +194,10 @@ def rados_commands(
     """With a `request_key`, execute at most once. Ceph's errors are returned, not raised."""
     batch = opened(settings, batch)
     if batch and all(command[0] in LOCAL_COMMANDS for command in batch):
-        results = [LOCAL_COMMANDS[prefix](settings, given) for prefix, given in batch]
+        try:
+            results = [LOCAL_COMMANDS[prefix](settings, given) for prefix, given in batch]
+        except CommandError as error:
+            return commands.failure(fsid, error.code, error.message)
         return commands.success(fsid, results)
     if request_key is None:
         return commands.execute(settings, fsid, cluster_name, batch, not_after)

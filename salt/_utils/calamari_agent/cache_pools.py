@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from . import cap_fixes, programs
+from .connections import tell
 from .mon_client import MonClient, Reply
 
 CAP = "allow rwx"
@@ -27,11 +28,7 @@ def flush(client: MonClient, arguments: Mapping[str, Any]) -> Reply:
     pool = str(arguments["pool"])
     who = client.credentials
     rados = ["rados", *who.args(client.conf), f"--pool={pool}"]
-    # Some releases let a user without OSD caps wait forever instead of refusing it.
-    probe = programs.run(
-        client.tools.command([*rados, "stat", PROBE]), limit=PROBE_LIMIT, dies_with_us=True
-    )
-    if probe["status"] == errno.ETIMEDOUT or "Operation not permitted" in probe["err"]:
+    if not _is_served(client, rados):
         fix = cap_fixes.grant(who.client, client.conf, {"osd": CAP})
         message = f"The OSDs of {pool} do not serve {who.client}: it needs osd '{CAP}' (fix: {fix})"
         return -errno.EACCES, b"", message
@@ -45,6 +42,16 @@ def flush(client: MonClient, arguments: Mapping[str, Any]) -> Reply:
     last = [line.strip() for line in done["err"].splitlines() if line.strip()][-3:]
     message = f"Cache pool {pool} could not be emptied: {'; '.join(last) or 'rados failed'}"
     return -errno.EBUSY, b"", message
+
+
+def _is_served(client: MonClient, rados: list[Any]) -> bool:
+    """Some releases let a user without OSD caps wait forever instead of refusing it."""
+    if tell.is_turned_away(client, "osd"):
+        return False
+    probe = programs.run(
+        client.tools.command([*rados, "stat", PROBE]), limit=PROBE_LIMIT, dies_with_us=True
+    )
+    return probe["status"] != errno.ETIMEDOUT and "Operation not permitted" not in probe["err"]
 
 
 COMMANDS = {"calamari cache flush": flush}

@@ -185,7 +185,8 @@ def _privileged(client: MonClient) -> contextlib.AbstractContextManager[MonClien
 def _command(run: Callable[[MonClient, Arguments], Any]) -> Callable[[MonClient, Arguments], Reply]:
     def command(agent: MonClient, arguments: Arguments) -> Reply:
         entity = arguments.get("entity", "")
-        if run is not _list and protection_of(entity, [agent.settings.client_name]):
+        own = agent.settings.client_name, agent.credentials.client
+        if run is not _list and protection_of(entity, own):
             return -errno.EPERM, b"", f"{entity} is protected: Ceph or Calamari needs it"
         with _privileged(agent) as client:
             try:

@@ -1,17 +1,16 @@
-"""Who is connected to this host's monitors. Their admin sockets answer without any cap."""
+"""Who is connected to the monitors. Their admin sockets answer without any cap."""
 
 from __future__ import annotations
 
-import errno
 from collections.abc import Mapping
 from typing import Any
 
-from . import admin_socket
-from .mon_client import MonClient, Reply
-from .protocol.maps import compact
+from .daemon_queries import ask_each
+from .mon_client import MonClient
+from .own_commands import Arguments, replying
 
 COMMAND = "calamari cephx sessions"
-TIMEOUT = 3.0
+TIMEOUT = 3
 
 
 def session_of(session: Mapping[str, Any]) -> dict[str, str]:
@@ -29,17 +28,14 @@ def session_of(session: Mapping[str, Any]) -> dict[str, str]:
     }
 
 
-def _command(client: MonClient, arguments: Mapping[str, Any]) -> Reply:
-    """`{monitor: [{"entity", "address", "host", "name"}]}` for `monitors` of the cluster `fsid`."""
-    found = {}
-    for name in arguments["monitors"]:
-        try:
-            path = admin_socket.of_daemon(client.settings.run_dir, arguments["fsid"], "mon", name)
-            sessions = admin_socket.ask(path, "sessions", TIMEOUT)
-        except admin_socket.AdminSocketError as error:
-            return -errno.EIO, b"", f"mon.{name} did not list its sessions: {error}"
-        found[name] = [session_of(each) for each in sessions if each.get("entity_name")]
-    return 0, compact(found), ""
+def _listed(client: MonClient, arguments: Arguments) -> dict[str, list[dict[str, str]]]:
+    """The sessions of those `monitors` of the cluster `fsid` that answer."""
+    fsid, names = arguments["fsid"], arguments["monitors"]
+    answers = ask_each(client.settings, fsid, "mon", names, ["sessions"], TIMEOUT)
+    return {
+        name: [session_of(each) for each in sessions if each.get("entity_name")]
+        for name, (sessions,) in answers.items()
+    }
 
 
-COMMANDS = {COMMAND: _command}
+COMMANDS = {COMMAND: replying(_listed)}

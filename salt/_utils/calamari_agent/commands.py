@@ -20,7 +20,8 @@ from . import (
     orchestrator,
 )
 from .cephfs import commands as cephfs
-from .mon_client import MonClient, connect, decoded
+from .connections import tell
+from .mon_client import MonClient, Reply, Target, connect, decoded
 from .nfs import commands as nfs
 from .protocol import checks
 from .protocol.problems import AgentError, CommandError, error_text
@@ -112,7 +113,7 @@ def execute(
                 if own is not None:
                     code, out, message = own(client, arguments)
                 else:
-                    code, out, message = client.raw(request, inbuf, target)
+                    code, out, message = _send(client, request, inbuf, target)
                 if code:
                     code = _definite_code(abs(code), message)
                     if prefix == "config set":
@@ -120,7 +121,8 @@ def execute(
                         message = without_typed(message, typed)
                     text = error_text(code, message)
                     if code == errno.EACCES and "(fix: " not in text:
-                        text += f" (fix: {_grant_for(client, target)})"
+                        who = client.credentials.client
+                        text += f" (fix: {cap_fixes.grant(who, client.conf, cap_fixes.MANAGE)})"
                     return failure(fsid, code, text, results) | {"output": decoded(out)}
                 results.append(_without_secrets(prefix, arguments, decoded(out)))
                 last = time.monotonic()
@@ -146,10 +148,16 @@ def _definite_code(code: int, message: str) -> int:
     return code
 
 
-def _grant_for(client: MonClient, target: Sequence[Any] | None) -> str:
-    """The fix for a command that the agent's caps do not allow."""
-    caps = {"osd": "allow *"} if target and target[0] in ("osd", "pg") else cap_fixes.MANAGE
-    return cap_fixes.grant(client.credentials.client, client.conf, caps)
+def _send(client: MonClient, request: dict[str, Any], inbuf: bytes, target: Target | None) -> Reply:
+    """A command to one daemon needs a cap of its own, which a refusal names."""
+    if not target or target[0] == "mgr" or len(target) < 2:
+        return client.raw(request, inbuf, target)
+    kind = "mon" if target[0] == "mon" else "osd"
+    if kind == "mon" or not tell.is_turned_away(client, kind):
+        reply = client.raw(request, inbuf, target)
+        if reply[0] != -errno.EACCES:
+            return reply
+    return -errno.EACCES, b"", tell.lacking(client, kind, request["prefix"])
 
 
 def _versions(client: MonClient, fsid: str) -> dict[str, Any]:

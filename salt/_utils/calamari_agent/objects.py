@@ -9,6 +9,7 @@ import subprocess
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
+from .connections import tell
 from .containers import object_reader
 from .containers.object_reader import Found, NotConnected, ObjectReader, Read
 from .mon_client import MonClient, connect_problem, connection_options
@@ -27,7 +28,9 @@ def reader_of(client: MonClient) -> Iterator[ReadObjects]:
     options = {**connection_options(client), "rados_osd_op_timeout": str(TIMEOUT)}
     who = client.conf.stem, client.credentials.client
     try:
-        if client.tools.pid:
+        if tell.is_turned_away(client, "osd"):
+            yield lambda reads: [Found(errno.EPERM) for _ in reads]
+        elif client.tools.pid:
             yield from _in_container(client, [*who, options])
         else:
             with contextlib.closing(ObjectReader(str(client.conf.path), *who, options)) as reader:

@@ -17,6 +17,7 @@ from calamari_agent import cache_pools
 from calamari_agent.ceph_conf import Credentials
 from calamari_agent.containers import OF_HOST
 from calamari_agent.mon_client import MonClient
+from calamari_agent.settings import Settings
 from calamari_demo import processes
 
 CLIENT = cast(
@@ -24,6 +25,7 @@ CLIENT = cast(
     SimpleNamespace(
         conf=SimpleNamespace(path=Path("/etc/ceph/ceph.conf")),
         tools=OF_HOST,
+        settings=Settings(),
         credentials=Credentials(client="client.calamari", keyring="/etc/ceph/keyring"),
     ),
 )

@@ -25,6 +25,8 @@ FSID = "1c8a4a2c-9f2f-4f2e-8f5e-2f1f6c3b7a10"
 class Host(ClusterView):
     """A cluster whose one agent, that of node1, is this process."""
 
+    connection = None
+
     def __init__(self, settings: Settings) -> None:
         self.fsid, self.servers, self.settings = FSID, self, settings  # type: ignore[assignment]
 

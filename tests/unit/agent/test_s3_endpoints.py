@@ -16,9 +16,10 @@ def daemon(frontend: str, addr: str = "10.0.0.5:0/17", zone: str = "default") ->
     return {"gid": 1, "addr": addr, "metadata": facts}
 
 
-def urls(*daemons: dict[str, Any]) -> list[str]:
+def urls(*daemons: dict[str, Any], connections: str | None = None) -> list[str]:
     listed = {"summary": "", **{str(number): it for number, it in enumerate(daemons)}}
     client = Mock(json=lambda _: {"services": {"rgw": {"daemons": listed}} if daemons else {}})
+    client.settings.connections = connections
     return [each.url for each in endpoints(client)]
 
 
@@ -53,3 +54,13 @@ def test_of_several_zones_only_default_is_used() -> None:
 def test_no_gateway_is_an_error() -> None:
     with pytest.raises(CommandError, match="No S3 gateway is running"):
         urls()
+
+
+def test_the_server_never_takes_a_gateways_loopback_address_for_its_own() -> None:
+    local, both = daemon("beast endpoint=127.0.0.1:80"), daemon("civetweb port=localhost:1+node1:2")
+    assert urls(local) == ["http://127.0.0.1:80"]
+    with pytest.raises(CommandError, match="listen only on their hosts' loopback"):
+        urls(local, connections="/run")
+    assert urls(both, connections="/run") == ["http://10.0.0.5:2"]
+    beside = daemon("beast endpoint=127.0.0.1:80", "127.0.0.1:0/17")
+    assert urls(beside, connections="/run") == ["http://127.0.0.1:80"]

@@ -28,6 +28,7 @@ class View:
     """Two monitors; `sessions` has those of the hosts that answer."""
 
     fsid = name = conf_name = "ceph"
+    connection = None
     osd_map = SimpleNamespace(pools=[SimpleNamespace(name=name) for name in ("rbd", "a b", "a,b")])
     mon_map = SimpleNamespace(mons=[SimpleNamespace(name=name) for name in "ab"])
     servers = SimpleNamespace(fqdn_of_service=lambda *key: key[-1], minion_of=lambda fqdn: fqdn)

@@ -75,6 +75,7 @@ class Site:
             jobs=self,
             agents=self.agents,
             diamond=self.keeper,
+            clusters=list,
         )
         link = doctor.examine(manager, name).links[-1]
         return link.name, link.state, link.message

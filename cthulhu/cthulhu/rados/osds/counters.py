@@ -1,4 +1,4 @@
-"""A daemon's performance counters, read by the agent on its host."""
+"""A daemon's performance counters, read by the agent on its host or over the connection."""
 
 from __future__ import annotations
 
@@ -9,7 +9,10 @@ import msgspec
 
 from calamari_api.resources.osd import CounterRow, CountersRow
 
-from ...base.clock import from_epoch, iso
+from ...base.clock import from_epoch, iso, now
+from ...cluster.agent_commands import tell
+from ...cluster.command_output import typed
+from ...cluster.queries import Command
 from ...cluster.view import ClusterView
 from ...errors import AgentFailed, NoReply
 
@@ -38,12 +41,17 @@ class _Reply(msgspec.Struct):
 
 
 def counters_of(view: ClusterView, daemon: str, timeout: float = TIMEOUT) -> CountersRow:
-    """`daemon` is like `osd.3`. Raises NoReply (also if its host has no agent), AgentFailed."""
+    """`daemon` is like `osd.3`. Raises NoReply, AgentFailed, and what `tell` raises."""
     kind, _, name = daemon.partition(".")
     host = view.servers.fqdn_of_service(view.fsid, kind, name)
     minion_id = view.servers.minion_of(host) if host else None
+    if host is None and view.connection is None:
+        raise NoReply(f"No host reports {daemon}, so its counters cannot be read")
     if minion_id is None:
-        raise NoReply(f"No agent runs on the host of {daemon}, so its counters cannot be read")
+        what = f"Reading the counters of {daemon}"
+        commands: list[Command] = [("perf schema", {}), ("perf dump", {})]
+        schema, dump = tell(view, what, host, [kind, name], commands, timeout)
+        return CountersRow(iso(now()), _rows(typed({"schema": schema, "dump": dump}, _Reply), kind))
     answer = view.call(
         "ceph.perf_counters", view.fsid, daemon, timeout=timeout, minion_id=minion_id
     )

@@ -150,6 +150,14 @@ class _Diagnosis:
         except (GatewayUnavailable, GatewayError) as error:
             fix = "systemctl restart salt-master salt-gateway  # on this server"
             return _link("key", UNKNOWN, str(error), fix)
+        if not keys and self._is_only_connected():
+            return _link(
+                "key",
+                UNKNOWN,
+                f"{minion_id} has no agent. Its cluster is connected with a key, so it needs one"
+                " only for the host's metrics, log files and admin sockets",
+                "Run this server's bootstrap script on the host, and accept its minion key",
+            )
         if not keys:
             return _link(
                 "key",
@@ -187,6 +195,14 @@ class _Diagnosis:
         fix = f"salt-key -d '{minion_id}'  # then accept it when the minion reconnects"
         return _link("key", FAILED, message, fix)
 
+    def _is_only_connected(self) -> bool:
+        return any(
+            server.fqdn == self._minion_id and not server.managed
+            for cluster in self._manager.clusters()
+            if cluster.view.connection
+            for server in self._manager.servers.servers(cluster.fsid)
+        )
+
     def _contact(self, ping: _Reply) -> Link:
         if not ping.silent:
             return _link("contact", OK, "The minion responds", at=ping.at)
@@ -219,7 +235,8 @@ class _Diagnosis:
         if server.late or server.restored:
             fix = f"salt '{self._minion_id}' ceph.heartbeat; systemctl restart salt-minion"
             return _link("heartbeat", FAILED, f"{text}; one is due every {server.period:g} s", fix)
-        for fsid in sorted({key.fsid for key in server.services if key.fsid}):
+        connected = {it.fsid for it in self._manager.clusters() if it.view.connection}
+        for fsid in sorted({key.fsid for key in server.services if key.fsid} - connected):
             if not self._has_monitor_host(fsid):
                 return _link(
                     "heartbeat",

@@ -1,17 +1,17 @@
-"""The clients of all file systems: the sessions of each MDS, from its admin socket."""
+"""The clients of all file systems: the sessions of each MDS."""
 
 from __future__ import annotations
 
 import logging
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 import gevent
 
 from calamari_api.resources.fs_client import FsClientRow
 
-from ...cluster.agent_commands import GUARD_TIMEOUT, sessions_of
+from ...cluster.agent_commands import GUARD_TIMEOUT, Lack, sessions_of
 from ...cluster.command_output import typed
 from ...cluster.maps import MdsMap
 from ...cluster.sync_objects import SyncType
@@ -33,6 +33,13 @@ class Clients:
     silent: frozenset[str]
     """The file systems with a rank that did not answer."""
     when: float
+    lack: Lack | None = None
+
+    def why_unknown(self, message: str, field: str | None = None) -> CalamariError:
+        """The error for a `silent` file system. `message` says that an MDS does not answer."""
+        if self.lack:
+            return self.lack.error(field)
+        return ranks.FilesystemUnavailable(message, field=field)
 
     def of(self, filesystem: str) -> list[FsClientRow] | None:
         """None: not known."""
@@ -47,7 +54,7 @@ def listed(view: ClusterView) -> Clients:
     cached = cache.get(None, lambda: of_map(view, ranks.mirrored(view), TIMEOUT), MAX_AGE)
     found: Clients = cached.value
     if cached.stale:
-        return Clients(found.rows, frozenset(ranks.by_name(ranks.mirrored(view))), found.when)
+        return replace(found, silent=frozenset(ranks.by_name(ranks.mirrored(view))))
     return found
 
 
@@ -66,12 +73,12 @@ def of_map(view: ClusterView, mds_map: MdsMap, timeout: float = GUARD_TIMEOUT) -
     ]
     serving = {it.daemon: name for name, it in held if it.daemon and it.state in ranks.SERVING}
     asking = gevent.spawn(_managers, view, timeout) if serving else None
-    answered = sessions_of(
+    answered, lack = sessions_of(
         view,
         COMMAND,
         "mds",
         serving,
-        lambda daemons: {"daemons": {mds: serving[mds] for mds in daemons}},
+        lambda daemons: {"daemons": {mds: serving[mds] for mds in daemons}, "seconds": timeout},
         lambda mds, session: _row(serving[mds], session),
         timeout,
     )
@@ -87,7 +94,7 @@ def of_map(view: ClusterView, mds_map: MdsMap, timeout: float = GUARD_TIMEOUT) -
                 first.caps += row.caps
                 first.request_load += row.request_load
     silent = frozenset(name for name, rank in held if rank.daemon not in answered)
-    return Clients([rows[key] for key in sorted(rows)], silent, began)
+    return Clients([rows[key] for key in sorted(rows)], silent, began, lack)
 
 
 def is_of_manager(row: FsClientRow, managers: list[dict[str, Any]]) -> bool:

@@ -14,7 +14,7 @@ from ...requests.factory import RequestFactory
 from ...requests.kind import Done, Failed, OsdMapModifying, Verdict, Waiting
 from ...requests.plan import Command, Plan
 from ...requests.user_request import UserRequest
-from . import clients, ranks
+from . import clients
 
 PATIENCE = 90.0
 
@@ -24,7 +24,7 @@ def find(found: clients.Clients, identifier: str) -> FsClientRow:
         if row.id == identifier:
             return row
     if identifier.partition("/")[0] in found.silent:
-        raise ranks.FilesystemUnavailable(
+        raise found.why_unknown(
             f"It is not known whether {identifier} is a client: an MDS does not answer"
         )
     raise NotFound.of("fs_client", identifier)

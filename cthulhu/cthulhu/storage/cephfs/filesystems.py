@@ -103,7 +103,7 @@ class FilesystemRequestFactory(RequestFactory):
     def remove(self, name: str, arguments: FilesystemRemove) -> Plan:
         found = removal.examine(self.view, name)
         plan = removal.plan_of(found, arguments.keep_pools)
-        require_confirmed(found.deletion, arguments.confirm)
+        require_confirmed(found.deletion, arguments.confirm, found.unknown)
         return plan
 
 

@@ -35,6 +35,8 @@ class Examined:
     system: FileSystem
     own_pools: list[Pool]
     deletion: FilesystemDeletion
+    unknown: str
+    """Why its clients are not known."""
 
 
 def examine(view: ClusterView, name: str) -> Examined:
@@ -44,14 +46,14 @@ def examine(view: ClusterView, name: str) -> Examined:
     asking = gevent.spawn(dependents.damaged, view, "filesystem", name)
     refusal = gevent.spawn(_refusal, view, own)
     used_bytes, entries = _content(view, system)
-    labels = asking.get().names()
+    clients = asking.get()
     deletion = FilesystemDeletion(
-        **msgspec.structs.asdict(deletion_of(name, used_bytes, entries, labels)),
+        **msgspec.structs.asdict(deletion_of(name, used_bytes, entries, clients.names())),
         deleted_pools=[pool.name for pool in own],
         kept_pools=[pool.name for pool in others],
         pools_refused=refusal.get(),
     )
-    return Examined(system, own, deletion)
+    return Examined(system, own, deletion, clients.why_unknown)
 
 
 def _content(view: ClusterView, system: FileSystem) -> tuple[int | None, int | None]:

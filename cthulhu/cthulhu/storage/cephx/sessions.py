@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 import msgspec
 
-from ...cluster.agent_commands import GUARD_TIMEOUT, sessions_of
+from ...cluster.agent_commands import GUARD_TIMEOUT, Lack, sessions_of
 from ...cluster.command_output import typed
 from ...cluster.view import ClusterView
 from ...errors import NotReady
@@ -29,6 +29,7 @@ class Sessions:
     known: list[Session]
     silent: list[str]
     """The monitors whose sessions are not known."""
+    lack: Lack | None = None
 
 
 def users_by_address(view: ClusterView) -> dict[str, str]:
@@ -48,7 +49,7 @@ def fetch(view: ClusterView, timeout: float = GUARD_TIMEOUT) -> Sessions:
         monitors = [mon.name for mon in view.mon_map.mons]
     except NotReady:
         return Sessions([], ["*"])
-    answered = sessions_of(
+    answered, lack = sessions_of(
         view,
         COMMAND,
         "mon",
@@ -60,4 +61,5 @@ def fetch(view: ClusterView, timeout: float = GUARD_TIMEOUT) -> Sessions:
     return Sessions(
         sorted({session for found in answered.values() for session in found}),
         [name for name in monitors if name not in answered],
+        lack,
     )

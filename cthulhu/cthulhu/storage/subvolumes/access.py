@@ -8,7 +8,6 @@ from typing import Any
 
 from calamari_agent.protocol.subvolumes import PREFIX
 from calamari_api.resources import subvolume as api
-from calamari_api.resources.fs_client import FsClientRow
 from calamari_api.resources.preview import Warned
 from calamari_api.resources.subvolume import SubvolumeMount, SubvolumeRow, SubvolumeUser
 
@@ -16,7 +15,7 @@ from ...cluster.command_output import typed
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, Conflict, Invalid, listed
 from ...requests.plan import Opening, Plan
-from ..cephfs import clients, eviction, ranks
+from ..cephfs import clients, eviction
 from ..cephx.protection import require_unprotected
 from ..cephx.users import NEW_NAME
 from . import inventory
@@ -109,17 +108,20 @@ def plan_deauthorize(
         line("subvolume deauthorize", place, user.removeprefix("client.")),
         [answers("authorized", place, {user: access}, False) for access in ("rw", "r")],
     )
-    mounted = _mounted_as(view, place, user)
+    found = _clients(view, place)
+    rows = found.of(place.filesystem)
+    mounted = None if rows is None else [each for each in rows if each.user == user]
     names = listed([each.label for each in mounted or ()], 5)
     if not given.evict:
         if mounted != []:
-            who = names or "not known, because an MDS does not answer"
+            why = f". {found.lack.message}" if found.lack else ", because an MDS does not answer"
+            who = names or f"not known{why}"
             left = f"Clients that keep their access until they unmount or are evicted: {who}"
             planned.warnings = [Warned("evict", left)]
             planned.headline += f" (still mounted by {names})" if names else ""
     elif mounted is None:
         why = f"The clients of {user} are not known: an MDS does not answer"
-        raise ranks.FilesystemUnavailable(why, field="evict")
+        raise found.why_unknown(why, "evict")
     elif mounted:
         # Evicting comes last, so that they cannot mount again. The user's absence is no proof of it
         planned.commands += map(eviction.command_for, mounted)
@@ -129,13 +131,12 @@ def plan_deauthorize(
     return planned
 
 
-def _mounted_as(view: ClusterView, place: SubvolumeId, user: str) -> list[FsClientRow] | None:
-    """None if the clients are unknown, which must not keep anybody from revoking access."""
+def _clients(view: ClusterView, place: SubvolumeId) -> clients.Clients:
+    """That they are unknown must not keep anybody from revoking access."""
     try:
-        rows = clients.fetch(view).of(place.filesystem)
+        return clients.fetch(view)
     except CalamariError:
-        return None
-    return None if rows is None else [row for row in rows if row.user == user]
+        return clients.Clients([], frozenset([place.filesystem]), 0.0)
 
 
 def _checked(user: str) -> str:

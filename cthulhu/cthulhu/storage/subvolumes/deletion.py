@@ -20,15 +20,15 @@ from .rows import SubvolumeDetails
 
 def deletion(view: ClusterView, identifier: str) -> Deletion:
     place = parse_subvolume(identifier)
-    return _deletion(view, place, _contents(view, place))
+    return _deletion(view, place, _contents(view, place))[0]
 
 
 def plan_removal(view: ClusterView, place: SubvolumeId, arguments: ConfirmedRemoval) -> Plan:
     found = _contents(view, place)
     if found.state in CLONING:
         raise Conflict(f"{place} is being cloned: wait for that, or cancel the clone")
-    loss = _deletion(view, place, found)
-    require_confirmed(loss, arguments.confirm)
+    loss, unknown = _deletion(view, place, found)
+    require_confirmed(loss, arguments.confirm, unknown)
     identity = {"path": found.path, "state": found.state}
     return plan(
         f"Deleting the subvolume {place}",
@@ -47,12 +47,15 @@ def _contents(view: ClusterView, place: SubvolumeId) -> SubvolumeDetails:
     return typed(answer, SubvolumeDetails)
 
 
-def _deletion(view: ClusterView, place: SubvolumeId, found: SubvolumeDetails) -> Deletion:
+def _deletion(
+    view: ClusterView, place: SubvolumeId, found: SubvolumeDetails
+) -> tuple[Deletion, str]:
+    """Also says why its clients are not known."""
     count = len(found.snapshots)
     name = f"{place} and {count} snapshot{'' if count == 1 else 's'}" if count else str(place)
     entries = count if count or found.never_written else None
-    clients = dependents.damaged(view, "subvolume", str(place)).names()
-    return deletion_of(name, found.used_bytes, entries, clients)
+    clients = dependents.damaged(view, "subvolume", str(place))
+    return deletion_of(name, found.used_bytes, entries, clients.names()), clients.why_unknown
 
 
 def overlap(one: str, other: str) -> bool:

@@ -32,4 +32,5 @@ def sessions_of_user(subject: Subject) -> Findings:
             yield Dependent("session", session.address, "key")
     if found.silent:
         monitors = listed([f"mon.{each}" for each in found.silent], 3)
-        yield UnknownDependents("session", f"no answer from {monitors}")
+        why = found.lack.message if found.lack else f"no answer from {monitors}"
+        yield UnknownDependents("session", why)

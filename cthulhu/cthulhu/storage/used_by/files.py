@@ -40,9 +40,9 @@ def subvolumes(subject: Subject) -> Findings:
 
 def mounts(subject: Subject) -> Findings:
     name = filesystem_of(subject)
-    rows = (clients.fetch if subject.fresh else clients.listed)(subject.view).of(name)
-    if rows is None:
-        raise ranks.FilesystemUnavailable(f"An MDS of {name} does not answer")
+    found = (clients.fetch if subject.fresh else clients.listed)(subject.view)
+    if (rows := found.of(name)) is None:
+        raise found.why_unknown(f"An MDS of {name} does not answer")
     rows = [row for row in rows if is_reached_from(subject, row.root or "/")]
     # Ganesha mounts `/` since Ceph 19, whatever it serves. Its exports stand for it.
     at_root = {row.id for row in rows if (row.type, row.root) == ("library", "/")}

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from .. import cap_fixes, programs
+from ..connections import tell
 from ..managing import own_caps
 from ..mon_client import MonClient, connection_options
 from ..protocol.problems import CommandError
@@ -28,6 +29,8 @@ def run(client: MonClient, verb: str, filesystem: str, path: str, **more: Any) -
     task = {"verb": verb, "filesystem": filesystem, "path": path, **more}
     # First, because from Ceph 18 on an MDS does not refuse a key without caps: it ignores it
     own_caps.obtain(client, cap, "mds")
+    if tell.is_turned_away(client, "mds"):
+        raise _lacking(client, cap)
     answer = _run(client, task, cap)
     code = answer.get("errno")
     if code is None:

@@ -1,41 +1,34 @@
-"""The clients of this host's MDS daemons. Their admin sockets answer without any cap.
+"""The clients of MDS daemons. Their admin sockets answer without any cap.
 
-Nothing here connects to the monitors: the host of an MDS may have no key, librados or `ceph`.
+On a host, nothing here connects to the monitors: it may have no key, librados or `ceph`.
 """
 
 from __future__ import annotations
 
-import contextlib
 from collections.abc import Mapping
-from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from .. import admin_socket
+from ..daemon_queries import ask_each
 from ..own_commands import Arguments
 from ..settings import Settings
 from .mount import MARK
 
-TIMEOUT = 4.0
+TIMEOUT = 4
 
 
 def listed(settings: Settings, arguments: Arguments) -> dict[str, list[dict[str, Any]]]:
-    """`daemons` has the file system of each MDS. An MDS that does not answer is left out."""
-
-    def of(name: str) -> list[dict[str, Any]] | None:
-        with contextlib.suppress(admin_socket.AdminSocketError):
-            path = admin_socket.of_daemon(settings.run_dir, arguments["fsid"], "mds", name)
-            sessions = admin_socket.ask(path, "session ls", TIMEOUT)
-            status = admin_socket.ask(path, "status", TIMEOUT)
-            wanted = arguments["daemons"][name]
-            serves = status.get("state") in ("up:active", "up:stopping")
-            if serves and status.get("fs_name", wanted) == wanted and isinstance(sessions, list):
-                return [session_of(each) for each in sessions if _is_foreign(each)]
-        return None
-
-    names = list(arguments["daemons"])
-    with ThreadPoolExecutor(len(names)) as threads:
-        answers = zip(names, threads.map(of, names))
-    return {name: sessions for name, sessions in answers if sessions is not None}
+    """`daemons` has the file system of each MDS. One that does not answer is left out; the caller
+    waits for `seconds`."""
+    wanted, prefixes = arguments["daemons"], ("session ls", "status")
+    limit = max(TIMEOUT, int(arguments.get("seconds", 0)) // len(prefixes))
+    answers = ask_each(settings, arguments["fsid"], "mds", list(wanted), prefixes, limit)
+    return {
+        name: [session_of(each) for each in sessions if _is_foreign(each)]
+        for name, (sessions, status) in answers.items()
+        if status.get("state") in ("up:active", "up:stopping")
+        and status.get("fs_name", wanted[name]) == wanted[name]
+        and isinstance(sessions, list)
+    }
 
 
 def _is_foreign(session: Mapping[str, Any]) -> bool:

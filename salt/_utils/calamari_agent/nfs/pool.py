@@ -7,6 +7,7 @@ import json
 from typing import Any
 
 from .. import cap_fixes, programs
+from ..connections import tell
 from ..managing import own_caps
 from ..managing.types.nfs import POOL
 from ..mon_client import MonClient
@@ -40,20 +41,26 @@ def _rados(client: MonClient, *words: str) -> str:
         argv = ["rados", *client.credentials.args(client.conf), "--pool", POOL, *words]
         return programs.run(client.tools.command(argv), limit=SECONDS, dies_with_us=True)
 
+    if tell.is_turned_away(client, "osd"):
+        raise _lacking(client)
     done = run()
     if _is_denied(done) and own_caps.obtain(client, CAP):
         done = run()
     if _is_denied(done):
-        who = client.credentials.client
-        lacking = problem(
-            "no_nfs_caps",
-            f"The key of {who} lacks the OSD cap '{CAP}' to read the pool {POOL}",
-            cap_fixes.grant(who, client.conf, {"osd": CAP}),
-        )
-        raise CommandError.from_problem(errno.EPERM, lacking)
+        raise _lacking(client)
     if done["status"]:
         raise CommandError(errno.EIO, f"The pool {POOL} does not answer: {done['err'][-300:]}")
     return str(done["out"])
+
+
+def _lacking(client: MonClient) -> CommandError:
+    who = client.credentials.client
+    lacking = problem(
+        "no_nfs_caps",
+        f"The key of {who} lacks the OSD cap '{CAP}' to read the pool {POOL}",
+        cap_fixes.grant(who, client.conf, {"osd": CAP}),
+    )
+    return CommandError.from_problem(errno.EPERM, lacking)
 
 
 def _is_denied(done: dict[str, Any]) -> bool:

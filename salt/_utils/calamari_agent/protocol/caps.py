@@ -5,9 +5,9 @@ from __future__ import annotations
 READ_ONLY = {"mon": "allow r", "mgr": "allow r"}
 MANAGE = {"mon": "allow rw", "mgr": "allow rw"}
 STORAGE = {
-    "mon": "allow rw, allow service auth rwx",
+    "mon": "allow rw, allow service auth rwx, allow command sessions",
     "mgr": "allow rw",
-    "mds": "allow rwp",
+    "mds": "allow *",
     "osd": "profile rbd, allow rwx tag rgw *=*, allow r pool=.nfs",
 }
 PROFILES = {"read_only": READ_ONLY, "manage": MANAGE, "storage": STORAGE}

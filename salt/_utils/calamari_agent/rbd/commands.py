@@ -131,7 +131,7 @@ def _remove_stray_ids(client: MonClient, image: Arguments, names: list[str]) -> 
 @contextlib.contextmanager
 def _exclusive(client: MonClient, image_id: str) -> Iterator[None]:
     """Among this host's jobs, or one would take the other's traces for those of a killed one."""
-    with (client.settings.make_state_dir() / "rbd.lock").open("w") as lock:
+    with (client.settings.make_state_dir() / f"rbd-{client.conf.fsid}.lock").open("w") as lock:
         fcntl.lockf(lock, fcntl.LOCK_EX, 1, zlib.crc32(image_id.encode()))
         yield
 

@@ -13,6 +13,7 @@ from collections.abc import Sequence
 from typing import IO, Any
 
 from .. import objects, programs
+from ..connections import tell
 from ..managing import own_caps
 from ..mon_client import MonClient, decoded
 from ..protocol.problems import CommandError, error_text
@@ -25,6 +26,9 @@ _LOG_PREFIX = re.compile(r"^\d{4}-\S+ \S+ +-?\d+ (librbd\S*: )?(0x\w+ \w+: )?")
 
 
 def _command(client: MonClient, program: str, args: Sequence[str]) -> list[str]:
+    """Raises CommandError if the program would wait for OSDs that do not accept the key."""
+    if tell.is_turned_away(client, "osd"):
+        raise CommandError.from_problem(errno.EPERM, caps.lacking(client, caps.TO_CHANGE))
     quiet = "--log-file=", "--admin-socket="
     return client.tools.command([program, *client.credentials.args(client.conf), *quiet, *args])
 

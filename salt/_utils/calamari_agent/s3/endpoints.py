@@ -40,7 +40,14 @@ class Endpoint:
 
 def endpoints(client: MonClient) -> list[Endpoint]:
     """The endpoints of one zone, those with TLS first. Raises CommandError if there is none."""
-    found = in_service_map(client.json("service dump"))
+    dump = client.json("service dump")
+    found = in_service_map(dump, from_afar=client.settings.connections is not None)
+    if not found and (local := in_service_map(dump)):
+        raise CommandError(
+            errno.EHOSTDOWN,
+            f"The S3 gateways listen only on their hosts' loopback interface ({local[0].url}), "
+            "which the server cannot reach (fix: add an address of the host to rgw_frontends)",
+        )
     zones = sorted({each.zone[-1] for each in found})
     if not zones:
         message = "No S3 gateway is running: the cluster has its pools, but Ceph lists no radosgw"
@@ -51,15 +58,17 @@ def endpoints(client: MonClient) -> list[Endpoint]:
     return [each for each in found if len(zones) == 1 or each.zone[-1] == "default"]
 
 
-def in_service_map(dump: Mapping[str, Any]) -> list[Endpoint]:
+def in_service_map(dump: Mapping[str, Any], from_afar: bool = False) -> list[Endpoint]:
+    """`from_afar`: for the server, where a gateway's `localhost` would be the server itself, and
+    the name of its host may not resolve."""
     daemons = dump["services"].get("rgw", {}).get("daemons", {}).values()
     # A gateway that was killed stays for a minute beside its successor
     newest = sorted((it for it in daemons if isinstance(it, dict)), key=lambda it: -it["gid"])
-    found = dict.fromkeys(each for daemon in newest for each in _of_daemon(daemon))
+    found = dict.fromkeys(each for daemon in newest for each in _of_daemon(daemon, from_afar))
     return sorted(found, key=lambda each: not each.tls)
 
 
-def _of_daemon(daemon: Mapping[str, Any]) -> Iterator[Endpoint]:
+def _of_daemon(daemon: Mapping[str, Any], from_afar: bool) -> Iterator[Endpoint]:
     facts = daemon["metadata"]
     own = _split(daemon["addr"].partition("/")[0])[0]
     major = facts.get("ceph_version_short", "").partition(".")[0]
@@ -73,9 +82,13 @@ def _of_daemon(daemon: Mapping[str, Any]) -> Iterator[Endpoint]:
             host, port = _split(place if "endpoint" in name or ":" in place else f":{place}")
             tls = name.startswith("ssl_") or port.endswith("s")
             port = port.rstrip("s") or ("443" if tls else "80")
+            if from_afar and _is_loopback(host) and not _is_loopback(own):
+                continue
             if port.isdigit():
                 release = int(major) if major.isdigit() else 0
-                host = own if _is_wildcard(host) else host
+                address = _address(host)
+                is_own = address.is_unspecified if address else from_afar or not host
+                host = own if is_own else host
                 yield Endpoint(host, int(port), tls, release, zone, facts.get("realm_id", ""))
 
 
@@ -88,8 +101,13 @@ def _split(place: str) -> tuple[str, str]:
     return host, port
 
 
-def _is_wildcard(host: str) -> bool:
+def _address(host: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
     try:
-        return ipaddress.ip_address(host).is_unspecified
+        return ipaddress.ip_address(host)
     except ValueError:
-        return not host
+        return None
+
+
+def _is_loopback(host: str) -> bool:
+    address = _address(host)
+    return address.is_loopback if address else host == "localhost"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import errno
+import hashlib
 import json
 from pathlib import Path
 from typing import Any
@@ -165,4 +166,9 @@ def _require_osd_caps(client: MonClient) -> None:
 
 
 def _path(client: MonClient) -> Path:
+    """On the server, the key is kept like the connection's own: not on disk, and deleted with the
+    connection. Another cephx key, which may allow less, does not inherit it."""
+    if client.settings.connections:
+        digest = hashlib.sha256(client.credentials.keyring.read_bytes()).hexdigest()
+        return client.conf.path.with_name(f"s3-{digest[:16]}.json")
     return client.settings.make_state_dir() / f"s3-{client.conf.fsid}.json"

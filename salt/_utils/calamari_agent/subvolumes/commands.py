@@ -34,7 +34,8 @@ def _alone(run: OnSubvolume) -> Function:
 
     def command(client: MonClient, arguments: Arguments) -> Any:
         deadline = time.monotonic() + LOCK_TIMEOUT
-        with (client.settings.make_state_dir() / "subvolumes.lock").open("w") as lock:
+        path = client.settings.make_state_dir() / f"subvolumes-{client.conf.fsid}.lock"
+        with path.open("w") as lock:
             while time.monotonic() < deadline:
                 try:
                     fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)

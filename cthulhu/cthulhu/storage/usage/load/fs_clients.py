@@ -46,7 +46,8 @@ class FsClients(LoadMeter):
         sessions = clients.listed(self.view)
         reading, rates = self._data()
         if sessions.silent:
-            reading = Reading("incomplete", "Not every MDS has answered", fix=reading.fix)
+            why = sessions.lack.message if sessions.lack else "Not every MDS has answered"
+            reading = Reading("incomplete", why, fix=reading.fix)
         consumers = [
             consumer(
                 "fs_client",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections import defaultdict
+from typing import Any
 
 import gevent
 import msgspec
@@ -51,6 +52,8 @@ class S3Users(LoadMeter):
         if not has_gateway(self.view):
             return Reading("not_used", NO_GATEWAY)
         answers = self._ask_gateways()
+        if not answers and self.view.connection:
+            return self._without_agents()
         found = {name: it for name, it in answers.items() if isinstance(it, _Gateway)}
         missing = [f"{name}: {it}" for name, it in answers.items() if name not in found]
         if not found:
@@ -69,6 +72,15 @@ class S3Users(LoadMeter):
                 "incomplete", f"The figures leave out {listed(missing, 2)}", reading.consumers
             )
         return reading
+
+    def _without_agents(self) -> Reading:
+        """A gateway tells its counters and its options only to an agent on its host."""
+        self.pause = LOG_PAUSE
+        options = typed(self.view.ask([("config dump", {})])[0] or [], list[dict[str, Any]])
+        if any((it.get("name"), it.get("value")) == (USAGE_LOG, "true") for it in options):
+            return self._from_log()
+        message = f"Enable {USAGE_LOG}: the gateways' counters need an agent on their hosts"
+        return Reading("needs_setting", message, fix=LoadFix("config_option", USAGE_LOG, WHO))
 
     def _ask_gateways(self) -> dict[str, _Gateway | str]:
         calls = {
