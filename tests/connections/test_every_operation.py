@@ -1,0 +1,253 @@
+"""Every operation of the schema on a connected cluster without agents, with each profile of caps:
+it works, or names the cap or the agent that it needs."""
+
+from __future__ import annotations
+
+import re
+import time
+from collections import defaultdict
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+from urllib.parse import quote
+
+import pytest
+import rados
+import urllib3
+
+from calamari_agent.protocol.caps import PROFILES
+from calamari_demo.api_client import ApiClient
+
+from .calls import NO_OBJECTS, OF_HOSTS, SPEC, Arguments, Call, calls_of
+from .furnished import FILESYSTEM, Furnished, furnished
+
+pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(1800)]
+
+WORKS, CAP, AGENT, ABSENT = "works", "needs a cap", "needs an agent", "has no object"
+NO_ORCHESTRATOR = "needs an orchestrator"
+LIMIT = 60
+"""Seconds for a reply, and for a request."""
+
+STORAGE = (
+    *("bucket", "cephx_", "filesystem", "fs_", "nfs_", "pool", "rbd_", "s3_", "subvolume"),
+    *("quota", "used_by"),
+)
+"""Beginnings of the names of the resources for which `manage` is not always enough."""
+NEED_MORE = ("osd/{id}/counters", "pg/{id}/query", "mon/{id}/status", "cache_tier")
+"""For these, no profile is always enough."""
+HARMLESS = (
+    *("async_command", "cli", "cephx_key", "s3_key", "preview", "request"),
+    *("service_plan", "service_file"),
+)
+"""Writes below a cluster that a read-only key need not prevent."""
+ALONE = (
+    *(
+        "crush_map",
+        "crush_tunables",
+        "filesystem",
+        "cluster_spec",
+        *OF_HOSTS,
+        "mgr_module",
+        "server",
+        "cluster",
+    ),
+    "connection",
+)
+"""Their writes would disturb other calls, so they come last, in this order."""
+
+
+@pytest.fixture(scope="module")
+def world(new_path: Any) -> Iterator[Furnished]:
+    with furnished(new_path("f")) as made:
+        yield made
+
+
+class Sweep:
+    def __init__(self, world: Furnished, profile: str, calls: list[Call]) -> None:
+        self.world, self.profile, self.calls = world, profile, calls
+        self.faults: list[str] = []
+        world.use("storage")
+        self._arguments = Arguments(world, changes_cluster=profile != "read_only")
+        for call in calls:
+            if not call.is_late:
+                self._arguments.prepare(call)
+        world.use(profile)
+        world.site.restart("cthulhu")  # so that nothing is served that the other key has read
+        world.wait_until_connected()
+
+    @property
+    def _api(self) -> ApiClient:
+        """A client has one connection."""
+        api = ApiClient(self.world.site.url, LIMIT)
+        api.cookies = dict(self.world.api.cookies)
+        return api
+
+    def run(self) -> None:
+        self._side_by_side([it for it in self.calls if it.method == "GET"])
+        writes = [it for it in self.calls if it.method != "GET"]
+        alone = [it for it in writes if it.resource in ALONE or it.is_late]
+        before = self._traces()
+        self._side_by_side([it for it in writes if it not in alone])
+        if self.profile == "read_only" and (after := self._traces()) != before:
+            self.faults.append(f"Refused calls have left something behind: {before} became {after}")
+        # The connection can only be created once it has been deleted
+        order = ("subvolume", "device_class", *ALONE)
+        last = {"DELETE connection/{id}": 1, "POST connection": 2}
+        alone.sort(key=lambda it: (order.index(it.resource), last.get(str(it), 0)))
+        self._in_turn(alone)
+        self.world.remove_new_filesystems()
+
+    def _traces(self) -> tuple[Any, ...]:
+        """The last request that is no typed command, and the flags that Calamari holds."""
+        requests = self._api.get("request?page_size=50").json()["results"]
+        flags = self._api.get(self.world.site.cluster_path("flag")).json()
+        changes = [it["headline"] for it in requests if not it["headline"].startswith("Running")]
+        return changes[:1], [it["id"] for it in flags if it["set_by"]]
+
+    def _side_by_side(self, calls: list[Call]) -> None:
+        by_resource = defaultdict(list)
+        for call in calls:
+            by_resource[call.resource].append(call)
+        with ThreadPoolExecutor(4) as threads:
+            list(threads.map(self._in_turn, by_resource.values()))
+
+    def _in_turn(self, calls: list[Call]) -> None:
+        for call in calls:
+            began = time.monotonic()
+            try:
+                outcome = self._outcome(call)
+            except (Exception, pytest.fail.Exception) as error:  # the other calls are still made
+                outcome = repr(error)
+            line = f"{self.profile}: {call}: {outcome:.500}"
+            is_fault = outcome not in self._allowed(call)
+            print(f"{'FAULT' * is_fault:5} {time.monotonic() - began:4.1f} s {line}")
+            self.faults += [line] * is_fault
+
+    def _allowed(self, call: Call) -> set[str]:
+        is_write, allowed = call.method != "GET", {WORKS}
+        changes = "{fsid}" in call.template and call.resource not in HARMLESS
+        if call.resource == "cluster_spec":
+            changes = call.method == "PUT" or call.action in ("adopt", "revert")
+        if call.resource in NO_OBJECTS:
+            allowed |= {ABSENT}
+        if call.runs_daemons:
+            return allowed | {ABSENT, AGENT, CAP, NO_ORCHESTRATOR}
+        if self.profile == "read_only" and is_write and changes:
+            return {WORKS if (call.method, call.resource) == ("DELETE", "rbd_schedule") else CAP}
+        if call.resource == "server":
+            return allowed | {AGENT}
+        is_storage = call.resource.startswith(STORAGE)
+        if (is_storage and self.profile != "storage") or any(it in str(call) for it in NEED_MORE):
+            allowed |= {CAP}
+        return allowed
+
+    def _outcome(self, call: Call) -> str:
+        """An object that Ceph's tools have made, or a cluster that was forgotten, may be unknown for
+        a moment."""
+        if call.is_late:
+            self._arguments.prepare(call)
+        if call.resource == "cluster_spec":
+            self._provide_spec(call)
+        path, end = self._arguments.path(call), time.monotonic() + 15
+        while True:
+            status, body = self._send(call, path)
+            outcome = self._judge(status, body)
+            if call.runs_daemons and re.match("40[09] ", outcome):
+                return NO_ORCHESTRATOR
+            may_appear = call.resource not in NO_OBJECTS and not call.runs_daemons
+            if outcome != ABSENT or not may_appear or time.monotonic() > end:
+                return outcome
+            time.sleep(1)
+
+    def _provide_spec(self, call: Call) -> None:
+        """A cluster has one spec, which several operations need, and others end."""
+        world, spec = self.world, f"cluster_spec/{SPEC}"
+        is_external = world.api.get(spec).json().get("document", {}).get("external")
+        if call.action == "adopt" or not is_external:
+            world.api.post(f"{spec}/release")
+        if call.action != "adopt" and not is_external:
+            world.use("storage")
+            document = {"fsid": world.fsid, "external": True}
+            assert (made := world.api.put(spec, {"document": document})).status_code == 201, made
+            world.use(self.profile)
+
+    def _send(self, call: Call, path: str) -> tuple[int, Any]:
+        api, body = self._api, call.body
+        if call.resource in ("login", "logout"):
+            api = self.world.site.server.admin()
+        if call.resource == "stream":
+            return self._open_stream(path), None
+        if str(call) == "POST connection":
+            body = self.world.access
+        if call.action == "remove" and self.profile != "read_only":
+            loss = api.get(path.removesuffix("command/remove") + "deletion")
+            if loss.status_code == 200 and loss.json().get("confirm"):
+                assert self.profile != "storage", f"Its clients are not known: {loss}"
+                body = {"confirm": loss.json()["confirm"]}
+        if (call.method, call.resource) == ("POST", "crush_map"):
+            text = api.get(path).json().encode()
+            reply = api.request("POST", path, None, {"Content-Type": "text/plain"}, text)
+        else:
+            reply = api.request(call.method, path, body)
+        if str(call) == "POST connection":
+            self.world.wait_until_connected()
+        is_json = "json" in reply.headers.get("Content-Type", "") and reply.content
+        return reply.status_code, reply.json() if is_json else reply.text
+
+    def _open_stream(self, path: str) -> int:
+        headers = self._api.session_headers() | {"Accept": "text/event-stream"}
+        url = self._api.address(path)
+        reply = urllib3.request("GET", url, headers=headers, preload_content=False, timeout=LIMIT)
+        reply.close()
+        return reply.status
+
+    def _judge(self, status: int, body: Any) -> str:
+        fields = body if isinstance(body, dict) else {}
+        if status == 202 and "results" in fields:
+            (one,) = fields["results"]
+            return self._judge(one["status"], one.get("error", one))
+        if status < 300 and fields.keys() == {"request_id"}:
+            request = self.world.site.wait_for_request(fields["request_id"], LIMIT)
+            is_done = request["phase"] == "complete"
+            return WORKS if is_done else _need_in(request["error_message"]) or str(request)
+        if status < 400:
+            return WORKS if not fields.get("status") or "err" not in fields else str(body)
+        by_code = {"needs_agent": AGENT, "not_found": ABSENT}
+        named = by_code.get(fields.get("code", "")) or _need_in(fields.get("detail", ""))
+        return named if named and status != 500 else f"{status} {body}"
+
+
+def _need_in(message: str) -> str | None:
+    """A message that names a cap has the command that adds it."""
+    return CAP if "auth import" in message else None
+
+
+@pytest.mark.parametrize("profile", ["storage", "manage"])
+def test_what_a_client_uses_is_not_deleted_whether_or_not_the_key_can_see_the_client(
+    world: Furnished, profile: str
+) -> None:
+    site, user = world.site, world.new_cephx_user()
+    key = site.cluster.command("auth get", entity=user)[0]["key"]
+    image = world.new_rbd_image_to_blocklist()
+    world.use(profile)
+    with rados.Rados(name=user, conffile=str(site.cluster.conf), conf={"key": key}):
+        for resource, target, code, client in (
+            ("subvolume", world.subvolume, "confirmation_required", "Clients: "),
+            ("filesystem", FILESYSTEM, "confirmation_required", "Clients: "),
+            ("cephx_user", user, "in_use", "127.0.0.1"),
+            ("rbd_image", image, "in_use", "127.0.0.1"),
+        ):
+            reply = world.api.delete(site.cluster_path(f"{resource}/{quote(target, safe='')}"))
+            if profile == "storage":
+                assert (reply.json()["code"], client in reply.json()["detail"]) == (code, True), (
+                    reply
+                )
+            else:
+                assert _need_in(reply.json()["detail"]), reply
+
+
+@pytest.mark.parametrize("profile", PROFILES)
+def test_each_operation_works_or_says_what_it_needs(world: Furnished, profile: str) -> None:
+    sweep = Sweep(world, profile, list(calls_of(world.api.get("schema").json())))
+    sweep.run()
+    assert not sweep.faults, "\n".join(sweep.faults)
