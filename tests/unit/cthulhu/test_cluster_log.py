@@ -40,6 +40,7 @@ class Monitor:
     """What is used here of a ClusterView; counts what it is asked."""
 
     name, conf_name, fsid, servers = "ceph", "ceph", FSID, Host()
+    connection: object = None
 
     def __init__(self) -> None:
         self.asked = 0
@@ -63,6 +64,12 @@ class Monitor:
 def lines(monitor: Monitor, told: ClusterLog, count: int = 40, channel: str = "cluster") -> Any:
     rows, _ = last_lines(cast(ClusterView, monitor), told, count, channel, "info")
     return [row.id for row in rows]
+
+
+def test_without_a_file_a_connection_asks_the_monitors_for_older_lines() -> None:
+    monitor = Monitor()
+    monitor.connection = object()
+    assert len(lines(monitor, ClusterLog(FSID, Stream()))) == monitor.asked == 2
 
 
 def test_a_repeated_query_is_cached() -> None:
