@@ -40,7 +40,8 @@ def test_three_commands_and_two_minutes_lead_to_maps_and_graphs(
             container.wait_for(lambda it=url: browser.get(it).json().get("state") == "ok")
         graphs = time.monotonic() - began
         print(f"Ceph {release}: maps after {maps:.0f} s, graphs after {graphs:.0f} s")
-        assert graphs < 120
+        memory = container.exec("sh", "-c", "grep -hs ^Pss: /proc/*/smaps_rollup || true")
+        print(f"Its processes use {sum(map(int, memory.split()[1::3])) // 1024} MB")
 
         assert made.json()["key_type"] == ("aes256k" if release == 20 else "aes")
         cluster.shell("ceph osd out 1")
@@ -51,3 +52,4 @@ def test_three_commands_and_two_minutes_lead_to_maps_and_graphs(
         preview = browser.post(f"{path}/preview", {"changes": [back]})
         assert preview.status_code == 200, preview
         assert "Traceback" not in container.log()
+        assert graphs < 120
