@@ -71,6 +71,7 @@ class Sweep:
         for call in calls:
             if not call.is_late:
                 self._arguments.prepare(call)
+        self._provide_spec()  # now, because it would change the key under concurrent calls
         world.use(profile)
         world.site.restart("cthulhu")  # so that nothing is served that the other key has read
         world.wait_until_connected()
@@ -147,7 +148,9 @@ class Sweep:
         if call.is_late:
             self._arguments.prepare(call)
         if call.resource == "cluster_spec":
-            self._provide_spec(call)
+            self._provide_spec(call.action)
+        if call.resource == "log_entry":  # the monitors of Ceph 16 keep only 50 lines
+            self.world.ceph("log", logtext=["a line to read"])
         path, end = self._arguments.path(call), time.monotonic() + 15
         while True:
             status, body = self._send(call, path)
@@ -159,13 +162,13 @@ class Sweep:
                 return outcome
             time.sleep(1)
 
-    def _provide_spec(self, call: Call) -> None:
+    def _provide_spec(self, action: str = "") -> None:
         """A cluster has one spec, which several operations need, and others end."""
         world, spec = self.world, f"cluster_spec/{SPEC}"
         is_external = world.api.get(spec).json().get("document", {}).get("external")
-        if call.action == "adopt" or not is_external:
+        if action == "adopt" or not is_external:
             world.api.post(f"{spec}/release")
-        if call.action != "adopt" and not is_external:
+        if action != "adopt" and not is_external:
             world.use("storage")
             document = {"fsid": world.fsid, "external": True}
             assert (made := world.api.put(spec, {"document": document})).status_code == 201, made
