@@ -32,8 +32,13 @@ class Client(ApiClient):
 
     def _enter(self) -> None:
         with open(self._network) as namespace:
-            if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), CLONE_NEWNET):
-                raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+            enter_network(namespace.fileno())
+
+
+def enter_network(namespace: int) -> None:
+    """Move this thread into the network namespace of that file descriptor."""
+    if ctypes.CDLL(None, use_errno=True).setns(namespace, CLONE_NEWNET):
+        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
 
 
 class Server:

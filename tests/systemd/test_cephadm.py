@@ -15,19 +15,11 @@ from calamari_demo import processes
 from calamari_demo.salt_conf import REPOSITORY
 from tests.fixtures.ceph import NewPath
 
-from .cephadm import cephadm_host, cephadm_shell
+from .cephadm import MARKS, cephadm_host, cephadm_shell
 from .guest import Guest
 from .server import Server
 
-pytestmark = [
-    pytest.mark.long,
-    pytest.mark.timeout(3600),
-    pytest.mark.skipif(
-        not Path("/etc/debian_version").exists()
-        or not Path("/etc/debian_version").read_text().startswith("12"),
-        reason="The guest is set up for the podman of Debian 12",
-    ),
-]
+pytestmark = MARKS
 
 
 def manual(words: str) -> str:
@@ -98,7 +90,7 @@ def test_the_cluster_appears_with_its_daemons(cluster: Cluster) -> None:
     host = cluster.host
     assert host.run("python3", "-c", "import rados", check=False).returncode
     assert host.run("sh", "-c", "command -v ceph", check=False).returncode
-    kinds = {"mds", "mgr", "mon", "osd", "rgw"}
+    kinds = {"crash", "mds", "mgr", "mon", "nfs", "osd", "rgw"}
     cluster.wait_for("daemon", lambda rows: {it["type"] for it in rows} == kinds)
     cluster.wait_for("osd/0", lambda osd: (osd["up"], osd["server"]) == (True, host.fqdn))
     server = cluster.wait_for(f"/server/{host.fqdn}", lambda it: not it["agent"]["problems"])
@@ -204,15 +196,23 @@ print(json.dumps(api.rados_commands(settings, "{cluster.fsid}", "ceph", {command
     assert cluster.get("fs_client")[0]["client_id"] in [it["client_id"] for it in sessions]
 
 
+def test_a_daemon_is_restarted_through_cephadm(cluster: Cluster) -> None:
+    assert "I/O could stop" in cluster.refusal("daemon/osd.0/restart")[1]
+    assert "no daemon would serve" in cluster.refusal("/host/ceph1/enter_maintenance")[1]
+    before = cluster.get("daemon/crash.ceph1")["since"]
+    cluster.ctl("daemon", "restart", "crash.ceph1")
+    assert cluster.get("daemon/crash.ceph1")["since"] > before
+
+
 def test_refusals_name_the_command_of_cephadm(cluster: Cluster) -> None:
-    for path, body, status, words in [
-        ("daemon/osd.0/restart", {}, 409, "daemon restart osd.0"),
-        ("/host/ceph1/enter_maintenance", {}, 404, "host maintenance enter ceph1"),
-        ("/host", {"name": "ceph1"}, 409, "--help"),
+    for path, body, words in [
+        ("daemon/osd.0/remove", {}, "daemon rm osd.0"),
+        ("/host/ceph1/give_up", {}, "host rm ceph1 --offline --force"),
+        ("/host", {"name": "ceph1"}, "host add HOST"),
     ]:
-        answered, detail = cluster.refusal(path, body)
-        assert answered == status
-        assert f"cephadm runs the daemons of ceph1: use `ceph orch {words}`" in detail
+        status, detail = cluster.refusal(path, body)
+        assert status == 409
+        assert f"cephadm runs the daemons of cluster ceph: use `ceph orch {words}`" in detail
 
 
 def test_ok_to_stop_has_the_clusters_answer(cluster: Cluster) -> None:
@@ -296,4 +296,5 @@ def test_the_log_of_a_stopped_osd_says_why(cluster: Cluster) -> None:
     path = f"/server/{cluster.host.fqdn}/log/journal/{cluster.fsid}/osd.0.log?lines=400"
     assert re.search(r"received\s+signal: Terminated", cluster.get(path)["lines"])
     cluster.wait_for("daemon/osd.0", lambda it: it["state"] == "stopped")
-    assert "`ceph orch daemon start osd.0`" in cluster.refusal("daemon/osd.0/start")[1]
+    cluster.ctl("daemon", "start", "osd.0")
+    assert cluster.get("osd/0")["up"]
