@@ -46,7 +46,7 @@ export function EndMaintenance({ check }: { check: CheckRow }) {
   const hosts = useMaintained(check);
   const servers = useQuery({ ...queries.servers(fsid), enabled: hosts.length > 0 }).data?.data;
   const sheets = useHostSheets(fsid);
-  const orchestrated = useOrchestrated(fsid);
+  const orchestrated = useOrchestrated(fsid, hosts.length > 0);
   if (!useCanWrite("config", "delete")) return null;
   return hosts.map((flag) => {
     const server = servers?.find(({ hostname }) => hostname === flag.target);

@@ -5,12 +5,14 @@ import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { PageLink } from "@/app/links";
 import { choice, useUrlState } from "@/app/urlState";
+import { Ago } from "@/components/Ago";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { StateMark } from "@/components/StateMark";
 import { type Format, useFormat } from "@/format/useFormat";
 import { type DiskRow, orchestrator } from "./data";
 import { isFree, useDiskSheets } from "./diskSheets";
+import { WhyNoCommands } from "./ForeignNote";
 
 const SHOWN = ["all", "free", "used", "unfit"] as const;
 const SEARCH = { show: choice(SHOWN, "all") };
@@ -51,10 +53,13 @@ function Disks({ fsid, rows, ofOne }: { fsid: string; rows: DiskRow[]; ofOne: bo
   const [{ show }, set] = useUrlState(SEARCH);
   const of = (group: (typeof SHOWN)[number]) =>
     group === "all" ? rows : rows.filter((disk) => groupOf(disk) === group);
+  const foreign = rows.some(({ checked_at: time }) => time);
   const columns = useMemo(() => {
     const fqdns = new Map(hosts?.map(({ name, fqdn }) => [name, fqdn]));
-    return diskColumns(fsid, fqdns, t, format).filter(({ key }) => !ofOne || key !== "host");
-  }, [fsid, hosts, t, format, ofOne]);
+    return diskColumns(fsid, fqdns, t, format).filter(
+      ({ key }) => (!ofOne || key !== "host") && (foreign || key !== "checked"),
+    );
+  }, [fsid, hosts, t, format, ofOne, foreign]);
   return (
     <DataTable
       main="disks"
@@ -131,8 +136,20 @@ function diskColumns(
     {
       key: "holds",
       title: t("disk.column.holds"),
-      cell: (disk) => <Holds fsid={fsid} disk={disk} />,
+      cell: (disk) => (
+        <>
+          <Holds fsid={fsid} disk={disk} />
+          {disk.available && <WhyNoCommands fsid={fsid} row={disk} />}
+        </>
+      ),
       sort: (disk) => `${groupOf(disk)} ${disk.osd ?? ""} ${disk.holds.map(({ text }) => text).join(" ")}`,
+    },
+    {
+      key: "checked",
+      title: t("foreign.checked"),
+      cell: ({ checked_at: time }) => time && <Ago time={time} never="" />,
+      sort: ({ checked_at: time }) => time ?? "",
+      optional: true,
     },
     {
       key: "serial",

@@ -7,6 +7,7 @@ import type { RowAction } from "@/components/RowMenu";
 import { Icon } from "@/icons";
 import classes from "@/hosts/Hosts.module.css";
 import { type HostRow, orchestrator } from "./data";
+import { isForeign } from "./useOrchestrated";
 import { Waited } from "./Waited";
 
 interface Props {
@@ -22,13 +23,27 @@ const WAYS = ["exit", "stopDraining", "remove", "giveUp"];
 export function HostState({ fsid, host, actions }: Props) {
   const { t } = useTranslation("orchestrator");
   const { status, why } = host;
-  if (status === "ok") return null;
+  // With cephadm, the status changes only when the request has done its work.
+  if (status === "ok" && !host.request) return null;
+  const foreign = isForeign(host);
   const emptied = status === "draining" && host.daemons.length === 0;
   return (
-    <Alert color="orange" variant="light" icon={<Icon name="clock" />} title={t(`host.status.${status}`)}>
+    <Alert
+      color="orange"
+      variant="light"
+      icon={<Icon name="clock" />}
+      title={t(status === "ok" ? "host.changing" : `host.status.${status}`)}
+    >
       <div className={classes.banner}>
         <div>
-          <p>{t(emptied ? "host.emptied" : `host.means.${status}`)}</p>
+          {status !== "ok" && (
+            <p>
+              {t(emptied ? (foreign ? "foreign.emptied" : "host.emptied") : `host.means.${status}`, {
+                host: host.name,
+              })}
+            </p>
+          )}
+          {foreign && status === "maintenance" && !host.request && <p>{t("foreign.mayStop")}</p>}
           {why && (
             <p>
               <Waited why={why} since={host.waiting_since} />

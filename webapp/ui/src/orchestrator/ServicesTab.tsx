@@ -9,7 +9,7 @@ import { CardButton, NewButton, PageButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable, plainColumn } from "@/components/DataTable";
 import { HostLink, Links } from "@/components/ObjectLink";
-import { type RowAction, RowMenu } from "@/components/RowMenu";
+import { applicable, type RowAction, RowMenu } from "@/components/RowMenu";
 import { openSheet } from "@/components/sheets";
 import { useCan } from "@/components/useCan";
 import { secondsSince } from "@/format/age";
@@ -19,9 +19,11 @@ import { Icon, type IconName } from "@/icons";
 import classes from "@/hosts/Hosts.module.css";
 import { pause, tryAgain } from "./actions";
 import { type Orchestrator, orchestrator, type ServiceRow } from "./data";
+import { WhyNoCommands } from "./ForeignNote";
 import { ServiceMark } from "./marks";
-import { serviceSheets } from "./serviceSheets";
-import { useOrchestrated } from "./useOrchestrated";
+import { rollActions, serviceSheets } from "./serviceSheets";
+import { askToUpgrade, Upgrade } from "./Upgrade";
+import { isForeign, offers, useOwnOrchestrator } from "./useOrchestrated";
 import { Waited } from "./Waited";
 
 /** Seconds after which a running step is shown among the waits. */
@@ -31,13 +33,16 @@ const SLOW = 300;
 export default function ServicesTab({ fsid }: { fsid: string }) {
   const { t } = useTranslation("orchestrator");
   const query = useQuery(orchestrator.services(fsid));
-  const managed = useOrchestrated(fsid);
-  const state = useQuery({ ...orchestrator.state(fsid), enabled: managed }).data?.data;
+  const managed = useOwnOrchestrator(fsid);
+  const { data, isPending } = useQuery(orchestrator.state(fsid));
+  const state = data && (managed || isForeign(data.data)) ? data.data : undefined;
   return (
     <div className="calamari-stack">
-      {managed ? state && <Waiting fsid={fsid} state={state} /> : <Text size="sm">{t("service.readOnly")}</Text>}
+      {state && <Upgrade state={state} />}
+      {state && <Waiting fsid={fsid} state={state} />}
+      {!state && !managed && !isPending && <Text size="sm">{t("service.readOnly")}</Text>}
       <Card title={t("service.title")} query={query} lines={6} titleHidden>
-        {(rows) => <Services fsid={fsid} rows={rows} managed={managed} paused={state?.paused ?? false} />}
+        {(rows) => <Services fsid={fsid} rows={rows} managed={managed} state={state} />}
       </Card>
     </div>
   );
@@ -47,12 +52,13 @@ function Services({
   fsid,
   rows,
   managed,
-  paused,
+  state,
 }: {
   fsid: string;
   rows: ServiceRow[];
+  /** Calamari itself deploys them, so their specs can be changed. */
   managed: boolean;
-  paused: boolean;
+  state: Orchestrator | undefined;
 }) {
   const { t } = useTranslation("orchestrator");
   const format = useFormat();
@@ -76,7 +82,9 @@ function Services({
       [mayAdd, sheets, t],
     ),
   );
-  const columns = useMemo(() => serviceColumns(t, format), [t, format]);
+  const columns = useMemo(() => serviceColumns(fsid, t, format), [fsid, t, format]);
+  const mayChange = state !== undefined && can("orchestrator", "update");
+  const ofAll = mayChange ? stateActions(state, t) : [];
   return (
     <DataTable
       main="services"
@@ -87,7 +95,13 @@ function Services({
       onOpen={(row) =>
         hasSpec(row) && can("orchestrator", "update") && sheets?.edit(row, document.activeElement as HTMLElement | null)
       }
-      actions={sheets && ((row) => (hasSpec(row) ? sheets.actionsOf(row) : []))}
+      actions={
+        state &&
+        ((row) => [
+          ...(mayChange ? rollActions(fsid, row, t) : []),
+          ...(sheets && hasSpec(row) ? sheets.actionsOf(row) : []),
+        ])
+      }
       empty={t("service.empty")}
       toolbar={
         <>
@@ -97,9 +111,12 @@ function Services({
               <PageButton run={(from) => sheets.addText(from)}>{t("service.addText")}</PageButton>
             </>
           )}
-          {managed && can("orchestrator", "update") && (
-            <RowMenu name={t("state.title")} actions={stateActions(fsid, paused, t)} />
+          {mayChange && isForeign(state) && offers(state, "start_upgrade") && (
+            <PageButton icon="up" run={(from) => askToUpgrade(state, t, from)}>
+              {t("upgrade.start.open")}
+            </PageButton>
           )}
+          {ofAll.length > 0 && <RowMenu name={t("state.title")} actions={ofAll} />}
         </>
       }
     />
@@ -110,7 +127,8 @@ function Services({
 const hasSpec = ({ unmanaged, changed_at: changed }: ServiceRow) => !unmanaged || changed !== null;
 
 /** Actions on all services of a cluster. */
-function stateActions(fsid: string, paused: boolean, t: TFunction<"orchestrator">): RowAction[] {
+function stateActions(state: Orchestrator, t: TFunction<"orchestrator">): RowAction[] {
+  const { id: fsid, paused } = state;
   const ask = (word: "pause" | "resume" | "retry", icon: IconName, action: Action): RowAction => ({
     key: word,
     label: t(`state.${word}.button`),
@@ -119,18 +137,22 @@ function stateActions(fsid: string, paused: boolean, t: TFunction<"orchestrator"
       openSheet({
         actions: [action],
         title: t(`state.${word}.title`),
-        text: t(`state.${word}.text`),
+        text: t(word === "resume" && isForeign(state) ? "foreign.resume" : `state.${word}.text`),
         button: t(`state.${word}.button`),
         headline: t(`state.${word}.headline`),
         returnTo,
       }),
   });
-  if (paused) return [ask("resume", "play", pause(fsid, false))];
-  return [ask("retry", "recovery", tryAgain(fsid)), ask("pause", "clock", pause(fsid, true))];
+  return applicable([
+    { ...ask("resume", "play", pause(fsid, false)), when: paused && offers(state, "update") },
+    { ...ask("retry", "recovery", tryAgain(fsid)), when: !paused && offers(state, "retry") },
+    { ...ask("pause", "clock", pause(fsid, true)), when: !paused && offers(state, "update") },
+  ]);
 }
 
 /** What blocks more than one service: a pause, hosts that need attention, or a slow step. */
-function Waiting({ fsid, state: { paused, waiting, working } }: { fsid: string; state: Orchestrator }) {
+function Waiting({ fsid, state }: { fsid: string; state: Orchestrator }) {
+  const { paused, waiting, working } = state;
   const { t } = useTranslation("orchestrator");
   const can = useCan();
   const services = useQuery(orchestrator.services(fsid)).data?.data;
@@ -144,7 +166,7 @@ function Waiting({ fsid, state: { paused, waiting, working } }: { fsid: string; 
       .map(({ request, headline, status, since }) => ({ about: request, why: `${headline}: ${status}`, since })),
   ];
   if (!paused && waits.length === 0) return null;
-  const [resume] = stateActions(fsid, true, t);
+  const [resume] = stateActions(state, t);
   return (
     <Alert
       color="orange"
@@ -154,7 +176,7 @@ function Waiting({ fsid, state: { paused, waiting, working } }: { fsid: string; 
     >
       <div className={classes.banner}>
         {paused ? (
-          <p>{t("state.pausedText")}</p>
+          <p>{t(isForeign(state) ? "foreign.paused" : "state.pausedText")}</p>
         ) : (
           <ul className="calamari-plain">
             {waits.map(({ about, why, since }) => (
@@ -164,15 +186,13 @@ function Waiting({ fsid, state: { paused, waiting, working } }: { fsid: string; 
             ))}
           </ul>
         )}
-        {paused && can("orchestrator", "update") && (
-          <CardButton run={(from) => resume!.run(from)}>{resume!.label}</CardButton>
-        )}
+        {paused && resume && can("orchestrator", "update") && <CardButton run={resume.run}>{resume.label}</CardButton>}
       </div>
     </Alert>
   );
 }
 
-function serviceColumns(t: TFunction<"orchestrator">, format: Format): Column<ServiceRow>[] {
+function serviceColumns(fsid: string, t: TFunction<"orchestrator">, format: Format): Column<ServiceRow>[] {
   return [
     plainColumn("name", t("service.column.name"), ({ id }) => id),
     {
@@ -184,7 +204,7 @@ function serviceColumns(t: TFunction<"orchestrator">, format: Format): Column<Se
     {
       key: "status",
       title: t("service.column.status"),
-      cell: ({ status, why, waiting_since: since, unmanaged }) => (
+      cell: ({ status, why, waiting_since: since, unmanaged, ...row }) => (
         <>
           {unmanaged ? (
             <span className="calamari-quiet">{t("service.unmanaged")}</span>
@@ -196,6 +216,7 @@ function serviceColumns(t: TFunction<"orchestrator">, format: Format): Column<Se
               <Waited why={why} since={since} />
             </div>
           )}
+          {!why && <WhyNoCommands fsid={fsid} row={row} />}
         </>
       ),
       sort: ({ status, why }) => `${status} ${why}`,

@@ -1,7 +1,7 @@
 import { type Action, action, type BodyOf } from "@/api/action";
 import { keys } from "@/api/keys";
 import type { Parsed } from "@/components/sheets";
-import type { DaemonRow, DiskRow, HostRow } from "./data";
+import { type DaemonRow, type DiskRow, hostId, type HostRow } from "./data";
 
 /** A service spec, parsed or as text. */
 export type Spec = Record<string, unknown> | string;
@@ -35,12 +35,12 @@ export type HostVerb = "drain" | "stop_draining" | "enter_maintenance" | "exit_m
 
 export function hostCommand(
   fsid: string,
-  { name }: HostRow,
+  host: HostRow,
   verb: HostVerb,
   body: BodyOf<`/api/v2/host/{id}/${HostVerb}`, "post"> = {},
 ): Action {
   const refresh = changed(fsid, "host", "osd_removal", "flag");
-  return action("post", `/api/v2/host/{id}/${verb}`, { params: { id: name }, body: body, refresh });
+  return action("post", `/api/v2/host/{id}/${verb}`, { params: { id: hostId(host) }, body: body, refresh });
 }
 
 export function removeHost(fsid: string, { name }: HostRow): Action {
@@ -106,6 +106,15 @@ export function removeService(fsid: string, id: string): Action {
   });
 }
 
+/** Restarts or redeploys its daemons one after another. */
+export function rollService(fsid: string, id: string, verb: "restart" | "redeploy"): Action {
+  return action("post", `/api/v2/cluster/{fsid}/service/{id}/${verb}`, {
+    params: { fsid, id },
+    body: {},
+    refresh: changed(fsid, "service"),
+  });
+}
+
 export function removeOsd(fsid: string, osd: number, how: { replace?: boolean; zap?: boolean }): Action {
   return action("post", "/api/v2/cluster/{fsid}/osd_removal", {
     params: { fsid, id: osd },
@@ -134,6 +143,24 @@ export function pause(fsid: string, paused: boolean): Action {
   return action("patch", "/api/v2/orchestrator/{id}", {
     params: { id: fsid },
     body: { paused },
+    refresh: changed(fsid, "orchestrator"),
+  });
+}
+
+export type UpgradeStart = BodyOf<"/api/v2/orchestrator/{id}/start_upgrade", "post">;
+
+export function startUpgrade(fsid: string, body: UpgradeStart): Action {
+  return action("post", "/api/v2/orchestrator/{id}/start_upgrade", {
+    params: { id: fsid },
+    body,
+    refresh: changed(fsid, "orchestrator"),
+  });
+}
+
+export function steerUpgrade(fsid: string, verb: "pause" | "resume" | "stop"): Action {
+  return action("post", `/api/v2/orchestrator/{id}/${verb}_upgrade`, {
+    params: { id: fsid },
+    body: {},
     refresh: changed(fsid, "orchestrator"),
   });
 }

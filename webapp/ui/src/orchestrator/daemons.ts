@@ -18,12 +18,17 @@ export function daemonActions(fsid: string, daemon: DaemonRow, t: TFunction<"orc
     danger: verb === "stop",
     run: (returnTo) => {
       const values = { daemon: daemon.id, host: daemon.host };
+      const stopText = daemon.checked_at
+        ? "foreign.stop"
+        : daemon.type === "osd"
+          ? "daemon.stop.osdText"
+          : "daemon.stop.text";
       const interrupts = verb !== "start";
       openSheet({
         actions: [daemonCommand(fsid, daemon, verb)],
         forced: interrupts ? [daemonCommand(fsid, daemon, verb, { force: true })] : undefined,
         title: t(`daemon.${verb}.title`, values),
-        text: t(verb === "stop" && daemon.type === "osd" ? "daemon.stop.osdText" : `daemon.${verb}.text`, values),
+        text: t(verb === "stop" ? stopText : `daemon.${verb}.text`, values),
         button: t(`daemon.${verb}.action`),
         headline: t(`daemon.${verb}.headline`, values),
         danger: verb === "stop",

@@ -1,7 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
-import { keys } from "@/api/keys";
 import { type Data, read, readResource, type Row } from "@/api/read";
-import { useOrchestrated } from "./useOrchestrated";
+import type { ServerRow } from "@/api/types";
+import { isForeign, orchestratorState, useOrchestrated } from "./useOrchestrated";
 
 /** A managed host; a `ServerRow` is any host that reports. */
 export type HostRow = Row<"/api/v2/host">;
@@ -19,8 +19,7 @@ export const orchestrator = {
   daemons: (fsid: string) => readResource(fsid, "daemon"),
   services: (fsid: string) => readResource(fsid, "service"),
   removals: (fsid: string) => readResource(fsid, "osd_removal"),
-  state: (fsid: string) =>
-    read("/api/v2/orchestrator/{id}", { params: { id: fsid }, key: keys.resource(fsid, "orchestrator") }),
+  state: orchestratorState,
   types: () => read("/api/v2/daemon_type", { key: ["daemon_type"] }),
 };
 
@@ -28,6 +27,29 @@ export const orchestrator = {
 export function useManagedHost(fsid: string, fqdn: string | null | undefined): HostRow | undefined {
   const rows = useQuery({ ...orchestrator.hosts(fsid), enabled: useOrchestrated(fsid) }).data?.data;
   return rows?.find((host) => host.fqdn === fqdn);
+}
+
+/** Stands for a host in paths. The hosts of cephadm and Rook may have the same name in two clusters. */
+export const hostId = ({ id, name }: HostRow) => id || name;
+
+/** The servers, and the hosts of cephadm or Rook that are none, because they have neither an agent nor Ceph's daemons. */
+export function withEmptyHosts(servers: ServerRow[], hosts: readonly HostRow[] = []): ServerRow[] {
+  const known = new Set(servers.map(({ fqdn }) => fqdn));
+  const empty = hosts.filter((host) => isForeign(host) && !known.has(host.fqdn));
+  return [
+    ...servers,
+    ...empty.map(({ fqdn, name }): ServerRow => ({
+      fqdn,
+      hostname: name,
+      managed: false,
+      last_contact: null,
+      boot_time: null,
+      ceph_version: null,
+      clock_ahead: null,
+      services: [],
+      agent: { state: "unmanaged", minion_id: null, version: null, period: null, problems: [], manage: false },
+    })),
+  ];
 }
 
 /** User-defined labels; `_no_schedule` marks a draining host. */

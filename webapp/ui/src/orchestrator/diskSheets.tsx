@@ -6,6 +6,7 @@ import { useCan } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { keepEmpty, createOsd, switchLight, zapDisk } from "./actions";
 import type { DiskRow } from "./data";
+import { offers } from "./useOrchestrated";
 
 /** An OSD can be created on it now. */
 export const isFree = ({ available, kept_empty: kept }: DiskRow) => available && !kept;
@@ -13,6 +14,15 @@ export const isFree = ({ available, kept_empty: kept }: DiskRow) => available &&
 /** It holds only remains of removed OSDs. Nothing else is ever zapped. */
 export const isZappable = ({ holds }: DiskRow) =>
   holds.length > 0 && holds.every(({ kind, in_map: inMap }) => kind === "osd_group" || inMap === false);
+
+/** What the server calls each action. */
+const COMMANDS: Record<string, string> = {
+  create: "make_osd",
+  allow: "update",
+  keep: "update",
+  light: "light",
+  wipe: "zap",
+};
 
 /** Actions on the disks of managed hosts. */
 export function useDiskSheets(fsid: string) {
@@ -143,12 +153,12 @@ export function useDiskSheets(fsid: string) {
           run: (from) => wipe(disk, from),
         });
       }
-      return actions;
+      return actions.filter(({ key }) => offers(disk, COMMANDS[key]!));
     };
 
     /** For several: only what makes sense for each of them. */
     const bulk = (disks: DiskRow[]): RowAction[] =>
-      can("orchestrator", "update") && disks.every(({ available }) => available)
+      can("orchestrator", "update") && disks.every((disk) => offers(disk, "make_osd"))
         ? [
             {
               key: "create",

@@ -15,10 +15,22 @@ import { useCan } from "@/components/useCan";
 import { osdsOf } from "@/hosts/data";
 import { addHost, editHost, hostCommand, type HostVerb, removeHost } from "./actions";
 import { hostAdmission } from "./admission";
-import { type HostRow, labelsOf } from "./data";
+import { hostId, type HostRow, labelsOf } from "./data";
 import { dryRun } from "./plans";
+import { isForeign, offers } from "./useOrchestrated";
 
 type T = TFunction<"orchestrator">;
+
+/** What the server calls each action of a managed host. */
+const COMMANDS: Record<string, string> = {
+  labels: "update",
+  exit: "exit_maintenance",
+  enter: "enter_maintenance",
+  stopDraining: "stop_draining",
+  drain: "drain",
+  remove: "delete",
+  giveUp: "give_up",
+};
 
 /** Actions on hosts that Calamari manages or may manage. */
 export function useManagedHostSheets(fsid: string) {
@@ -91,12 +103,18 @@ export function useManagedHostSheets(fsid: string) {
     };
 
     const drain = (host: HostRow, server: ServerRow, returnTo: Focus = null) =>
-      ask(host, "drain", { checks: drainChecks(fsid, host, osdsOf(server, fsid)), typed: host.name, returnTo });
+      ask(host, "drain", {
+        checks: drainChecks(fsid, host, osdsOf(server, fsid), t),
+        // Calamari checks each step of its own drain, but not those of cephadm.
+        ...(isForeign(host) && { forced: [hostCommand(fsid, host, "drain", { force: true })], forcedBy: "admission" }),
+        typed: host.name,
+        returnTo,
+      });
 
     const enter = (host: HostRow, server: ServerRow, returnTo: Focus = null) =>
       ask(host, "enter_maintenance", {
         forced: [hostCommand(fsid, host, "enter_maintenance", { force: true })],
-        checks: hostAdmission(fsid, host.name, osdsOf(server, fsid), t),
+        checks: hostAdmission(fsid, hostId(host), osdsOf(server, fsid), t),
         typed: host.name,
         returnTo,
       });
@@ -180,7 +198,7 @@ export function useManagedHostSheets(fsid: string) {
           });
         }
       }
-      return actions;
+      return actions.filter(({ key }) => offers(host, COMMANDS[key]!));
     };
 
     /** For several: those that allow it can be added together. */
@@ -214,13 +232,15 @@ function hostFields(t: T): FormField[] {
   ];
 }
 
-/** Where its daemons move, and how much data moves. */
-function drainChecks(fsid: string, { name }: HostRow, osds: number[]) {
+/** Where its daemons move, and how much data moves. cephadm has no plan to show, so its host must be able to stop. */
+function drainChecks(fsid: string, host: HostRow, osds: number[], t: T) {
   return async (signal: AbortSignal): Promise<Check[]> => {
     const out = osds.map((id) => osdAction(fsid, { id }, "out"));
     const [copied, planned] = await Promise.all([
       osds.length > 0 ? impactOf(fsid, out, signal) : [],
-      dryRun(fsid, { specs: [], without: [name] }, signal),
+      isForeign(host)
+        ? hostAdmission(fsid, hostId(host), [], t)(signal)
+        : dryRun(fsid, { specs: [], without: [host.name] }, signal),
     ]);
     return [...copied, ...planned];
   };

@@ -30,6 +30,12 @@ const DAEMONS: Record<DaemonRow["state"], Look> = {
 /** Whether a host is managed, and its status if so. */
 export function HostMark({ host, server }: { host: HostRow | undefined; server: ServerRow }) {
   const { t } = useTranslation("orchestrator");
+  if (host?.request)
+    return (
+      <StateMark tone="info" icon="running">
+        {t("host.changing")}
+      </StateMark>
+    );
   if (host) return <StateMark {...HOSTS[host.status]}>{t(`host.status.${host.status}`)}</StateMark>;
   return (
     <span className="calamari-quiet">{t(server.agent.manage ? "host.status.notAdded" : "host.status.reports")}</span>

@@ -3,11 +3,12 @@ import type { Action } from "@/api/action";
 import { applicable, editAction, removeAction, type RowAction } from "@/components/RowMenu";
 import { type Focus, openForm, openSheet } from "@/components/sheets";
 import type { Can } from "@/components/useCan";
-import { removeService, type Spec, applyService } from "./actions";
+import { removeService, rollService, type Spec, applyService } from "./actions";
 import type { ServiceRow } from "./data";
 import { dryRun } from "./plans";
 import { type Choices, serviceFields } from "./serviceFields";
 import { fitsForm, type Members, specOf, valuesOf } from "./specs";
+import { offers } from "./useOrchestrated";
 
 /** Without these there is no cluster. */
 const ALWAYS = ["mon", "mgr"];
@@ -113,6 +114,28 @@ export function serviceSheets(fsid: string, choices: Choices, t: TFunction<"orch
     edit,
     actionsOf,
   };
+}
+
+/** The restart and the redeployment of all of a service's daemons. The server checks each one when its turn comes. */
+export function rollActions(fsid: string, service: ServiceRow, t: TFunction<"orchestrator">): RowAction[] {
+  const values = { service: service.id, daemons: service.daemons.join(", ") };
+  return (["restart", "redeploy"] as const)
+    .filter((verb) => offers(service, verb))
+    .map((verb) => ({
+      key: verb,
+      label: t(`daemon.${verb}.action`),
+      icon: verb === "restart" ? "recovery" : undefined,
+      run: (returnTo) =>
+        openSheet({
+          actions: [rollService(fsid, service.id, verb)],
+          title: t(`service.${verb}.title`, values),
+          text: t("service.rollText", values),
+          button: t(`daemon.${verb}.action`),
+          headline: t(`service.${verb}.headline`, values),
+          desiredState: true,
+          returnTo,
+        }),
+    }));
 }
 
 function nameOf({ service_type: type, service_id: id }: Members): string {

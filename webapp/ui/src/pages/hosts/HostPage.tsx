@@ -26,7 +26,7 @@ import { keyDoctor, serverDoctor } from "@/doctor/queries";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import { Icon } from "@/icons";
-import { type HostRow, useManagedHost } from "@/orchestrator/data";
+import { type HostRow, useManagedHost, withEmptyHosts } from "@/orchestrator/data";
 import { HostState } from "@/orchestrator/HostState";
 import { HostMark } from "@/orchestrator/marks";
 import { type Drain, drainOf, hostQueries, maintenanceOf, osdsById } from "@/hosts/data";
@@ -50,8 +50,11 @@ export default function HostPage() {
   const servers = useQuery(hostQueries.servers());
   const agents = useQuery(queries.agents());
   const flags = useQuery(hostQueries.flags(fsid)).data?.data;
-  const server = servers.data?.data.find(({ fqdn }) => fqdn === id);
-  const managed = useManagedHost(fsid, server?.fqdn);
+  const managed = useManagedHost(fsid, id);
+  const server = useMemo(
+    () => servers.data && withEmptyHosts(servers.data.data, managed && [managed]).find(({ fqdn }) => fqdn === id),
+    [servers.data, managed, id],
+  );
   const drain = useDrain(fsid, managed ? undefined : server);
   const key = agents.data?.data.find((one) => one.id === id);
   const waiting = {
@@ -73,7 +76,7 @@ export default function HostPage() {
         server ? (
           <>
             <AgentMark agent={server.agent} />
-            {managed && managed.status !== "ok" && <HostMark host={managed} server={server} />}
+            {managed && (managed.status !== "ok" || managed.request) && <HostMark host={managed} server={server} />}
             {flag && <MaintenanceMark flag={flag} />}
             {drain && <DrainMark drain={drain} />}
           </>

@@ -5,6 +5,7 @@ import { queries } from "@/api/queries";
 import type { Data } from "@/api/read";
 import type { ServerRow } from "@/api/types";
 import { PageLink } from "@/app/links";
+import { Ago } from "@/components/Ago";
 import { Card } from "@/components/Card";
 import { CodeBlock } from "@/components/CodeBlock";
 import { type Column, DataTable, numberColumn, plainColumn } from "@/components/DataTable";
@@ -17,6 +18,7 @@ import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import { daemonActions } from "@/orchestrator/daemons";
 import { type DaemonRow, type HostRow, labelsOf, orchestrator } from "@/orchestrator/data";
+import { WhyNoCommands } from "@/orchestrator/ForeignNote";
 import { DaemonMark as ManagedDaemonMark } from "@/orchestrator/marks";
 import { useStopText } from "@/orchestrator/stops";
 import { trafficText } from "./columns";
@@ -118,16 +120,20 @@ function DaemonTable({ fsid, row, managed }: Omit<Props, "fetchedAt">) {
       {
         key: "state",
         title: t("daemon.state"),
-        cell: ({ service, inside, reported: daemon }) =>
-          daemon && daemon.state !== "running" ? (
-            <>
-              <ManagedDaemonMark state={daemon.state} />
-              <StoppedBy stop={daemon.stopped} />
-              {daemon.why && <div className="calamari-quiet calamari-break">{daemon.why}</div>}
-            </>
-          ) : (
-            <DaemonMark running={service.running} out={inside === false} />
-          ),
+        cell: ({ service, inside, reported: daemon }) => (
+          <>
+            {daemon && daemon.state !== "running" ? (
+              <>
+                <ManagedDaemonMark state={daemon.state} />
+                <StoppedBy stop={daemon.stopped} />
+                {daemon.why && <div className="calamari-quiet calamari-break">{daemon.why}</div>}
+              </>
+            ) : (
+              <DaemonMark running={service.running} out={inside === false} />
+            )}
+            {daemon && managed?.status === "ok" && <WhyNoCommands fsid={fsid} row={daemon} />}
+          </>
+        ),
         sort: ({ service }) => Number(service.running),
       },
       plainColumn("class", t("daemon.class"), ({ deviceClass }) => deviceClass, { optional: true }),
@@ -149,7 +155,7 @@ function DaemonTable({ fsid, row, managed }: Omit<Props, "fetchedAt">) {
       },
       numberColumn("pgs", t("daemon.pgs"), ({ use }) => use?.pgs, format.number, { optional: true }),
     ],
-    [t, format],
+    [t, format, fsid, managed?.status],
   );
   return (
     <DataTable
@@ -205,6 +211,10 @@ function Host({ fsid, row, managed, fetchedAt }: Props) {
           },
           { label: t("fact.public"), value: address(here?.frontend_addr, here?.frontend_iface) },
           { label: t("fact.cluster"), value: address(here?.backend_addr, here?.backend_iface) },
+          {
+            label: t("fact.checkedBy", { backend: managed?.backend }),
+            value: managed?.checked_at && <Ago time={managed.checked_at} never="" />,
+          },
           { label: t("fact.labels"), value: managed && labelsOf(managed).join(", ") },
           {
             label: t("fact.crush"),

@@ -9,6 +9,7 @@ import { NewButton } from "@/components/buttons";
 import { Page } from "@/components/Page";
 import { TabbedView } from "@/components/TabbedView";
 import { useCanWrite } from "@/components/useCan";
+import { ForeignNote } from "@/orchestrator/ForeignNote";
 import { useOrchestrated } from "@/orchestrator/useOrchestrated";
 import { AddHost } from "./AddHost";
 import { HostsTab } from "./HostsTab";
@@ -70,6 +71,7 @@ export default function HostsPage() {
         )
       }
     >
+      <ForeignNote fsid={fsid} />
       <TabbedView label={t("title")} tabs={tabs} />
     </Page>
   );

@@ -14,7 +14,7 @@ import { Missing } from "@/components/Missing";
 import { NeedsAgent } from "@/components/NeedsNote";
 import { applicable, type RowAction } from "@/components/RowMenu";
 import { useFormat } from "@/format/useFormat";
-import { orchestrator } from "@/orchestrator/data";
+import { orchestrator, withEmptyHosts } from "@/orchestrator/data";
 import { useManagedHostSheets } from "@/orchestrator/hostSheets";
 import { useOrchestrated } from "@/orchestrator/useOrchestrated";
 import { hostColumns, managedColumns } from "./columns";
@@ -86,7 +86,13 @@ function Hosts({ fsid, rows, fetchedAt, known }: Props) {
   const actionsOf = useHostActions(fsid);
   const { t: ofManaged } = useTranslation("orchestrator");
   const [{ show }, set] = useUrlState(SEARCH);
-  const views = useMemo(() => hostsOf(rows, fsid).map((row) => hostView(row, fsid, known)), [rows, fsid, known]);
+  const views = useMemo(
+    () =>
+      hostsOf(withEmptyHosts(rows, [...(known.managed?.values() ?? [])]), fsid).map((row) =>
+        hostView(row, fsid, known),
+      ),
+    [rows, fsid, known],
+  );
   const { bulk } = useManagedHostSheets(fsid);
   const addable = views.some(({ row, managed }) => row.agent.manage && !managed);
   const connected = useIsConnected(fsid);

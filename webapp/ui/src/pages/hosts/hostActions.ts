@@ -1,7 +1,7 @@
 import { useCallback } from "react";
 import type { RowAction } from "@/components/RowMenu";
 import { useManagedHostSheets } from "@/orchestrator/hostSheets";
-import { useOrchestrated } from "@/orchestrator/useOrchestrated";
+import { isForeign, useOwnOrchestrator } from "@/orchestrator/useOrchestrated";
 import type { HostView } from "@/hosts/data";
 import { useHostSheets } from "@/hosts/sheets";
 
@@ -15,10 +15,13 @@ const LEFT = ["end", "forget"];
 export function useHostActions(fsid: string): (host: HostContext, onGone?: () => void) => RowAction[] {
   const sheets = useHostSheets(fsid);
   const managing = useManagedHostSheets(fsid);
-  const orchestrated = useOrchestrated(fsid);
+  const orchestrated = useOwnOrchestrator(fsid);
   return useCallback(
     ({ row, maintenance, drain, managed }, onGone) => {
       const usual = sheets.actionsOf(row, maintenance, drain, onGone);
+      // cephadm and Rook would list a forgotten host again.
+      if (managed && isForeign(managed))
+        return [...managing.actionsOf(row, managed), ...usual.filter(({ key }) => key === "end")];
       if (managed) return [...managing.actionsOf(row, managed), ...usual.filter(({ key }) => LEFT.includes(key))];
       return orchestrated || row.agent.manage ? [...usual, ...managing.actionsOf(row, undefined)] : usual;
     },

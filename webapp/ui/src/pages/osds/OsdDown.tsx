@@ -95,7 +95,9 @@ export function OsdDown({ fsid, osd, daemon }: Props) {
           />
           <section>
             <h3>{t("down.back.title")}</h3>
-            <p>{t(daemon ? `down.managed.${held ?? cause}` : `down.back.${cause}`, { host })}</p>
+            <p>
+              {daemon?.why_no_commands || t(daemon ? `down.managed.${held ?? cause}` : `down.back.${cause}`, { host })}
+            </p>
             {command &&
               !held &&
               (daemon ? (

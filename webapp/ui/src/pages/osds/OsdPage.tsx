@@ -16,6 +16,7 @@ import { useCan } from "@/components/useCan";
 import { Devices } from "@/devices/Devices";
 import { ObjectGraphs } from "@/graphs/ObjectGraphs";
 import { daemonActions } from "@/orchestrator/daemons";
+import { isForeign } from "@/orchestrator/useOrchestrated";
 import { OsdStateMark } from "./columns";
 import { joinOsds } from "./data";
 import { OsdAttributes } from "./OsdAttributes";
@@ -87,11 +88,12 @@ function useActions(fsid: string, osd: OsdRow, managed: ManagedOsd | undefined):
   const can = useCan();
   const sheets = useOsdSheets(fsid);
   const daemon = managed?.daemon;
-  const mayRemove = managed !== undefined && !managed.removal && can("orchestrator", "create");
+  const mayRemove = managed !== undefined && !managed.removal && !managed.whyNot && can("orchestrator", "create");
+  const [foreign, wipes] = [managed !== undefined && isForeign(managed.host), managed?.wipes ?? false];
   return useMemo(() => {
     const usual = sheets.actionsOf(osd, () => void navigate({ to: `/cluster/${fsid}/osds` }));
     if (!daemon && !mayRemove) return usual;
-    const ways = removalSheets(fsid, osd, t);
+    const ways = removalSheets(fsid, osd, { foreign, wipes }, t);
     return [
       ...usual.filter(({ key }) => osd.destroyed || !BY_HAND.includes(key)),
       ...(daemon && can("orchestrator", "update") ? daemonActions(fsid, daemon, t) : []),
@@ -100,7 +102,7 @@ function useActions(fsid: string, osd: OsdRow, managed: ManagedOsd | undefined):
         removeAction(t("removal.remove.action"), ways.remove, { when: mayRemove && !osd.destroyed }),
       ]),
     ];
-  }, [fsid, osd, daemon, mayRemove, sheets, navigate, can, t]);
+  }, [fsid, osd, daemon, mayRemove, foreign, wipes, sheets, navigate, can, t]);
 }
 
 function Actions({ fsid, osd, managed }: { fsid: string; osd: OsdRow; managed: ManagedOsd | undefined }) {

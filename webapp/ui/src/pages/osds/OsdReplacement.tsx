@@ -13,6 +13,7 @@ import { StateMark } from "@/components/StateMark";
 import { useCan } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { type DiskRow, diskId, type HostRow, orchestrator, type Removal } from "@/orchestrator/data";
+import { isForeign, offers } from "@/orchestrator/useOrchestrated";
 import { Waited } from "@/orchestrator/Waited";
 import { openRequests } from "@/tray/data";
 import classes from "./Osds.module.css";
@@ -29,9 +30,11 @@ interface Props {
 type Sheets = ReturnType<typeof removalSheets>;
 
 /** Disk replacement on a managed host, with its progress. */
-export default function OsdReplacement({ fsid, osd, managed: { host, removal } }: Props) {
+export default function OsdReplacement({ fsid, osd, managed }: Props) {
   const { t } = useTranslation("orchestrator");
-  const sheets = useMemo(() => removalSheets(fsid, osd, t), [fsid, osd, t]);
+  const { host, removal, wipes } = managed;
+  const foreign = isForeign(host);
+  const sheets = useMemo(() => removalSheets(fsid, osd, { foreign, wipes }, t), [fsid, osd, foreign, wipes, t]);
   const stages = removal?.replace === false ? STAGES.slice(0, 2) : STAGES;
   const at = removal ? stages.indexOf(stageOf(removal)) : -1;
   return (
@@ -56,13 +59,13 @@ export default function OsdReplacement({ fsid, osd, managed: { host, removal } }
           </li>
         ))}
       </ol>
-      {!removal && <Begin fsid={fsid} osd={osd} sheets={sheets} />}
+      {!removal && <Begin fsid={fsid} osd={osd} managed={managed} sheets={sheets} />}
     </Card>
   );
 }
 
 /** Before anything has begun; and for a while after it has ended well. */
-function Begin({ fsid, osd, sheets }: Omit<Props, "managed"> & { sheets: Sheets }) {
+function Begin({ fsid, osd, managed: { host, whyNot }, sheets }: Props & { sheets: Sheets }) {
   const { t } = useTranslation(["orchestrator", "osds"]);
   const format = useFormat();
   const can = useCan();
@@ -77,9 +80,9 @@ function Begin({ fsid, osd, sheets }: Omit<Props, "managed"> & { sheets: Sheets 
         </StateMark>
       )}
       <Text size="sm" mt="sm">
-        {t("removal.lead", { osd: name })}
+        {whyNot || t(isForeign(host) ? "foreign.replaceLead" : "removal.lead", { osd: name })}
       </Text>
-      {can("orchestrator", "create") && (
+      {!whyNot && can("orchestrator", "create") && (
         <div className={classes.controls}>
           <Button size="compact-sm" onClick={(event) => sheets.replace(event.currentTarget)}>
             {t("removal.replace.button")}
@@ -109,22 +112,25 @@ function Now({ fsid, stage, removal, host, sheets }: NowProps) {
     ({ state, object_id: about }) => state !== "complete" && (about === name || about === String(removal.osd)),
   );
 
-  const button = (label: string, run: (from: Focus) => void) =>
-    can("orchestrator", "update") && <CardButton run={run}>{label}</CardButton>;
+  const foreign = isForeign(host);
+  const button = (command: string, label: string, run: (from: Focus) => void) =>
+    offers(removal, command) && can("orchestrator", "update") && <CardButton run={run}>{label}</CardButton>;
   const ways: Record<Stage, ReactNode> = {
     empty: (
       <>
-        {button(t("removal.skipDrain.button"), sheets.skipDrain)}
-        {button(t("removal.keep.button"), sheets.keep)}
+        {!foreign && button("update", t("removal.skipDrain.button"), sheets.skipDrain)}
+        {button("delete", t("removal.keep.button"), sheets.keep)}
       </>
     ),
-    stop: null,
-    swap: button(t("removal.giveUp.action"), sheets.giveUp),
+    stop: foreign && button("delete", t("removal.keep.button"), sheets.keep),
+    swap: button("update", t("removal.giveUp.action"), sheets.giveUp),
     make: null,
   };
   return (
     <>
-      <Text size="sm">{t(`removal.help.${stage}`, { osd: name, host: host.name })}</Text>
+      <Text size="sm">
+        {t(foreign && stage === "swap" ? "foreign.swap" : `removal.help.${stage}`, { osd: name, host: host.name })}
+      </Text>
       {stage === "empty" && removal.pgs !== null && <Text fw={600}>{t("removal.left", { count: removal.pgs })}</Text>}
       {stage === "swap" && <Swap fsid={fsid} removal={removal} host={host} sheets={sheets} />}
       {removal.status && (
@@ -165,19 +171,21 @@ function Swap({ fsid, removal, host, sheets }: Omit<NowProps, "stage">) {
           },
         ]}
       />
-      {old && can("orchestrator", "update") && (
+      {old && offers(old, "light") && can("orchestrator", "update") && (
         <CardButton run={(from) => sheets.light(removal, from)}>{t("disk.light.on")}</CardButton>
       )}
       {offered.length > 0 && (
         <>
           <Text size="sm">
-            {t(fresh.length > 0 ? "removal.several" : "removal.spare", { osd: `osd.${removal.osd}` })}
+            {t(isForeign(host) ? "foreign.choose" : fresh.length > 0 ? "removal.several" : "removal.spare", {
+              osd: `osd.${removal.osd}`,
+            })}
           </Text>
           <ul className="calamari-plain">
             {offered.map((disk) => (
               <li key={disk.id} className="calamari-line">
                 <span>{describe(disk)}</span>
-                {can("orchestrator", "update") && (
+                {offers(removal, "update") && can("orchestrator", "update") && (
                   <Button
                     size="compact-sm"
                     onClick={(event) => sheets.choose(disk, event.currentTarget)}

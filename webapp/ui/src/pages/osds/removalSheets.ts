@@ -9,18 +9,27 @@ import { changeRemoval, keepOsd, removeOsd, switchLight } from "@/orchestrator/a
 import { type DiskRow, diskId, type Removal } from "@/orchestrator/data";
 
 /** Disk replacement and OSD removal on a managed host. */
-export function removalSheets(fsid: string, osd: Pick<OsdRow, "id" | "destroyed">, t: TFunction<"orchestrator">) {
+export function removalSheets(
+  fsid: string,
+  osd: Pick<OsdRow, "id" | "destroyed">,
+  { foreign, wipes }: { foreign: boolean; wipes: boolean },
+  t: TFunction<"orchestrator">,
+) {
   const id = osd.id ?? 0;
   const name = `osd.${id}`;
   /** What it means for the data that nothing is placed there any more. */
   const emptied = (signal: AbortSignal) => impactOf(fsid, [osdAction(fsid, { id }, "out")], signal);
+  // With cephadm, the destroyed id is all that is left of a replacement that waits.
+  const ended = foreign ? [] : [keepOsd(fsid, id)];
 
   return {
     replace: (returnTo: Focus) =>
       openSheet({
-        actions: [removeOsd(fsid, id, { replace: true })],
+        actions: [removeOsd(fsid, id, { replace: true, ...(wipes && { zap: true }) })],
         title: t("removal.replace.title", { osd: name }),
-        text: t("removal.replace.text", { osd: name }),
+        text: t(wipes ? "foreign.replaceAndWipe" : "removal.replace.text", { osd: name }),
+        danger: wipes,
+        always: wipes,
         button: t("removal.replace.button"),
         headline: t("removal.replace.headline", { osd: name }),
         desiredState: true,
@@ -35,7 +44,14 @@ export function removalSheets(fsid: string, osd: Pick<OsdRow, "id" | "destroyed"
         text: t("removal.remove.text", { osd: name }),
         button: t("removal.remove.button"),
         danger: true,
-        fields: [{ name: "zap", label: t("removal.remove.wipe"), help: t("removal.remove.wipeHelp"), kind: "switch" }],
+        fields: [
+          {
+            name: "zap",
+            label: t("removal.remove.wipe"),
+            help: t(foreign ? "foreign.wipeHelp" : "removal.remove.wipeHelp"),
+            kind: "switch",
+          },
+        ],
         initial: { zap: true },
         action: ({ zap }) => removeOsd(fsid, id, { zap: Boolean(zap) }),
         headline: () => t("removal.remove.headline", { osd: name }),
@@ -74,8 +90,8 @@ export function removalSheets(fsid: string, osd: Pick<OsdRow, "id" | "destroyed"
     /** No new disk will come: purge the OSD id too. */
     giveUp: (returnTo: Focus) =>
       openSheet({
-        actions: [keepOsd(fsid, id), command(fsid, "osd", id, "purge")],
-        forced: [keepOsd(fsid, id), command(fsid, "osd", id, "purge", { force: true })],
+        actions: [...ended, command(fsid, "osd", id, "purge")],
+        forced: [...ended, command(fsid, "osd", id, "purge", { force: true })],
         title: t("removal.giveUp.title", { osd: name }),
         text: t("removal.giveUp.text", { osd: name }),
         button: t("removal.giveUp.button"),

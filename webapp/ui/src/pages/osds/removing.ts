@@ -1,8 +1,10 @@
 import { useQuery } from "@tanstack/react-query";
+import { useCluster } from "@/api/clusters";
 import { keys } from "@/api/keys";
 import { read } from "@/api/read";
 import type { OsdRow } from "@/api/types";
-import { type DaemonRow, type HostRow, orchestrator, type Removal, useManagedHost } from "@/orchestrator/data";
+import { type DaemonRow, type HostRow, orchestrator, type Removal } from "@/orchestrator/data";
+import { useForeignOrchestrator, useOrchestrated } from "@/orchestrator/useOrchestrated";
 
 /** An OSD on a managed host. */
 export interface ManagedOsd {
@@ -11,11 +13,23 @@ export interface ManagedOsd {
   daemon: DaemonRow | undefined;
   /** Set while it is being removed or waits for a new disk. */
   removal: Removal | undefined;
+  /** Why it cannot be removed or replaced here; empty if it can. */
+  whyNot: string;
+  /** A replacement wipes the old disk, as cephadm does from Ceph 19 on. */
+  wipes: boolean;
 }
 
-/** Undefined for an OSD on an unmanaged host; then nothing is fetched. */
+const ALWAYS_WIPES = 19;
+
+/** Undefined for an OSD on an unmanaged host. */
 export function useManagedOsd(fsid: string, osd: OsdRow | undefined): ManagedOsd | undefined {
-  const host = useManagedHost(fsid, osd?.server);
+  const enabled = useOrchestrated(fsid);
+  const foreign = useForeignOrchestrator(fsid);
+  const release = useCluster(fsid)?.release;
+  const hosts = useQuery({ ...orchestrator.hosts(fsid), enabled }).data?.data;
+  const removal = useQuery({ ...orchestrator.removals(fsid), enabled }).data?.data.find((one) => one.osd === osd?.id);
+  // Ceph forgets the host of a destroyed OSD.
+  const host = hosts?.find(({ fqdn, name }) => fqdn === osd?.server || name === removal?.host);
   const id = `osd.${osd?.id}`;
   const daemon = useQuery({
     ...read("/api/v2/cluster/{fsid}/daemon/{id}", {
@@ -24,12 +38,13 @@ export function useManagedOsd(fsid: string, osd: OsdRow | undefined): ManagedOsd
     }),
     enabled: host !== undefined,
   });
-  const removals = useQuery({ ...orchestrator.removals(fsid), enabled: host !== undefined }).data?.data;
   if (!host) return undefined;
   return {
     host,
     daemon: daemon.error ? undefined : daemon.data?.data,
-    removal: removals?.find((one) => one.osd === osd?.id),
+    removal,
+    whyNot: foreign?.why_no_commands ?? "",
+    wipes: foreign !== undefined && (release ?? ALWAYS_WIPES) >= ALWAYS_WIPES,
   };
 }
 
