@@ -211,6 +211,58 @@ def test_a_connection_is_made_from_files_and_is_checked_changed_and_deleted(
     assert not has_kept(page, access["key"])
 
 
+PAGES = (
+    *("", "health", "graphs", "events", "pools", "pools/1", "images", "filesystems", "subvolumes"),
+    *("nfs", "buckets", "s3users", "load", "cephx", "hosts", "hosts/node1", "osds", "osds/0"),
+    *("crush", "pgs", "pgs/1.0", "tasks", "configuration", "/clusters", "/connections"),
+)
+FAILED = re.compile(
+    r"Could not load the data|This part of the page failed|Try again|Page not found"
+)
+
+
+def settled(page: Page, where: str) -> str:
+    """The text of the page, once all of its parts have been in sight and have loaded."""
+    expect(page.locator("#content h1"), where).to_be_visible(timeout=PATIENCE)
+    waiting = page.locator("#content [aria-busy=true], #content [aria-label='Loading…']")
+    for _ in range(2):
+        page.wait_for_timeout(300)
+        expect(waiting, where).to_have_count(0, timeout=DONE)
+    return page.locator("#content").inner_text()
+
+
+def walk(ui: Ui) -> dict[str, str]:
+    """The text of each page and tab."""
+    ui.page.set_viewport_size({"width": 1280, "height": 2600})
+    texts = {}
+    for where in PAGES:
+        ui.open(where, live=False)
+        texts[where] = settled(ui.page, where)
+        for tab in ui.page.get_by_role("tab").all()[1:]:
+            tab.click()
+            name = f"{where}: {tab.inner_text()}"
+            texts[name] = settled(ui.page, name)
+    return texts
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("profile", ["read_only", "storage"])
+def test_every_page_works_or_says_what_it_needs(
+    operator: Ui, bare: Bare, ceph: CephCluster, profile: str
+) -> None:
+    with connected(bare, ceph, profile):
+        texts = walk(operator)
+    assert {where: text for where, text in texts.items() if FAILED.search(text)} == {}
+    assert "3\nall daemons running" in texts[""]
+    assert "An agent on a host is optional" in texts["hosts"]
+    assert "This needs an agent on the host." in texts["hosts/node1"]
+    assert "It is no host." in texts["hosts: Minion keys"]
+    assert "This graph needs an agent" in texts["hosts/node1: Graphs"]
+    assert "Highest commit latency" in texts[""]
+    assert ("Images cannot be listed" in texts["images"]) == (profile == "read_only")
+    assert ("cannot change this cluster" in texts["pools"]) == (profile == "read_only")
+
+
 @pytest.mark.long
 def test_a_read_only_key_disables_changes_until_its_caps_are_extended(
     operator: Ui, bare: Bare, ceph: CephCluster

@@ -5,6 +5,7 @@ import type { ApiProblem } from "@/api/problem";
 import { PageLink, useFsid } from "@/app/links";
 import classes from "./Card.module.css";
 import { CodeBlock } from "./CodeBlock";
+import { missingCapIn } from "./problemText";
 import { closeSheet } from "./sheets";
 import { StateMark } from "./StateMark";
 
@@ -23,15 +24,11 @@ export function NeedsAgent({ children }: { children?: ReactNode }) {
   );
 }
 
-/** The agent or the cap that a call needs (`isLacking`), and how to add it. */
-export function NeedsNote({ problem, title }: { problem: ApiProblem; title?: string }) {
+/** Something needs a cap that the key lacks. */
+export function NeedsCap({ text, command }: { text: string; command?: string }) {
   const { t } = useTranslation();
   const fsid = useFsid();
   const connected = useIsConnected(fsid);
-  const command = problem.errors["command"]?.[0];
-  const detail = command ? problem.detail.replace(` (fix: ${command})`, "") : problem.detail;
-  const text = title ? `${title}: ${detail}` : detail;
-  if (problem.code === "needs_agent") return <NeedsAgent>{text}</NeedsAgent>;
   return (
     <div className={classes.needs} role="status">
       <StateMark tone="info" icon="lock" wrap>
@@ -45,4 +42,11 @@ export function NeedsNote({ problem, title }: { problem: ApiProblem; title?: str
       )}
     </div>
   );
+}
+
+/** The agent or the cap that a call needs (`isLacking`), and how to add it. */
+export function NeedsNote({ problem: { code, detail, errors }, title }: { problem: ApiProblem; title?: string }) {
+  const text = title ? `${title}: ${detail}` : detail;
+  if (code === "needs_agent") return <NeedsAgent>{text}</NeedsAgent>;
+  return <NeedsCap {...(missingCapIn(text) ?? { text, command: errors["command"]?.[0] })} />;
 }

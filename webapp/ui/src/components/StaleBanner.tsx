@@ -18,11 +18,13 @@ export function StaleBanner({ fsid }: { fsid: string }) {
   // Not a live region: the age would be read aloud each second. The chip announces the change.
   return (
     <Alert role="note" color="orange" variant="light" mb="md" icon={<Icon name="clock" />} data-testid="stale-banner">
-      {t("live.staleHelp", { age: format.age(contact.confirmedAt, now), error: contact.error ?? "" })}{" "}
+      {t("live.staleHelp", { age: format.age(contact.confirmedAt, now), error: contact.error ?? "" })}
       {connected && (
-        <PageLink page="connections" id={fsid} className="calamari-inlink">
-          {t("connection.show")}
-        </PageLink>
+        <div>
+          <PageLink page="connections" id={fsid} className="calamari-inlink">
+            {t("connection.show")}
+          </PageLink>
+        </div>
       )}
     </Alert>
   );

@@ -11,6 +11,12 @@ export function isLacking(error: unknown): error is ApiProblem & { code: "needs_
   return error instanceof ApiProblem && ["needs_agent", "missing_cap"].includes(error.code);
 }
 
+/** Of a message of the server that ends with the command that adds a cap: the two parts. */
+export function missingCapIn(message: string): { text: string; command: string } | undefined {
+  const [, text, command] = /^(.*?) \(fix: (.* auth import .*)\)$/s.exec(message) ?? [];
+  return text && command ? { text, command } : undefined;
+}
+
 /** Why something could not be loaded or done, in words. */
 export function problemText(error: unknown, t: TFunction<"common">): string {
   if (!(error instanceof ApiProblem)) {

@@ -1,6 +1,7 @@
 import { Skeleton } from "@mantine/core";
 import { lazy, Suspense, useCallback, useMemo, useRef } from "react";
 import { useTranslation } from "react-i18next";
+import { NeedsAgent } from "@/components/NeedsNote";
 import type { MapTheme } from "@/maps/colors";
 import { columnsOf, drawnFrom, drawnUntil, type GraphData, type GraphLine, numbersOf } from "./data";
 import classes from "./Graph.module.css";
@@ -78,6 +79,11 @@ export function Graph(props: Props) {
   );
 
   if (!data.series.some(({ values }) => values.some((value) => value !== null))) {
+    if (data.needs_agent) {
+      return (
+        <NeedsAgent>{data.needs_cap ? t("needsAgentOrCap", { cap: data.needs_cap }) : t("needsAgent")}</NeedsAgent>
+      );
+    }
     return (
       <p className={classes.nothing} style={{ minHeight: height }}>
         {data.message || t("noData")}

@@ -18,6 +18,10 @@ export interface GraphData {
   /** `late`: the newest point is old; `no_data`: there is none. */
   state: "ok" | "late" | "no_data";
   message: string;
+  /** There is no data, because the host has no agent. */
+  needs_agent?: boolean;
+  /** A cap for the connection's key that would do as well. */
+  needs_cap?: string | null;
   series: readonly GraphLine[];
 }
 

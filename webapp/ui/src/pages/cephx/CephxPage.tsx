@@ -2,6 +2,7 @@ import { Switch, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
+import { useIsConnected } from "@/api/clusters";
 import { ApiProblem } from "@/api/problem";
 import { useFsid } from "@/app/links";
 import { flag, useUrlState } from "@/app/urlState";
@@ -30,6 +31,7 @@ export default function CephxPage() {
   const canCreate = useCanWrite("cephx", "create");
   const sheets = useCephxSheets(fsid);
   const query = useQuery(cephxQueries.users(fsid));
+  const connected = useIsConnected(fsid);
   const missing = query.error instanceof ApiProblem && query.error.code === "missing_cap" ? query.error.errors : null;
   return (
     <Page
@@ -40,11 +42,11 @@ export default function CephxPage() {
       }
     >
       {missing ? (
-        <Card title={t("missing.title")}>
+        <Card title={t(connected ? "missing.keyTitle" : "missing.title")}>
           <div className="calamari-stack">
             <Text>{t("missing.text", { cap: missing["cap"]?.[0] })}</Text>
             <CodeBlock text={missing["command"]?.[0] ?? ""} label={t("missing.command")} />
-            <Text size="sm">{t("missing.consequence")}</Text>
+            <Text size="sm">{t(connected ? "missing.keyConsequence" : "missing.consequence")}</Text>
             <div>
               <PageButton run={() => void query.refetch()}>{t("missing.retry")}</PageButton>
             </div>

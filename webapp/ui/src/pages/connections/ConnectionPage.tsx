@@ -83,7 +83,8 @@ function Allowed({ row }: { row: ConnectionRow }) {
 function lines(texts: readonly string[]) {
   return texts.map((text) => (
     <div key={text} className="calamari-code calamari-break">
-      {text}
+      {/* A line may break after each address. */}
+      {text.replaceAll(/,(?! )/g, ", ")}
     </div>
   ));
 }

@@ -2,6 +2,7 @@ import { Alert } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useSearch } from "@tanstack/react-router";
 import { useMemo } from "react";
+import { useIsConnected } from "@/api/clusters";
 import { type Command, useCommands } from "@/app/commands";
 import { PageLink } from "@/app/links";
 import { NewButton } from "@/components/buttons";
@@ -31,7 +32,12 @@ export default function ImagesPage() {
   const reply = useQuery(imageQueries.namespaces(fsid, KEEP_WATCHED)).data;
   const noPool = reply?.data.length === 0;
   const inTrash = namespaces.reduce((sum, row) => sum + row.trash_images, 0);
-  const mayCreate = may("create") && namespaces.length > 0;
+  // The smaller profiles of a connection leave images out, so each tab would fail for the reason that is shown.
+  const shut =
+    useIsConnected(fsid) &&
+    namespaces.length > 0 &&
+    namespaces.every(({ problem }) => problem?.code === "no_list_caps");
+  const mayCreate = may("create") && namespaces.length > 0 && !shut;
   useCommands(
     useMemo<Command[]>(
       () =>
@@ -69,10 +75,10 @@ export default function ImagesPage() {
       <div className={`calamari-stack ${classes.notes}`}>
         <Rollbacks context={context} />
         <AccessNotes namespaces={namespaces} />
-        <StaleNote reply={reply} />
+        {!shut && <StaleNote reply={reply} />}
         <Running />
       </div>
-      <TabbedView label={t("tab.images")} tabs={tabs} />
+      {!shut && <TabbedView label={t("tab.images")} tabs={tabs} />}
     </Page>
   );
 }

@@ -4,10 +4,12 @@ import { Alert } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import type { Reply } from "@/api/client";
+import { useIsConnected } from "@/api/clusters";
 import type { RequestRow } from "@/api/types";
 import { PageLink, useFsid } from "@/app/links";
 import { Card } from "@/components/Card";
 import { CodeBlock } from "@/components/CodeBlock";
+import { NeedsCap } from "@/components/NeedsNote";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import { Icon } from "@/icons";
@@ -34,6 +36,7 @@ export function StaleNote({ reply }: { reply: Reply<unknown> | undefined }) {
 /** Why pools cannot be listed or changed, once for each cause, with the command that repairs it. */
 export function AccessNotes({ namespaces }: { namespaces: readonly NamespaceRow[] }) {
   const { t } = useTranslation("images");
+  const connected = useIsConnected(useFsid());
   const causeOf = ({ problem }: NamespaceRow) => problem?.fix || problem?.message;
   return [...new Set(namespaces.map(causeOf))].filter(Boolean).map((cause) => {
     const rows = namespaces.filter((row) => causeOf(row) === cause);
@@ -41,6 +44,8 @@ export function AccessNotes({ namespaces }: { namespaces: readonly NamespaceRow[
     const title = t(code === "no_change_caps" ? "note.noChange" : "note.noList", {
       pools: rows.map(({ id }) => id).join(", "),
     });
+    // The operator has chosen a connection's caps.
+    if (connected && fix) return <NeedsCap key={cause} text={t("note.because", { title, message })} command={fix} />;
     return (
       <Alert key={cause} role="note" color="orange" variant="light" icon={<Icon name="warning" />} title={title}>
         <p>{message}</p>

@@ -48,10 +48,12 @@ export function Osds({ fsid, rows }: { fsid: string; rows: OsdRow[] }) {
   const pgStates = useQuery(pgSwitchQueries.counts(fsid));
   const holders = useQuery({ ...pgSwitchQueries.holders(fsid, pg), enabled: pg.length > 0 });
 
+  // Without agents, only the latency that the manager reports is known.
+  const measure = latest?.measures.latency?.needs_agent ? "commit_latency" : "latency";
   const osds = useMemo(() => {
-    const latency = latest && new Map(latest.ids.map((id, at) => [id, latest.measures.latency?.values[at] ?? null]));
+    const latency = latest && new Map(latest.ids.map((id, at) => [id, latest.measures[measure]?.values[at] ?? null]));
     return joinOsds(rows, df, latency);
-  }, [rows, df, latest]);
+  }, [rows, df, latest, measure]);
   const tree = useMemo(() => {
     const ranks = new Map(types?.map(({ id, name }) => [name, id]));
     return crushTree(nodes ?? [], (type) => ranks.get(type) ?? 0);
@@ -140,6 +142,7 @@ export function Osds({ fsid, rows }: { fsid: string; rows: OsdRow[] }) {
           ...(by === "latency" ? [{ what: t("mode.latency"), query: latencies }] : []),
         ]}
       />
+      {by === "latency" && measure === "commit_latency" && <Hint>{t("commitLatency")}</Hint>}
       <MapLegend label={t("legend")} entries={look.legend} chosen={show} onChoose={(keys) => set({ show: keys })} />
       {(switches.length > 0 || pg.length > 0) && (
         <div className={classes.controls}>

@@ -12,7 +12,7 @@ export const osdQueries = {
   df: (fsid: string) => readResource(fsid, "osd_df", { every: EVERY }),
   latency: (fsid: string) =>
     readResource(fsid, "metrics/latest", {
-      query: { scope: "osd", measures: "latency", window: 300 },
+      query: { scope: "osd", measures: "latency,commit_latency", window: 300 },
       key: [...keys.resource(fsid, "metrics"), "latest", "osd", "latency"],
       every: EVERY,
     }),

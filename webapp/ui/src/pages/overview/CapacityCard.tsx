@@ -1,8 +1,9 @@
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
+import { useIsConnected } from "@/api/clusters";
 import { type ForecastBody, metrics } from "@/api/metrics";
 import { type Status, statusQuery } from "@/api/status";
-import { PageLink } from "@/app/links";
+import { PageLink, useFsid } from "@/app/links";
 import { Card } from "@/components/Card";
 import { Meter } from "@/components/Meter";
 import { problemText } from "@/components/problemText";
@@ -102,12 +103,13 @@ function FailedForecast({ error }: { error: Error }) {
 function Forecast({ forecast }: { forecast: ForecastBody }) {
   const { t } = useTranslation("overview");
   const format = useFormat();
+  const connected = useIsConnected(useFsid());
   const { state, days_to_nearfull: days, days_to_first_nearfull_osd: first, fullest_osd: fullest } = forecast;
   if (state !== "ok") {
     return (
       <p className={classes.said}>
         {state === "no_data"
-          ? t("forecast.noData")
+          ? t(connected ? "forecast.noDataYet" : "forecast.noData")
           : t("forecast.tooLittle", { age: format.duration(forecast.history_seconds) })}
       </p>
     );

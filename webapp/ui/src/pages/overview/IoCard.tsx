@@ -1,7 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
-import { useLostManager } from "@/api/clusters";
+import { useIsConnected, useLostManager } from "@/api/clusters";
 import { metrics } from "@/api/metrics";
 import { type Status, statusQuery } from "@/api/status";
 import { PageLink } from "@/app/links";
@@ -34,6 +34,7 @@ export function IoCard({ fsid, graph }: Props) {
   const query = useQuery(metrics.graph(fsid, graph, null, SPAN, MINUTE));
   const status = useQuery(statusQuery(fsid)).data?.data as unknown as Status | undefined;
   const lostManager = useLostManager(fsid);
+  const connected = useIsConnected(fsid);
   const now = (legend: string) => (status && !lostManager ? Number(status.pgmap[NOW[graph][legend]!] ?? 0) : undefined);
   const data = query.data?.data as GraphData | undefined;
   const columns = useMemo(() => data && columnsOf(data.series, data.kind === "stacked"), [data]);
@@ -74,7 +75,9 @@ export function IoCard({ fsid, graph }: Props) {
             }))}
           />
         ) : (
-          <p className={classes.nothing}>{data?.state === "no_data" ? t("io.noPoints") : t("io.idle")}</p>
+          <p className={classes.nothing}>
+            {data?.state === "no_data" ? t(connected ? "io.noPointsYet" : "io.noPoints") : t("io.idle")}
+          </p>
         )
       }
     </Card>

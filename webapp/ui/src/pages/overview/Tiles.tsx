@@ -207,7 +207,7 @@ export function Tiles({ fsid }: { fsid: string }) {
           const unlisted = rows.some(({ problem }) => problem && problem.code !== "no_change_caps");
           return (
             <>
-              <Big value={format.number(sum("images"))} />
+              <Big value={unlisted && sum("images") === 0 ? t("pgs.notKnown") : format.number(sum("images"))} />
               <StatusLine>
                 {unlisted ? t("storage.unlisted") : t("storage.provisioned", { size: format.bytes(sum("size")) })}
               </StatusLine>

@@ -1,4 +1,5 @@
 import { useQuery } from "@tanstack/react-query";
+import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
 import { metrics } from "@/api/metrics";
 import { queries } from "@/api/queries";
@@ -14,14 +15,17 @@ import classes from "./Overview.module.css";
 
 interface Props {
   fsid: string;
-  list: "slowest_osds" | "busiest_pools";
+  list: "slowest_osds" | "slowest_commits" | "busiest_pools";
   page: "osds" | "pools";
 }
 
 /** The five that stand out most. */
-export function TopCard({ fsid, list, page }: Props) {
+export function TopCard({ fsid, list, page }: Props): ReactNode {
   const { t, i18n } = useTranslation(["overview", "graph"]);
   const query = useQuery(metrics.top(fsid, list));
+  // Without agents, only the latency that the manager reports is known.
+  if (list === "slowest_osds" && query.data?.data.needs_agent)
+    return <TopCard fsid={fsid} list="slowest_commits" page={page} />;
   const late = query.data?.data.state === "late";
   return (
     <Card

@@ -6,9 +6,11 @@ import { type Command, useCommands } from "@/app/commands";
 import { useFsid, useObjectId } from "@/app/links";
 import { Card } from "@/components/Card";
 import { CodeBlock } from "@/components/CodeBlock";
+import { NeedsCap } from "@/components/NeedsNote";
 import { ObjectGate } from "@/components/ObjectGate";
 import { Page } from "@/components/Page";
 import { PgState } from "@/components/PgState";
+import { missingCapIn } from "@/components/problemText";
 import { TabbedView } from "@/components/TabbedView";
 import { useCanWrite } from "@/components/useCan";
 import { Icon } from "@/icons";
@@ -77,6 +79,7 @@ function Parts({ fsid, pg, query }: { fsid: string; pg: PgDetail; query: PgQuery
   const { t } = useTranslation("pgs");
   const raw = pg.query;
   const view = useMemo(() => (raw ? readQuery(raw) : null), [raw]);
+  const lacking = missingCapIn(pg.query_error ?? "");
   const tabs = [
     {
       key: "summary",
@@ -94,7 +97,7 @@ function Parts({ fsid, pg, query }: { fsid: string; pg: PgDetail; query: PgQuery
                 <CodeBlock text={JSON.stringify(raw, null, 2)} label={t("rawLabel", { pg: pg.id })} />
               </div>
             ) : (
-              <p className="calamari-quiet">{t("silent")}</p>
+              <p className="calamari-quiet">{t(lacking ? "needsCap" : "silent")}</p>
             )
           }
         </Card>
@@ -103,7 +106,8 @@ function Parts({ fsid, pg, query }: { fsid: string; pg: PgDetail; query: PgQuery
   ];
   return (
     <div className="calamari-stack">
-      {pg.query_error && (
+      {lacking && <NeedsCap text={t("needsCap")} command={lacking.command} />}
+      {pg.query_error && !lacking && (
         <Alert color="orange" variant="light" icon={<Icon name="question" />} title={t("silent")}>
           {pg.query_error}
         </Alert>

@@ -5,6 +5,8 @@ import { type Data, read } from "@/api/read";
 import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
+import { NeedsCap } from "@/components/NeedsNote";
+import { missingCapIn } from "@/components/problemText";
 import { StateMark } from "@/components/StateMark";
 import { UsedByCard } from "@/components/UsedByCard";
 import { useFormat } from "@/format/useFormat";
@@ -70,7 +72,7 @@ function Totals({ fsid, id }: { fsid: string; id: number }) {
       cell: ({ state, message }) =>
         state !== "known" && (
           <StateMark tone="warn" wrap>
-            {t(`contents.states.${state}`, { message })}
+            {t(`contents.states.${state}`, { message: missingCapIn(message ?? "")?.text ?? message })}
           </StateMark>
         ),
     },
@@ -86,6 +88,12 @@ function Totals({ fsid, id }: { fsid: string; id: number }) {
             rowKey={({ kind, name, role }) => `${kind} ${role} ${name}`}
             empty={t(hidden.length ? "contents.noneVisible" : "contents.none")}
           />
+          {parts
+            .flatMap(({ message }) => missingCapIn(message ?? "") ?? [])
+            .slice(0, 1)
+            .map((lacking) => (
+              <NeedsCap key={lacking.text} {...lacking} />
+            ))}
           {hidden.length > 0 && <p className="calamari-quiet">{t("contents.hidden")}</p>}
         </>
       )}
