@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import signal
 import time
@@ -10,11 +11,12 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from calamari_demo import ports
+from calamari_demo import ports, processes
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import ClusterSpec, PoolSpec
 from calamari_demo.salt_cluster import SaltCluster
 from tests.fixtures.connected import access_to, connected
+from tests.fixtures.release import ceph_release
 from tests.integration.changes import carried_out
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(400)]
@@ -142,6 +144,27 @@ def test_agents_that_come_later_join_the_same_cluster(bare, other, new_path):
             site.admin.delete(f"key/{host.fqdn}")
             site.admin.delete(f"cluster/{site.fsid}")
             site.admin.delete(f"server/{host.fqdn}")
+
+
+@pytest.mark.skipif(ceph_release() > 16, reason="Only programs below /usr are confined")
+def test_an_image_cannot_make_the_server_read_a_file_of_its_own(bare, other):
+    private = bare.server.directory / "state" / "private"
+    private.write_bytes(b"x" * 4096)
+    source = json.dumps({"type": "raw", "stream": {"type": "file", "file_path": str(private)}})
+    rbd = ["rbd", "-c", str(other.conf)]
+    processes.run(
+        [*rbd, "migration", "prepare", "--import-only", "--source-spec", source, "other/a"]
+    )
+    processes.run([*rbd, "cp", "other/a", "other/unconfined"])
+    with connected(bare, other) as site:
+
+        def typed(line):
+            return site.admin.post(site.cluster_path("cli"), {"command": line}).json()
+
+        assert typed("rbd cp other/unconfined other/b")["status"] == 0
+        assert other.fsid in typed("ceph fsid")["out"]
+        refused = typed("rbd cp other/a other/c")
+        assert (refused["status"] != 0, "Permission denied" in refused["err"]) == (True, True)
 
 
 def test_the_monitor_that_was_given_can_leave_the_cluster(bare, other):

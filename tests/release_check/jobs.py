@@ -53,6 +53,16 @@ ONE_TEST_OF_EACH_PAGE = """
 COMMAND_LINE = """
     tests/long/test_command_line.py tests/long/test_client_alone.py tests/api/test_new_resource.py
 """
+CONNECTIONS = """
+    tests/connections/test_connected_cluster.py tests/connections/test_faults_are_named.py
+    tests/connections/test_life_of_a_connection.py
+"""
+SERIES = """
+    tests/long/test_connected_graphs.py tests/long/test_prometheus_rules.py
+    tests/long/test_prometheus_as_ceph.py
+"""
+CONFINED = "an_image_cannot"
+"""Only programs below /usr are confined, so this test needs the installed Ceph."""
 CAPS = """
     tests/integration/test_caps_of_the_agent.py tests/integration/test_stale_images_name_the_cap.py
 """
@@ -90,6 +100,11 @@ def _storage(name: str, release: int, tests: str, minutes: float, without: str =
     return Job("storage", f"{name}-{release}", command, minutes, allowed_skips=SKIPS[release])
 
 
+def _connections(name: str, release: int, tests: str, minutes: float) -> Job:
+    command = _on_ceph(release, _pytest(tests, without=CONFINED))
+    return Job("connections", f"{name}-{release}", command, minutes)
+
+
 def _guests(name: str, files: str, minutes: float) -> Job:
     tests = " ".join(f"tests/guests/{file}" for file in files.split())
     return Job("packages", name, _pytest(tests), minutes, BOOKWORM)
@@ -109,13 +124,25 @@ JOBS = (
     _storage("pages", 18, ONE_TEST_OF_EACH_PAGE, 6),
     Job("extended", "extended-20", _on_ceph(20, _pytest("tests", "extended", EVERY_STATE)), 18),
     Job("extended", "command-line-20", _on_ceph(20, _pytest(COMMAND_LINE)), 6),
+    _connections("connections", 20, CONNECTIONS, 9),
+    _connections("connections", 18, "tests/connections/test_connected_cluster.py", 3),
+    _connections("series", 20, SERIES, 10),
+    _connections("every-operation", 20, "tests/connections/test_every_operation.py", 20),
+    _connections("pages-of-connections", 20, "tests/ui/test_page_connections.py", 8),
+    Job("connections", "confined-16", _pytest(f"tests/connections -k {CONFINED}"), 2),
+    Job("image", "image", _pytest("tests/container", "long"), 25),
     Job("cephadm", "cephadm-20", _pytest("tests/systemd/test_cephadm.py"), 12),
     Job("python-3.9", "python-3.9", _pytest("tests/long/test_python_3_9.py"), 5),
     _guests("install", "test_upgrade_of_the_packages.py test_server_and_standby.py", 20),
     _guests("disk-guard", "test_disk_guard.py", 22),
     _guests("power-cuts", "test_power_cuts.py", 11),
     Job("crashes", "kills", _pytest("tests/faults/test_kill_*.py", "long and not soak"), 26),
-    Job("crashes", "standby", _pytest("tests/long/test_standby.py -k 'replaced or not_ready'"), 4),
+    Job(
+        "crashes",
+        "standby",
+        _pytest("tests/long/test_standby.py -k 'replaced or not_ready or a_connection'"),
+        5,
+    ),
     Job("crashes", "restarts", _pytest("tests/long/test_restart_after_each_step.py"), 6),
     Job(
         "crashes",

@@ -131,7 +131,7 @@ class ConnectionKeeper:
             "minion_silent",
             "The cluster answers, but the server's minion does not report it"
             + (f": {self.minion.error}" if self.minion.error else ""),
-            "systemctl restart calamari-minion; journalctl -u calamari-minion  # on this server",
+            "See `journalctl -u calamari-minion` on this server, or the log of its container",
         )
         return "lost", [silent, *problems]
 

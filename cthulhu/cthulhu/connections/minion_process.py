@@ -12,6 +12,7 @@ import signal
 import subprocess
 import sys
 import threading
+import time
 from pathlib import Path
 
 from ..config import Config, ConfigError
@@ -19,6 +20,9 @@ from ..config import Config, ConfigError
 PROGRAM = Path(__file__).resolve().parents[3] / "minion" / "lean_salt_minion.py"
 POLL = 0.5
 STOP_TIMEOUT = 5.0
+LINGER = 60.0
+"""Seconds for which the minion outlives its last connection. One that is deleted and created again
+would otherwise be reported by a minion that is about to stop, and that takes no more jobs."""
 
 
 def main() -> None:
@@ -43,14 +47,18 @@ def _read(conf: Path) -> bytes | None:
 
 
 def _run(conf: Path, settings: bytes, stop: threading.Event) -> None:
-    """Until the minion exits, or its settings change."""
+    """Until the minion exits, or its settings change or stay away."""
     # Salt does not start while its pid file names any process, as after a container's restart
     conf.with_name("minion.pid").unlink(missing_ok=True)
     minion = subprocess.Popen(
         [sys.executable, str(PROGRAM), "-c", str(conf.parent)], preexec_fn=_end_with_parent
     )
-    while minion.poll() is None and _read(conf) == settings and not stop.wait(POLL):
-        pass
+    wanted_at = time.monotonic()
+    while minion.poll() is None and time.monotonic() - wanted_at < LINGER and not stop.wait(POLL):
+        if (present := _read(conf)) == settings:
+            wanted_at = time.monotonic()
+        elif present is not None:
+            break
     minion.terminate()
     with contextlib.suppress(subprocess.TimeoutExpired):
         minion.wait(STOP_TIMEOUT)

@@ -18,7 +18,6 @@ from . import (
     code_files,
     code_stamps,
     commands,
-    containers,
     crush_maps,
     daemons,
     job_cache,
@@ -264,7 +263,7 @@ def command_line(
         raise AgentError(ceph_conf.no_conf_problem(settings))
     conf = ceph_conf.resolve(settings, cluster_name or confs[0].name)
     who = ceph_conf.credentials(settings, conf)
-    tools = containers.of_cluster(settings.run_dir, conf.fsid)
+    tools = mon_client.tools_of(settings, conf)
     return tools.command([name, *who.args(conf), *map(str, args)])
 
 

@@ -75,7 +75,7 @@ class MonClient:
 
     @functools.cached_property
     def tools(self) -> containers.Tools:
-        return containers.of_cluster(self.settings.run_dir, self.conf.fsid)
+        return tools_of(self.settings, self.conf)
 
     def __enter__(self) -> Self:
         self.open()
@@ -322,6 +322,12 @@ class ProgramClient(MonClient):
             else:
                 args.append(str(value))
         return args
+
+
+def tools_of(settings: Settings, conf: ceph_conf.ClusterConf) -> containers.Tools:
+    if settings.connections:
+        return containers.Tools(connection=conf.path.parent)
+    return containers.of_cluster(settings.run_dir, conf.fsid)
 
 
 def connection_options(client: MonClient) -> dict[str, str]:

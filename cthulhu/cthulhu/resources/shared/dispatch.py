@@ -43,6 +43,8 @@ def _dispatching(own: Any, verb: str, foreign: type[ForeignResource]) -> Callabl
             has_other = verb in ("list", "get") and (cluster is None or foreign.falls_back)
             if not (has_other and is_unavailable(error)):
                 raise
+        if verb in ("create", "replace") and fsid is not None:
+            manager.cluster(fsid).require_writable()  # it would store desired state
         found = own(resource, manager, fsid, *more)
         if verb == "list" and fsid is None:
             return found + manager.foreign.gather(lambda each: foreign(each).rows())

@@ -14,8 +14,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from .. import admin_socket
+from ..connections import confine
 
 Argv = Sequence["str | Path"]
+CLIENTS = ("ceph", "rados", "radosgw-admin", "rbd")
 
 
 @dataclass(frozen=True)
@@ -23,11 +25,15 @@ class Tools:
     """Where a cluster's programs are: in the container of process `pid`, or on the host."""
 
     pid: int | None = None
+    connection: Path | None = None
+    """On the server: the directory of the connection, to which Ceph's clients are confined."""
 
     def command(self, args: Argv, writes: Path | None = None) -> list[str]:
         """The command line that runs `args`. Each Path among them is a file of the host, of which a
         container gets a copy; only `writes` is brought back."""
         plain = [str(word) for word in args]
+        if self.connection and plain[0] in CLIENTS:
+            return confine.command(self.connection, plain)
         if self.pid is None:
             return plain
         uses = "".join(
