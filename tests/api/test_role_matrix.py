@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from django.test import Client
 
@@ -39,7 +41,7 @@ def may(role: Role | None, route: ApiRoute, method: str) -> bool:
         return True  # of one's own tokens
     if role is Role.READONLY:
         return False
-    if route.url.startswith("/api/v2/notification_target") and method != "PUT":
+    if re.match("/api/v2/(notification_target|connection(?!_))", route.url) and method != "PUT":
         return role is Role.SUPERUSER
     if route.url.startswith("/api/v2/role") and method != "PUT":
         return role is Role.SUPERUSER

@@ -25,7 +25,7 @@ pytestmark = pytest.mark.thorough
 
 NO_FSID = "00000000-0000-4000-8000-000000000000"
 WITHOUT_OBJECTS = {
-    *("", "daemon_type", "docs", "event_count", "schema", "ui"),
+    *("", "connection_profile", "daemon_type", "docs", "event_count", "schema", "ui"),
     *("auth", "graphite", "preview", "stream"),  # which have tests of their own
 }
 TAKEN_NAMES = {

@@ -32,6 +32,7 @@ pytestmark = pytest.mark.thorough
 
 LISTS = ("cluster", "request", "event", "alert", "alert_rule", "alert_mute", "cluster_spec")
 LISTS += ("orchestrator", "host", "server", "key", "disk", "notification_target", "metrics/board")
+LISTS += ("connection",)
 
 
 def refusal(client: Client, method: str, path: str, body: Any = None) -> tuple[int, str | None]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import time
 from pathlib import Path
 from typing import Any
+from unittest.mock import patch
 
 import gevent
 from django.test import Client
@@ -19,8 +20,10 @@ from calamari_sim.objects import Objects
 from cthulhu.base.clock import now
 from cthulhu.events.event import Severity
 from cthulhu.persistence.alerts import Alert
+from cthulhu.persistence.connections import Findings
 from cthulhu.rpc_server.server import RpcServer
 from tests.api.conftest import client_of
+from tests.fixtures.writes import KEY
 from tests.unit.cthulhu.fake_hosts import wait_for
 from tests.unit.cthulhu.rpc_calls import Service
 
@@ -139,6 +142,7 @@ class TwoClusters:
         target = {"name": name, "kind": "webhook", "enabled": False, "clusters": [fsid]}
         target["webhook_url"] = "http://127.0.0.1/never-called"
         ids["notification_target"] = self.do("POST", "notification_target", target)["id"]
+        ids["connection"] = self._connect(name, fsid)
         graphs = [{"graph": "osd_ops", "fsid": fsid, "object": "0"}]
         board = {"name": name, "shared": True, "graphs": graphs}
         ids["metrics"] = self.do("POST", "metrics/board", board)["id"]
@@ -147,6 +151,15 @@ class TwoClusters:
         user = {"username": f"{name}-user", "password": "a long phrase 7", "role": ids["role"]}
         ids["user"] = self.do("POST", "user", user)["id"]
         self.manager.eventer.emit(Severity.WARNING, f"{host} is hot", fqdn=fqdn(host))
+
+    def _connect(self, name: str, fsid: str) -> str:
+        """Simulated clusters have no monitor to try, and the server has no salt-master."""
+        found = Findings(fsid, "127.0.0.1:1", "manage", None, {}, [])
+        keeper = self.manager.connections
+        keeper.minion.set_up = lambda: None
+        given = {"name": name, "mon_host": "127.0.0.1:1", "user": name, "key": KEY}
+        with patch("cthulhu.connections.keeper.check", return_value=found):
+            return str(self.do("POST", "connection", given)["id"])
 
     def _fire(self, rule: int, fsid: str) -> None:
         alert = Alert(rule=rule, fsid=fsid, object="0", value=0.9, since=now(), seen=now())

@@ -61,8 +61,10 @@ SERIES = """
     tests/long/test_connected_graphs.py tests/long/test_prometheus_rules.py
     tests/long/test_prometheus_as_ceph.py
 """
+PAGES_OF_CONNECTIONS = "tests/ui/test_page_connections.py tests/ui/test_foreign_orchestrator.py"
 CONFINED = "an_image_cannot"
 """Only programs below /usr are confined, so this test needs the installed Ceph."""
+IMAGE = "tests/container tests/systemd/test_ceph_packages_of_the_server.py"
 CAPS = """
     tests/integration/test_caps_of_the_agent.py tests/integration/test_stale_images_name_the_cap.py
 """
@@ -128,10 +130,11 @@ JOBS = (
     _connections("connections", 18, "tests/connections/test_connected_cluster.py", 3),
     _connections("series", 20, SERIES, 10),
     _connections("every-operation", 20, "tests/connections/test_every_operation.py", 20),
-    _connections("pages-of-connections", 20, "tests/ui/test_page_connections.py", 8),
+    _connections("pages-of-connections", 20, PAGES_OF_CONNECTIONS, 9),
     Job("connections", "confined-16", _pytest(f"tests/connections -k {CONFINED}"), 2),
-    Job("image", "image", _pytest("tests/container", "long"), 25),
+    Job("image", "image", _pytest(IMAGE, "long"), 25),
     Job("cephadm", "cephadm-20", _pytest("tests/systemd/test_cephadm.py"), 12),
+    Job("cephadm", "cephadm-by-key-20", _pytest("tests/systemd/test_cephadm_by_key.py"), 25),
     Job("python-3.9", "python-3.9", _pytest("tests/long/test_python_3_9.py"), 5),
     _guests("install", "test_upgrade_of_the_packages.py test_server_and_standby.py", 20),
     _guests("disk-guard", "test_disk_guard.py", 22),
