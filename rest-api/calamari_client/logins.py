@@ -14,7 +14,7 @@ from urllib.parse import quote, urlsplit
 from .errors import BadSettings
 
 OWN_PATH = re.compile(
-    r"/(api/v[12]|cluster|declared|graphite|sso)/.*"
+    r"/(api/v[12]|cluster|connections|declared|graphite|sso)/.*"
     r"|/(admin|administration|api|assets|bootstrap|clusters|dashboard|enter|explorer|index\.html"
     r"|login|manage|metrics|metrics/prometheus|render|static)/$"
 )

@@ -26,7 +26,7 @@ from cthulhu.cluster.contacts import Connected, ReadOnly
 from .fake_hosts import wait_for
 from .rpc_calls import Service
 
-RECORDED = Path(__file__).parents[2] / "fixtures/recorded/cephadm_20.2.4.json"
+RECORDED = Path(__file__).parents[2] / "fixtures/recorded/orchestrator/cephadm_20.2.4.json"
 FSID = json.loads(RECORDED.read_text())["maps"]["osd_map"]["fsid"]
 MINION = "calamari-server-0123456789ab"
 

@@ -242,8 +242,8 @@ class _Diagnosis:
                     "heartbeat",
                     FAILED,
                     f"{text}, but no monitor's host of its cluster {fsid} reports",
-                    "Calamari sees a cluster only through an agent on a monitor's host: connect"
-                    " those hosts, or run the doctor on them",
+                    "Create a connection to the cluster, install agents on its monitors' hosts, or"
+                    " run the doctor on those hosts",
                 )
         return _link("heartbeat", OK, text)
 

@@ -53,7 +53,9 @@ MANAGE = (
     "`calamari: {manage: true}` into /etc/salt/minion.d/calamari-manage.conf and restart "
     "salt-minion"
 )
-MONITOR_HOST_REQUIRED = "Calamari sees a cluster only through an agent on a monitor's host."
+MONITOR_HOST_REQUIRED = (
+    "Calamari sees a cluster through a connection, or an agent on a monitor's host."
+)
 
 
 def refusal(code: str, message: str, fix: str, number: int = errno.EINVAL) -> AgentError:
