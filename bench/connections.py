@@ -23,7 +23,9 @@ from .report import Report, Timing
 from .stack import CARBON_OFFSET, PORTS, SALT_OFFSET, WEB_OFFSET, Stack, calamari, scratch
 
 SMALL = 19
-SETTLE, MEASURED = 20, 120
+SETTLE, MEASURED = 80, 120
+LONGEST_PERIOD = 600
+"""Seconds between two searches for mirrored images. The first falls into SETTLE."""
 MAX_CPU_PERCENT, MAX_MEMORY_MB = 0.5, 40
 CALLS, CHANGES = 30, 10
 LISTS = ("osd", "pool", "osd?limit=100&sort=-reweight,server", "pg?page=300&page_size=100")
@@ -97,15 +99,21 @@ def _connect(server: CalamariServer, cluster: CephCluster) -> None:
 
 
 def _at_rest(directory: Path) -> tuple[float, float]:
-    """CPU in percent of one core, and PSS in MB, of all the server's processes and salt-master."""
-    time.sleep(SETTLE)
+    """CPU in percent of one core, and PSS in MB, of all the server's processes and salt-master.
+
+    The extra work of the first seconds counts as if all of it recurred in each LONGEST_PERIOD.
+    """
+
+    def percent_during(seconds: float) -> float:
+        began, before = time.monotonic(), cpu_seconds()
+        time.sleep(seconds)
+        return (cpu_seconds() - before) / (time.monotonic() - began) * 100
 
     def cpu_seconds() -> float:
         return sum(processes.cpu_seconds(each.pid) for each in processes.find(directory))
 
-    began, before = time.monotonic(), cpu_seconds()
-    time.sleep(MEASURED)
-    percent = (cpu_seconds() - before) / (time.monotonic() - began) * 100
+    first, steady = percent_during(SETTLE), percent_during(MEASURED)
+    percent = steady + max(0.0, first - steady) * SETTLE / LONGEST_PERIOD
     return percent, sum(usage.memory(each.pid)[1] for each in processes.find(directory))
 
 
