@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import signal
 import sys
 from abc import ABC, abstractmethod
@@ -10,6 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from calamari_agent.protocol.minion_keys import fingerprint_of
 from calamari_demo import processes
 from calamari_demo.errors import CommandFailed, DemoError
 from calamari_demo.ports import LOOPBACK
@@ -22,13 +22,11 @@ MASTER = "salt-master"
 def fingerprint(public_key: Path) -> str | None:
     """Salt's fingerprint of a public key file: SHA-256 of the PEM body. None without a key."""
     try:
-        lines = [line for line in public_key.read_bytes().splitlines(keepends=True) if line.strip()]
+        text = public_key.read_text()
     except OSError:
         return None
-    if len(lines) < 3:
-        return None
-    digest = hashlib.sha256(b"".join(lines[1:-1])).hexdigest()
-    return ":".join(digest[start : start + 2] for start in range(0, len(digest), 2))
+    is_written = sum(bool(line.strip()) for line in text.splitlines()) >= 3
+    return fingerprint_of(text) if is_written else None
 
 
 class SaltMaster(ABC):

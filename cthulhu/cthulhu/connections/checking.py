@@ -10,7 +10,6 @@ from pathlib import Path
 
 import msgspec
 from gevent import subprocess
-from gevent.lock import Semaphore
 
 from calamari_api.resources.server import AgentProblem
 
@@ -24,7 +23,6 @@ log = logging.getLogger(__name__)
 
 TIMEOUT = 20.0
 """Seconds. Each step has a shorter limit, so only an overloaded server or cluster reaches it."""
-_BACKGROUND = Semaphore(4)
 
 
 class CannotConnect(CalamariError):
@@ -50,7 +48,7 @@ class _Refused(msgspec.Struct):
 
 
 def check(config: Config, access: Access) -> Findings:
-    """Raises CannotConnect, also if the monitors are not those of `access.fsid`."""
+    """Raises CannotConnect if the cluster cannot be used, or is not that of `access.fsid`."""
     with tempfile.TemporaryDirectory(prefix="check-", dir=config.run_dir) as directory:
         write_access(Path(directory), replace(access, fsid=None))
         output = _run([sys.executable, "-m", "calamari_agent.connections.check", directory])
@@ -62,12 +60,6 @@ def check(config: Config, access: Access) -> Findings:
         fix = "Use the addresses in `ceph mon dump` of that cluster"
         raise CannotConnect(AgentProblem("fsid_mismatch", message, fix), "mon_host")
     return found
-
-
-def check_in_background(config: Config, access: Access) -> Findings:
-    """The same, a few at a time: a network fault makes all clusters due at once."""
-    with _BACKGROUND:
-        return check(config, access)
 
 
 def _run(words: list[str]) -> bytes:

@@ -51,7 +51,7 @@ def write_connections(config: Config, wanted: Mapping[str, Access]) -> None:
 
 
 def remove_all(config: Config) -> None:
-    """The minion stops when its configuration is gone."""
+    """The minion stops a minute after its configuration is gone."""
     config.minion_conf.unlink(missing_ok=True)
     shutil.rmtree(config.connections_dir, ignore_errors=True)
 

@@ -34,7 +34,7 @@ from ..persistence.store import Store
 from ..remote.gateway import Gateway
 from ..requests.collection import RequestCollection
 from . import files
-from .checking import CannotConnect, check, check_in_background
+from .checking import CannotConnect, check
 from .inputs import Access, access_in
 from .minion import ServersMinion
 
@@ -91,6 +91,8 @@ class ConnectionKeeper:
         self._connections: dict[str, Connection] = {}
         self._watches: dict[str, _Watch] = {}
         self._lock = Semaphore()
+        self._background = Semaphore(4)
+        """A few checks at a time: a network fault makes all clusters due at once."""
 
     def register(self, hooks: Hooks) -> None:
         hooks.on_restore.append(self._restore)
@@ -193,18 +195,17 @@ class ConnectionKeeper:
         message = f"Deleted the connection to cluster {connection.name}"
         self._eventer.emit(Severity.INFO, message, fsid=fsid)
 
-    def check(self, fsid: str, in_background: bool = False) -> Connection:
+    def check(self, fsid: str) -> Connection:
         """Look at the cluster again. Raises NotFound."""
         old, watch = self.get(fsid), self._watches[fsid]
         if not old.is_readable:
             return old
         watch.is_due = False
-        run = check_in_background if in_background else check
         found, refusal = old.findings, None
         # If all monitors have moved while the server was down, a host name may still lead to them
         for mon_host in dict.fromkeys([found.monitors, old.mon_host]):
             try:
-                found, refusal = run(self._config, replace(_access(old), mon_host=mon_host)), None
+                found, refusal = check(self._config, replace(_access(old), mon_host=mon_host)), None
                 break
             except CannotConnect as error:
                 refusal = refusal or error.cause
@@ -346,7 +347,8 @@ class ConnectionKeeper:
 
     def _check_quietly(self, fsid: str) -> None:
         try:
-            self.check(fsid, in_background=True)
+            with self._background:
+                self.check(fsid)
         except NotFound:
             log.info("The connection to %s was deleted during its check", fsid)
 
