@@ -47,6 +47,8 @@ class Check:
         self._began, self._lock = time.monotonic(), threading.Lock()
         self._running: set[subprocess.Popen] = set()
         self._interrupted = False
+        before = json.loads(record.read_text())["jobs"] if record.exists() else {}
+        self._passed_before = {name for name, job in before.items() if job["result"] == "passed"}
         commit = self._git("rev-parse", "HEAD")
         changed = self._git(
             "status", "--porcelain", "--", ".", ":!bench/results", f":!*{record.name}"
@@ -65,10 +67,12 @@ class Check:
         self._save()
 
     def run(self, jobs: Sequence[Job], at_once: int) -> None:
-        """The longest first, so that the lanes end at about the same time."""
+        """Jobs that did not pass last time come first, so that their failures are known early. Then
+        the longest, so that the lanes end at about the same time."""
+        order = sorted(jobs, key=lambda job: (job.name in self._passed_before, -job.minutes))
         with ThreadPoolExecutor(at_once) as lanes:
             try:
-                list(lanes.map(self._run_job, sorted(jobs, key=lambda job: -job.minutes)))
+                list(lanes.map(self._run_job, order))
             except KeyboardInterrupt:
                 self._interrupted = True
                 for process in list(self._running):

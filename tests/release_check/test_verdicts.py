@@ -100,3 +100,13 @@ def test_the_jobs_name_files_and_tests_that_exist():
         files = list(TREE.glob(path))
         assert files, word
         assert not test or f"def {test.partition('[')[0]}(" in files[0].read_text(), word
+
+
+def test_jobs_that_are_new_or_have_failed_run_before_longer_ones(tree):
+    results = {"passed": {"result": "passed"}, "failed": {"result": "failed"}}
+    (tree.parent / "record.json").write_text(json.dumps({"jobs": results}))
+    order = tree.parent / "order"
+    minutes = {"passed": 3, "new": 1, "failed": 2}
+    jobs = [Job("samples", name, f"echo {name} >>{order}", it) for name, it in minutes.items()]
+    check_of(tree, jobs).run(jobs, 1)
+    assert order.read_text().split() == ["failed", "new", "passed"]
