@@ -5,11 +5,12 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any, NamedTuple
+from typing import Any
 
 from calamari_agent.protocol.connections import is_servers_minion
 
 from ..config import Config
+from .connected import Connected
 from .host_clock import HostClock
 
 DEFAULT_PERIOD = 10.0
@@ -22,22 +23,6 @@ LATE_PERIODS = 2.0
 CLOCK_MEMORY = 60.0
 START_GRACE = 30.0
 """Seconds after cthulhu's start during which no cluster counts as late."""
-
-
-class ReadOnly(NamedTuple):
-    reason: str
-    command: str
-    """Adds the caps that changes need."""
-
-
-class Connected(NamedTuple):
-    """A cluster's connection, over which the server's own minion reaches it."""
-
-    minion_id: str
-    name: str
-    read_only: ReadOnly | None
-    fault: str | None
-    """Why it does not work."""
 
 
 @dataclass
@@ -64,12 +49,9 @@ class Contacts:
         self._monotonic = monotonic
         self._started = monotonic()
         self._by_minion: dict[str, Contact] = {}
-        self.connection: Connected | None = None
 
-    def connect(self, connection: Connected | None) -> None:
-        if self.connection and not connection:
-            self._by_minion.pop(self.connection.minion_id, None)
-        self.connection = connection
+    def forget(self, minion_id: str) -> None:
+        self._by_minion.pop(minion_id, None)
 
     def hosts(self) -> list[Contact]:
         """The agents on monitors' hosts that are in contact."""
@@ -87,14 +69,11 @@ class Contacts:
         self._by_minion[minion_id] = contact
         return contact
 
-    def command_minion(self, is_free: Callable[[str], bool] = lambda _: True) -> str | None:
-        """The minion to send commands to; None if none is in contact.
-
-        A connection comes first, so that installing agents does not change which key is used. It
-        comes last if its key is read-only or refused.
-        """
-        own = self.connection
-        rank = -1 if own is None or own.read_only or own.fault else 1
+    def command_minion(
+        self, is_free: Callable[[str], bool] = lambda _: True, connection: Connected | None = None
+    ) -> str | None:
+        """The minion to send commands to; None if none is in contact."""
+        rank = 1 if connection and connection.comes_first else -1
         alive = [
             (rank * is_servers_minion(minion_id), contact.leader, contact.at, minion_id)
             for minion_id, contact in self._in_contact()

@@ -17,7 +17,6 @@ from calamari_agent.protocol.connections import is_servers_minion
 from ..base.clock import from_epoch
 from ..base.yielding import Pause, Yielder, no_yield
 from ..config import Config
-from ..errors import MissingCap
 from ..events.eventer import Eventer
 from ..events.stream import Stream
 from ..persistence import clusters as table
@@ -25,7 +24,8 @@ from ..persistence.store import Store
 from ..remote.jobs import JobFailed, Jobs, NoAnswer
 from .client_io import ClientIo
 from .cluster_log import ClusterLog
-from .contacts import Connected, Contacts, ReadOnly
+from .connected import Connected, ReadOnly, beside_agents
+from .contacts import Contacts
 from .fetching import Fetcher
 from .health_log import HealthLog
 from .map_events import emit_changes, emit_contact
@@ -144,7 +144,7 @@ class ClusterMonitor:
 
     def command_minion(self, is_free: Callable[[str], bool] = lambda _: True) -> str | None:
         """The minion to send commands to; None if no mon host is in contact."""
-        return self._contacts.command_minion(is_free)
+        return self._contacts.command_minion(is_free, self.view.connection)
 
     def _query_minion(self) -> str | None:
         """The same, but waits for the first heartbeat after cthulhu's start."""
@@ -178,18 +178,16 @@ class ClusterMonitor:
     def require_writable(self) -> None:
         """Raises MissingCap."""
         if read_only := self.read_only:
-            raise MissingCap(
-                f"{read_only.reason}, so nothing was changed (fix: {read_only.command})",
-                errors={"cap": ["mon 'allow rw'"], "command": [read_only.command]},
-            )
+            raise read_only.refusal()
 
     def connect(self, connection: Connected | None) -> None:
         """The cluster has got, changed or lost its connection."""
         if connection == self.view.connection:
             return
         has_own_name = self.view.name == self.view.own_name
+        if self.view.connection and not connection:
+            self._contacts.forget(self.view.connection.minion_id)
         self.view.connection = connection
-        self._contacts.connect(connection)
         if has_own_name:
             self.view.name = self.view.own_name
         self._publish_derived()
@@ -205,7 +203,7 @@ class ClusterMonitor:
             if not self.view.connection or self.view.connection.minion_id != minion_id:
                 return
             self._servers.on_metadata(self.fsid, payload.get("daemons"))
-            payload = self._beside_hosts(payload)
+            payload = beside_agents(payload, [host.leader for host in self._contacts.hosts()])
         now = time.time()
         contact = self._contacts.observe(minion_id, payload, now)
         before, self._confirmed = self._confirmed, now
@@ -240,17 +238,6 @@ class ClusterMonitor:
         if was_lost != self.view.manager_contact.lost:
             self._publish_derived()
         self._publish_contact()
-
-    def _beside_hosts(self, payload: dict[str, Any]) -> dict[str, Any]:
-        """A connection's report without what agents on the monitors' hosts also send. They read the
-        options in another way, so the two versions would replace each other for ever."""
-        hosts = self._contacts.hosts()
-        if any(host.leader for host in hosts):
-            payload = payload | {"leader": False, "objects": {}, "changes": {}, "status": None}
-        for member in ("versions", "objects") if hosts else ():
-            kept = {name: it for name, it in payload.get(member, {}).items() if name != "config"}
-            payload = payload | {member: kept}
-        return payload
 
     def on_manager(
         self, name: str, objects: dict[str, Any], osd_epoch: int | None, current_at: float

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple, TypeVar, cast
 
 from ..errors import ClusterUnavailable
-from .contacts import Connected
+from .connected import Connected
 from .health_log import HealthLog
 from .manager_contact import ManagerContact
 from .maps import Config, Health, MonMap, MonStatus, PgSummary

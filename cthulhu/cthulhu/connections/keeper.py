@@ -22,7 +22,7 @@ from ..base.clock import now
 from ..base.hooks import Hooks
 from ..base.redaction import OTHER_KEY
 from ..cluster.clusters import Clusters
-from ..cluster.contacts import Connected, ReadOnly
+from ..cluster.connected import Connected, ReadOnly
 from ..cluster.sync_objects import SyncType
 from ..config import Config
 from ..errors import Conflict, Invalid, NotFound

@@ -21,7 +21,7 @@ from calamari_agent import orchestrator
 from calamari_agent.mon_client import MonClient, decoded
 from calamari_agent.protocol.checks import LIVE_STATE
 from calamari_agent.settings import Settings
-from cthulhu.cluster.contacts import Connected, ReadOnly
+from cthulhu.cluster.connected import Connected, ReadOnly
 
 from .fake_hosts import wait_for
 from .rpc_calls import Service

@@ -12,7 +12,7 @@ import gevent
 import pytest
 
 from calamari_agent import orchestrator
-from cthulhu.cluster.contacts import Connected, ReadOnly
+from cthulhu.cluster.connected import Connected, ReadOnly
 from cthulhu.errors import CalamariError, Conflict, Invalid, MissingCap, NotFound
 from cthulhu.foreign_orchestrator import cluster, clusters, runner, steps
 from cthulhu.persistence import yielding_sqlite

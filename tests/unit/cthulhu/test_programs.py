@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from cthulhu.cluster.contacts import Connected
+from cthulhu.cluster.connected import Connected
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import CommandNotValid, Invalid
 from cthulhu.rados import command_lines

@@ -5,7 +5,7 @@ from __future__ import annotations
 import gevent
 import pytest
 
-from cthulhu.cluster.contacts import ReadOnly
+from cthulhu.cluster.connected import ReadOnly
 from cthulhu.cluster.monitor import ClusterMonitor
 from cthulhu.errors import CalamariError, Conflict, MissingCap
 from cthulhu.requests import driver

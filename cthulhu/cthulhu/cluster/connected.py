@@ -1,0 +1,48 @@
+"""What the core knows of a cluster's connection, over which the server's own minion reaches it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any, NamedTuple
+
+from ..errors import MissingCap
+
+
+class ReadOnly(NamedTuple):
+    reason: str
+    command: str
+    """Adds the caps that changes need."""
+
+    def refusal(self) -> MissingCap:
+        return MissingCap(
+            f"{self.reason}, so nothing was changed (fix: {self.command})",
+            errors={"cap": ["mon 'allow rw'"], "command": [self.command]},
+        )
+
+
+class Connected(NamedTuple):
+    minion_id: str
+    name: str
+    read_only: ReadOnly | None
+    fault: str | None
+    """Why it does not work."""
+
+    @property
+    def comes_first(self) -> bool:
+        """Whether commands use it even if there are agents, so that installing them does not change
+        which key is used."""
+        return not (self.read_only or self.fault)
+
+
+def beside_agents(report: dict[str, Any], leaders: Sequence[bool]) -> dict[str, Any]:
+    """A connection's report without what the agents on monitors' hosts also send. They read the
+    options in another way, so the two versions would replace each other for ever.
+
+    `leaders` tells of each agent in contact whether its monitor leads the quorum.
+    """
+    if any(leaders):
+        report = report | {"leader": False, "objects": {}, "changes": {}, "status": None}
+    for member in ("versions", "objects") if leaders else ():
+        kept = {name: it for name, it in report.get(member, {}).items() if name != "config"}
+        report = report | {member: kept}
+    return report
