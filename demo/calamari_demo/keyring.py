@@ -10,6 +10,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from cthulhu.base import private_file
+
 
 def new_secret() -> str:
     """A fresh cephx secret: AES (type 1), creation time, 16 random bytes, in base64."""
@@ -33,14 +35,8 @@ class Entity:
 
 
 def write_private(path: Path, text: str) -> None:
-    """Write a file atomically, with mode 0600 from the start."""
     path.parent.mkdir(parents=True, exist_ok=True)
-    fresh = path.with_name(f"{path.name}.new")
-    fresh.unlink(missing_ok=True)
-    descriptor = os.open(fresh, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
-    with os.fdopen(descriptor, "w") as file:
-        file.write(text)
-    fresh.replace(path)
+    private_file.write_private(path, text)
 
 
 def write_keyring(path: Path, entities: Iterable[Entity]) -> None:

@@ -7,8 +7,8 @@ import pwd
 import re
 from collections.abc import Mapping
 from dataclasses import replace
-from pathlib import Path
 
+from cthulhu.base.private_file import write_private
 from cthulhu.config import Config
 
 Values = Mapping[str, Mapping[str, str]]
@@ -53,7 +53,7 @@ def replace_file(config: Config, text: str) -> Config:
     path = config.path.resolve()
     new = config.path.with_name(f"{path.name}.tmp")
     try:
-        write_private(new, text.encode())
+        write_private(new, text)
         changed = Config.load(new)
         if changed.user_id is not None and os.geteuid() == 0:
             os.chown(new, -1, pwd.getpwuid(changed.user_id).pw_gid)
@@ -62,11 +62,3 @@ def replace_file(config: Config, text: str) -> Config:
     finally:
         new.unlink(missing_ok=True)
     return replace(changed, path=config.path)
-
-
-def write_private(path: Path, data: bytes) -> None:
-    path.unlink(missing_ok=True)
-    with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
-        file.write(data)
-        file.flush()
-        os.fsync(file.fileno())

@@ -15,10 +15,10 @@ from pathlib import Path
 import msgspec
 
 from calamari_web.configuration import read_secret_key
+from cthulhu.base.private_file import write_private
 from cthulhu.config import Config
 from cthulhu.rpc.client import LostRemote, RpcClient, RpcError
 
-from .config_file import write_private
 from .errors import CommandError
 from .failures import hidden, real_user
 from .metrics import write_carbon_files
@@ -134,7 +134,7 @@ def make_secret_key(path: Path) -> bool:
     if read_secret_key(path) is not None:
         return False
     path.parent.mkdir(parents=True, exist_ok=True)
-    write_private(path, f"{secrets.token_urlsafe(50)}\n".encode())
+    write_private(path, f"{secrets.token_urlsafe(50)}\n")
     return True
 
 

@@ -12,6 +12,7 @@ from pathlib import Path
 
 from calamari_agent.protocol.connections import CONF, KEYRING
 
+from ..base.private_file import write_private
 from ..config import Config
 from .inputs import Access
 
@@ -31,8 +32,8 @@ def write_access(directory: Path, access: Access) -> None:
     """The minion starts a watch when it sees the keyring, so that comes last."""
     fsid = f"fsid = {access.fsid}\n" if access.fsid else ""
     text = _CONF.format(fsid=fsid, mon_host=access.mon_host, keyring=directory / KEYRING)
-    write_private(directory / CONF, text)
-    write_private(directory / KEYRING, f"[{access.user}]\nkey = {access.key}\n")
+    update_file(directory / CONF, text)
+    update_file(directory / KEYRING, f"[{access.user}]\nkey = {access.key}\n")
 
 
 def write_connections(config: Config, wanted: Mapping[str, Access]) -> None:
@@ -56,14 +57,8 @@ def remove_all(config: Config) -> None:
     shutil.rmtree(config.connections_dir, ignore_errors=True)
 
 
-def write_private(path: Path, text: str) -> None:
-    """Atomically, and only if the text differs."""
-    if path.exists() and path.read_text() == text:
-        return
-    path.parent.mkdir(0o700, exist_ok=True)
-    new = path.with_name(f".{path.name}")
-    with open(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w") as file:
-        file.write(text)
-        file.flush()
-        os.fsync(file.fileno())
-    new.replace(path)
+def update_file(path: Path, text: str) -> None:
+    """The minion reacts to a file's time, so an unchanged one is not written."""
+    if not path.exists() or path.read_text() != text:
+        path.parent.mkdir(0o700, exist_ok=True)
+        write_private(path, text)

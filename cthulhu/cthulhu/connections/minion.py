@@ -20,7 +20,7 @@ from ..config import Config
 from ..errors import GatewayError, GatewayUnavailable
 from ..metrics.carbon_files import line_port
 from ..remote.gateway import Gateway
-from .files import write_private
+from .files import update_file
 
 log = logging.getLogger(__name__)
 
@@ -47,11 +47,11 @@ class ServersMinion:
     def set_up(self) -> None:
         """Write its configuration, and accept its key if that is pending. It is safe to repeat."""
         try:
-            write_private(self._home / "id", f"{self.id}\n")
+            update_file(self._home / "id", f"{self.id}\n")
             master = self._gateway.call("master")
             if master["fingerprint"] and self._config.connections_dir.exists():
                 self._forget_other_master(master["fingerprint"])
-                write_private(self._config.minion_conf, yaml.safe_dump(self._settings(master)))
+                update_file(self._config.minion_conf, yaml.safe_dump(self._settings(master)))
             self._accept()
         except (GatewayUnavailable, GatewayError, OSError) as error:
             if self.error != str(error):
@@ -128,6 +128,6 @@ class ServersMinion:
         if config.standby and config.minion_conf.exists() and not is_loopback(config.carbon_bind):
             others = [(it, line_port(config)) for it in servers if it != config.standby.address]
             try:
-                write_private(self._other_carbons, json.dumps(others))
+                update_file(self._other_carbons, json.dumps(others))
             except OSError as error:
                 log.warning("The standby gets no points of connected clusters: %s", error)

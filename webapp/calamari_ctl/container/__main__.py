@@ -11,9 +11,9 @@ import signal
 import sys
 from pathlib import Path
 
+from cthulhu.base.private_file import write_private
 from cthulhu.config import Config, ConfigError
 
-from ..config_file import write_private
 from ..errors import CommandError
 from ..main import main as calamari_ctl
 from . import PORT, RUN, SHIPPED, certificate, https_address
@@ -50,8 +50,7 @@ def prepare() -> None:
         place = VOLUME / default.relative_to(SHIPPED)
         if default.is_file() and not place.exists():
             place.parent.mkdir(parents=True, exist_ok=True)
-            write_private(VOLUME / "new", default.read_bytes())
-            (VOLUME / "new").replace(place)
+            write_private(place, default.read_bytes())
     Config.load().log_dir.mkdir(exist_ok=True)
     # A restart may leave the sockets and keyrings of the last run there
     shutil.rmtree(RUN, ignore_errors=True)

@@ -13,8 +13,8 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from cthulhu.base.clock import now
+from cthulhu.base.private_file import write_private
 
-from ..config_file import write_private
 from ..errors import CommandError
 
 LIFETIME = timedelta(days=825)
