@@ -104,8 +104,8 @@ def _daemons(client: MonClient, kind: str) -> list[Any]:
 def _by_program(client: MonClient, daemon: str, prefix: str, limit: int) -> bytes:
     """`timeout` ends it even if this job is killed."""
     options = "--debug-monc=10", "--log-to-stderr=true", "--format=json"
-    argv = ["timeout", "--signal=KILL", str(limit), "ceph", *client.credentials.args(client.conf)]
-    argv += [*options, "tell", daemon, *prefix.split()]
+    ceph = ["ceph", *client.credentials.args(client.conf), *options, "tell", daemon]
+    argv = ["timeout", "--signal=KILL", str(limit), *client.tools.command(ceph), *prefix.split()]
     error = f"{daemon} did not answer within {limit} s"
     with tempfile.TemporaryFile() as out:
         with subprocess.Popen(
