@@ -9,6 +9,11 @@ from ..protocol.problems import AgentError, CommandError
 from .host import Host
 
 
+def _grants(cap: str) -> set[str]:
+    """Whole grants, because `profile rbd` also begins `profile rbd pool=images`."""
+    return {grant.strip() for grant in cap.split(",")}
+
+
 def obtain(client: MonClient, cap: str, service: str = "osd") -> bool:
     """On a managed host, add the cap to the agent's key. Whether it was added."""
     who = client.credentials.client
@@ -18,7 +23,7 @@ def obtain(client: MonClient, cap: str, service: str = "osd") -> bool:
     with contextlib.suppress(AgentError, CommandError), host.connect(client.conf.fsid) as deployer:
         caps = deployer.json("auth get", entity=who)[0]["caps"]
         held = caps.get(service, "")
-        if cap not in held and held not in ("allow rwx", "allow *"):
+        if not _grants(cap) <= _grants(held) and held not in ("allow rwx", "allow *"):
             caps[service] = ", ".join(filter(None, (held, cap)))
             deployer.bytes(
                 "auth caps", entity=who, caps=[it for pair in caps.items() for it in pair]
