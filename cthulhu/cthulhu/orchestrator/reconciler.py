@@ -20,6 +20,7 @@ from gevent.lock import RLock
 
 from ..base.backoff import backoff
 from ..base.yielding import Pause, Yielder, no_yield
+from ..errors import MissingCap
 from ..requests.caller import Caller
 from ..requests.user_request import State, UserRequest
 from .admission import Admission
@@ -174,6 +175,8 @@ class Reconciler:
                 with self.passing:
                     self._pass()
                 self._after_pass(self.fsid)
+            except MissingCap as error:  # only a read-only connection is in contact
+                self._record([Wait("", error.detail)])
             except Exception as error:  # the next pass starts from scratch
                 log.exception("A pass of %s failed", self.fsid)
                 why = f"The orchestrator has failed with {type(error).__name__}: see cthulhu's log"
