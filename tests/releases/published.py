@@ -88,6 +88,8 @@ def of_a_cluster(counters: set[str]) -> Iterator[str]:
 def of_the_service(directory: Path) -> Iterator[str]:
     """What cthulhu tells of itself once it has heard of a cluster."""
     service = Service(directory)
+    # Its writes would wait for the next test that uses gevent, and then lock that test's database
+    service.manager.store._runner.kill()
     service.cluster_says("node1.calamari.demo", osd_map=a_map(1))
     times = CallTimes(["osd"])
     times.record("/v1/osd", 0.1)
