@@ -127,8 +127,10 @@ def test_a_cluster_is_connected_only_once(site):
 
 @pytest.mark.long
 def test_all_options_are_described_without_an_admin_socket(site):
-    reply = site.admin.get(site.cluster_path("config_option?all=true&name=osd_max_backfills"))
-    assert [row["type"] for row in reply.json()] == ["uint"]
+    path = site.cluster_path("config_option?all=true&name=osd_max_backfills")
+    # They take 2,000 commands. If that is too long for one call, the next gets the late reply
+    site.wait_for(lambda: site.admin.get(path).status_code != 503, 90)
+    assert [row["type"] for row in site.admin.get(path).json()] == ["uint"]
 
 
 @pytest.mark.long

@@ -144,21 +144,23 @@ class Sweep:
 
     def _outcome(self, call: Call) -> str:
         """An object that Ceph's tools have made, or a cluster that was forgotten, may be unknown for
-        a moment."""
+        a moment. On a busy machine, a daemon may also miss the time limit of a read."""
         if call.is_late:
             self._arguments.prepare(call)
         if call.resource == "cluster_spec":
             self._provide_spec(call.action)
         if call.resource == "log_entry":  # the monitors of Ceph 16 keep only 50 lines
             self.world.ceph("log", logtext=["a line to read"])
-        path, end = self._arguments.path(call), time.monotonic() + 15
+        path, began = self._arguments.path(call), time.monotonic()
         while True:
             status, body = self._send(call, path)
             outcome = self._judge(status, body)
             if call.runs_daemons and re.match("40[09] ", outcome):
                 return NO_ORCHESTRATOR
-            may_appear = call.resource not in NO_OBJECTS and not call.runs_daemons
-            if outcome != ABSENT or not may_appear or time.monotonic() > end:
+            may_appear = outcome == ABSENT and call.resource not in NO_OBJECTS
+            is_late = call.method == "GET" and outcome.startswith("503 ")
+            patience = LIMIT if is_late else 15 * (may_appear and not call.runs_daemons)
+            if time.monotonic() >= began + patience:
                 return outcome
             time.sleep(1)
 

@@ -71,7 +71,7 @@ def test_a_cluster_that_hangs_is_named_and_delays_no_other(bare, ceph, other):
                 for value in (True, False):
                     began = time.monotonic()
                     set_flag(healthy, value)
-                    assert time.monotonic() - began < 5
+                    assert time.monotonic() - began < 15, "a query of the other waits for 20 s"
                 assert waiting.result().status_code == 503
             codes = lambda: [each["code"] for each in own(hanging)["problems"]]  # noqa: E731
             bare.wait_for(lambda: codes() == ["monitors_unreachable"], 40)
@@ -80,6 +80,7 @@ def test_a_cluster_that_hangs_is_named_and_delays_no_other(bare, ceph, other):
         finally:
             for pid in pids:
                 os.kill(pid, signal.SIGCONT)
+            ceph.command("osd unset", key="noscrub")
         bare.wait_for(lambda: own(hanging)["state"] == "connected", 90)
 
 

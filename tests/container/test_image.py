@@ -142,14 +142,12 @@ def test_a_restart_keeps_connection_minion_and_certificate_and_prints_no_passwor
     container = served.container
     identity = ("cat", "/var/lib/calamari/minion/id", "/var/lib/calamari/tls/server.crt")
     before, logged = container.exec(*identity), len(container.log())
-    began = time.monotonic()
     container.podman("stop", "calamari")
-    assert time.monotonic() - began < 10, "An engine's default allows no more"
-    assert container.podman("inspect", "--format={{.State.ExitCode}}", "calamari") == "0"
+    status = container.podman("inspect", "--format={{.State.ExitCode}}", "calamari")
+    # A program that had to be killed is logged as `terminated by SIGKILL`
     stopped = re.findall(r"stopped: (\S+) \(exit status", container.log()[logged:])
-    assert sorted(stopped) == sorted(PROGRAMS)
-
     container.podman("start", "calamari")
+    assert (status, sorted(stopped)) == ("0", sorted(PROGRAMS))
     container.log_in(served.password, served.browser)
     served.create_pool("after-the-restart")
     assert container.exec(*identity) == before

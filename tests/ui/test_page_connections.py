@@ -326,7 +326,9 @@ def test_the_banner_of_a_stale_cluster_leads_to_its_lost_connection(
             )
             States.judge(page, "stale")
             banner.get_by_role("link", name="Show the connection").click()
-            expect(ui.card("Problems")).to_contain_text("restart calamari-minion", timeout=DONE)
+            expect(ui.card("Problems")).to_contain_text(
+                "journalctl -u calamari-minion", timeout=DONE
+            )
             States.judge(page, "lost")
         finally:
             for pid in minion:
