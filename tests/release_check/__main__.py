@@ -24,11 +24,13 @@ def main() -> int:
         help=f"these stages or jobs alone; {RECORD.name} then stays as it is",
     )
     parser.add_argument("--at-once", type=int, default=4, choices=range(1, 17), metavar="N")
+    text = "continue an interrupted check of the same code"
+    parser.add_argument("--resume", action="store_true", help=text)
     options = parser.parse_args()
     if options.only:
         jobs = [job for job in jobs if {job.stage, job.name} & {*options.only}]
     record = LOGS / RECORD.name if options.only else RECORD
-    check = Check(jobs, TREE, LOGS, record)
+    check = Check(jobs, TREE, LOGS, record, options.resume)
     if check.record["uncommitted_changes"]:
         print("There are uncommitted changes, so this check cannot pass for a commit.")
     try:

@@ -18,6 +18,7 @@ from .outcomes import judge
 
 GRACE = 90
 """Seconds for a job's fixtures to end their daemons after an interrupt."""
+ENDED = ("passed", "failed")
 
 
 @dataclass(frozen=True)
@@ -42,17 +43,20 @@ class Job:
 class Check:
     """The record is written after each job, so it says `unfinished` if the check is killed."""
 
-    def __init__(self, jobs: Sequence[Job], tree: Path, logs: Path, record: Path) -> None:
+    def __init__(
+        self, jobs: Sequence[Job], tree: Path, logs: Path, record: Path, resume: bool = False
+    ) -> None:
         self._tree, self._logs, self._file = tree, logs, record
         self._began, self._lock = time.monotonic(), threading.Lock()
         self._running: set[subprocess.Popen] = set()
         self._interrupted = False
-        before = json.loads(record.read_text())["jobs"] if record.exists() else {}
-        self._passed_before = {name for name, job in before.items() if job["result"] == "passed"}
+        earlier = json.loads(record.read_text()) if record.exists() else {"jobs": {}}
+        self._passed_before = {
+            name for name, job in earlier["jobs"].items() if job["result"] == "passed"
+        }
         commit = self._git("rev-parse", "HEAD")
-        changed = self._git(
-            "status", "--porcelain", "--", ".", ":!bench/results", f":!*{record.name}"
-        )
+        self._code = "--", ".", ":!bench/results", f":!*{record.name}"
+        changed = self._git("status", "--porcelain", *self._code)
         self.record = {
             "commit": commit,
             "uncommitted_changes": bool(changed),
@@ -63,12 +67,27 @@ class Check:
             "minutes": 0,
             "jobs": {job.name: {"stage": job.stage, "result": "not run"} for job in jobs},
         }
+        if resume:
+            self._resume(earlier)
         logs.mkdir(parents=True, exist_ok=True)
         self._save()
+
+    def _resume(self, earlier: dict) -> None:
+        """Keeps the results of the jobs that have ended, whether they passed or not."""
+        if earlier.get("uncommitted_changes", True) or self._git(
+            "diff", "--name-only", earlier["commit"], *self._code
+        ):
+            raise SystemExit("The record is not that of this code, so the check cannot be resumed.")
+        self._began -= 60 * earlier["minutes"]
+        self.record |= {name: earlier[name] for name in ("commit", "seed", "started")}
+        self.record["jobs"] |= {
+            name: it for name, it in earlier["jobs"].items() if it["result"] in ENDED
+        }
 
     def run(self, jobs: Sequence[Job], at_once: int) -> None:
         """Jobs that did not pass last time come first, so that their failures are known early. Then
         the longest, so that the lanes end at about the same time."""
+        jobs = [job for job in jobs if self.record["jobs"][job.name]["result"] not in ENDED]
         order = sorted(jobs, key=lambda job: (job.name in self._passed_before, -job.minutes))
         with ThreadPoolExecutor(at_once) as lanes:
             try:

@@ -110,3 +110,17 @@ def test_jobs_that_are_new_or_have_failed_run_before_longer_ones(tree):
     jobs = [Job("samples", name, f"echo {name} >>{order}", it) for name, it in minutes.items()]
     check_of(tree, jobs).run(jobs, 1)
     assert order.read_text().split() == ["failed", "new", "passed"]
+
+
+def test_an_interrupted_check_is_resumed_only_on_the_same_code(tree):
+    ran = tree.parent / "ran"
+    jobs = [Job("samples", name, f"echo {name} >>{ran}", 1) for name in ("first", "second")]
+    check_of(tree, jobs).run(jobs[:1], 1)
+    files = tree, tree.parent / "logs", tree.parent / "record.json"
+    Check(jobs, *files, resume=True).run(jobs, 1)
+    assert ran.read_text().split() == ["first", "second"]
+    assert recorded(tree)["jobs"]["first"]["result"] == "failed"
+    (tree / "code.py").touch()
+    subprocess.run(["git", "-C", tree, "add", "code.py"], check=True)
+    with pytest.raises(SystemExit, match="not that of this code"):
+        Check(jobs, *files, resume=True)
