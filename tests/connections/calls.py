@@ -163,7 +163,7 @@ class Arguments:
                 return body | {"expires_in": 3600}
             case "fs_schedule", "POST":
                 return body | {"path": world.new_fs_directory().removeprefix(FILESYSTEM)}
-            case "health_check", "POST":
+            case "health_check", "POST" | "mute":  # other calls set flags, which ends a plain mute
                 return body | {"sticky": True}
             case "login" | "token", "POST":
                 return world.login()

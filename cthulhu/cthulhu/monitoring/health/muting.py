@@ -7,8 +7,14 @@ from ...cluster.sync_objects import SyncType
 from ...cluster.view import ClusterView
 from ...persistence.health import MuteNote
 from ...requests.collection import RequestCollection
-from ...requests.kind import Done, Kind, Verdict, Waiting
+from ...requests.kind import Done, Failed, Kind, Verdict, Waiting
 from ...requests.user_request import UserRequest
+
+PATIENCE = 20.0
+"""Seconds within which the report of any monitor shows the command's effect."""
+ENDED = (
+    "Ceph has already ended the mute: it expired, or the check got worse or cleared (see `sticky`)"
+)
 
 
 class HealthMuting(Kind):
@@ -21,6 +27,8 @@ class HealthMuting(Kind):
         note = request.plan.note
         code, muted = str(note["code"]), bool(note["muted"])
         if (code in {mute.code for mute in view.health.mutes}) != muted:
+            if request.age > PATIENCE:
+                return Failed(ENDED if muted else "The check has been muted again")
             return Waiting("Waiting for a health report that shows it")
         if muted and view.health_log is not None:
             who, reason = request.record.user, str(note.get("reason") or "")
