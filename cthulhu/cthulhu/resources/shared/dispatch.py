@@ -6,6 +6,8 @@ from collections.abc import Callable
 from functools import wraps
 from typing import Any, TypeVar
 
+from calamari_api.catalogue import declarations
+from calamari_api.declaration import ALWAYS
 from cthulhu.cluster.single_flight import is_unavailable
 from cthulhu.errors import CalamariError
 from cthulhu.foreign_orchestrator.resource import Call, ForeignResource
@@ -43,7 +45,8 @@ def _dispatching(own: Any, verb: str, foreign: type[ForeignResource]) -> Callabl
             has_other = verb in ("list", "get") and (cluster is None or foreign.falls_back)
             if not (has_other and is_unavailable(error)):
                 raise
-        if verb in ("create", "replace") and fsid is not None:
+        operation = declarations()[resource.name].operations.get(verb)
+        if verb in ("create", "replace") and fsid and operation and operation.retry is not ALWAYS:
             manager.cluster(fsid).require_writable()  # it would store desired state
         found = own(resource, manager, fsid, *more)
         if verb == "list" and fsid is None:
