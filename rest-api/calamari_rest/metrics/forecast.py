@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from statistics import StatisticsError, correlation, linear_regression
-from typing import Any, Final
+from typing import Any
 
 from django.conf import settings
 
+from cthulhu.metrics.growth import DAY, MIN_HISTORY, Line, days_until, fitted, reach, usage_history
 from cthulhu.metrics.measures import MEASURE, Scope
 from cthulhu.metrics.names import component
 from cthulhu.metrics.readings import Point, check_store, read_points
@@ -19,58 +18,12 @@ from .computed import computed
 from .latest import readings
 from .objects import Objects
 
-MAX_HISTORY: Final = 90 * 86400
-MIN_HISTORY: Final = 3600
-"""With less history a forecast would be noise."""
-SPANS: Final = (MAX_HISTORY, 7 * 86400, 86400)
-"""Whisper answers from one archive; a coarse one may be empty while a finer one has points."""
-SAME_REACH: Final = 0.9
-DAY: Final = 86400
-MAX_DAYS: Final = 3650
-"""Anything later is reported as never."""
-
-
-@dataclass(frozen=True)
-class Line:
-    """`value = at_end` now and `slope` more each second; `fit` is R squared."""
-
-    slope: float
-    at_end: float
-    fit: float
-
 
 @dataclass(frozen=True)
 class _History:
     points: list[Point]
     line: Line | None
     total: float | None
-
-
-def fitted(points: Sequence[Point]) -> Line | None:
-    """Least squares. None for fewer than three points, or when all are at one time."""
-    if len(points) < 3:
-        return None
-    times = [at - points[-1][0] for at, _ in points]
-    values = [value for _, value in points]
-    try:
-        slope, at_end = linear_regression(times, values)
-    except StatisticsError:
-        return None
-    try:
-        fit = correlation(times, values) ** 2
-    except StatisticsError:
-        fit = 1.0  # they never change
-    return Line(slope, at_end, fit)
-
-
-def days_until(target: float, line: Line) -> float | None:
-    """Days until the line reaches `target`: 0 when it is there, None when it never will be."""
-    if line.at_end >= target:
-        return 0.0
-    if line.slope <= 0:
-        return None
-    days = (target - line.at_end) / line.slope / DAY
-    return round(days, 1) if days <= MAX_DAYS else None
 
 
 def forecast(objects: Objects) -> dict[str, Any]:
@@ -99,7 +52,7 @@ def forecast(objects: Objects) -> dict[str, Any]:
     }
     if not past.points:
         return found
-    history = _reach(past.points)
+    history = reach(past.points)
     found["used_bytes"] = int(past.points[-1][1])
     found["age"] = max(0.0, round(time.time() - past.points[-1][0], 1))
     found["history_seconds"] = history
@@ -127,21 +80,9 @@ def forecast(objects: Objects) -> dict[str, Any]:
 
 def _history(root: Path, fsid: str) -> _History:
     """The usage history, as far back as there are points, and the latest total."""
-    prefix = f"ceph.cluster.{component(fsid)}.df"
-    now = int(time.time())
-    best: list[Point] = []
-    for span in SPANS:
-        points = read_points(root, f"{prefix}.total_used_raw_bytes", span, now)
-        # Prefer the finest archive with a similar reach: the last point of a coarse one averages an
-        # unfinished interval, which skews a short fit.
-        if not best or (len(points) >= 3 and _reach(points) >= SAME_REACH * _reach(best)):
-            best = points
-    totals = read_points(root, f"{prefix}.total_bytes", DAY, now)
-    return _History(best, fitted(best), totals[-1][1] if totals else None)
-
-
-def _reach(points: Sequence[Point]) -> int:
-    return points[-1][0] - points[0][0] if points else 0
+    points, name = usage_history(root, fsid), f"ceph.cluster.{component(fsid)}.df.total_bytes"
+    totals = read_points(root, name, DAY, int(time.time()))
+    return _History(points, fitted(points), totals[-1][1] if totals else None)
 
 
 def _fullest(objects: Objects) -> tuple[str, float] | None:
