@@ -158,6 +158,13 @@ class Crush(msgspec.Struct, dict=True):
             result[rule.rule_id] = shared[taken]
         return result
 
+    def osds_below(self, identifier: int) -> list[int]:
+        """Of a bucket; an OSD gives itself."""
+        if identifier >= 0:
+            return [identifier]
+        items = self.bucket_by_id[identifier].items
+        return [osd for item in items for osd in self.osds_below(item.id)]
+
     def ancestors(self, identifier: int) -> Iterator[int]:
         """The buckets above an item, nearest first."""
         waiting, seen = list(self.parents.get(identifier, ())), set()

@@ -1,0 +1,140 @@
+"""What cthulhu and the model's process say to each other."""
+
+from __future__ import annotations
+
+import msgspec
+
+from calamari_api.resources.capacity import CapacityRow
+from calamari_api.resources.failure_domain import FailureDomainRow
+from calamari_api.resources.movement_plan import MovementPlanInput, MovementPlanRow
+
+Pairs = list[tuple[int, int]]
+"""An entry of `pg-upmap-items`: from and to."""
+MOST_NAMED = 1000
+"""PGs that a reply names."""
+
+
+class Changes(msgspec.Struct):
+    """New values by OSD or pool. Weights are 16.16 fixed point."""
+
+    crush_weights: dict[int, int] = {}
+    reweights: dict[int, int] = {}
+    rules: dict[int, int] = {}
+
+    def __bool__(self) -> bool:
+        return bool(self.crush_weights or self.reweights or self.rules)
+
+
+class OldClient(msgspec.Struct):
+    name: str
+    release: str
+    has_upmaps: bool
+    """Linux reports an older release than it can work with."""
+
+
+class Reading(msgspec.Struct):
+    """The reply of `ceph.placement`. The first four are Ceph's JSON, compressed with zlib."""
+
+    osd_map: bytes
+    crush: bytes
+    pgs: bytes
+    usage: bytes
+    is_balancer_on: bool = False
+    old_clients: list[OldClient] = []
+    when: str = ""
+
+
+class Surveyed(msgspec.Struct):
+    capacity: CapacityRow
+    domains: list[FailureDomainRow]
+
+
+class Evaluation(msgspec.Struct):
+    plan: MovementPlanRow
+    early: Changes = msgspec.field(default_factory=Changes)
+    """Made before the PGs move, because only then may they go there."""
+    late: Changes = msgspec.field(default_factory=Changes)
+    """Made after they have moved, because then they may not stay where they are."""
+
+
+class Remembered(msgspec.Struct):
+    home: bytes
+    """Where the data of each PG is."""
+    hindrance: str
+    """Why that is not known of all."""
+
+
+class Writes(msgspec.Struct, kw_only=True):
+    """Entries to write, each with the one that it replaces. `ledger` must be stored first."""
+
+    ledger: bytes
+    entries: dict[str, tuple[Pairs, Pairs]] = {}
+    unpinned: list[str] = []
+
+
+class Released(Writes, kw_only=True):
+    pgs_moving: int
+    bytes_moving: int
+    pgs_left: int
+    bytes_left: int
+    """The first two include this release, and the last two do not."""
+    is_planned: bool
+    """Otherwise the last two are not known yet."""
+    bytes_released: int = 0
+    hindrance: str = ""
+    """Why nothing may be released now."""
+    is_peering: bool = False
+    """That is only because some PGs are not yet active where they belong."""
+    blocked: str = ""
+    """Why nothing can, although nothing is moving."""
+    stop: str = ""
+    """Why the goal cannot be reached any more."""
+
+
+class Survey(msgspec.Struct, tag=True):
+    pass
+
+
+class Evaluate(msgspec.Struct, tag=True):
+    goal: MovementPlanInput
+
+
+class Remember(msgspec.Struct, tag=True):
+    pass
+
+
+class Pin(msgspec.Struct, tag=True):
+    home: bytes
+
+
+class Release(msgspec.Struct, tag=True, kw_only=True):
+    balances: bool
+    budget: int | None
+    """Bytes that balancing may still release."""
+    least_gain: float = 0.0
+    """Of the usable space, below which balancing does nothing."""
+    late: Changes
+    per_osd: int
+    most: int | None
+    """PGs that may move at once."""
+    plan: str
+    """With another value than last time, a new plan is made."""
+
+
+Job = Survey | Evaluate | Remember | Pin | Release
+
+
+class Task(msgspec.Struct):
+    job: Job
+    reading: Reading
+    ledger: bytes
+    """Which upmaps are Calamari's (`model.ledger`); empty if it has made none."""
+
+
+class Outcome(msgspec.Struct):
+    """A result, or why the job's input is invalid."""
+
+    result: bytes = b""
+    """As MessagePack."""
+    error: str = ""
+    field: str | None = None

@@ -1,0 +1,26 @@
+"""Reads one Task from stdin, and writes its Outcome to stdout, both as MessagePack."""
+
+from __future__ import annotations
+
+import os
+import sys
+
+import msgspec
+
+from ...errors import Invalid
+from ..messages import Outcome, Task
+from .jobs import carry_out
+
+
+def main() -> None:
+    os.nice(5)
+    try:
+        task = msgspec.msgpack.decode(sys.stdin.buffer.read(), type=Task)
+        outcome = Outcome(msgspec.msgpack.encode(carry_out(task)))
+    except Invalid as error:
+        outcome = Outcome(error=error.detail, field=error.field)
+    sys.stdout.buffer.write(msgspec.msgpack.encode(outcome))
+
+
+if __name__ == "__main__":
+    main()

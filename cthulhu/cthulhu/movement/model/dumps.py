@@ -1,0 +1,110 @@
+"""The parts of Ceph's JSON that the model reads, beyond those that cthulhu's maps have."""
+
+from __future__ import annotations
+
+import msgspec
+
+from ...cluster.crush import Crush
+from ...cluster.osd_map import OsdMap
+
+
+class Pair(msgspec.Struct, gc=False):
+    source: int = msgspec.field(name="from")
+    target: int = msgspec.field(name="to")
+
+
+class UpmapItems(msgspec.Struct, gc=False):
+    pgid: str
+    mappings: list[Pair]
+
+
+class Upmap(msgspec.Struct, gc=False):
+    pgid: str
+    osds: list[int]
+
+
+class UpmapPrimary(msgspec.Struct, gc=False):
+    pgid: str
+    primary_osd: int
+
+
+class OsdDump(OsdMap, kw_only=True):
+    """`osd dump`."""
+
+    require_min_compat_client: str = ""
+    pg_upmap: list[Upmap] = []
+    pg_upmap_items: list[UpmapItems] = []
+    pg_upmap_primaries: list[UpmapPrimary] = []
+
+    def __post_init__(self) -> None:
+        """A map that osdmaptool has created has no ratios."""
+        if not self.full_ratio:
+            self.nearfull_ratio, self.backfillfull_ratio, self.full_ratio = 0.85, 0.9, 0.95
+
+
+class BucketArguments(msgspec.Struct):
+    bucket_id: int
+    weight_set: list[list[float]] = []
+    """For each position of a replica, the weights of the bucket's items."""
+    ids: list[int] = []
+
+
+class CrushDump(Crush):
+    """`osd crush dump`."""
+
+    choose_args: dict[str, list[BucketArguments]] = {}
+    """Weight sets by pool id; that of `crush-compat` has the id -1."""
+
+    def weight_set_of(self, pool: int) -> str | None:
+        keys = (str(pool), "-1", str(2**64 - 1))
+        return next((key for key in keys if key in self.choose_args), None)
+
+
+class Sums(msgspec.Struct, gc=False):
+    num_bytes: int
+    num_objects: int = 1
+    num_omap_bytes: int = 0
+
+
+class PgStat(msgspec.Struct, gc=False):
+    pgid: str
+    state: str
+    up: list[int]
+    acting: list[int]
+    stat_sum: Sums
+
+
+class StoreStats(msgspec.Struct):
+    allocated: int = 0
+
+
+class PoolStat(msgspec.Struct):
+    poolid: int
+    store_stats: StoreStats = msgspec.field(default_factory=StoreStats)
+
+
+class PgDump(msgspec.Struct):
+    """`pg dump`, which has its lists in `pg_map`, or `pg ls`."""
+
+    pg_map: PgDump | None = None
+    pg_stats: list[PgStat] = []
+    pool_stats: list[PoolStat] = []
+
+
+class OsdUsage(msgspec.Struct, gc=False):
+    id: int
+    kb: int = 0
+    kb_used: int = 0
+
+
+class OsdDf(msgspec.Struct):
+    """`osd df`, or `osd df tree`."""
+
+    nodes: list[OsdUsage]
+
+
+class Dumps(msgspec.Struct):
+    osd_map: OsdDump
+    crush: CrushDump
+    pgs: PgDump
+    usage: OsdDf

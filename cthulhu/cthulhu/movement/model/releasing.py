@@ -1,0 +1,168 @@
+"""One pass of a movement: which PGs may begin to move now."""
+
+from __future__ import annotations
+
+import hashlib
+
+import msgspec
+import numpy as np
+
+from ..messages import Release, Released
+from . import balancing
+from .arrays import NONE, Array, padded
+from .destination import MARGIN, Destination, on_the_way
+from .editing import changed
+from .layout import Layout
+from .ledger import Ledger
+from .pinning import why_unsettled
+from .upmaps import applied
+
+MOST_AT_ONCE = 500
+"""Entries of one pass. Each makes a PG peer, even if no data moves."""
+RECOVERING = ("recovering", "recovery_wait", "backfilling", "backfill_wait")
+
+
+def hindrance(layout: Layout) -> str:
+    """Why no PG may be released now."""
+    is_degraded = layout.has_state("degraded", "undersized")
+    if count := int((is_degraded & layout.has_state(*RECOVERING)).sum()):
+        return f"Waiting for the recovery of {count} degraded PGs"
+    if len(down := np.setdiff1d(layout.up[~layout.is_up[layout.up]], [NONE])):
+        return f"Waiting until osd.{down[0]} is up again or out"
+    if flags := sorted(layout.osd_map.flag_names & {"nobackfill", "norebalance", "norecover"}):
+        return f"Waiting until the flag {flags[0]} is unset"
+    for pool, why in layout.left_alone():
+        if pool.id not in layout.unsupported:
+            return f"Waiting for pool {pool.name}, because {why}"
+    return why_unsettled(layout)
+
+
+def release(layout: Layout, ledger: Ledger, job: Release) -> Released:
+    waits, stop = hindrance(layout), ""
+    is_planned = ledger.planned_for == _fingerprint(layout, ledger, job)
+    if not waits and not is_planned:
+        ledger.begin()
+        stop = _plan(layout, ledger, job)
+        ledger.planned_for = _fingerprint(layout, ledger, job)
+        ledger.overhead = layout.overhead.tolist()
+    refused = [row for row in ledger.goal if ledger.is_refused(row)]
+    ledger.goal = {
+        row: pairs
+        for row, pairs in ledger.goal.items()
+        if pairs != ledger.live(row) and not ledger.is_refused(row)
+    }
+    queue = _Queue(layout, ledger)
+    blocked = "" if waits or stop else queue.release(job)
+    if not (waits or stop or ledger.goal or queue.pgs_moving or job.late or job.balances):
+        ledger.settle()
+    return Released(
+        ledger=ledger.encoded(),
+        entries=ledger.entries(),
+        unpinned=layout.pgids(refused if job.late else ()),
+        pgs_moving=queue.pgs_moving,
+        bytes_moving=round(queue.bytes_moving),
+        pgs_left=len(ledger.goal) - len(ledger.written),
+        bytes_left=round(queue.bytes_left),
+        bytes_released=round(queue.bytes_released),
+        is_planned=is_planned or not waits,
+        hindrance=waits,
+        is_peering=bool(waits) and waits == why_unsettled(layout),
+        blocked=blocked,
+        stop=stop,
+    )
+
+
+def _fingerprint(layout: Layout, ledger: Ledger, job: Release) -> str:
+    """Of all that a goal depends on, except sizes."""
+    pools = [(it.id, it.rule_id, it.size, it.pg_num, it.pgp_num) for it in layout.pools]
+    facts = layout.crush, layout.reweights.tolist(), pools, layout.whole_upmaps, ledger.foreign()
+    return hashlib.sha256(msgspec.msgpack.encode([facts, job.late, job.plan])).hexdigest()
+
+
+def _plan(layout: Layout, ledger: Ledger, job: Release) -> str:
+    """Sets the ledger's goal, or returns why there is none."""
+    if job.balances:
+        plan = balancing.plan(layout, job.budget, ledger.foreign())
+        if layout.usable(plan.steps[-1].load) >= layout.usable(plan.steps[0].load) * (
+            1 + job.least_gain
+        ):
+            ledger.goal = plan.entries()
+        return ""
+    destination = Destination(changed(layout, job.late), ledger.all_kept())
+    if why := destination.why_impossible(layout.up):
+        return why
+    ledger.goal = on_the_way(layout, destination.placed)[0]
+    # A pin without an effect is removed too
+    for row in ledger.pins.keys() - ledger.goal.keys():
+        if found := layout.towards(row, layout.up[row].tolist()):
+            ledger.goal[row] = found[0]
+    return ""
+
+
+class _Queue:
+    """Backfills that others have started count against the same limits."""
+
+    def __init__(self, layout: Layout, ledger: Ledger) -> None:
+        self._layout, self._ledger = layout, ledger
+        up, acting = layout.up, layout.acting
+        arriving = layout.new_in(up, acting)
+        self._is_moving = np.asarray(arriving.any(axis=1))
+        # These make no load, and must not keep other PGs from making room for them
+        runs = self._is_moving & ~layout.has_state("backfill_toofull")
+        busy = [up[arriving & runs[:, None]], acting[layout.new_in(acting, up) & runs[:, None]]]
+        self._backfills = np.bincount(np.concatenate(busy), minlength=len(layout.sizes))
+        # An OSD reports its usage some seconds after a PG has arrived
+        overhead = layout.overhead
+        if len(ledger.overhead) == len(overhead):
+            overhead = np.maximum(overhead, ledger.overhead)
+        self._used = (
+            overhead + layout.data_of(acting) + layout.data_of(np.where(arriving, up, NONE))
+        )
+        self.pgs_moving, self._running = int(self._is_moving.sum()), int(runs.sum())
+        self.bytes_moving = float(layout.bytes_to_move(up, acting).sum())
+        self._rows = rows = np.array(list(ledger.goal), int)
+        goals = [applied(layout.raw[row].tolist(), it, ()) for row, it in ledger.goal.items()]
+        placed = padded(goals, layout.width)
+        self._targets = np.where(layout.new_in(placed, up[rows], rows), placed, NONE)
+        self._sources = np.where(layout.new_in(up[rows], placed, rows), up[rows], NONE)
+        self._costs = (self._targets != NONE).sum(axis=1) * layout.bytes[rows]
+        self.bytes_left, self.bytes_released = float(self._costs.sum()), 0.0
+
+    def release(self, job: Release) -> str:
+        """From full OSDs to empty ones first, which makes room for the rest. Returns why nothing
+        can move, if that is so."""
+        layout, blocked = self._layout, ""
+        most_bytes = layout.sizes * (layout.osd_map.backfillfull_ratio - MARGIN)
+        for index in self._order():
+            row, size = int(self._rows[index]), layout.bytes[self._rows[index]]
+            targets = [osd for osd in self._targets[index].tolist() if osd != NONE]
+            osds = [*targets, *(osd for osd in self._sources[index].tolist() if osd != NONE)]
+            is_free = not targets or layout.is_empty[row]
+            if len(self._ledger.written) >= MOST_AT_ONCE or job.most == 0:
+                break
+            if self._is_moving[row] or not (is_free or self._has_turn(osds, job)):
+                continue
+            if full := [osd for osd in targets if self._used[osd] + size > most_bytes[osd]]:
+                blocked = (
+                    f"osd.{full[0]} has no room for PG {layout.pgid(row)} below backfillfull_ratio"
+                )
+                continue
+            self._ledger.write(row, self._ledger.goal[row], as_pin=not job.balances)
+            self._used[targets] += size
+            self._backfills[osds] += not is_free
+            self._running += not is_free
+            self.pgs_moving += 1
+            self.bytes_released += self._costs[index]
+        self.bytes_moving += self.bytes_released
+        self.bytes_left -= self.bytes_released
+        return "" if self._running or self._ledger.written else blocked
+
+    def _has_turn(self, osds: list[int], job: Release) -> bool:
+        if job.most is not None and self._running >= job.most:
+            return False
+        return all(self._backfills[osd] < job.per_osd for osd in osds)
+
+    def _order(self) -> list[int]:
+        fills = self._used / np.where(self._layout.sizes, self._layout.sizes, np.inf)
+        urgency: Array = fills[self._sources].max(axis=1) - fills[self._targets].max(axis=1)
+        return list(np.argsort(-urgency, kind="stable").tolist())
