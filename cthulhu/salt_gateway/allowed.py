@@ -12,6 +12,7 @@ FUNCTIONS = frozenset(
         "ceph.pg_brief",
         "ceph.pg_query",
         "ceph.pg_stats",
+        "ceph.placement",
         "ceph.preview",
         "ceph.program_output",
         "ceph.rados_commands",

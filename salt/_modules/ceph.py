@@ -146,6 +146,14 @@ def crush_check(fsid: str, cluster_name: str, text: str) -> dict[str, Any]:
     return _salt_call(_agent.crush_check, fsid, cluster_name, text)
 
 
+def placement(fsid: str, cluster_name: str) -> dict[str, Any]:
+    """The OSD and CRUSH maps with the size of each PG and OSD, for planning data movement.
+
+    Returns compressed JSON (docs/dev/agent.md). Raises CommandExecutionError.
+    """
+    return _salt_call(_agent.placement, fsid, cluster_name)
+
+
 def preview(fsid: str, cluster_name: str, changes: Mapping[str, Any]) -> dict[str, Any]:
     """Preview the data movement that weight and CRUSH changes would cause. Changes nothing.
 

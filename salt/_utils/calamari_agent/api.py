@@ -23,6 +23,7 @@ from . import (
     job_cache,
     maps,
     mon_client,
+    movement,
     placement_groups,
     programs,
 )
@@ -168,6 +169,11 @@ def rbd_images(
 def crush_check(settings: Settings, fsid: str, cluster_name: str, text: str) -> Payload:
     with mon_client.connect(settings, ceph_conf.resolve(settings, cluster_name, fsid)) as client:
         return crush_maps.check_text(client, text)
+
+
+def placement(settings: Settings, fsid: str, cluster_name: str) -> Payload:
+    with mon_client.connect(settings, ceph_conf.resolve(settings, cluster_name, fsid)) as client:
+        return movement.placement(client)
 
 
 def preview(

@@ -17,6 +17,7 @@ from . import (
     identities,
     live_state,
     maps,
+    movement,
     orchestrator,
 )
 from .cephfs import commands as cephfs
@@ -41,6 +42,7 @@ COMMANDS = {
     **crush_maps.COMMANDS,
     **cache_pools.COMMANDS,
     **live_state.COMMANDS,
+    **movement.COMMANDS,
     **orchestrator.COMMANDS,
     **cephx.COMMANDS,
     **cephx_sessions.COMMANDS,

@@ -77,6 +77,11 @@ class MonClient:
     def tools(self) -> containers.Tools:
         return tools_of(self.settings, self.conf)
 
+    @property
+    def serves_threads(self) -> bool:
+        """Whether many threads may send commands at once."""
+        return False
+
     def __enter__(self) -> Self:
         self.open()
         return self
@@ -159,6 +164,10 @@ class RadosClient(MonClient):
             self.close()
             message = f"The monitors' addresses of {self.conf.fsid} now lead to another cluster"
             raise AgentError(problem("fsid_mismatch", message, "Change the connection's mon_host"))
+
+    @property
+    def serves_threads(self) -> bool:
+        return not isinstance(self._rados, ContainerRados)
 
     def close(self) -> None:
         log, handle, self._log, self._rados = self._log, self._rados, None, None

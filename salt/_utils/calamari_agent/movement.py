@@ -1,0 +1,180 @@
+"""What the planner of data movement reads, and the writing of many upmaps at once."""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import json
+import re
+import time
+import zlib
+from collections.abc import Iterator, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
+from .mon_client import MonClient, connect
+from .own_commands import Arguments, replying
+from .protocol.maps import CRUSH_VERSION, compact
+from .protocol.movement import TOGETHER, UPMAPS
+from .protocol.problems import CommandError
+
+THREADS, CONNECTIONS = 128, 12
+"""A monitor answers when it has committed a change, about once a second, and commits all that has
+arrived by then. Where a connection serves only one thread, each has its own."""
+UPMAP_FEATURE = 1 << 21
+_COLUMNS = ("PG", "STATE", "UP", "ACTING", "BYTES", "OBJECTS", "OMAP_BYTES*")
+_OLD = re.compile(rb'"require_min_compat_client":\s*"([a-k]|unknown)')
+
+
+def placement(client: MonClient) -> dict[str, Any]:
+    """Raises CommandError. PGs come before the usage, which then has at least their bytes."""
+    pgs = {
+        "pg_stats": list(pgs_in(client.bytes("pg ls", format="plain").decode())),
+        "pool_stats": client.json("pg dump", dumpcontents=["pools"]).get("pool_stats", []),
+    }
+    usage = [
+        {name: node[name] for name in ("id", "kb", "kb_used")}
+        for node in _without_nan(client.bytes("osd df"))["nodes"]
+    ]
+    osd_map, crush = _maps(client)
+    parts = {
+        "osd_map": osd_map,
+        "crush": crush,
+        "pgs": compact(pgs),
+        "usage": compact({"nodes": usage}),
+    }
+    return {name: zlib.compress(part, 1) for name, part in parts.items()} | {
+        "is_balancer_on": client.json("balancer status")["active"],
+        "old_clients": _old_clients(client) if _OLD.search(osd_map) else [],
+    }
+
+
+def pgs_in(table: str) -> Iterator[dict[str, Any]]:
+    """The JSON of `pg ls` is 20 times as big as its table: a gigabyte for 300,000 PGs."""
+    lines = table.splitlines()
+    header = lines[0].split() if lines else list(_COLUMNS)
+    if not {*_COLUMNS} <= {*header}:
+        raise CommandError(errno.EPROTO, f"`pg ls` has unknown columns: {' '.join(header)}")
+    columns = [header.index(name) for name in _COLUMNS]
+    for line in lines[1:]:
+        if line[:1].isdigit():
+            cells = line.split()
+            pgid, state, up, acting, *sums = (cells[column] for column in columns)
+            sizes = dict(zip(("num_bytes", "num_objects", "num_omap_bytes"), map(int, sums)))
+            yield {
+                "pgid": pgid,
+                "state": state,
+                "up": _osds(up),
+                "acting": _osds(acting),
+                "stat_sum": sizes,
+            }
+
+
+def _osds(cell: str) -> list[int]:
+    """Of `[3,NONE,1]p3`."""
+    return [
+        int(it) if it.isdigit() else 2**31 - 1 for it in cell[1 : cell.index("]")].split(",") if it
+    ]
+
+
+def _without_nan(text: bytes) -> Any:
+    return json.loads(text.replace(b"-nan", b"0").replace(b":nan", b":0"))
+
+
+def _maps(client: MonClient) -> tuple[bytes, bytes]:
+    """Of one version of the CRUSH map."""
+    before = client.bytes("osd dump")
+    for _ in range(5):
+        crush, after = client.bytes("osd crush dump"), client.bytes("osd dump")
+        if CRUSH_VERSION.findall(before) == CRUSH_VERSION.findall(after):
+            return after, crush
+        before = after
+    raise CommandError(errno.EAGAIN, "The CRUSH map keeps changing")
+
+
+def _old_clients(client: MonClient) -> list[dict[str, Any]]:
+    """By name and address if the key may ask the monitors for their sessions, else counted."""
+    found = [
+        (f"{group['num']} clients", group["release"], group["features"])
+        for group in client.json("features").get("client", ())
+    ]
+    with contextlib.suppress(CommandError):
+        found = [
+            (_name(session), session["con_features_release"], session["con_features_hex"])
+            for mon in client.json("quorum_status")["quorum_names"]
+            for session in _sessions(client, mon)
+            if session["con_type"] == "client"
+        ]
+    return [
+        {"name": name, "release": release, "has_upmaps": bool(int(bits, 16) & UPMAP_FEATURE)}
+        for name, release, bits in found
+        if release < "luminous" or release == "unknown"
+    ]
+
+
+def _sessions(client: MonClient, mon: str) -> Any:
+    code, out, message = client.raw({"prefix": "sessions", "format": "json"}, b"", ["mon", mon])
+    if code:
+        raise CommandError.from_reply(code, message)
+    return json.loads(out)
+
+
+def _name(session: Mapping[str, Any]) -> str:
+    return f"{session['entity_name']} at {session['socket_addr']['addr'].rpartition(':')[0]}"
+
+
+def _upmaps(client: MonClient, arguments: Arguments) -> int:
+    """Skips an entry that somebody has changed meanwhile, and all once they are outdated. The server
+    reads each back, so only a refusal of all is an error."""
+    live = {
+        entry["pgid"]: [[pair["from"], pair["to"]] for pair in entry["mappings"]]
+        for entry in client.json("osd dump")["pg_upmap_items"]
+    }
+    commands = [
+        ("osd pg-upmap-items", {"pgid": pgid, "id": [osd for pair in pairs for osd in pair]})
+        if pairs
+        else ("osd rm-pg-upmap-items", {"pgid": pgid})
+        for pgid, (pairs, before) in arguments["entries"].items()
+        if live.get(pgid, []) == [list(pair) for pair in before]
+        and time.time() < arguments["until"]
+    ]
+    errors = _at_once(client, commands)
+    if errors and len(errors) == len(commands) and errors[0].code in (errno.EACCES, errno.EPERM):
+        raise errors[0]
+    return len(commands) - len(errors)
+
+
+def _together(client: MonClient, arguments: Arguments) -> None:
+    uuids = {str(osd["osd"]): osd["uuid"] for osd in client.json("osd dump")["osds"]}
+    for osd, uuid in arguments["osds"].items():
+        if uuids.get(osd) != uuid:
+            raise CommandError(errno.ESTALE, f"osd.{osd} has been removed or replaced")
+    if errors := _at_once(client, arguments["commands"]):
+        raise errors[0]
+
+
+def _at_once(client: MonClient, commands: Sequence[Sequence[Any]]) -> list[CommandError]:
+    is_shared = client.serves_threads
+    count = min(len(commands), THREADS if is_shared else CONNECTIONS)
+
+    def send(first: int) -> list[CommandError]:
+        errors = []
+        with (
+            contextlib.nullcontext(client)
+            if is_shared
+            else connect(client.settings, client.conf) as own
+        ):
+            for prefix, given in commands[first::count]:
+                try:
+                    own.bytes(prefix, **given)
+                except CommandError as error:
+                    errors.append(error)
+                    if error.code == errno.ETIMEDOUT:
+                        break
+        return errors
+
+    with ThreadPoolExecutor(max(1, count)) as threads:
+        return [error for errors in threads.map(send, range(count)) for error in errors]
+
+
+COMMANDS = {UPMAPS: replying(_upmaps), TOGETHER: replying(_together)}
