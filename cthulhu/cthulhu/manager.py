@@ -5,18 +5,28 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from .base.clock import from_epoch
 from .config import Config
 from .connections.keeper import ConnectionKeeper
 from .core import Core
 from .declared.registry import Registry
 from .foreign_orchestrator.clusters import ForeignClusters
 from .mgr.modules import Modules
-from .monitoring.alerts.measures import MIRROR_OVERDUE, STALLED, QuotaMeasure, Sampled
+from .monitoring.alerts.measures import (
+    MIRROR_OVERDUE,
+    NEVER,
+    STALLED,
+    UNSAFE,
+    QuotaMeasure,
+    Sampled,
+)
 from .monitoring.alerts.watch import AlertWatch
 from .monitoring.archiving.housekeeper import Housekeeper
 from .monitoring.health import muting
 from .monitoring.notifications.notifier import Notifier
 from .monitoring.plugins.monitor import PluginMonitor
+from .movement.movements import Movements
+from .movement.surveys import Latest, Surveys
 from .orchestrator.engine import Engine
 from .orchestrator.hosts import HostInventory
 from .orchestrator.package_versions import Sources
@@ -79,6 +89,16 @@ class Manager(Core):
         self.modules = Modules(config, store, eventer, self.orchestrator)
         self.declared = Registry(store, eventer, self.orchestrator)
         self.rbd_schedules = Schedules(store, eventer, requests, self.cluster)
+        self.movements = Movements(
+            config,
+            store,
+            eventer,
+            requests,
+            self.cluster,
+            # Through the resource, which knows the cluster's orchestrator
+            lambda *call: resources["osd_removal"].create(self, *call),
+        )
+        self.surveys = Surveys(config, self.clusters, self.movements.ledger_of)
         for kinds in (pool_kinds, rbd_kinds, cephfs_kinds, subvolume_kinds, nfs_kinds, s3_kinds):
             kinds.register(requests)
         muting.register(requests)
@@ -89,11 +109,19 @@ class Manager(Core):
             *(self.notifier, self.alerts, self.housekeeper, self.agents, self.plugins, self.flags),
             *(self.orchestrator, self.stops, self.modules, self.declared, self.diamond),
             *(self.rbd_schedules, self.mirrors, self.load, self.quotas, self.management_servers),
-            ScheduleWatch(eventer, self.clusters),
+            *(ScheduleWatch(eventer, self.clusters), self.movements, self.surveys),
         ):
             feature.register(self.hooks)
 
     def _sampled(self, fsid: str, measure: QuotaMeasure) -> Sampled | None:
+        if measure == UNSAFE:
+            latest = self.cluster(fsid).view.state(Latest)
+            if latest.found is None:
+                return Sampled([fsid], {}, {})
+            days, domain = latest.days_until_unsafe, latest.found.capacity.safe_limited_by
+            why = f"after losing {domain}, an OSD would then pass backfillfull_ratio"
+            values = {fsid: NEVER if days is None else days}
+            return Sampled([fsid], values, {fsid: from_epoch(latest.when)}, reasons={fsid: why})
         if measure not in (STALLED, MIRROR_OVERDUE):
             return self.quotas.values(fsid, measure)
         late = self.orchestrator.stalls(fsid) if measure == STALLED else self.mirrors.delays(fsid)

@@ -167,6 +167,19 @@ class Furnished:
         self.ceph("osd erasure-code-profile set", name=(name := self.name()))
         return name
 
+    def new_movement(self) -> str:
+        """A cluster has one at a time, so all calls share it. It is paused, and moves nothing."""
+        path = self.site.cluster_path("movement")
+        if all(row["ended_at"] for row in self.api.rows(path)):
+            made = self._create(path, kind="balance", continuous=True)
+            self._create(f"{path}/{made['id']}/pause")
+        return str(self.api.rows(path)[0]["id"])
+
+    def end_movement(self) -> None:
+        path = self.site.cluster_path("movement")
+        self.api.post(f"{path}/{self.api.rows(path)[0]['id']}/cancel")
+        self.site.wait_for(lambda: self.api.rows(path)[0]["ended_at"], 120, 0.5, path)
+
     def new_flag(self) -> str:
         self.ceph("osd set-group", flags="noout", who=[f"osd.{(number := self.new_osd())}"])
         return f"noout.osd.{number}"

@@ -25,6 +25,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(1800)]
 
 WORKS, CAP, AGENT, ABSENT = "works", "needs a cap", "needs an agent", "has no object"
 NO_ORCHESTRATOR = "needs an orchestrator"
+CREATE_MOVEMENT = "POST cluster/{fsid}/movement"
 LIMIT = 60
 """Seconds for a reply, and for a request."""
 
@@ -37,11 +38,12 @@ NEED_MORE = ("osd/{id}/counters", "pg/{id}/query", "mon/{id}/status", "cache_tie
 """For these, no profile is always enough."""
 HARMLESS = (
     *("async_command", "cli", "cephx_key", "s3_key", "preview", "request"),
-    *("service_plan", "service_file"),
+    *("service_plan", "movement_plan"),
 )
 """Writes below a cluster that a read-only key need not prevent."""
 ALONE = (
     *(
+        "movement",
         "crush_map",
         "crush_tunables",
         "filesystem",
@@ -94,6 +96,7 @@ class Sweep:
         # The connection can only be created once it has been deleted
         order = ("subvolume", "device_class", *ALONE)
         last = {"DELETE connection/{id}": 1, "POST connection": 2}
+        last |= {"POST cluster/{fsid}/movement/{id}/cancel": 1, CREATE_MOVEMENT: 2}
         alone.sort(key=lambda it: (order.index(it.resource), last.get(str(it), 0)))
         self._in_turn(alone)
         self.world.remove_new_filesystems()
@@ -129,6 +132,8 @@ class Sweep:
         changes = "{fsid}" in call.template and call.resource not in HARMLESS
         if call.resource == "cluster_spec":
             changes = call.method == "PUT" or call.action in ("adopt", "revert")
+        if call.resource == "movement":  # its pace and its end are Calamari's own data
+            changes = str(call) == CREATE_MOVEMENT
         if call.resource in NO_OBJECTS:
             allowed |= {ABSENT}
         if call.runs_daemons:
@@ -149,6 +154,8 @@ class Sweep:
             self._arguments.prepare(call)
         if call.resource == "cluster_spec":
             self._provide_spec(call.action)
+        if str(call) == CREATE_MOVEMENT and self.profile != "read_only":
+            self.world.end_movement()
         if call.resource == "log_entry":  # the monitors of Ceph 16 keep only 50 lines
             self.world.ceph("log", logtext=["a line to read"])
         path, began = self._arguments.path(call), time.monotonic()
@@ -194,6 +201,8 @@ class Sweep:
             reply = api.request("POST", path, None, {"Content-Type": "text/plain"}, text)
         else:
             reply = api.request(call.method, path, body)
+        if str(call) == CREATE_MOVEMENT and reply.status_code == 201:
+            self.world.end_movement()
         if str(call) == "POST connection":
             self.world.wait_until_connected()
         is_json = "json" in reply.headers.get("Content-Type", "") and reply.content

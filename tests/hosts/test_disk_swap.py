@@ -9,15 +9,24 @@ from tests.fixtures.deployed import Deployed
 pytestmark = [pytest.mark.slow, pytest.mark.long]
 
 
-def test_an_osd_comes_back_on_a_new_disk_with_its_id(deployed: Deployed) -> None:
+@pytest.mark.parametrize("paced", [False, True], ids=["at once", "paced"])
+def test_an_osd_comes_back_on_a_new_disk_with_its_id(deployed: Deployed, paced: bool) -> None:
     osd = next(
         row for row in deployed.get("daemon") if row["type"] == "osd" and row["host"] == "n4"
     )
     number = int(osd["daemon_id"])
     weight = _weight(deployed, number)
-    reply = deployed.admin.post(deployed.path("osd_removal"), {"osd": number, "replace": True})
-    assert reply.status_code == 201, reply.text
+    body = {"osd": number, "replace": True, "paced": paced}
+    reply = deployed.admin.post(deployed.path("osd_removal"), body)
+    assert reply.status_code == (200 if paced else 201), reply.text
+    if paced:
+        movement = f"movement/{reply.json()['id']}"
+        deployed.wait_until(
+            lambda: deployed.get(movement)["ended_at"], lambda: deployed.get(movement)
+        )
+        assert deployed.get(movement)["stage"] == "complete"
     removal = f"osd_removal/{number}"
+    old = deployed.get(removal)["disk"]
     deployed.wait_until(
         lambda: deployed.get(removal)["phase"] == "waiting_for_disk", lambda: deployed.get(removal)
     )
@@ -28,7 +37,7 @@ def test_an_osd_comes_back_on_a_new_disk_with_its_id(deployed: Deployed) -> None
     }
     assert states[number] == "destroyed"
     host = deployed.hosts["n4"]
-    host.pull_disk(reply.json()["disk"])
+    host.pull_disk(old)
     new = host.add_disk()
     deployed.wait_until(
         lambda: deployed.admin.get(deployed.path(removal)).status_code == 404,

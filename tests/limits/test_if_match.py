@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
+from uuid import uuid4
 
 import gevent
 import pytest
@@ -14,10 +15,13 @@ from axes.models import AccessAttempt
 from django.contrib.auth.models import User
 from django.test import Client
 
+from calamari_api.resources.movement import MovementCreate
 from calamari_rest import remote
 from calamari_rest.faces import all_endpoints
 from calamari_rest.models import ApiToken
 from calamari_rest.views.schema import openapi_document
+from cthulhu.base.clock import now
+from cthulhu.movement.record import Record
 from cthulhu.rpc.client import RpcError, Sender
 from tests.fixtures.writes import STALE, not_refused, tags_of, with_current_tag, writes
 from tests.unit.cthulhu.fake_hosts import wait_for
@@ -82,6 +86,12 @@ def test_every_write_refuses_a_stale_tag_and_takes_the_current_one(two: TwoClust
         ids[name] = get(two.admin, f"cluster/{OURS}/{name}")[0]["id"]
     ids["token"] = ApiToken.issue(User.objects.get(pk=ids["user"]))[0].token_key
     ids["key"] = f"{MARK}-new.sim"
+    # A simulated cluster has no placement to plan with
+    given = {"given": MovementCreate(kind="balance"), "user": "a", "started_at": now()}
+    ids["movement"] = str(uuid4())
+    two.manager.movements._records[OURS] = [
+        Record(id=ids["movement"], fsid=OURS, headline="a", **given)
+    ]
     ids |= {"board": ids["metrics"], "webhook_url": "http://127.0.0.1/never-called"}
     found = list(writes(openapi_document(), ids, on_ceph=False))
 

@@ -129,12 +129,22 @@ JOBS = (
     _connections("connections", 20, CONNECTIONS, 9),
     _connections("connections", 18, "tests/connections/test_connected_cluster.py", 3),
     _connections("series", 20, SERIES, 10),
-    _connections("every-operation", 20, "tests/connections/test_every_operation.py", 20),
-    _connections("pages-of-connections", 20, PAGES_OF_CONNECTIONS, 9),
+    _connections("every-operation", 20, "tests/connections/test_every_operation.py", 40),
+    _connections("pages-of-connections", 20, PAGES_OF_CONNECTIONS, 24),
     Job("connections", "confined-16", _pytest(f"tests/connections -k {CONFINED}"), 2),
+    *(
+        Job(
+            "movement",
+            f"movement-{it}",
+            _on_ceph(it, _pytest("tests/movement/test_real_osds.py")),
+            14,
+        )
+        for it in SUITES
+    ),
+    Job("movement", "paced-removal", _pytest("tests/hosts/test_disk_swap.py -k paced"), 8),
     Job("image", "image", _pytest(IMAGE, "long"), 25),
     Job("cephadm", "cephadm-20", _pytest("tests/systemd/test_cephadm.py"), 12),
-    Job("cephadm", "cephadm-by-key-20", _pytest("tests/systemd/test_cephadm_by_key.py"), 25),
+    Job("cephadm", "cephadm-by-key-20", _pytest("tests/systemd/test_cephadm_by_key.py"), 34),
     Job("python-3.9", "python-3.9", _pytest("tests/long/test_python_3_9.py"), 5),
     _guests("install", "test_upgrade_of_the_packages.py test_server_and_standby.py", 20),
     _guests("disk-guard", "test_disk_guard.py", 22),

@@ -111,6 +111,7 @@ NEVER_CALLED = frozenset(
         "stream",  # endless
         "auth/login",
         "auth/logout",
+        *(f"{CLUSTER}/movement{rest}" for rest in ("", "/{id}")),  # those of other tests
         # These would expose details of the machine that generates the pages
         "grains",
         "server/{id}/grains",
@@ -125,6 +126,7 @@ ALWAYS_NEW = frozenset(
         "info",
         "management_server",
         "management_server/{id}",
+        *(f"{CLUSTER}/{name}" for name in ("capacity", "failure_domain", "failure_domain/{id}")),
         f"{CLUSTER}/health_history",
         f"{CLUSTER}/health_history/{{id}}",
         f"{CLUSTER}/load",

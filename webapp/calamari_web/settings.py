@@ -180,6 +180,7 @@ SPECTACULAR_SETTINGS = {
         "KeyTargetEnum": ["accepted", "rejected"],
         "ScopeEnum": ["cluster", "host", "bucket", "class", "osd"],
         "KindEnum": ["osd", "pg", "pool", "mon", "mgr", "mds", "rgw", "host", "fs", "flag"],
+        "MovementKindEnum": ["balance", "change", "take_over"],
         "ProfileEnum": ["read_only", "manage", "storage"],
         "TargetKindEnum": ["email", "webhook"],
         "SeverityEnum": ["CRITICAL", "ERROR", "WARNING", "RECOVERY", "INFO"],

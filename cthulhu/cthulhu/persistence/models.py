@@ -419,6 +419,28 @@ class MirrorCopiesRecord(models.Model):
         db_table = "cthulhu_mirror_copies"
 
 
+class MovementRecord(models.Model):
+    """A paced movement of data; `data` is its `movement.record.Record`."""
+
+    id = models.CharField(max_length=36, primary_key=True)
+    fsid = models.CharField(max_length=36)
+    started_at = models.DateTimeField()
+    data = models.JSONField()
+
+    class Meta:
+        db_table = "cthulhu_movement"
+
+
+class UpmapLedgerRecord(models.Model):
+    """Which of a cluster's upmaps Calamari has made (`movement.model.ledger`)."""
+
+    fsid = models.CharField(max_length=36, primary_key=True)
+    data = models.BinaryField()
+
+    class Meta:
+        db_table = "cthulhu_upmap_ledger"
+
+
 class LeaseRecord(models.Model):
     """One row: which cthulhu may use a PostgreSQL database. Times are the database's."""
 

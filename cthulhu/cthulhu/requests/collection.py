@@ -155,7 +155,8 @@ class RequestCollection:
             return _same(taken.record, caller)
         request = UserRequest(record)
         self._publish(request)
-        self._eventer.emit(Severity.INFO, f"Started: {plan.headline}", fsid=fsid)
+        if not plan.is_routine:
+            self._eventer.emit(Severity.INFO, f"Started: {plan.headline}", fsid=fsid)
         self._start(request)
         return request.id
 
@@ -314,6 +315,8 @@ class RequestCollection:
 
     def _emit_end(self, request: UserRequest) -> None:
         headline = request.plan.headline
+        if request.state is State.COMPLETE and request.plan.is_routine:
+            return
         if request.state is State.COMPLETE:
             severity, message = Severity.INFO, f"Succeeded: {headline}"
         else:

@@ -38,6 +38,7 @@ class Plan(msgspec.Struct, kw_only=True):
     - `identities`: kind, name and id of objects that the agent checks first (`identities.py`).
     - `warnings`: shown in previews.
     - `opens`: how it widens access to data; shown in previews. See `RequestFactory.openings`.
+    - `is_routine`: one of very many, so only its failure is an event.
     """
 
     kind: str
@@ -51,3 +52,4 @@ class Plan(msgspec.Struct, kw_only=True):
     identities: list[tuple[str, str, int | None]] = []
     warnings: list[Warned] = []
     opens: list[Opening] = []
+    is_routine: bool = False

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import msgspec
+
 from calamari_api.inputs import UNSET
 from calamari_api.resources import osd_removal as api
+from calamari_api.resources.movement import MovementCreate
+from calamari_api.resources.movement_plan import CHANGE
 from cthulhu.base.clock import iso
-from cthulhu.errors import MethodNotAllowed, NotFound
+from cthulhu.errors import Conflict, MethodNotAllowed, NotFound
 from cthulhu.foreign_orchestrator.removals import ForeignRemovals
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import osds
@@ -20,7 +24,7 @@ from cthulhu.resources.shared.dispatch import or_foreign
 
 
 @or_foreign(ForeignRemovals)
-class OsdRemovalResource(CtlResource):
+class _Unpaced(CtlResource):
     id_field = "osd"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[api.OsdRemovalRow]:
@@ -62,6 +66,21 @@ class OsdRemovalResource(CtlResource):
         """Stop the removal. Raises Conflict if the OSD is already removed."""
         osds.stop_removal(manager.orchestrator, _find(manager, fsid, identifier), caller)
         return Result(204)
+
+
+class OsdRemovalResource(_Unpaced):
+    def create(
+        self, manager: Manager, fsid: str | None, attributes: api.OsdRemovalCreate, caller: Caller
+    ) -> Result:
+        """A paced drain is the same under each orchestrator."""
+        if not attributes.paced or fsid is None:
+            return super().create(manager, fsid, attributes, caller)
+        if not manager.hosts.all(fsid) and not manager.foreign.of(fsid):
+            raise Conflict("No orchestrator runs this cluster's OSDs: drain them with a movement")
+        names = [f"osd.{osd}" for osd in dict.fromkeys([attributes.osd, *attributes.others])]
+        drain = MovementCreate(kind=CHANGE, drain=names, mark_out=attributes.replace)
+        removal = msgspec.structs.replace(attributes, paced=False)
+        return Result(200, manager.movements.start(fsid, drain, caller, removal).row())
 
 
 def _find(manager: Manager, fsid: str | None, identifier: str) -> OsdRemoval:

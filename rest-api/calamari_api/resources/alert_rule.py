@@ -33,7 +33,8 @@ class AlertRuleRow(msgspec.Struct):
     measure: str
     """A measure of the scope as listed by `metrics`, such as `fill` or `latency` for `osd`. For
     `subvolume`, `bucket` and `s3_user`: `quota_fill` or `days_until_full`; for `bucket` also
-    `objects_per_shard`. For `rbd_image`: `mirror_overdue`. For `wait`: `stalled`"""
+    `objects_per_shard`. For `rbd_image`: `mirror_overdue`. For `wait`: `stalled`. For `cluster`
+    also `days_until_unsafe`"""
     unit: str
     condition: Condition
     """Whether the alert fires above or below the threshold"""

@@ -10,6 +10,7 @@ import msgspec
 from calamari_api.declaration import CREATE, DELETE, NEVER, UPDATE, Operation, Resource
 from calamari_api.formats import Time, Uuid, one_of
 from calamari_api.inputs import UNSET, Input, Int32, InvalidInput, Unset, at_most, matching
+from calamari_api.resources.movement import MovementRow
 from calamari_api.scopes import Scope
 
 
@@ -67,6 +68,13 @@ class OsdRemovalCreate(Input):
     replace: bool = False
     zap: bool = False
     force: bool = False
+    paced: bool = False
+    """Empty the OSDs with a `movement` first, which is the reply. The removal begins when that is
+    complete"""
+
+    def check(self) -> None:
+        if self.paced and self.force:
+            raise InvalidInput.of("paced", "A forced removal does not wait for the data to move")
 
 
 class OsdRemovalUpdate(Input):
@@ -95,7 +103,7 @@ RESOURCE = Resource(
         CREATE,
         NEVER,
         OsdRemovalCreate,
-        replies={201: OsdRemovalRow},
+        replies={201: OsdRemovalRow, 200: MovementRow},
     ),
     update=Operation(
         "Change the removal", UPDATE, NEVER, OsdRemovalUpdate, replies={200: OsdRemovalRow}

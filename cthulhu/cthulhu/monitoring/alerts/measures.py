@@ -15,8 +15,8 @@ NEVER: Final = 3650.0
 
 @dataclass(frozen=True)
 class QuotaMeasure:
-    """Its values come from samples (`usage.quotas`, `orchestrator.waits`, `rbd.mirror_watch`), not
-    from the metrics store."""
+    """Its values come from samples (`usage.quotas`, `orchestrator.waits`, `rbd.mirror_watch`,
+    `movement.surveys`), not from the metrics store."""
 
     scope: str
     name: str
@@ -49,7 +49,10 @@ _OF_QUOTAS = (
 )
 STALLED: Final = QuotaMeasure("wait", "stalled", "minutes", "No progress for", None)
 MIRROR_OVERDUE: Final = QuotaMeasure("rbd_image", "mirror_overdue", "minutes", "Overdue by", None)
+UNSAFE: Final = QuotaMeasure(
+    "cluster", "days_until_unsafe", "days", "Safe capacity reached in", NEVER
+)
 MEASURE: Final[Mapping[tuple[str, str], Measure | QuotaMeasure]] = {
     **{(str(it.scope), it.name): it for it in MEASURES},
-    **{(it.scope, it.name): it for it in (*_OF_QUOTAS, STALLED, MIRROR_OVERDUE)},
+    **{(it.scope, it.name): it for it in (*_OF_QUOTAS, STALLED, MIRROR_OVERDUE, UNSAFE)},
 }

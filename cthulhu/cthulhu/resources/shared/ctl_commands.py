@@ -16,6 +16,7 @@ from calamari_api.resources.cluster_spec import (
 )
 from calamari_api.resources.disk import Zap
 from calamari_api.resources.host import HostCreate
+from calamari_api.resources.movement import MovementCreate, MovementUpdate
 from calamari_api.resources.osd_removal import OsdRemovalCreate, OsdRemovalUpdate
 from calamari_api.resources.service import ServiceSpecInput
 from cthulhu.manager import Manager
@@ -55,11 +56,18 @@ def lines_for(
             yield ["host", "add", name, *options], ""
         case ServiceSpecInput(spec=spec):
             yield _apply(spec)
-        case OsdRemovalCreate(osd=first, others=others, replace=replace, zap=zap):
+        case OsdRemovalCreate(osd=first, others=others, replace=replace, zap=zap, paced=paced):
             verb, osds = "replace" if replace else "remove", map(str, [first, *others])
-            yield ["osd", verb, *_option("--zap", zap), *force, *osds], ""
+            yield (
+                ["osd", verb, *_option("--zap", zap), *_option("--paced", paced), *force, *osds],
+                "",
+            )
         case OsdRemovalUpdate(new_disk=str(path), force=Unset(), zap=Unset()):
             yield ["osd", "new-disk", rest[0], path], ""
+        case MovementCreate(kind=kind):
+            yield ["movement", kind.replace("_", "-"), *_of_movement(given)], ""
+        case MovementUpdate():
+            yield ["movement", "update", rest[0], *_of_movement(given)], ""
         case Zap(uuid=uuid):
             host, _, name = rest[0].partition(":")
             path = f"/dev/{name.replace('!', '/')}"
@@ -81,7 +89,7 @@ def lines_for(
             yield [resource, "remove", name], ""
         case ("host", "POST", name, _, "give_up"):
             yield ["host", "remove", "--dead", name], ""
-        case ("host" | "daemon" | "service", "POST", name, _, verb):
+        case ("host" | "daemon" | "service" | "movement", "POST", name, _, verb):
             yield [resource, verb.replace("_", "-"), *force, name], ""
         case ("osd_removal", "DELETE", osd):
             yield ["osd", "keep", osd], ""
@@ -98,6 +106,19 @@ def lines_for(
 def _option(name: str, value: object) -> list[str]:
     """Nothing for an empty value, and only the name for true."""
     return [name] if value is True else [name, str(value)] if value else []
+
+
+def _of_movement(given: Input) -> Iterator[str]:
+    for name, value in given.given().items():
+        if name in ("weights", "rules"):
+            for each in value:
+                yield from (f"--{name[:-1]}", "=".join(map(str, each.values())))
+        elif name == "windows":
+            yield from (word for each in value or ["Mon-Sun"] for word in ("--window", each))
+        elif name != "kind":
+            shown = ",".join(value) if isinstance(value, list) else value
+            shown = f"{value}B" if name == "max_bytes" else "none" if value is None else shown
+            yield from _option(f"--{name.replace('_', '-')}", shown)
 
 
 def _apply(spec: Any) -> tuple[list[str], str]:

@@ -1,0 +1,65 @@
+"""Reads a cluster, and runs the model on it in a process of its own."""
+
+from __future__ import annotations
+
+import logging
+import sys
+from typing import TypeVar
+
+import msgspec
+from gevent import subprocess
+
+from ..base.clock import iso, now
+from ..cluster.command_output import typed
+from ..cluster.view import ClusterView
+from ..errors import CalamariError, Invalid
+from . import messages
+from .messages import Outcome, Reading, Task
+
+log = logging.getLogger(__name__)
+
+T = TypeVar("T")
+READ_TIMEOUT, PGS_PER_SECOND = 30.0, 2500
+"""A read may take that long, and longer for each PG."""
+LIMIT = 450.0
+"""Seconds for a calculation. That of 10,000 OSDs takes about a minute."""
+
+
+class CalculationFailed(CalamariError):
+    status, code, title = 503, "calculation_failed", "The calculation failed"
+
+
+def calculate(view: ClusterView, job: messages.Job, ledger: bytes, kind: type[T]) -> T:
+    return run(Task(job, read(view), ledger), kind)
+
+
+def read(view: ClusterView) -> Reading:
+    """Never the late answer to an earlier call. Raises as `view.call`."""
+    began = iso(now())
+    timeout = READ_TIMEOUT + sum(pool.pg_num for pool in view.osd_map.pools) / PGS_PER_SECOND
+    reply = view.call("ceph.placement", view.fsid, view.conf_name, timeout=timeout, resume=False)
+    return msgspec.structs.replace(typed(reply, Reading), when=began)
+
+
+def run(task: Task, kind: type[T]) -> T:
+    """Raises Invalid and CalculationFailed."""
+    command = [sys.executable, "-P", "-m", f"{__package__}.model"]
+    try:
+        done = subprocess.run(
+            command,
+            input=msgspec.msgpack.encode(task),
+            capture_output=True,
+            timeout=LIMIT,
+            check=False,
+        )
+    except subprocess.TimeoutExpired:
+        raise CalculationFailed(f"The calculation took more than {LIMIT:.0f} s") from None
+    if done.returncode:
+        log.error(
+            "The model ended with %s: %s", done.returncode, done.stderr.decode(errors="replace")
+        )
+        raise CalculationFailed("The calculation has failed: see cthulhu's log")
+    outcome = msgspec.msgpack.decode(done.stdout, type=Outcome)
+    if outcome.error:
+        raise Invalid(outcome.error, field=outcome.field)
+    return msgspec.msgpack.decode(outcome.result, type=kind)

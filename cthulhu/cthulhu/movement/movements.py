@@ -1,0 +1,217 @@
+"""Movements: starts, stores and resumes the movements of all clusters."""
+
+from __future__ import annotations
+
+import logging
+from collections import defaultdict
+from collections.abc import Callable
+from contextlib import suppress
+from uuid import uuid4
+
+import gevent
+import msgspec
+from django.db import Error as DatabaseError
+from gevent.lock import Semaphore
+
+from calamari_api.resources.movement import MovementCreate, MovementUpdate, Stage
+from calamari_api.resources.movement_plan import BALANCE, TAKE_OVER, MovementPlanInput
+from calamari_api.resources.osd_removal import OsdRemovalCreate
+
+from ..base.clock import now
+from ..base.hooks import Hooks
+from ..cluster.monitor import ClusterMonitor
+from ..config import Config
+from ..errors import Conflict, NotFound, listed
+from ..events.eventer import Eventer, Severity
+from ..persistence import movements as table
+from ..persistence.store import Store
+from ..requests.caller import Caller
+from ..requests.collection import RequestCollection
+from . import calculator, surveys, windows
+from .messages import Evaluate, Evaluation
+from .movement import Movement, Parts, adopt, plan_input
+from .record import Record
+from .sender import RESOURCE
+
+log = logging.getLogger(__name__)
+
+KEPT = 20
+"""Movements of each cluster."""
+Remove = Callable[[str, OsdRemovalCreate, Caller], object]
+"""Begins a removal with the cluster's orchestrator."""
+
+
+class Movements:
+    """A cluster that is forgotten keeps its movement, which goes on if it reports again."""
+
+    def __init__(
+        self,
+        config: Config,
+        store: Store,
+        eventer: Eventer,
+        requests: RequestCollection,
+        cluster_of: Callable[[str], ClusterMonitor],
+        remove: Remove,
+    ) -> None:
+        self._store, self._eventer, self._cluster_of, self._remove = (
+            store,
+            eventer,
+            cluster_of,
+            remove,
+        )
+        self._parts = Parts(config, requests, cluster_of, self.ledger_of, self._save, self._finish)
+        self._records: defaultdict[str, list[Record]] = defaultdict(list)
+        """By fsid, newest first."""
+        self._ledgers: dict[str, bytes] = {}
+        self._running: dict[str, Movement] = {}
+        self._starting: defaultdict[str, Semaphore] = defaultdict(Semaphore)
+        self._calculations = Semaphore(2)
+
+    def register(self, hooks: Hooks) -> None:
+        hooks.on_restore.append(self._restore)
+        hooks.on_start.append(self._resume)
+
+    def _restore(self) -> None:
+        stored, self._ledgers = self._store.run(table.load)
+        for data in stored:
+            record = msgspec.convert(data, Record, str_keys=True)
+            self._records[record.fsid].append(record)
+
+    def _resume(self) -> None:
+        for records in self._records.values():
+            if not records[0].has_ended:
+                self._run(records[0])
+
+    def all(self, fsid: str) -> list[Record]:
+        return self._records.get(self._cluster_of(fsid).fsid, [])
+
+    def get(self, fsid: str, identifier: str) -> Record:
+        for record in self.all(fsid):
+            if record.id == identifier:
+                return record
+        raise NotFound.of(RESOURCE, identifier)
+
+    def ledger_of(self, fsid: str) -> bytes:
+        return self._ledgers.get(fsid, b"")
+
+    def evaluate(self, fsid: str, goal: MovementPlanInput) -> Evaluation:
+        """Raises Invalid, and what `calculator.calculate` raises."""
+        view = self._cluster_of(fsid).view
+        with self._calculations:
+            return calculator.calculate(view, Evaluate(goal), self.ledger_of(fsid), Evaluation)
+
+    def start(
+        self,
+        fsid: str,
+        given: MovementCreate,
+        caller: Caller,
+        removal: OsdRemovalCreate | None = None,
+    ) -> Record:
+        """Raises MissingCap, Conflict, and as `evaluate`."""
+        cluster = self._cluster_of(fsid)
+        cluster.require_writable()
+        windows.is_open(given.windows, given.time_zone, now())
+        with self._starting[fsid]:
+            if running := self._running.get(fsid):
+                raise Conflict(f"Another movement has not ended: {running.record.headline}")
+            record = Record(
+                id=str(uuid4()),
+                fsid=fsid,
+                headline=_headline(given),
+                given=given,
+                user=caller.user,
+                started_at=now(),
+                removal=removal,
+            )
+            evaluation = self.evaluate(fsid, plan_input(given))
+            if given.new_osds and not evaluation.plan.lacks_upmaps:  # they may make it possible
+                evaluation.plan.refusal = None
+            adopt(record, evaluation, cluster.view.osd_map)
+            self._store.run(table.add, record.id, fsid, record.started_at, _json(record), KEPT)
+            self._records[fsid] = [record, *self._records[fsid][: KEPT - 1]]
+            self._run(record)
+        self._eventer.emit(
+            Severity.INFO, f"Started in {cluster.name}: {record.headline}", fsid=fsid
+        )
+        cluster.view.announce([RESOURCE])
+        return record
+
+    def update(self, record: Record, change: MovementUpdate) -> None:
+        """Raises Invalid, Conflict."""
+        given = msgspec.structs.replace(record.given, **change.given())
+        windows.is_open(given.windows, given.time_zone, now())
+        self._alter(record, given=given)
+
+    def pause(self, record: Record, paused: bool) -> None:
+        self._alter(record, paused=paused)
+
+    def cancel(self, record: Record, caller: Caller) -> None:
+        """Even one that has arrived is cancelled, so that its removal does not begin."""
+        self._alter(record, ending=(Stage.CANCELLED, f"Cancelled by {caller.user}"))
+
+    def _alter(self, record: Record, **fields: object) -> None:
+        if record.has_ended:
+            raise Conflict("This movement has ended")
+        for name, value in fields.items():
+            setattr(record, name, value)
+        self._save(record, None)
+        if running := self._running.get(record.fsid):
+            running.wake()
+
+    def _run(self, record: Record) -> None:
+        movement = self._running[record.fsid] = Movement(record, self._parts)
+
+        def run() -> None:
+            movement.run()
+            del self._running[record.fsid]
+            severity = Severity.WARNING if record.stage is Stage.FAILED else Severity.INFO
+            message = f"{str(record.stage).capitalize()}: {record.headline} ({record.status})"
+            self._eventer.emit(severity, message, fsid=record.fsid)
+
+        gevent.spawn(run)
+
+    def _save(self, record: Record, ledger: bytes | None) -> None:
+        """Waits for as long as the database is down: no command may be sent before."""
+        while True:
+            try:
+                self._store.run(table.save, record.id, record.fsid, _json(record), ledger)
+                break
+            except DatabaseError as error:
+                log.error("Movement %s cannot be stored: %s", record.id, error)
+                gevent.sleep(1)
+        if ledger is not None:
+            self._ledgers[record.fsid] = ledger
+        has_arrived = record.has_ended or (record.stage is Stage.IDLE and ledger is None)
+        with suppress(NotFound):
+            self._cluster_of(record.fsid).view.announce(
+                [RESOURCE, *surveys.RESOURCES * has_arrived]
+            )
+
+    def _finish(self, record: Record) -> None:
+        """Raises Conflict unless the OSDs are still those that were drained."""
+        osds = self._cluster_of(record.fsid).view.osd_map.osd_by_id
+        for osd, uuid in record.uuids.items():
+            if osd not in osds or osds[osd].uuid != uuid:
+                raise Conflict(f"osd.{osd} has been removed or replaced meanwhile")
+        if record.removal:
+            self._remove(record.fsid, record.removal, Caller(user=record.user))
+
+
+def _json(record: Record) -> object:
+    return msgspec.to_builtins(record, str_keys=True)
+
+
+def _headline(given: MovementCreate) -> str:
+    if given.kind == BALANCE:
+        return "Balancing continuously" if given.continuous else "Balancing"
+    if given.kind == TAKE_OVER:
+        return "Pacing the running backfills"
+    parts = {
+        f"adding {given.new_osds} new OSDs": given.new_osds,
+        f"adding {listed(given.add, 3)}": given.add,
+        f"draining {listed(given.drain, 3)}": given.drain,
+        f"reweighting {listed([f'osd.{it.osd}' for it in given.weights], 3)}": given.weights,
+        f"changing the rule of {listed([it.pool for it in given.rules], 3)}": given.rules,
+    }
+    text = "; ".join(part for part, is_given in parts.items() if is_given)
+    return text[0].upper() + text[1:]

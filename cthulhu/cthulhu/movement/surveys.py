@@ -1,0 +1,126 @@
+"""Surveys: each cluster's capacity and failure domains, kept current for pages and alerts."""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from datetime import timedelta
+
+import gevent
+from gevent.lock import Semaphore
+
+from ..base.clock import iso, now
+from ..base.hooks import Hooks
+from ..cluster.monitor import ClusterMonitor
+from ..cluster.single_flight import SingleFlight
+from ..cluster.sync_objects import SyncType
+from ..cluster.view import ClusterView
+from ..config import Config
+from ..errors import CalamariError
+from ..metrics import growth
+from ..metrics.readings import StoreUnavailable
+from . import calculator
+from .messages import Survey, Surveyed
+
+log = logging.getLogger(__name__)
+
+RESOURCES = ("capacity", "failure_domain")
+FOR_READERS, FOR_ALERTS, AFTER_CHANGE = 60.0, 3600.0, 300.0
+"""Seconds after which a survey is made again: if somebody reads it, if nobody does, and if nobody
+does but the OSD map has changed."""
+DUTY = 10
+"""Readers of a big cluster get a survey until it is this many times as old as it took."""
+
+
+@dataclass
+class Latest:
+    found: Surveyed | None = None
+    days_until_unsafe: float | None = None
+    """None: never, or not known."""
+    when: float = 0.0
+    """Epoch seconds."""
+    cost: float = 0.0
+    epoch: object = None
+    tried: float = field(default_factory=time.time)
+    flight: SingleFlight = field(default_factory=SingleFlight)
+
+
+class Surveys:
+    def __init__(
+        self,
+        config: Config,
+        clusters: Callable[[], list[ClusterMonitor]],
+        ledger_of: Callable[[str], bytes],
+    ) -> None:
+        self._config, self._clusters, self._ledger_of = config, clusters, ledger_of
+        self._turn = Semaphore(2)
+
+    def register(self, hooks: Hooks) -> None:
+        hooks.on_tick.append(self._tick)
+
+    def current(self, view: ClusterView) -> tuple[Surveyed, bool]:
+        """With whether it is stale, because a new one takes long or the cluster does not answer.
+        Raises as `calculator.calculate` if there is none."""
+        latest = view.state(Latest)
+
+        def is_current() -> bool:
+            age, is_same = time.time() - latest.when, latest.epoch == view.version(SyncType.OSD_MAP)
+            patience = DUTY * latest.cost * (latest.cost > 5)
+            return latest.found is not None and age < max(patience, FOR_READERS * is_same)
+
+        is_fresh = latest.flight.settle(
+            is_current, lambda: self._make(view), has_older=latest.found is not None
+        )
+        assert latest.found is not None
+        return latest.found, not is_fresh
+
+    def _tick(self) -> None:
+        for cluster in self._clusters():
+            view, latest = cluster.view, cluster.view.state(Latest)
+            is_same = latest.found is not None and latest.epoch == view.version(SyncType.OSD_MAP)
+            wait = max(FOR_ALERTS if is_same else AFTER_CHANGE, DUTY * latest.cost)
+            if time.time() - latest.tried > wait and not cluster.stale:
+                latest.tried = time.time()
+                gevent.spawn(self._in_background, view)
+
+    def _in_background(self, view: ClusterView) -> None:
+        try:
+            self.current(view)
+        except CalamariError as error:
+            log.info("Surveying %s: %s", view.name, error)
+
+    def _make(self, view: ClusterView) -> None:
+        latest = view.state(Latest)
+        with self._turn:
+            began, epoch = time.time(), view.version(SyncType.OSD_MAP)
+            found = calculator.calculate(view, Survey(), self._ledger_of(view.fsid), Surveyed)
+        capacity = found.capacity
+        line = gevent.get_hub().threadpool.apply(self._growth, (view.fsid,))
+        days = None
+        if capacity.safe_bytes and capacity.stored_bytes >= capacity.safe_bytes:
+            days = 0.0
+        elif capacity.safe_bytes and line:
+            days = growth.days_until(
+                line.at_end * capacity.safe_bytes / capacity.stored_bytes, line
+            )
+        capacity.safe_reached_at = None if days is None else iso(now() + timedelta(days=days))
+        was_known = latest.found is not None
+        latest.found, latest.days_until_unsafe = found, days
+        latest.when, latest.tried, latest.cost, latest.epoch = (
+            began,
+            began,
+            time.time() - began,
+            epoch,
+        )
+        if was_known:
+            view.announce(RESOURCES)
+
+    def _growth(self, fsid: str) -> growth.Line | None:
+        try:
+            points = growth.usage_history(self._config.whisper_path, fsid)
+        except StoreUnavailable:
+            return None
+        line = growth.fitted(points) if growth.reach(points) >= growth.MIN_HISTORY else None
+        return line if line and line.at_end > 0 else None

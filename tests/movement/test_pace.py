@@ -1,0 +1,56 @@
+"""Time windows, and the throttle that follows the clients' latency."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+import pytest
+
+from cthulhu.errors import Invalid
+from cthulhu.movement.throttle import Throttle
+from cthulhu.movement.windows import is_open
+
+FRIDAY, SATURDAY, SUNDAY = "2027-01-01", "2027-01-02", "2027-01-03"
+
+
+@pytest.mark.parametrize(
+    ("window", "moment", "expected"),
+    [
+        ("Mon-Fri 20:00-06:00", f"{FRIDAY}T19:00Z", True),
+        ("Mon-Fri 20:00-06:00", f"{FRIDAY}T18:59Z", False),
+        ("Mon-Fri 20:00-06:00", f"{SATURDAY}T04:59Z", True),
+        ("Mon-Fri 20:00-06:00", f"{SATURDAY}T05:00Z", False),
+        ("Mon-Fri 20:00-06:00", f"{SUNDAY}T01:00Z", False),
+        ("saturday, Sunday", f"{SUNDAY}T22:59Z", True),
+        ("Sat-Mon", f"{FRIDAY}T12:00Z", False),
+        ("9:00 \N{EN DASH} 24:00", f"{SUNDAY}T08:00Z", True),
+    ],
+)
+def test_a_window_is_in_its_zone_and_may_pass_midnight(window, moment, expected):
+    assert is_open([window], "Europe/Berlin", datetime.fromisoformat(moment)) is expected
+
+
+@pytest.mark.parametrize(
+    "window", ["", "Mon-", "Mno", "T", "20-06", "25:00-06:00", "8:00-8:00", "Mon,,Tue"]
+)
+def test_a_typo_in_a_window_is_refused_with_an_example(window):
+    with pytest.raises(Invalid, match="such as Mon-Fri") as raised:
+        is_open(["Sun-Sat", window], "UTC", datetime.fromisoformat(f"{FRIDAY}T00:00Z"))
+    assert raised.value.field == "windows"
+
+
+@pytest.mark.parametrize("zone", ["Europe/Berln", "../../etc/passwd", "Europe"])
+def test_an_unknown_zone_is_refused(zone):
+    with pytest.raises(Invalid, match="There is no time zone"):
+        is_open([], zone, datetime.fromisoformat(f"{FRIDAY}T00:00Z"))
+
+
+def test_high_latency_halves_the_moving_pgs_down_to_one_and_low_latency_lifts_the_limit():
+    throttle, limits = Throttle(None), []
+    for latency in (5, 30, 30, None, 30, 30, 30, 5, 5):
+        throttle.observe(latency, 20, moving=16)
+        limits.append(throttle.most)
+    assert limits == [None, 8, 4, 4, 2, 1, 1, 2, 3]
+    for _ in range(10):
+        throttle.observe(5, 20, moving=3)
+    assert throttle.most is None

@@ -1,0 +1,214 @@
+"""Balancing, adding, draining and losing hosts, on OSDs that hold data, by a key alone.
+
+The tests continue each other's cluster.
+"""
+
+from __future__ import annotations
+
+import signal
+import time
+from collections import Counter
+
+import pytest
+
+from tests.fixtures.connected import connected
+from tests.fixtures.seeds import seeded
+
+from .filled import SPARE, filled
+
+pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(1500)]
+ENDS = ("complete", "failed", "cancelled")
+
+
+@pytest.fixture(scope="module")
+def cluster(new_path):
+    with filled(new_path("mv")) as made:
+        yield made
+
+
+@pytest.fixture(scope="module")
+def site(bare, cluster):
+    with connected(bare, cluster.ceph, "manage") as stack:
+        yield stack
+
+
+def call(site, path, body=None):
+    send = site.admin.get if body is None else lambda it: site.admin.post(it, body)
+    reply = send(site.cluster_path(path))
+    assert reply.status_code in (200, 201), reply
+    return reply.json()
+
+
+def until(site, movement, condition, timeout=900):
+    said = []
+
+    def reached():
+        reply = site.admin.get(site.cluster_path(f"movement/{movement['id']}"))
+        row = reply.json() if reply.status_code == 200 else None
+        if row and said[-1:] != [row["status"]]:
+            said.append(row["status"])
+            print(time.strftime("%X"), row["stage"], row["status"], flush=True)
+        return row if row and (condition(row) or row["stage"] in ENDS) else None
+
+    return site.wait_for(reached, timeout, 0.5)
+
+
+def completed(site, movement):
+    row = until(site, movement, lambda _: False)
+    assert (row["stage"], row["holds"]) == ("complete", []), row
+    return row
+
+
+def busiest(samples, unpinned):
+    return max(
+        count
+        for moving, _ in samples
+        for count in [
+            0,
+            *Counter(
+                osd for pg, osds in moving.items() if pg not in unpinned for osd in osds
+            ).values(),
+        ]
+    )
+
+
+def test_a_cluster_that_admits_old_clients_is_refused_with_the_fix(site, cluster):
+    cluster.command("osd set-require-min-compat-client", version="jewel")
+    try:
+        reply = site.admin.post(site.cluster_path("movement"), {"kind": "balance"})
+    finally:
+        cluster.command("osd set-require-min-compat-client", version="luminous")
+    assert reply.status_code == 409, reply
+    assert "clients of jewel" in reply.json()["detail"]
+    assert site.admin.get(site.cluster_path("movement")).json() == []
+
+
+def test_balancing_evens_out_the_osds_as_predicted_and_keeps_a_colleagues_upmap(site, cluster):
+    cluster.fill_to(0.45)
+    cluster.wait_until_clean()
+    pg = cluster.pgs()[0]
+    source = pg["up"][0]
+    cluster.command("osd pg-upmap-items", pgid=pg["pgid"], id=[source, (source + 5) % 10])
+    cluster.wait_until_clean()
+    foreign = cluster.upmaps()[pg["pgid"]]
+    plan = call(site, "movement_plan", {"kind": "balance"})
+    assert plan["usable_bytes_after"] > 1.1 * plan["usable_bytes"]
+    completed(site, call(site, "movement", {"kind": "balance", "backfills_per_osd": 4}))
+    cluster.wait_until_clean()
+    predicted = {osd["id"]: osd["percent_after"] for osd in plan["osds"]}
+    assert cluster.fills() == pytest.approx(predicted, abs=1)
+    assert foreign[0] in cluster.upmaps()[pg["pgid"]]
+
+
+def test_the_fill_after_the_loss_of_a_host_is_as_predicted(site, cluster):
+    lost = site.wait_for(lambda: call(site, "failure_domain/node1"))
+    assert (lost["pgs_unavailable"], lost["pgs_cannot_heal"]) == (0, 0)
+    osds = cluster.osds_of("node1")
+    assert lost["pgs_degraded"] == sum(not {*osds}.isdisjoint(it["up"]) for it in cluster.pgs())
+    cluster.command("osd out", ids=[*map(str, osds)])
+    cluster.wait_until_clean()
+    fills = {osd: it for osd, it in cluster.fills().items() if osd not in osds}
+    assert max(fills.values()) == pytest.approx(lost["fullest_percent"], abs=2)
+
+
+def test_a_storm_is_taken_over(site, cluster):
+    cluster.command("osd set", key="norebalance")
+    cluster.command("osd in", ids=[*map(str, cluster.osds_of("node1"))])
+    movement = call(site, "movement", {"kind": "take_over", "backfills_per_osd": 8})
+    waiting = until(site, movement, lambda row: "norebalance is unset" in row["status"])
+    assert waiting["stage"] == "moving"
+    assert "norebalance" in cluster.settings()["flags"], "the operator has set it"
+    with cluster.watching() as samples:
+        cluster.command("osd unset", key="norebalance")
+        row = completed(site, movement)
+    assert 0 < busiest(samples, row["unpinned"]) <= 8
+    completed(site, call(site, "movement", {"kind": "balance", "backfills_per_osd": 16}))
+
+
+def test_a_host_is_added_and_one_drained_at_75_percent_although_processes_are_killed(site, cluster):
+    cluster.fill_to(0.74)
+    cluster.wait_until_clean()
+    cluster.command("balancer mode", mode="upmap")
+    cluster.command("balancer on")
+    cluster.command("osd pool set", pool="erasure", var="pg_num_min", val="64")
+    cluster.command("osd pool set", pool="erasure", var="pg_autoscale_mode", val="on")
+    before, chance = cluster.settings(), seeded("kills")
+    goal = {"kind": "change", "add": [SPARE], "drain": ["node1"], "backfills_per_osd": 6}
+    with cluster.watching() as samples, cluster.writing():
+        movement = call(site, "movement", goal)
+        second = site.admin.post(site.cluster_path("movement"), {"kind": "balance"})
+        assert second.status_code == 409, second
+        until(site, movement, lambda row: any("norebalance" in it for it in row["holds"]))
+        time.sleep(chance.uniform(0, 3))
+        site.restart("cthulhu", signal.SIGKILL)
+        until(site, movement, lambda row: row["bytes_moved"])
+        time.sleep(chance.uniform(0, 5))
+        site.restart("calamari-minion", signal.SIGKILL)
+        until(site, movement, lambda row: row["bytes_moved"] > row["bytes_left"])
+        site.restart("cthulhu", signal.SIGKILL)
+        row = completed(site, movement)
+    assert cluster.settings() == before
+    cluster.command("balancer off")
+    cluster.wait_until_clean()
+    assert 0 < busiest(samples, row["unpinned"]) <= 6
+    assert not any("backfill_toofull" in states for _, states in samples)
+    weights, drained = cluster.weights(), cluster.osds_of("node1")
+    assert sorted(osd for osd, weight in weights.items() if not weight) == sorted(drained)
+    assert {*drained}.isdisjoint(osd for it in cluster.pgs() for osd in it["acting"])
+    assert max(cluster.fills().values()) < 90
+    assert cluster.damaged() == []
+
+
+def test_it_yields_to_a_failed_osd_follows_a_colleagues_change_and_can_be_cancelled(site, cluster):
+    before = cluster.settings()
+    movement = call(site, "movement", {"kind": "change", "add": ["node1"], "backfills_per_osd": 1})
+    until(site, movement, lambda row: row["bytes_moved"])
+    victim = seeded("victim").choice(cluster.osds_of("node2"))
+    cluster.ceph.stop_daemon(f"osd.{victim}")
+    waiting = until(site, movement, lambda row: row["status"].startswith("Waiting until osd."))
+    assert f"osd.{victim} " in waiting["status"]
+    cluster.ceph.start_daemon(f"osd.{victim}")
+    weight = cluster.weights()[victim]
+    cluster.command("osd crush reweight", name=f"osd.{victim}", weight=weight * 0.9)
+    moved = waiting["bytes_moved"] + 1
+    until(site, movement, lambda row: row["bytes_moved"] > moved and "moving" in row["status"])
+    assert call(site, f"movement/{movement['id']}/pause", {})["paused"]
+    until(site, movement, lambda row: row["status"] == "Paused" and not row["pgs_moving"])
+    placed = {it["pgid"]: it["up"] for it in cluster.pgs()}
+    call(site, f"movement/{movement['id']}/cancel", {})
+    row = until(site, movement, lambda _: False)
+    assert (row["stage"], row["holds"], cluster.settings()) == ("cancelled", [], before)
+    assert row["pgs_left"] > 0
+    assert {it["pgid"]: it["up"] for it in cluster.pgs()} == placed
+    assert cluster.damaged() == []
+
+
+def test_an_osd_that_another_tool_creates_gets_no_data_until_it_is_added(site, cluster):
+    before = cluster.settings()
+    movement = call(site, "movement", {"kind": "change", "new_osds": 1, "backfills_per_osd": 16})
+    until(site, movement, lambda row: row["stage"] == "awaiting_osds")
+    call(site, f"movement/{movement['id']}/pause", {})
+    new = cluster.ceph.add_osd()
+    until(site, movement, lambda row: "1 of 1 are up" in row["status"])
+    assert cluster.weights()[new] == 0
+    call(site, f"movement/{movement['id']}/resume", {})
+    completed(site, movement)
+    assert any(new in it["acting"] for it in cluster.pgs())
+    assert cluster.settings() == before
+
+
+def test_continuous_balancing_measures_the_latency_and_stays_when_it_is_done(site, cluster):
+    cluster.wait_until_clean()
+    given = {"continuous": True, "max_latency_ms": 60_000, "backfills_per_osd": 16}
+    movement = call(site, "movement", {"kind": "balance", **given})
+    row = until(site, movement, lambda row: row["stage"] == "idle")
+    assert (row["stage"], row["bytes_moved"] > 0, row["latency_ms"] is None) == (
+        "idle",
+        True,
+        False,
+    )
+    cluster.command("balancer on")
+    reply = site.admin.patch(site.cluster_path(f"movement/{row['id']}"), {"backfills_per_osd": 1})
+    assert reply.status_code == 200, reply
+    row = until(site, movement, lambda _: False)
+    assert (row["stage"], "turned Ceph's balancer on" in row["status"]) == ("failed", True)
