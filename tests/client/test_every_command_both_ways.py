@@ -131,12 +131,20 @@ run rbd ls -l
 server log n1
 server log n1 ceph/ceph.log --lines 5
 service plan -f -
+movement show
+movement update 1 --backfills-per-osd 3 --window Sat --window Sun
+movement pause
+movement resume
+movement cancel
+movement plan change --drain n1 --weight osd.1=2 --rule a=b
+osd remove 1 --paced
+capacity
 used-by pool a
 used-by rbd-image p/a --fresh
 """.splitlines()
 
 EXAMPLES = (
-    *("p/a@s", "f/g/a", "p/a", "5", "1G", "1h", "day", "on", "governance:1d", "iops_limit=5", "none"),
+    *("p/a@s", "f/g/a", "p/a", "5", "1G", "1h", "1=2", "day", "on", "governance:1d", "iops_limit=5", "none"),
 )  # fmt: skip
 """An argument gets the first that it takes, unless it has choices or VALUES has its field."""
 IDS = "1", "a", "1.1", "osd.1", "A", "n1:sdb", "1.a", "1.a.a"
@@ -171,6 +179,7 @@ ROW = {
         "cache_pool": "a",
     },
     **{"stats": {}, "stats_by_class": {}, "pools": (), "bytes_to_move": 0, "new_disks": ()},
+    **{"warnings": (), "imbalance_bytes": 0, "bytes_moved": 0, "bytes_left": 0},
     "request_id": REQUEST_ID,
 }
 MAPS = "monmap", "mgrmap", "osdmap", "pgmap"
@@ -178,7 +187,10 @@ LISTS = {
     "cluster": [ROW | {"id": FSID, "name": "ceph"}],
     "cluster_spec": [ROW | {"id": "lab"}],
     "pool": [ROW | {"pg_num": 8, "applications": []}],
-    **{name: [ROW] for name in ("key", "host", "osd_removal", "service_plan", "service_file")},
+    **{
+        name: [ROW]
+        for name in ("key", "host", "movement", "osd_removal", "service_plan", "service_file")
+    },
     **{name: ROW for name, it in resources().items() if "singleton" in it or "paginated" in it},
     **{name: [ROW] for name, it in resources().items() if it.get("named_by") and name != "pool"},
     "rbd_load": {"state": "idle"},

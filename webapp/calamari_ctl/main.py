@@ -28,7 +28,7 @@ from cthulhu.config import Config, ConfigError
 from cthulhu.errors import CalamariError
 from cthulhu.rpc.client import LostRemote, RpcError
 
-from . import backup, database, sso, standby
+from . import backup, balance, database, sso, standby
 from .common import PROGRAM, SURE, Calls, Run, add_command
 from .errors import CommandError
 from .failures import hidden, real_user, write_failure
@@ -43,10 +43,13 @@ def main(arguments: Sequence[str] | None = None) -> int:
     given = list(sys.argv[1:] if arguments is None else arguments)
     parser = _parser()
     options = parser.parse_args(given)
-    if "shared" not in options and ("format" in options or "cluster" in options):
+    if not {"shared", "offline"} & {*vars(options)} and {"format", "cluster"} & {*vars(options)}:
         parser.error(f"{options.command} takes neither --json nor --cluster")
     config = None
     try:
+        if "offline" in options:
+            options.offline(options)
+            return 0
         config = load_config()
         if not options.devmode and os.geteuid() != 0 and not os.access(config.state_dir, os.W_OK):
             raise CommandError(f"Run calamari-ctl as root: it needs {config.state_dir}")
@@ -143,7 +146,7 @@ def _parser() -> Parser:
     text = "Forget all clusters, servers, events and requests, but keep the users"
     add_command(parser, "clear", clear, text).add_argument("--yes-i-am-sure", **SURE)
     add_command(parser, "status", status, "Show the status of cthulhu and the clusters", False)
-    for module in (backup, database, standby, sso):
+    for module in (backup, balance, database, standby, sso):
         module.add_commands(parser)
     _add_metrics(parser.add_command("metrics", "Carbon's configuration, and the whisper files"))
     add_subjects(parser, running.SUBJECTS, over_rest=False)

@@ -97,7 +97,12 @@ def disk_zap(options: argparse.Namespace, calls: Calls) -> Any:
 def osd_remove(options: argparse.Namespace, calls: Calls) -> Any:
     first, *others = options.osd
     body = {**options.fields, "osd": first, "others": others or None}
-    calls.send("osd_removal", "create", fields=body)
+    reply = calls.send("osd_removal", "create", fields=body)
+    if body.get("paced"):
+        tell(
+            f"Started: {reply.data['headline']}. The removal begins when `movement show` is complete"
+        )
+        return
     rows = {row["osd"]: row for row in calls.read("osd_removal")}
     calls.results = [rows[each] for each in dict.fromkeys(options.osd) if each in rows]
     for row in calls.results:

@@ -17,6 +17,7 @@ from . import (
     layout,
     mgr_module,
     monitoring,
+    movement,
     nfs,
     orchestrator,
     programs,
@@ -32,7 +33,7 @@ FAILED, CHANGED, NOT_KNOWN, INTERRUPTED = 1, 3, 4, 130
 """Exit statuses; argparse has 2."""
 MODULES = monitoring, connections, layout, programs, rbd, fs, subvolume, nfs, s3, cephx, usage
 DEPLOYING = hosts, orchestrator, declared, mgr_module
-SUBJECTS = [it for module in (*MODULES, *DEPLOYING) for it in module.SUBJECTS]
+SUBJECTS = [it for module in (*MODULES, movement, *DEPLOYING) for it in module.SUBJECTS]
 
 
 def run(options: argparse.Namespace, calls: Calls) -> int:

@@ -47,6 +47,14 @@ def test_an_api_call_becomes_a_command_that_calamari_ctl_accepts(
     _parser().parse_args(words)  # it exits when it does not know them
 
 
+def test_a_movement_has_a_line_with_its_goal_and_pace():
+    body = {"kind": "change", "drain": ["n1", "n2"], "weights": [{"osd": 3, "weight": 2.5}]}
+    ((words, _),) = lines_for("movement", "POST", (), body | {"windows": ["Sat", "Sun"]})
+    line = "movement change --drain n1,n2 --weight 3=2.5 --window Sat --window Sun"
+    assert shlex.join(words) == line
+    _parser().parse_args(words)
+
+
 def test_a_service_is_read_from_standard_input():
     ((_, text),) = lines_for("service", "POST", (), {"spec": MDS})
     (spec,) = read_specs(text)
