@@ -28,6 +28,7 @@ import type buckets from "./en/buckets.json";
 import type s3users from "./en/s3users.json";
 import type load from "./en/load.json";
 import type maps from "./en/maps.json";
+import type movement from "./en/movement.json";
 import type orchestrator from "./en/orchestrator.json";
 import type osds from "./en/osds.json";
 import type overview from "./en/overview.json";
@@ -69,6 +70,7 @@ declare module "i18next" {
       s3users: typeof s3users;
       load: typeof load;
       maps: typeof maps;
+      movement: typeof movement;
       orchestrator: typeof orchestrator;
       osds: typeof osds;
       overview: typeof overview;

@@ -115,7 +115,11 @@ export function rollService(fsid: string, id: string, verb: "restart" | "redeplo
   });
 }
 
-export function removeOsd(fsid: string, osd: number, how: { replace?: boolean; zap?: boolean }): Action {
+export function removeOsd(
+  fsid: string,
+  osd: number,
+  how: { replace?: boolean; zap?: boolean; paced?: boolean },
+): Action {
   return action("post", "/api/v2/cluster/{fsid}/osd_removal", {
     params: { fsid, id: osd },
     about: "/api/v2/cluster/{fsid}/osd/{id}",

@@ -22,6 +22,7 @@ const SAMPLED: Measure[] = [
   ]),
   { scope: "bucket", name: "objects_per_shard", unit: "objects" },
   { scope: "rbd_image", name: "mirror_overdue", unit: "minutes" },
+  { scope: "cluster", name: "days_until_unsafe", unit: "days" },
   { scope: "wait", name: "stalled", unit: "minutes" },
 ];
 const SEVERITIES = ["CRITICAL", "ERROR", "WARNING", "INFO"] as const;

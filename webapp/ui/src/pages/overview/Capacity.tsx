@@ -1,6 +1,7 @@
 import { CapacityCard } from "./CapacityCard";
 import { FlappingCard } from "./FlappingCard";
 import classes from "./Overview.module.css";
+import { SafetyCard } from "./SafetyCard";
 import { FullestCard, TopCard } from "./TopCard";
 
 export default function Capacity({ fsid }: { fsid: string }) {
@@ -8,6 +9,9 @@ export default function Capacity({ fsid }: { fsid: string }) {
     <div className={classes.cells}>
       <div className={classes.cell} data-wide="12">
         <CapacityCard fsid={fsid} />
+      </div>
+      <div className={classes.cell} data-wide="12" data-low>
+        <SafetyCard fsid={fsid} />
       </div>
       <div className={classes.cell} data-wide="3" data-low>
         <FullestCard fsid={fsid} />

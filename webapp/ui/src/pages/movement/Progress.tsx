@@ -1,0 +1,78 @@
+import { Group, Progress as Bar, Stack } from "@mantine/core";
+import { useTranslation } from "react-i18next";
+import { useFsid } from "@/app/links";
+import { CardButton } from "@/components/buttons";
+import { Card, type Query } from "@/components/Card";
+import { Facts } from "@/components/Facts";
+import { isForbidden } from "@/components/problemText";
+import { StateMark, type Tone } from "@/components/StateMark";
+import { useFormat } from "@/format/useFormat";
+import { isRunning, type Movement } from "./data";
+import { actionsOf } from "./sheets";
+
+const TONES: Partial<Record<Movement["stage"], Tone>> = { complete: "ok", failed: "err", cancelled: "quiet" };
+/** PGs that are named. */
+const MOST = 20;
+
+/** The movement that is running, or else the last. */
+export function Progress({ query, mayChange }: { query: Query<Movement[]>; mayChange: boolean }) {
+  const { t } = useTranslation("movement");
+  const [fsid, format] = [useFsid(), useFormat()];
+  const row = query.data?.data[0];
+  if (!row && (!query.error || isForbidden(query.error))) return null;
+  const buttons = row && mayChange && isRunning(row) ? actionsOf(fsid, row, t) : [];
+  return (
+    <Card
+      title={t(row && !isRunning(row) ? "progress.last" : "progress.title")}
+      query={query}
+      summary={row && <StateMark tone={TONES[row.stage] ?? "info"}>{t(`stage.${row.stage}`)}</StateMark>}
+      actions={
+        <Group gap="xs">
+          {buttons.map(({ key, label, run }) => (
+            <CardButton key={key} run={run}>
+              {label}
+            </CardButton>
+          ))}
+        </Group>
+      }
+    >
+      {() => {
+        if (!row) return null;
+        const total = row.bytes_moved + row.bytes_left;
+        const moved = { moved: format.bytes(row.bytes_moved), total: format.bytes(total) };
+        const whileRunning = [
+          {
+            label: t("progress.timeLeft"),
+            value: row.seconds_left === null ? null : format.duration(row.seconds_left),
+          },
+          { label: t("pace.perOsd"), value: format.number(row.backfills_per_osd) },
+          {
+            label: t("pace.windows"),
+            value: row.windows.length ? `${row.windows.join("; ")} (${row.time_zone})` : null,
+          },
+          { label: t("progress.latency"), value: row.latency_ms === null ? null : format.number(row.latency_ms) },
+          { label: t("progress.holds"), value: row.holds.join("; ") },
+        ];
+        return (
+          <Stack gap="xs">
+            {isRunning(row) && (
+              <Bar value={total && (100 * row.bytes_moved) / total} aria-label={t("progress.moved")} />
+            )}
+            <Facts
+              facts={[
+                { label: t("progress.what"), value: row.headline },
+                { label: t("progress.status"), value: row.status },
+                { label: t("progress.moved"), value: t("progress.of", moved) },
+                ...(isRunning(row) ? whileRunning : []),
+                {
+                  label: t("progress.unpinned", { count: row.pgs_unpinned }),
+                  value: row.unpinned.slice(0, MOST).join(", "),
+                },
+              ]}
+            />
+          </Stack>
+        );
+      }}
+    </Card>
+  );
+}

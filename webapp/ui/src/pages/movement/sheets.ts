@@ -1,0 +1,162 @@
+import type { TFunction } from "i18next";
+import { type Action, action } from "@/api/action";
+import { create, type Creation, update } from "@/api/resources";
+import type { RowAction } from "@/components/RowMenu";
+import { type Check, type Focus, type FormField, openForm, openSheet } from "@/components/sheets";
+import type { Format } from "@/format/useFormat";
+import { type Goal, type Movement, planOf } from "./data";
+import { findingsOf } from "./findings";
+
+type T = TFunction<"movement">;
+type Body = Creation<"movement">;
+
+interface Pace {
+  backfills_per_osd: number;
+  /** Separated by semicolons. */
+  windows?: string;
+  time_zone: string;
+  max_latency_ms?: number;
+}
+
+function paceFields(t: T): FormField<Pace>[] {
+  return [
+    { name: "backfills_per_osd", label: t("pace.perOsd"), help: t("pace.perOsdHelp"), kind: "integer", required: true },
+    { name: "windows", label: t("pace.windows"), help: t("pace.windowsHelp"), advanced: true },
+    { name: "time_zone", label: t("pace.zone"), required: true, advanced: true },
+    { name: "max_latency_ms", label: t("pace.latency"), help: t("pace.latencyHelp"), kind: "number", advanced: true },
+  ];
+}
+
+function paceOf({ backfills_per_osd, windows = "", time_zone, max_latency_ms }: Pace) {
+  const listed = windows.split(";").filter((text) => text.trim());
+  return { backfills_per_osd, time_zone, windows: listed, max_latency_ms: max_latency_ms ?? null };
+}
+
+/** What is calculated, and what only the movement takes. */
+type Parts = [Omit<Goal, "new_disks">, Partial<Body>?];
+
+/** What the forms that start a movement share. They show the plan of their values while these are typed. */
+function starting<V extends Pace>(
+  fsid: string,
+  t: T,
+  format: Format,
+  name: "balance" | "change" | "takeOver",
+  partsOf: (values: V) => Parts,
+) {
+  const goals = new WeakMap<Action, Goal>();
+  return {
+    title: t(`${name}.form`),
+    text: t(`${name}.text`),
+    button: t("start"),
+    initial: {
+      backfills_per_osd: "2",
+      time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
+      continuous: false,
+      mark_out: false,
+      force: false,
+    },
+    action: (values: V) => {
+      const [goal, more] = partsOf(values);
+      const made = create(fsid, "movement", { ...goal, ...more, ...paceOf(values) });
+      const isEmpty = goal.kind === "change" && !(goal.add?.length || goal.drain?.length || goal.rules?.length);
+      // Nothing can be calculated for OSDs that are yet to come
+      if (!isEmpty && !more?.new_osds) goals.set(made, goal);
+      return made;
+    },
+    dryRun: async ([first]: readonly Action[], signal: AbortSignal): Promise<Check[]> => {
+      const goal = first && goals.get(first);
+      return goal ? findingsOf((await planOf(fsid, goal, signal)).data, t, format) : [];
+    },
+    headline: () => t(`${name}.form`),
+    desiredState: true,
+  };
+}
+
+export function openBalance(fsid: string, limit: number | null, t: T, format: Format, returnTo: Focus): void {
+  type Values = Pace & { continuous: boolean };
+  openForm<Values>({
+    ...starting<Values>(fsid, t, format, "balance", ({ continuous }) => [
+      { kind: "balance", max_bytes: limit },
+      { continuous },
+    ]),
+    fields: [
+      { name: "continuous", label: t("balance.continuous"), help: t("balance.continuousHelp"), kind: "switch" },
+      ...paceFields(t),
+    ],
+    returnTo,
+  });
+}
+
+interface Change extends Pace {
+  add: string[];
+  drain: string[];
+  mark_out?: boolean;
+  new_osds?: number;
+  pool?: string;
+  rule?: string;
+  force: boolean;
+}
+
+export function openChange(fsid: string, t: T, format: Format, returnTo: Focus): void {
+  openForm<Change>({
+    ...starting<Change>(fsid, t, format, "change", ({ add, drain, mark_out, pool, rule, new_osds, force }) => [
+      { kind: "change", add, drain, mark_out, rules: pool && rule ? [{ pool, rule }] : [] },
+      { new_osds, force },
+    ]),
+    fields: [
+      { name: "add", label: t("change.add"), help: t("change.addHelp"), kind: "words" },
+      { name: "new_osds", label: t("change.newOsds"), help: t("change.newOsdsHelp"), kind: "integer" },
+      { name: "drain", label: t("change.drain"), help: t("change.drainHelp"), kind: "words" },
+      { name: "mark_out", label: t("change.markOut"), kind: "switch", when: ({ drain }) => Boolean(drain) },
+      { name: "pool", label: t("change.pool"), advanced: true },
+      { name: "rule", label: t("change.rule"), required: true, advanced: true, when: ({ pool }) => Boolean(pool) },
+      { name: "force", label: t("change.force"), kind: "switch", advanced: true },
+      ...paceFields(t),
+    ],
+    returnTo,
+  });
+}
+
+export function openTakeOver(fsid: string, t: T, format: Format, returnTo: Focus): void {
+  openForm<Pace>({
+    ...starting<Pace>(fsid, t, format, "takeOver", () => [{ kind: "take_over" }]),
+    fields: paceFields(t),
+    returnTo,
+  });
+}
+
+export function actionsOf(fsid: string, row: Movement, t: T): RowAction[] {
+  const verb = (name: "pause" | "resume" | "cancel"): RowAction => ({
+    key: name,
+    label: t(`${name}.button`),
+    run: (returnTo) =>
+      openSheet({
+        actions: [action("post", `/api/v2/cluster/{fsid}/movement/{id}/${name}`, { params: { fsid, id: row.id } })],
+        title: t(`${name}.title`),
+        text: t(`${name}.text`),
+        button: t(`${name}.button`),
+        keep: name === "cancel" ? t("cancel.keep") : undefined,
+        returnTo,
+      }),
+  });
+  const changePace = (returnTo: Focus) =>
+    openForm<Pace>({
+      title: t("pace.title"),
+      button: t("pace.save"),
+      fields: paceFields(t),
+      initial: {
+        backfills_per_osd: String(row.backfills_per_osd),
+        windows: row.windows.join("; "),
+        time_zone: row.time_zone,
+        max_latency_ms: String(row.max_latency_ms ?? ""),
+      },
+      action: (values) => update(fsid, "movement", row.id, paceOf(values)),
+      headline: () => t("pace.title"),
+      returnTo,
+    });
+  return [
+    verb(row.paused ? "resume" : "pause"),
+    { key: "pace", label: t("pace.title"), run: changePace },
+    verb("cancel"),
+  ];
+}
