@@ -13,6 +13,7 @@ from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import ClusterSpec
 
 from . import (
+    balancing,
     big_lists,
     buckets,
     carbon_load,
@@ -26,6 +27,7 @@ from . import (
     metrics_api,
     mgr_module,
     osd_change,
+    paced_drain,
     pool_create,
     prometheus,
     rbd_images,
@@ -63,6 +65,8 @@ STANDALONE: dict[str, Callable[[], Report]] = {
     "fresh_reads": lambda: _on_newest_ceph(lambda it: fresh_reads.run(it, _dashboard(it))),
     "many_hosts": many_hosts.run,
     "thousand_hosts": thousand_hosts.run,
+    "balancing": balancing.run,
+    "paced_drain": paced_drain.run,
     "connections": connections.run,
     "ui_maps": ui_maps.run,
     "carbon_load": carbon_load.run,
