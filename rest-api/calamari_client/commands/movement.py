@@ -96,7 +96,7 @@ def _plan(options: argparse.Namespace, calls: Calls) -> Row:
         f"fullest_{name}": max((osd[name] for osd in plan["osds"]), default=0)
         for name in ("percent", "percent_after")
     }
-    _print(plan | fullest, calls, "osds")
+    _print({**plan, **fullest}, calls, "osds")
     return plan
 
 
