@@ -198,8 +198,9 @@ def test_it_stops_when_a_colleagues_change_leaves_no_room(tmp_path):
     late = evaluate(cluster, drain=["host00"]).late
     assert cluster.ask(release(late=late)).entries
     cluster.change(Changes(reweights=dict.fromkeys(list(cluster.disks)[16:], 0)))
-    found = cluster.ask(release(late=late))
-    assert ("backfillfull_ratio" in found.stop, found.entries) == (True, {})
+    for _after_a_crash_too in range(2):
+        found = cluster.ask(release(late=late))
+        assert ("backfillfull_ratio" in found.stop, found.entries) == (True, {})
 
 
 def test_nothing_is_released_while_an_osd_is_down_or_beyond_the_throttle(tmp_path):

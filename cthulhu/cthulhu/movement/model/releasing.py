@@ -24,7 +24,8 @@ RECOVERING = ("recovering", "recovery_wait", "backfilling", "backfill_wait")
 
 def hindrance(layout: Layout) -> str:
     """Why no PG may be released now."""
-    is_degraded = layout.has_state("degraded", "undersized")
+    # A recovery that lacks room may need other PGs to move first
+    is_degraded = layout.has_state("degraded", "undersized") & ~layout.has_state("backfill_toofull")
     if count := int((is_degraded & layout.has_state(*RECOVERING)).sum()):
         return f"Waiting for the recovery of {count} degraded PGs"
     if len(down := np.setdiff1d(layout.up[~layout.is_up[layout.up]], [NONE])):
@@ -43,7 +44,8 @@ def release(layout: Layout, ledger: Ledger, job: Release) -> Released:
     if not waits and not is_planned:
         ledger.begin()
         stop = _plan(layout, ledger, job)
-        ledger.planned_for = _fingerprint(layout, ledger, job)
+        # After a crash, an empty goal must not pass for one that has been reached
+        ledger.planned_for = "" if stop else _fingerprint(layout, ledger, job)
         ledger.overhead = layout.overhead.tolist()
     refused = [row for row in ledger.goal if ledger.is_refused(row)]
     ledger.goal = {
