@@ -22,7 +22,7 @@ def movable(calamari: Calamari, pool_name: str):
     """With three replicas on three hosts nothing can move, so this pool has two."""
     command = calamari.cluster.command
     weight = command("osd df")["nodes"][0]["crush_weight"]
-    command("osd pool create", pool=pool_name, pg_num=8, pgp_num=8, size=2)
+    command("osd pool create", pool=pool_name, pg_num=32, pgp_num=32, size=2)
     command("osd pool application enable", pool=pool_name, app="test")
     calamari.cluster.wait_for_health()
     yield weight
@@ -37,9 +37,9 @@ def test_a_new_weight_waits_for_its_window_and_is_then_carried_out(
     command, path = calamari.cluster.command, calamari.cluster_path("movement")
     before = command("osd dump")["flags"], command("balancer status")["active"]
     days = "Mon" if 1 < time.gmtime().tm_wday < 6 else "Thu"
-    goal = {"kind": "change", "weights": [{"osd": 0, "weight": movable / 4}], "windows": [days]}
+    goal = {"kind": "change", "weights": [{"osd": 0, "weight": movable * 2.5}], "windows": [days]}
     assert (
-        made := calamari.admin.post(path, goal | {"backfills_per_osd": 8})
+        made := calamari.admin.post(path, goal | {"backfills_per_osd": 32})
     ).status_code == 201, made
     ui.open("movement")
     expect(ui.card("Current movement")).to_contain_text("next time window", timeout=CALCULATED)
@@ -51,8 +51,9 @@ def test_a_new_weight_waits_for_its_window_and_is_then_carried_out(
     expect(ui.card("Last movement")).to_contain_text("All data has moved", timeout=2 * CALCULATED)
     osd_map = command("osd dump")
     assert (osd_map["flags"], command("balancer status")["active"]) == before
-    assert osd_map["pg_upmap_items"] == []
-    assert command("osd df")["nodes"][0]["crush_weight"] == pytest.approx(movable / 4, rel=0.02)
+    # Pins lead away from osd.0. Ceph's balancer is on again, and may have made upmaps towards it
+    assert 0 not in [pair["from"] for it in osd_map["pg_upmap_items"] for pair in it["mappings"]]
+    assert command("osd df")["nodes"][0]["crush_weight"] == pytest.approx(movable * 2.5, rel=0.02)
     sent = [it["headline"] for it in calamari.admin.get("request?page_size=20").json()["results"]]
     assert {"Pinning", "Releasing"} <= {headline.split()[0] for headline in sent}
 
