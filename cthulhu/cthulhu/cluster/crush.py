@@ -95,6 +95,10 @@ class Crush(msgspec.Struct, dict=True):
         return names | {bucket.name: bucket.id for bucket in self.buckets}
 
     @cached_property
+    def rule_by_id(self) -> dict[int, CrushRule]:
+        return {rule.rule_id: rule for rule in self.rules}
+
+    @cached_property
     def type_by_name(self) -> dict[str, int]:
         return {kind.name: kind.type_id for kind in self.types}
 

@@ -225,9 +225,9 @@ class OsdMap(msgspec.Struct, dict=True):
     def rule_by_name(self) -> dict[str, CrushRule]:
         return {rule.rule_name: rule for rule in self.crush.rules}
 
-    @cached_property
+    @property
     def rule_by_id(self) -> dict[int, CrushRule]:
-        return {rule.rule_id: rule for rule in self.crush.rules}
+        return self.crush.rule_by_id
 
     @cached_property
     def ancestry(self) -> dict[int, list[list[int]]]:

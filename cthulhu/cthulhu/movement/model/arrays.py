@@ -28,7 +28,3 @@ def among(some: Array, others: Array) -> Array:
     for column in others.T:
         found |= some == column[:, None]
     return found
-
-
-def shifted_left(table: Array, hole: int) -> Array:
-    return np.take_along_axis(table, np.argsort(table == hole, axis=1, kind="stable"), axis=1)

@@ -10,7 +10,7 @@ from typing import TypeVar
 
 import numpy as np
 
-from ...cluster.crush import ONE, CrushRule
+from ...cluster.crush import ONE
 from ...cluster.osd_map import ERASURE, Pool
 from ..messages import Pairs
 from .arrays import NONE, Array, among, padded
@@ -63,7 +63,7 @@ class Layout:
         self.unsupported = {
             pool.id: why
             for pool in self.pools
-            if (why := why_unsupported(self.crush, self.crush_rules.get(pool.rule_id)))
+            if (why := why_unsupported(self.crush, self.crush.rule_by_id.get(pool.rule_id)))
         }
         """Pool id to the reason."""
 
@@ -115,10 +115,6 @@ class Layout:
         self.overhead = self.used - self.data_of(self.acting)
         """What each OSD has beside its PGs, such as its database."""
 
-    @property
-    def crush_rules(self) -> dict[int, CrushRule]:
-        return {rule.rule_id: rule for rule in self.crush.rules}
-
     def data_shards(self, pool: Pool) -> int:
         profile = self.osd_map.erasure_code_profiles.get(pool.erasure_code_profile, {})
         return int(profile.get("k", max(1, pool.min_size - 1))) if pool.type == ERASURE else 1
@@ -158,7 +154,7 @@ class Layout:
                 self.pools[indexes[0]],
                 weight_set,
                 np.flatnonzero(np.isin(self.pool_of, indexes)),
-                Rule(self.crush, self.crush_rules[rule_id], size, self.reweights > 0),
+                Rule(self.crush, self.crush.rule_by_id[rule_id], size, self.reweights > 0),
             )
             for (rule_id, size, weight_set), indexes in alike.items()
         ]
@@ -194,7 +190,7 @@ class Layout:
             own, size = np.flatnonzero(self.group_of[rows] == index), group.pool.size
             placed[own] = NONE
             placed[own, :size] = Mapper(self.crush, group.weight_set, self.reweights).place(
-                self.crush_rules[group.pool.rule_id],
+                self.crush.rule_by_id[group.pool.rule_id],
                 size,
                 self._inputs[rows[own]],
                 lost and (lost[0], lost[1][own]),

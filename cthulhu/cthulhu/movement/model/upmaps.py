@@ -31,8 +31,3 @@ def pairs_between(raw: Sequence[int], wanted: Sequence[int], is_erasure: bool) -
         pairs.append((source, moves.pop(source)))
         taken ^= {source, target}
     return pairs
-
-
-def is_same(one: Sequence[int], other: Sequence[int], is_erasure: bool) -> bool:
-    """Whether no data moves between these placements."""
-    return list(one) == list(other) if is_erasure else {NONE, *one} == {NONE, *other}
