@@ -32,7 +32,7 @@ log = logging.getLogger(__name__)
 T = TypeVar("T")
 RETRY, PEERING = 5.0, 20.0
 LONGEST_PAUSE, IDLE_PAUSE = 60.0, 900.0
-"""Seconds between two passes while no PG changes its state, and while nothing is to be balanced."""
+"""Seconds between two passes while no PG changes its state, and while the OSDs are balanced."""
 PATIENCE = 60.0
 """Seconds to wait for PGs to peer, and for OSDs to delete the PGs that have left them."""
 LEAST_GAIN = 0.01
