@@ -6,7 +6,7 @@ import argparse
 import sys
 from pathlib import Path
 
-from .jobs import JOBS, MAKE_TEST
+from .jobs import JOBS, MAKE_TEST, REPEATED_ON_18
 from .runner import Check
 
 TREE = Path(__file__).resolve().parents[2]
@@ -15,7 +15,7 @@ RECORD = TREE / "tests/release-check.json"
 
 
 def main() -> int:
-    jobs = [MAKE_TEST, *JOBS]
+    jobs = [MAKE_TEST, *JOBS, *REPEATED_ON_18]
     parser = argparse.ArgumentParser(prog="make release-check ARGS=", description=__doc__)
     parser.add_argument(
         "--only",
@@ -26,9 +26,13 @@ def main() -> int:
     parser.add_argument("--at-once", type=int, default=4, choices=range(1, 17), metavar="N")
     text = "continue an interrupted check of the same code"
     parser.add_argument("--resume", action="store_true", help=text)
+    text = "also repeat the storage tests on Ceph 18, as a release requires"
+    parser.add_argument("--all", action="store_true", help=text)
     options = parser.parse_args()
     if options.only:
         jobs = [job for job in jobs if {job.stage, job.name} & {*options.only}]
+    elif not options.all:
+        jobs = [MAKE_TEST, *JOBS]
     record = LOGS / RECORD.name if options.only else RECORD
     check = Check(jobs, TREE, LOGS, record, options.resume)
     if check.record["uncommitted_changes"]:

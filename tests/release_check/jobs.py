@@ -113,19 +113,17 @@ def _guests(name: str, files: str, minutes: float) -> Job:
 
 
 JOBS = (
-    _storage("block", 20, BLOCK, 30),
-    _storage("file-and-object", 20, FILE + OBJECT, 40),
-    _storage("safeguards", 20, SAFEGUARDS, 36),
-    _storage("safeguards-in-pages", 20, PAGES_WITH_SAFEGUARDS, 24),
+    _storage("block", 20, BLOCK, 34),
+    _storage("file-and-object", 20, FILE + OBJECT, 47),
+    _storage("safeguards", 20, SAFEGUARDS, 24),
+    _storage("safeguards-in-pages", 20, PAGES_WITH_SAFEGUARDS, 18),
     _storage("mirroring", 20, "tests/long/test_mirroring_of_foreign_clusters.py", 12),
-    _storage("managed-hosts", 20, ON_MANAGED_HOSTS, 14),
+    _storage("managed-hosts", 20, ON_MANAGED_HOSTS, 6),
     _storage("several-kinds", 20, SEVERAL_KINDS_OF_STORAGE + CAPS, 22),
-    _storage("block", 18, BLOCK + SEVERAL_KINDS_OF_STORAGE, 34, without=ONLY_ON_THE_NEWEST),
-    _storage("file-and-object", 18, FILE + OBJECT, 34, without=ONLY_ON_THE_NEWEST),
     _storage("pages", 20, PAGES, 19, without=NOT_ABOUT_CEPH),
     _storage("pages", 18, ONE_TEST_OF_EACH_PAGE, 6),
     Job("extended", "extended-20", _on_ceph(20, _pytest("tests", "extended", EVERY_STATE)), 18),
-    Job("extended", "command-line-20", _on_ceph(20, _pytest(COMMAND_LINE)), 6),
+    Job("extended", "command-line-20", _on_ceph(20, _pytest(COMMAND_LINE)), 12),
     _connections("connections", 20, CONNECTIONS, 9),
     _connections("connections", 18, "tests/connections/test_connected_cluster.py", 3),
     _connections("series", 20, SERIES, 10),
@@ -166,3 +164,9 @@ JOBS = (
     ),
     Job("releases", "releases", _pytest("tests/releases", "long and not soak"), 25),
 )
+
+REPEATED_ON_18 = (
+    _storage("block", 18, BLOCK + SEVERAL_KINDS_OF_STORAGE, 40, without=ONLY_ON_THE_NEWEST),
+    _storage("file-and-object", 18, FILE + OBJECT, 44, without=ONLY_ON_THE_NEWEST),
+)
+"""Tests that `JOBS` already runs on Ceph 20. Only `--all` adds them, as they take 20 minutes more."""

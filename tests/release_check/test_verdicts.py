@@ -9,7 +9,7 @@ import sys
 import pytest
 
 from .__main__ import TREE
-from .jobs import JOBS
+from .jobs import JOBS, REPEATED_ON_18
 from .runner import Check, Job
 
 SAMPLES = {
@@ -93,7 +93,8 @@ def test_only_committed_code_passes(tree, changed):
 
 
 def test_the_jobs_name_files_and_tests_that_exist():
-    named = {word for job in JOBS for word in job.command.split() if word.startswith("tests/")}
+    jobs = *JOBS, *REPEATED_ON_18
+    named = {word for job in jobs for word in job.command.split() if word.startswith("tests/")}
     assert named
     for word in named:
         path, _, test = word.partition("::")
