@@ -127,3 +127,8 @@ def test_what_carbon_holds_in_memory_is_added() -> None:
     assert merged(fine, fresh) == [7.0, 2.0, None, 4.0]
     coarse = Fetched(960, 1140, 60, [None, 7.0, 8.0], "average", 10)
     assert merged(coarse, fresh) == [3.0, 7.0, 9.0]
+
+
+def test_carbons_own_points_are_added_although_their_times_are_fractions() -> None:
+    fetched = Fetched(100, 120, 10, [None, None], "average", 10)
+    assert merged(fetched, [(112.75, 4.0)]) == [None, 4.0]

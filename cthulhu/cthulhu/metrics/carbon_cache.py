@@ -26,7 +26,8 @@ RETRY_AFTER = 15.0
 MAX_REPLY = 256 * 1024 * 1024
 _LENGTH = struct.Struct("!L")
 
-Points = list[tuple[int, float]]
+Points = list[tuple[float, float]]
+"""The times of carbon's own series have fractions of a second."""
 Host = tuple[str, str | None]
 
 
@@ -120,7 +121,7 @@ class _Unpickler(pickle.Unpickler):
 def merged(fetched: Fetched, fresh: Points | None) -> list[float | None]:
     """The values of a file merged with the cached points, as graphite-web does it."""
     values = fetched.values
-    newest = {at - at % fetched.raw_step: value for at, value in fresh or ()}
+    newest = {int(at - at % fetched.raw_step): value for at, value in fresh or ()}
     if fetched.step != fetched.raw_step:
         buckets: dict[int, list[float]] = defaultdict(list)
         for at, value in newest.items():
