@@ -55,6 +55,17 @@ def test_of_two_calls_at_once_one_connects_and_deleting_leaves_nothing(bare, oth
     assert not (bare.server.directory / "run/connections").exists()
 
 
+def test_a_connection_is_not_deleted_while_a_movement_needs_it(bare, ceph):
+    with connected(bare, ceph) as site:
+        path, body = site.cluster_path("movement"), {"kind": "balance", "continuous": True}
+        made = site.admin.post(path, body).json()
+        refusal = site.admin.delete(f"connection/{ceph.fsid}")
+        site.admin.post(f"{path}/{made['id']}/cancel")
+        site.wait_for(lambda: site.admin.get(path).json()[0]["ended_at"], 120)
+        assert (refusal.status_code, made["headline"] in refusal.json()["detail"]) == (409, True)
+    assert bare.admin.get("connection").json() == []
+
+
 def test_a_cluster_that_hangs_is_named_and_delays_no_other(bare, ceph, other):
     with connected(bare, ceph) as healthy, connected(bare, other) as hanging:
         assert own(hanging)["name"] == f"ceph-{other.fsid[:8]}"

@@ -112,8 +112,7 @@ class Movements:
         cluster.require_writable()
         windows.is_open(given.windows, given.time_zone, now())
         with self._starting[fsid]:
-            if running := self._running.get(fsid):
-                raise Conflict(f"Another movement has not ended: {running.record.headline}")
+            self.require_none(fsid, "A cluster has one at a time")
             record = Record(
                 id=str(uuid4()),
                 fsid=fsid,
@@ -135,6 +134,14 @@ class Movements:
         )
         cluster.view.announce([RESOURCE])
         return record
+
+    def require_none(self, fsid: str, why: str) -> None:
+        """Raises Conflict while one is running."""
+        if running := self._running.get(fsid):
+            headline = running.record.headline
+            raise Conflict(
+                f"A movement has not ended: {headline}. {why}, so wait for it or cancel it"
+            )
 
     def update(self, record: Record, change: MovementUpdate) -> None:
         """Raises Invalid, Conflict."""

@@ -41,9 +41,13 @@ class ConnectionResource(ServiceResource):
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
         """The cluster stays if an agent on one of its hosts has reported."""
+        cluster = manager.cluster_table.find(identifier)
+        has_agents = any(each.managed for each in manager.servers.servers(identifier))
+        # A movement cannot end without contact, and a lost cluster must remain removable
+        if cluster and not has_agents and not cluster.stale:
+            manager.movements.require_none(identifier, "Its settings could not be restored")
         manager.connections.delete(identifier)
-        is_known = any(cluster.fsid == identifier for cluster in manager.clusters())
-        if is_known and not any(each.managed for each in manager.servers.servers(identifier)):
+        if manager.cluster_table.find(identifier) and not has_agents:
             forget(manager.orchestrator, identifier)
         return Result(204)
 
