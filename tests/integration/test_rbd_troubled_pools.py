@@ -22,7 +22,8 @@ def test_a_full_pool_takes_no_new_image_but_its_trash_can_be_purged(calamari, im
         reply = images.post("rbd_image", pool=images.pool, name="more", size=MIB)
         assert (*refused(reply), reply.json()["detail"][-5:]) == (409, "pool", "quota")
         assert refused(images.post("rbd_snapshot", image=spec, name="s")) == (409, "pool")
-        assert images.shown(spec)["used_bytes"] == 8 * MIB
+        # The list may still have the size that it measured before the write
+        calamari.wait_for(lambda: images.shown(spec)["used_bytes"] == 8 * MIB, 90, 1)
         assert refused(images.delete("rbd_image", spec)) == (409, "pool")
         (in_trash,) = images.rows("rbd_trash")
         images.done(images.command("rbd_trash", in_trash, "purge", snapshots=True))
