@@ -6,7 +6,7 @@ import argparse
 import sys
 from pathlib import Path
 
-from .jobs import JOBS, MAKE_TEST, REPEATED_ON_18
+from .jobs import ALONE, JOBS, MAKE_TEST, REPEATED_ON_18
 from .runner import Check
 
 TREE = Path(__file__).resolve().parents[2]
@@ -38,8 +38,8 @@ def main() -> int:
     if check.record["uncommitted_changes"]:
         print("There are uncommitted changes, so this check cannot pass for a commit.")
     try:
-        check.run([job for job in jobs if job is MAKE_TEST], 1)
-        check.run([job for job in jobs if job is not MAKE_TEST], options.at_once)
+        check.run([job for job in jobs if job in ALONE], 1)
+        check.run([job for job in jobs if job not in ALONE], options.at_once)
     except KeyboardInterrupt:
         return 130
     passed = check.finish()

@@ -112,7 +112,14 @@ def _guests(name: str, files: str, minutes: float) -> Job:
     return Job("packages", name, _pytest(tests), minutes, BOOKWORM)
 
 
+EVERY_OPERATION = _connections(
+    "every-operation", 20, "tests/connections/test_every_operation.py", 16
+)
+ALONE = MAKE_TEST, EVERY_OPERATION
+"""Each keeps two cores busy by itself. Beside other jobs, daemons miss the agent's time limits."""
+
 JOBS = (
+    EVERY_OPERATION,
     _storage("block", 20, BLOCK, 34),
     _storage("file-and-object", 20, FILE + OBJECT, 47),
     _storage("safeguards", 20, SAFEGUARDS, 24),
@@ -127,7 +134,6 @@ JOBS = (
     _connections("connections", 20, CONNECTIONS, 9),
     _connections("connections", 18, "tests/connections/test_connected_cluster.py", 3),
     _connections("series", 20, SERIES, 10),
-    _connections("every-operation", 20, "tests/connections/test_every_operation.py", 40),
     _connections("pages-of-connections", 20, PAGES_OF_CONNECTIONS, 24),
     Job("connections", "confined-16", _pytest(f"tests/connections -k {CONFINED}"), 2),
     *(
