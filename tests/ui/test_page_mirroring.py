@@ -25,7 +25,8 @@ def test_a_schedule_is_added_and_a_forced_promotion_tells_its_loss(ui: Ui, image
     ui.field("Minutes between mirror snapshots").fill("5")
     ui.confirm("Set mirror schedule")
     ui.done(f"schedule mirror snapshots of {image}")
-    assert images.get("rbd_image", image)["mirroring"]["interval"] == 300
+    # While the manager is slow, a reply has the schedule that was read before
+    images.calamari.wait_for(lambda: images.get("rbd_image", image)["mirroring"]["interval"] == 300)
 
     # This cluster has no peer, so the time of a copy is put into the replies
     images.done(images.command("rbd_image", image, "demote"))
