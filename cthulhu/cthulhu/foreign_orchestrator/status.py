@@ -137,6 +137,7 @@ class ForeignStatus(ForeignResource):
             if versions.numbers(min(versions.running(snapshot), default="")) < (NO_LEVELDB,):
                 reasons.append("If you have checked that yourself, use `ceph orch upgrade start`")
             raise Conflict(". ".join(reasons), field="version")
+        versions.require_advisable(snapshot, given, "version")
         if state.upgrade:
             raise Conflict(
                 f"An upgrade to {state.upgrade.target_image} is in progress: stop it first"

@@ -4,16 +4,21 @@ from __future__ import annotations
 
 import re
 
+from calamari_api.inputs import UNSET
+from calamari_api.resources.orchestrator import StartUpgrade
+
+from ..base.clock import now
+from ..cluster import advisories
 from ..cluster.releases import RELEASES as RELEASES
-from ..errors import Invalid
+from ..cluster.releases import numbers as numbers
+from ..errors import Conflict, Invalid
 from .snapshot import ClusterSnapshot
 
 MAX_JUMP = 2
 
 
-def numbers(version: str) -> tuple[int, ...]:
-    """Without what a distribution adds: `16.2.15-1.el9`."""
-    return tuple(int(part) for part in re.findall(r"\d+", version)[:3])
+class RiskyVersion(Conflict):
+    code, title = "risky_version", "The version has known risks"
 
 
 def plain(version: str) -> str:
@@ -53,3 +58,33 @@ def check(snapshot: ClusterSnapshot, version: str, field: str) -> None:
             raise Invalid(
                 f"Ceph {there} cannot skip that many releases: go to {last} first", field=field
             )
+
+
+def risks(snapshot: ClusterSnapshot, version: str, only_new: bool = False) -> list[str]:
+    """What is known against an upgrade to this version. `only_new` leaves out all but the bugs and
+    vulnerabilities that the oldest running version does not have."""
+    oldest = next(iter(running(snapshot)), None)
+    types = {daemon.type for _, daemon in snapshot.all_daemons()}
+    found = [
+        f"{it.summary} ({it.source})"
+        for it in advisories.against(version, types)
+        if not (only_new and oldest and it.repaired_in(oldest))
+    ]
+    if only_new:
+        return found
+    step = numbers(oldest or version)[0], numbers(version)[0]
+    found += [
+        f"{it.summary} ({it.source})" for it in advisories.known().paths if (it.old, it.new) == step
+    ]
+    return [*found, *filter(None, [advisories.end_of_life(step[1], now().date())])]
+
+
+def require_advisable(snapshot: ClusterSnapshot, given: StartUpgrade, field: str) -> None:
+    """Raises RiskyVersion. Scripts that do not know `force` can still leave a risky version for one
+    that is no worse."""
+    if given.force is not True and (found := risks(snapshot, given.version, given.force is UNSET)):
+        raise RiskyVersion(
+            f"Ceph {given.version} has known risks. {'. '.join(found)}. Choose a later version, or"
+            " start the upgrade with `force`",
+            field=field,
+        )

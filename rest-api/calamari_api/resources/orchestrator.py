@@ -116,6 +116,8 @@ class CephVersionRow(msgspec.Struct):
     """The cluster may be upgraded to it"""
     why: str
     """Why the upgrade is not allowed, and how to fix that"""
+    risks: list[str] = []
+    """What is known against an upgrade to it, which may then need `force`"""
 
 
 class HostSourcesRow(msgspec.Struct):
@@ -159,6 +161,9 @@ class StartUpgrade(Input):
     """Upgrade at most this many daemons"""
     image: Annotated[str, matching(r"[a-zA-Z0-9][a-zA-Z0-9_.:/@-]{0,499}")] | Unset = UNSET
     """Only for cephadm: the container image that has this version, instead of Ceph's official one"""
+    force: bool | Unset = UNSET
+    """With true, start even if the version has known risks. With false, any such risk refuses the
+    upgrade. Without it, only a bug or a vulnerability that the cluster does not have yet does"""
 
 
 class InstallModule(Input):

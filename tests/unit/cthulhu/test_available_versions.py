@@ -133,3 +133,27 @@ def test_every_entry_point_refuses_a_monitor_on_leveldb(offering: FakeHosts) -> 
         )
     assert (by_rest.value.field, by_document.value.field) == ("version", "ceph_version")
     assert manager.orchestrator.cluster(FSID).upgrade is None
+
+
+@pytest.mark.parametrize(
+    ("version", "given", "risk"),
+    [
+        ("18.2.6", {}, "a regression that Ceph calls critical"),
+        ("18.2.6", {"force": True}, None),
+        ("18.2.7", {}, None),
+        ("18.2.7", {"force": False}, "advises against going from 16 directly to 18"),
+        ("17.2.9", {"force": False}, "reached its end of life"),
+    ],
+)
+def test_a_risky_version_needs_force(there: FakeHosts, version, given, risk) -> None:
+    def start() -> None:
+        path = f"orchestrator/{FSID}/command/start_upgrade"
+        there.service.write("POST", path, version=version, **given)
+
+    if risk:
+        with pytest.raises(Conflict, match=risk) as refusal:
+            start()
+        assert refusal.value.code == "risky_version"
+    else:
+        start()
+    assert bool(there.manager.orchestrator.cluster(FSID).upgrade) != bool(risk)

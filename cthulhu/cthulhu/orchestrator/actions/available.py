@@ -9,7 +9,7 @@ from ...errors import Conflict, Invalid
 from ..engine import Engine
 from ..package_versions import Offer
 from ..snapshot import ClusterSnapshot
-from ..versions import numbers, running
+from ..versions import numbers, risks, running
 from .upgrades import check_version
 
 
@@ -42,7 +42,7 @@ def _version(
     except (Invalid, Conflict) as error:
         why = error.detail
     newer = any(numbers(each) < numbers(version) for each in running(snapshot))
-    return CephVersionRow(version, newer, offered, missing, not why, why)
+    return CephVersionRow(version, newer, offered, missing, not why, why, risks(snapshot, version))
 
 
 def _host(name: str, offer: Offer) -> HostSourcesRow:

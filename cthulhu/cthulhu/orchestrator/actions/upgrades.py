@@ -51,6 +51,7 @@ def checked(
     """`hosts` may name failure domains; `field` names the version. Raises Invalid, Conflict."""
     version = given.version
     check_version(engine, snapshot, version, field)
+    versions.require_advisable(snapshot, given, field)
     places = {h.name: {h.name, *h.desired.location.values()} for h in snapshot.hosts.values()}
     for key, names, known in (
         ("types", given.types, set(steps.ORDER)),

@@ -20,8 +20,9 @@ export function askToUpgrade({ id: fsid, name }: Orchestrator, t: TFunction<"orc
     fields: [
       { name: "version", label: t("upgrade.version"), help: t("upgrade.versionHelp"), required: true },
       { name: "image", label: t("upgrade.image"), help: t("upgrade.imageHelp") },
+      { name: "force", label: t("upgrade.force"), help: t("upgrade.forceHelp"), kind: "switch" },
     ],
-    initial: { version: "", image: "" },
+    initial: { version: "", image: "", force: false },
     action: (body) => startUpgrade(fsid, body),
     headline: ({ version }) => t("upgrade.start.headline", { version }),
     desiredState: true,

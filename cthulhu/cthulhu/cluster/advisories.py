@@ -1,0 +1,74 @@
+"""What `advisories.toml` knows against versions of Ceph."""
+
+from __future__ import annotations
+
+import tomllib
+from collections.abc import Container
+from datetime import date
+from functools import cache
+from pathlib import Path
+from typing import Literal
+
+import msgspec
+
+from .releases import numbers
+
+
+class Advisory(msgspec.Struct, forbid_unknown_fields=True):
+    id: str
+    kind: Literal["data_loss", "cve"]
+    affects: list[tuple[str, str]]
+    summary: str
+    source: str
+    needs: str | None = None
+
+    def repaired_in(self, version: str) -> str | None:
+        """The next version with the repair; None if this one is not affected."""
+        given = numbers(version)
+        return next((to for of, to in self.affects if numbers(of) <= given < numbers(to)), None)
+
+
+class EndOfLife(msgspec.Struct, forbid_unknown_fields=True):
+    source: str
+    ended: dict[int, date]
+    estimated: dict[int, date]
+
+
+class UpgradePath(msgspec.Struct, forbid_unknown_fields=True):
+    old: int
+    new: int
+    summary: str
+    source: str
+
+
+class Known(msgspec.Struct, forbid_unknown_fields=True):
+    reviewed: date
+    end_of_life: EndOfLife
+    advisories: list[Advisory]
+    paths: list[UpgradePath]
+
+
+@cache
+def known() -> Known:
+    text = Path(__file__).with_suffix(".toml").read_text()
+    return msgspec.convert(tomllib.loads(text), Known, str_keys=True)
+
+
+def against(version: str, daemon_types: Container[str]) -> list[Advisory]:
+    return [
+        it
+        for it in known().advisories
+        if it.repaired_in(version) and (it.needs is None or it.needs in daemon_types)
+    ]
+
+
+def end_of_life(release: int, today: date) -> str | None:
+    """A sentence, if the release has reached it."""
+    dates = known().end_of_life
+    if release < min(dates.ended):
+        return f"Ceph {release} reached its end of life before {dates.ended[min(dates.ended)]}"
+    if release in dates.ended:
+        return f"Ceph {release} reached its end of life on {dates.ended[release]}"
+    if dates.estimated.get(release, date.max) < today:
+        return f"The end of life of Ceph {release} was planned for {dates.estimated[release]}"
+    return None
