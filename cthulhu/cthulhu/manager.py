@@ -5,14 +5,16 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from .base.clock import from_epoch
+from .checkup.checkups import Checkups
 from .config import Config
 from .connections.keeper import ConnectionKeeper
 from .core import Core
 from .declared.registry import Registry
 from .foreign_orchestrator.clusters import ForeignClusters
+from .history.history import History
 from .mgr.modules import Modules
 from .monitoring.alerts.measures import (
+    FINDING,
     MIRROR_OVERDUE,
     NEVER,
     STALLED,
@@ -25,8 +27,9 @@ from .monitoring.archiving.housekeeper import Housekeeper
 from .monitoring.health import muting
 from .monitoring.notifications.notifier import Notifier
 from .monitoring.plugins.monitor import PluginMonitor
+from .movement.holds import FLAG
 from .movement.movements import Movements
-from .movement.surveys import Latest, Surveys
+from .movement.surveys import Surveys
 from .orchestrator.engine import Engine
 from .orchestrator.hosts import HostInventory
 from .orchestrator.package_versions import Sources
@@ -99,6 +102,8 @@ class Manager(Core):
             lambda *call: resources["osd_removal"].create(self, *call),
         )
         self.surveys = Surveys(config, self.clusters, self.movements.ledger_of)
+        self.checkups = Checkups(config, store, self.clusters, self._intended_flags)
+        self.history = History(store, self.cluster)
         for kinds in (pool_kinds, rbd_kinds, cephfs_kinds, subvolume_kinds, nfs_kinds, s3_kinds):
             kinds.register(requests)
         muting.register(requests)
@@ -110,18 +115,23 @@ class Manager(Core):
             *(self.orchestrator, self.stops, self.modules, self.declared, self.diamond),
             *(self.rbd_schedules, self.mirrors, self.load, self.quotas, self.management_servers),
             *(ScheduleWatch(eventer, self.clusters), self.movements, self.surveys),
+            *(self.checkups, self.history),
         ):
             feature.register(self.hooks)
 
+    def _intended_flags(self, fsid: str) -> list[str]:
+        held = [
+            it.id for it, hold in self.flags.holds(fsid).items() if hold.reason or hold.expires_at
+        ]
+        return held + ["norebalance"] * any(FLAG in it.holds for it in self.movements.all(fsid))
+
     def _sampled(self, fsid: str, measure: QuotaMeasure) -> Sampled | None:
+        if measure == FINDING:
+            return self.checkups.sampled(self.cluster(fsid))
         if measure == UNSAFE:
-            latest = self.cluster(fsid).view.state(Latest)
-            if latest.found is None:
-                return Sampled([fsid], {}, {})
-            days, domain = latest.days_until_unsafe, latest.found.capacity.safe_limited_by
-            why = f"after losing {domain}, an OSD would then pass backfillfull_ratio"
-            values = {fsid: NEVER if days is None else days}
-            return Sampled([fsid], values, {fsid: from_epoch(latest.when)}, reasons={fsid: why})
+            days, when, why = self.surveys.days_until_unsafe(self.cluster(fsid).view)
+            values = {fsid: NEVER if days is None else days} if when else {}
+            return Sampled([fsid], values, {fsid: when} if when else {}, reasons={fsid: why})
         if measure not in (STALLED, MIRROR_OVERDUE):
             return self.quotas.values(fsid, measure)
         late = self.orchestrator.stalls(fsid) if measure == STALLED else self.mirrors.delays(fsid)

@@ -9,6 +9,7 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any, ClassVar
 
@@ -21,6 +22,7 @@ from calamari_api.formats import NUMBER
 from .cluster.sync_objects import SyncType
 from .cluster.view import ClusterView
 from .errors import CommandNotValid, Invalid, MethodNotAllowed, NotFound, StateUnknown
+from .history.history import History
 from .manager import Manager
 from .requests.caller import Caller as Caller
 from .requests.factory import RequestFactory, input_of
@@ -38,6 +40,17 @@ def integer_of(name: str, text: str) -> int:
     if not (text.isascii() and text.isdigit() and len(text) <= 10):
         raise Invalid(f"{name} must be an integer", field=name)
     return int(text)
+
+
+def time_of(name: str, query: Query) -> datetime | None:
+    """A time in a query; without a zone it is in UTC. Raises Invalid."""
+    if name not in query:
+        return None
+    try:
+        given = datetime.fromisoformat(query[name][-1])
+        return given.astimezone(UTC) if given.tzinfo else given.replace(tzinfo=UTC)
+    except (ValueError, OverflowError):
+        raise Invalid("Must be a time such as 2026-01-31T08:00:00Z", field=name) from None
 
 
 @dataclass(frozen=True)
@@ -114,6 +127,10 @@ class ClusterResource(Backend, ABC):
     @abstractmethod
     def rows(self, view: ClusterView) -> Sequence[msgspec.Struct] | msgspec.Struct:
         """All rows in the order of their ids (for a singleton: the one object)."""
+
+    def rows_at(self, history: History, past: ClusterView, when: datetime) -> Any:
+        """For a resource that declares the parameter `AT`. `past` has the OSD map of that time."""
+        return self.rows(past)
 
     def listed_commands(self) -> list[str]:
         declared = declarations().get(self.name)
@@ -230,6 +247,10 @@ class ServiceResource(Backend, ABC):
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> Any:
         raise NotFound.of(self.name, identifier)
+
+    def one(self, manager: Manager, fsid: str | None, identifier: str, query: Query) -> Any:
+        """The reply to a GET of one object. Override it if that depends on the query."""
+        return self.get(manager, fsid, identifier)
 
     def unshown(self, manager: Manager, identifier: str) -> Any:
         """What an object's ETag covers beside its row (`Tag.of`)."""

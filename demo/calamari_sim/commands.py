@@ -188,6 +188,7 @@ _COMMANDS: dict[str, Callable[[SimulatedCluster, Arguments], Any]] = {
     "time-sync-status": lambda cluster, _: metadata.time_sync(cluster),
     "mgr dump": lambda cluster, _: metadata.mgr_dump(cluster),
     "mgr metadata": lambda cluster, _: metadata.mgr_metadata(cluster),
+    "config dump": lambda _cluster, _: [],
     # A simulated OSD has no disk.
     "device ls": lambda _cluster, _: [],
     "quorum_status": lambda cluster, _: maps.quorum_status(cluster),

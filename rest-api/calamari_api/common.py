@@ -7,7 +7,7 @@ from typing import Annotated
 import msgspec
 
 from calamari_api.declaration import Parameter
-from calamari_api.formats import Uuid
+from calamari_api.formats import Time, Uuid
 from calamari_api.inputs import UNSET, Input, Unset, at_most
 
 SEVERITIES = ("CRITICAL", "ERROR", "WARNING", "RECOVERY", "INFO")
@@ -20,6 +20,7 @@ FRESH = Parameter(
     "(`still_reading`): repeat the call at once to go on waiting",
 )
 """Of the lists that `cthulhu.cluster.full_read` serves."""
+AT = Parameter("at", Time, "List them as they were at this time of the last 30 days")
 
 
 class RequestAccepted(msgspec.Struct):

@@ -28,7 +28,7 @@ from cthulhu.config import Config, ConfigError
 from cthulhu.errors import CalamariError
 from cthulhu.rpc.client import LostRemote, RpcError
 
-from . import backup, balance, database, sso, standby
+from . import backup, balance, checkup, database, sso, standby
 from .common import PROGRAM, SURE, Calls, Run, add_command
 from .errors import CommandError
 from .failures import hidden, real_user, write_failure
@@ -48,8 +48,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     config = None
     try:
         if "offline" in options:
-            options.offline(options)
-            return 0
+            return options.offline(options) or 0
         config = load_config()
         if not options.devmode and os.geteuid() != 0 and not os.access(config.state_dir, os.W_OK):
             raise CommandError(f"Run calamari-ctl as root: it needs {config.state_dir}")
@@ -150,6 +149,7 @@ def _parser() -> Parser:
         module.add_commands(parser)
     _add_metrics(parser.add_command("metrics", "Carbon's configuration, and the whisper files"))
     add_subjects(parser, running.SUBJECTS, over_rest=False)
+    checkup.extend(parser.commands["checkup"])
     text = "Run as a user other than root, for developers"
     parser.add_argument("--devmode", action="store_true", help=text)
     return parser

@@ -13,6 +13,7 @@ class ManagerContact:
 
     def __init__(self, sync_objects: SyncObjects) -> None:
         self.lost = False
+        self.standbys: int | None = None
         self._sync_objects = sync_objects
         self._answered_at = 0.0
 
@@ -23,6 +24,7 @@ class ManagerContact:
             return
         # Older agents repeat the last version, so only the monitors' verdict shows the loss
         managers = (payload.get("status") or {}).get("mgrmap") or {}
+        self.standbys = managers.get("num_standbys", self.standbys)
         self.lost = versions.get(SyncType.PG_SUMMARY) is None or not managers.get("available", True)
         if isinstance(age, int | float):
             self._answered_at = max(self._answered_at, now - age)

@@ -10,7 +10,7 @@ from typing import Any
 
 import msgspec
 
-from .crush import Crush, CrushRule
+from .crush import ONE, Crush, CrushRule
 
 REPLICATED, ERASURE = 1, 3
 PART_FLAGS = frozenset({"noup", "nodown", "noin", "noout"})
@@ -121,6 +121,21 @@ class Tree(msgspec.Struct, gc=False):
     stray: list[TreeNode] = []
 
 
+def tree_of(crush: Crush) -> Tree:
+    """What `osd tree` would say."""
+    weights = {item.id: item.weight / ONE for bucket in crush.nodes for item in bucket.items}
+    buckets = [
+        TreeNode(it.id, it.name, it.type_name, it.type_id, [item.id for item in it.items])
+        for it in crush.nodes
+    ]
+    osds = [
+        TreeNode(it.id, it.name, "osd", 0, [], weights.get(it.id, 0), it.device_class)
+        for it in crush.devices
+    ]
+    placed = [it for it in osds if it.id in weights]
+    return Tree([*buckets, *placed], [it for it in osds if it.id not in weights])
+
+
 class OsdMetadata(msgspec.Struct, gc=False):
     """One OSD of `osd metadata`; an OSD that never booted has only its id."""
 
@@ -141,6 +156,10 @@ class OsdMetadata(msgspec.Struct, gc=False):
     bluefs_db_access_mode: str = ""
     bluefs_wal_access_mode: str = ""
     ceph_version: str = ""
+    device_ids: str = ""
+    """`sdb=VENDOR_MODEL_SERIAL`, separated by commas."""
+    mem_total_kb: str = ""
+    """Of its host."""
 
     @property
     def access_modes(self) -> set[str]:

@@ -6,12 +6,12 @@ import logging
 import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 import gevent
 from gevent.lock import Semaphore
 
-from ..base.clock import iso, now
+from ..base.clock import from_epoch, iso, now
 from ..base.hooks import Hooks
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.single_flight import SingleFlight
@@ -75,6 +75,14 @@ class Surveys:
         )
         assert latest.found is not None
         return latest.found, not is_fresh
+
+    def days_until_unsafe(self, view: ClusterView) -> tuple[float | None, datetime | None, str]:
+        """With the time of the last survey, if there is one, and what would then happen."""
+        if (latest := view.state(Latest)).found is None:
+            return None, None, ""
+        domain = latest.found.capacity.safe_limited_by
+        why = f"after losing {domain}, an OSD would then pass backfillfull_ratio"
+        return latest.days_until_unsafe, from_epoch(latest.when), why
 
     def _tick(self) -> None:
         for cluster in self._clusters():

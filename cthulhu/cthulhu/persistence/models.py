@@ -441,6 +441,34 @@ class UpmapLedgerRecord(models.Model):
         db_table = "cthulhu_upmap_ledger"
 
 
+class AcceptanceRecord(models.Model):
+    """An accepted finding of the checkup; `data` is its `Acceptance`."""
+
+    fsid = models.CharField(max_length=36)
+    finding = models.TextField()
+    until = models.DateTimeField()
+    data = models.JSONField()
+
+    class Meta:
+        db_table = "cthulhu_acceptance"
+
+
+class PastStateRecord(models.Model):
+    """A cluster's OSD map or configuration, or what has changed in it since the record before."""
+
+    fsid = models.CharField(max_length=36)
+    kind = models.CharField(max_length=16)
+    when = models.DateTimeField()
+    is_whole = models.BooleanField()
+    size = models.IntegerField()
+    """Of `data`, so that pruning need not read it."""
+    data = models.BinaryField()
+
+    class Meta:
+        db_table = "cthulhu_past_state"
+        indexes = [models.Index(fields=["fsid", "kind", "when"], name="past_state_when")]
+
+
 class LeaseRecord(models.Model):
     """One row: which cthulhu may use a PostgreSQL database. Times are the database's."""
 

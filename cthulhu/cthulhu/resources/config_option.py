@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from datetime import datetime
 from typing import Any
 from uuid import uuid4
 
@@ -11,10 +12,19 @@ from calamari_api.resources.config_option import ConfigOptionRow
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import CalamariError, Invalid
+from cthulhu.history.history import History
 from cthulhu.persistence.encryption import keyed_digest
 from cthulhu.rados.configuration import database
 from cthulhu.rados.configuration.library import LIBRARY
-from cthulhu.rados.configuration.options import Option, is_secret, services_of, target_of, text_of
+from cthulhu.rados.configuration.options import (
+    Option,
+    is_secret,
+    option_id,
+    option_of,
+    services_of,
+    target_of,
+    text_of,
+)
 from cthulhu.resource import ClusterResource, Query
 
 MAX_MATCHES = 100
@@ -35,6 +45,17 @@ class ConfigOptionResource(ClusterResource):
         ]
         return sorted(rows, key=lambda row: row.id)
 
+    def rows_at(
+        self, history: History, past: ClusterView, when: datetime
+    ) -> Sequence[ConfigOptionRow]:
+        """Without descriptions and defaults, which an upgrade may have changed since."""
+        return [
+            _row(name, section, mask, value, "database", None)
+            for identifier, value in sorted(history.options_at(past.fsid, when).items())
+            for who, name in [option_of(identifier)]
+            for section, _, mask in [who.partition("/")]
+        ]
+
     def unshown(self, view: ClusterView, row: ConfigOptionRow) -> str | None:
         if not row.secret:
             return None
@@ -48,6 +69,8 @@ class ConfigOptionResource(ClusterResource):
         """`?match=backfill`: options with that in their name, set or not; `?all=true`: all options;
         `?daemon=osd.0`: that daemon's non-default values. `?service=` narrows these to a daemon
         type, `?find=` to those with every word in their name or description."""
+        if "at" in query and (others := {"daemon", "all", "match"} & query.keys()):
+            raise Invalid("The history has only the options that were set", field=min(others))
         found = self._chosen(view, rows, query)
         if "service" in query:
             service = query["service"][-1]
@@ -116,7 +139,7 @@ def _row(
 ) -> ConfigOptionRow:
     secret = is_secret(name, text_of(value))
     return ConfigOptionRow(
-        id=database.option_id(section or "", mask, name),
+        id=option_id(section or "", mask, name),
         name=name,
         section=section,
         mask=mask,

@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime
 from typing import Any
+
+from msgspec.structs import replace
 
 from calamari_api.resources.osd import CountersRow, OkToStopRow, OsdRow, SafeToDestroyRow
 from cthulhu.base.yielding import BIG, yield_now, yielding
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound
+from cthulhu.history.history import History
 from cthulhu.rados.osds import safety
 from cthulhu.rados.osds.commands import MORE, OsdRequestFactory
 from cthulhu.rados.osds.counters import counters_of
@@ -29,6 +33,16 @@ class OsdResource(ClusterResource):
             yield_now()  # that was the longest part
         osds = sorted(osd_map.osds, key=lambda osd: osd.id)
         return [row_of(view, osd_map, osd) for osd in yielding(osds)]
+
+    def rows_at(self, history: History, past: ClusterView, when: datetime) -> Sequence[OsdRow]:
+        def then(row: OsdRow) -> OsdRow:
+            metadata = past.osd_map.metadata_by_id.get(row.id)
+            host = metadata.hostname if metadata else ""
+            is_same = (row.server or "").partition(".")[0] == host.partition(".")[0]
+            server = row.server if is_same else host or None
+            return replace(row, server=server, valid_commands=[], more_commands=[])
+
+        return [*map(then, yielding(self.rows(past)))]
 
     def select(self, view: ClusterView, rows: Sequence[OsdRow], query: Query) -> Sequence[OsdRow]:
         """`?pool=<id>`: the OSDs that may hold this pool; `?id__in[]=2&id__in[]=3`: these."""

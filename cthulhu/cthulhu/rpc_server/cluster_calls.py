@@ -8,6 +8,7 @@ import time
 import typing
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
+from datetime import datetime
 from typing import Any, cast
 
 import msgspec
@@ -15,11 +16,13 @@ from django.db import Error as DatabaseError
 from gevent.lock import Semaphore
 
 from calamari_api.catalogue import declarations
-from calamari_api.common import RequestAccepted
+from calamari_api.common import AT, RequestAccepted
 
 from ..base.yielding import Yielder
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.query_cache import Cached
+from ..cluster.sync_objects import SyncType
+from ..cluster.view import ClusterView
 from ..errors import CalamariError, DatabaseUnavailable, MethodNotAllowed, NotFound, StateUnknown
 from ..listing.encoding import encode, etag_of
 from ..listing.parameters import parse
@@ -29,7 +32,7 @@ from ..manager import Manager
 from ..requests.caller import call_of
 from ..requests.dry_run import dry_run_of
 from ..requests.plan import Plan
-from ..resource import Caller, ClusterResource, Fetched, FetchedResource, Query, plan_call
+from ..resource import Caller, ClusterResource, Fetched, FetchedResource, Query, plan_call, time_of
 from ..wire import AGE, DETAILS, STALE, VERSION, Problem
 
 log = logging.getLogger(__name__)
@@ -169,17 +172,38 @@ class ClusterCalls:
         covered = covered if rest or resource.singleton else ()
         if isinstance(resource, FetchedResource):
             return self._read_fetched(cluster, resource, rest, query, covered)
+        declared = declarations().get(resource.name)
+        if declared and AT in declared.query and (when := time_of(AT.name, query)):
+            return self._read_past(cluster, resource, rest, query, when)
         rows = self._rows(cluster, resource)
         if not rest and not query:
             tag = Tag.of(rows.bytes, covered) if covered else Tag(rows.etag)
             return self._reply(cluster, resource, rows.bytes, rows), tag
         if not rest:
-            value, unshown = _selected(resource, cluster, rows, query), None
+            value, unshown = _selected(resource, cluster.view, rows, query), None
         else:
             row = _find(resource, rows, rest[0])
             value, unshown = resource.one(cluster.view, row), resource.unshown(cluster.view, row)
         body = value if isinstance(value, bytes) else encode(value)
         return self._reply(cluster, resource, body, rows, *rest[:1]), Tag.of(body, covered, unshown)
+
+    def _read_past(
+        self,
+        cluster: ClusterMonitor,
+        resource: ClusterResource,
+        rest: list[str],
+        query: Query,
+        when: datetime,
+    ) -> tuple[Answer, Tag]:
+        history = self._manager.history
+        past = history.view_at(cluster.view, when)
+        held = past.object(SyncType.OSD_MAP)
+        rows = Rows(resource, resource.rows_at(history, past, when), f"{held.type}={held.version}")
+        body = encode(
+            _find(resource, rows, rest[0]) if rest else _selected(resource, past, rows, query)
+        )
+        headers = JSON | freshness(max(0.0, time.time() - when.timestamp()), False)
+        return Answer(200, body, headers | {VERSION: rows.versions}), Tag.of(body)
 
     def _read_fetched(
         self,
@@ -326,9 +350,9 @@ def _build(cluster: ClusterMonitor, resource: ClusterResource) -> Rows:
     return Rows(resource, resource.rows(cluster.view), versions)
 
 
-def _selected(resource: ClusterResource, cluster: ClusterMonitor, rows: Rows, query: Query) -> Any:
+def _selected(resource: ClusterResource, view: ClusterView, rows: Rows, query: Query) -> Any:
     """Applies the resource's own parameters, then the generic ones."""
-    found = resource.select(cluster.view, cast("Sequence[Any]", rows.value), query)
+    found = resource.select(view, cast("Sequence[Any]", rows.value), query)
     listing = None if resource.queries_itself or resource.singleton else parse(query)
     if listing is None:
         return found

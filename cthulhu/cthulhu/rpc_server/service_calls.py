@@ -86,7 +86,7 @@ class ServiceCalls:
                 rows = rows.value
             reply = Answer.of(_listed(resource, rows, query))
         elif len(rest) == 1:
-            row = limit.get(rest[0]) if limit else resource.get(self._manager, fsid, rest[0])
+            row = limit.get(rest[0]) if limit else resource.one(self._manager, fsid, rest[0], query)
             reply = Answer.of(row)
         else:
             name = "/".join(rest[1:])

@@ -13,7 +13,10 @@ from calamari_api.inputs import UNSET, Input, Seconds, Unset, at_most, matching
 from calamari_api.resources.alert_mute import AlertMuteRow
 from calamari_api.scopes import Scope
 
-SCOPES = ("cluster", "pool", "osd", "host", "subvolume", "bucket", "s3_user", "wait", "rbd_image")
+SCOPES = (
+    *("cluster", "pool", "osd", "host", "subvolume", "bucket", "s3_user"),
+    *("wait", "rbd_image", "finding"),
+)
 Condition = Annotated[str, one_of("above", "below")]
 AlertSeverity = Annotated[str, one_of(*ALERT_SEVERITIES)]
 Lasting = Annotated[Seconds, at_most(7 * 86400)]
@@ -34,7 +37,7 @@ class AlertRuleRow(msgspec.Struct):
     """A measure of the scope as listed by `metrics`, such as `fill` or `latency` for `osd`. For
     `subvolume`, `bucket` and `s3_user`: `quota_fill` or `days_until_full`; for `bucket` also
     `objects_per_shard`. For `rbd_image`: `mirror_overdue`. For `wait`: `stalled`. For `cluster`
-    also `days_until_unsafe`"""
+    also `days_until_unsafe`. For `finding`: `severity`, from 1 for INFO to 3 for ERROR"""
     unit: str
     condition: Condition
     """Whether the alert fires above or below the threshold"""

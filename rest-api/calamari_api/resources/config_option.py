@@ -6,6 +6,7 @@ from typing import Annotated
 
 import msgspec
 
+from calamari_api.common import AT
 from calamari_api.declaration import (
     CREATE,
     DELETE,
@@ -78,6 +79,7 @@ RESOURCE = Resource(
     timeout=60,
     unmeasured=True,
     query=(
+        AT,
         Parameter(
             "match",
             Annotated[str, at_most(100)],

@@ -6,6 +6,7 @@ from typing import Annotated
 
 import msgspec
 
+from calamari_api.common import AT
 from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import CRUSH_NAME
 from calamari_api.inputs import MAX_INT32, UNSET, Input, Int32, Name, Unset, between, matching
@@ -92,6 +93,7 @@ RESOURCE = Resource(
     "when it restarts. Only an empty bucket that no rule uses can be deleted.",
     row=CrushNodeRow,
     in_cluster=True,
+    query=(AT,),
     id_pattern=r"-?[0-9]{1,10}",
     written="weight",
     unmeasured=True,

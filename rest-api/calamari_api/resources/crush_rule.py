@@ -6,6 +6,7 @@ from typing import Annotated
 
 import msgspec
 
+from calamari_api.common import AT
 from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import CRUSH_NAME, one_of
 from calamari_api.inputs import (
@@ -149,6 +150,7 @@ RESOURCE = Resource(
     "be deleted.",
     row=CrushRuleRow,
     in_cluster=True,
+    query=(AT,),
     unmeasured=True,
     create=Operation("Create a CRUSH rule", CREATE, WITH_KEY, CrushRuleCreate),
     update=Operation("Change the CRUSH rule", UPDATE, WITH_KEY, CrushRuleUpdate),

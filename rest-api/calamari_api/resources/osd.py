@@ -6,6 +6,7 @@ from typing import Annotated, Any
 
 import msgspec
 
+from calamari_api.common import AT
 from calamari_api.declaration import (
     DELETE,
     UPDATE,
@@ -169,6 +170,7 @@ RESOURCE = Resource(
     written="destroyed",
     unmeasured=True,
     query=(
+        AT,
         Parameter("pool", Int32, "Only OSDs that this pool's rule can use"),
         Parameter("id__in[]", list[Int32], "Only these OSDs"),
     ),

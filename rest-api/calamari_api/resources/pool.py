@@ -6,6 +6,7 @@ from typing import Annotated
 
 import msgspec
 
+from calamari_api.common import AT
 from calamari_api.declaration import (
     CREATE,
     DELETE,
@@ -226,6 +227,7 @@ RESOURCE = Resource(
     timeout=80,
     unmeasured=True,
     query=(
+        AT,
         Parameter(
             "defaults", str, "Return the defaults of a new pool instead of the list", flag=True
         ),

@@ -10,6 +10,7 @@ from contextlib import nullcontext, redirect_stdout
 from ..errors import ClientError, OutcomeUnknown, Unavailable, Unreachable
 from . import (
     cephx,
+    checkup,
     connections,
     declared,
     fs,
@@ -33,7 +34,7 @@ FAILED, CHANGED, NOT_KNOWN, INTERRUPTED = 1, 3, 4, 130
 """Exit statuses; argparse has 2."""
 MODULES = monitoring, connections, layout, programs, rbd, fs, subvolume, nfs, s3, cephx, usage
 DEPLOYING = hosts, orchestrator, declared, mgr_module
-SUBJECTS = [it for module in (*MODULES, movement, *DEPLOYING) for it in module.SUBJECTS]
+SUBJECTS = [it for module in (*MODULES, movement, checkup, *DEPLOYING) for it in module.SUBJECTS]
 
 
 def run(options: argparse.Namespace, calls: Calls) -> int:

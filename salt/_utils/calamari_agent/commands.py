@@ -19,6 +19,7 @@ from . import (
     maps,
     movement,
     orchestrator,
+    smart_trends,
 )
 from .cephfs import commands as cephfs
 from .connections import tell
@@ -44,6 +45,7 @@ COMMANDS = {
     **live_state.COMMANDS,
     **movement.COMMANDS,
     **orchestrator.COMMANDS,
+    **smart_trends.COMMANDS,
     **cephx.COMMANDS,
     **cephx_sessions.COMMANDS,
     **rbd.COMMANDS,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Final, NamedTuple
@@ -38,6 +38,8 @@ class Sampled(NamedTuple):
     """An object that is not among them is gone."""
     reasons: Mapping[str, str] = {}
     """What the event of an alert says about its object."""
+    may_exist: Callable[[str], bool] = lambda _: False
+    """Whether an object that is not among them is merely unknown."""
 
 
 QUOTA_NOUNS: Final = {"subvolume": "subvolume", "bucket": "bucket", "s3_user": "S3 user"}
@@ -52,7 +54,9 @@ MIRROR_OVERDUE: Final = QuotaMeasure("rbd_image", "mirror_overdue", "minutes", "
 UNSAFE: Final = QuotaMeasure(
     "cluster", "days_until_unsafe", "days", "Safe capacity reached in", NEVER
 )
+FINDING: Final = QuotaMeasure("finding", "severity", "level", "Severity", 3)
+"""1 for INFO, 2 for WARNING and 3 for ERROR."""
 MEASURE: Final[Mapping[tuple[str, str], Measure | QuotaMeasure]] = {
     **{(str(it.scope), it.name): it for it in MEASURES},
-    **{(it.scope, it.name): it for it in (*_OF_QUOTAS, STALLED, MIRROR_OVERDUE, UNSAFE)},
+    **{(it.scope, it.name): it for it in (*_OF_QUOTAS, STALLED, MIRROR_OVERDUE, UNSAFE, FINDING)},
 }

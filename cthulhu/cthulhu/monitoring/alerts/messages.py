@@ -6,7 +6,7 @@ from ...cluster.sync_objects import SyncType
 from ...cluster.view import ClusterView
 from ...metrics.measures import Measure, Scope
 from ...persistence.alerts import Alert, Rule
-from .measures import MEASURE, MIRROR_OVERDUE, NEVER, QUOTA_NOUNS, STALLED, QuotaMeasure
+from .measures import FINDING, MEASURE, MIRROR_OVERDUE, NEVER, QUOTA_NOUNS, STALLED, QuotaMeasure
 
 
 def measure_of(rule: Rule) -> Measure | QuotaMeasure:
@@ -29,6 +29,8 @@ def phrase(scope: str, identifier: str, view: ClusterView) -> str:
     if scope == Scope.OSD:
         return f"OSD {view.name}.{identifier}"
     name = name_of(scope, identifier, view)
+    if scope == FINDING.scope:
+        return f"finding '{name}' in {view.name}"
     if scope == STALLED.scope:
         return f"the wait of {name}"
     if scope == MIRROR_OVERDUE.scope:
@@ -37,6 +39,8 @@ def phrase(scope: str, identifier: str, view: ClusterView) -> str:
 
 
 def began(rule: Rule, alert: Alert, name: str) -> str:
+    if rule.scope == FINDING.scope:
+        return f"{rule.name}: {name}"
     measure = measure_of(rule)
     limit = f"{rule.condition} {quantity(rule.threshold, measure.unit)}"
     value = quantity(alert.value, measure.unit)
@@ -52,6 +56,8 @@ def ended(rule: Rule, alert: Alert, name: str) -> str:
 def gone(rule: Rule, alert: Alert, name: str) -> str:
     if rule.scope == STALLED.scope:
         return f"Resolved: {rule.name}: {name} has ended"
+    if rule.scope == FINDING.scope:
+        return f"Resolved: {rule.name}: {name} is gone or accepted"
     if rule.scope == MIRROR_OVERDUE.scope:
         return f"Resolved: {rule.name}: {name} no longer exists or is not mirrored"
     more = " or has no quota" if rule.measure in ("quota_fill", "days_until_full") else ""

@@ -167,7 +167,7 @@ class AlertWatch:
         return Sampled(objects, self._pool.apply(self._read, (measure, cluster.fsid, objects)), {})
 
     def _evaluate(self, rule: Rule, cluster: ClusterMonitor, sampled: Sampled) -> None:
-        objects, values, times, is_complete, reasons = sampled
+        objects, values, times, is_complete, reasons, may_exist = sampled
         moment, pause = now(), Yielder()
         for begin in range(0, len(objects), BATCH):
             if not self._still_exists(rule, cluster):
@@ -177,7 +177,9 @@ class AlertWatch:
             self._report(rule, verdict, cluster, reasons)
             pause()
         if is_complete and self._still_exists(rule, cluster):
-            self._report(rule, self._evaluator.prune(rule, cluster.fsid, objects), cluster, {})
+            unknown = (it.object for it in self._evaluator.firing.values() if may_exist(it.object))
+            verdict = self._evaluator.prune(rule, cluster.fsid, [*objects, *unknown])
+            self._report(rule, verdict, cluster, {})
 
     def _still_exists(self, rule: Rule, cluster: ClusterMonitor) -> bool:
         """Another greenlet may have changed or deleted either one while we yielded."""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import importlib.util
 import logging
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -21,7 +20,7 @@ from ...base.hooks import Hooks
 from ...cluster.queries import call_minion
 from ...errors import CalamariError
 from ...remote.jobs import Jobs
-from .discovery import PROCESSOR, find, function_of
+from .discovery import PROCESSOR, find, function_of, load
 
 log = logging.getLogger(__name__)
 
@@ -138,14 +137,7 @@ def _load(name: str, directory: Path) -> Plugin:
     """A plugin that cannot be loaded is shown with the reason, and stops nothing else."""
     plugin = Plugin(name, directory)
     try:
-        spec = importlib.util.spec_from_file_location(
-            f"calamari_plugins.{name}", directory / PROCESSOR
-        )
-        if spec is None or spec.loader is None:
-            raise ImportError(f"{directory / PROCESSOR} cannot be imported")
-        module = importlib.util.module_from_spec(spec)
-        spec.loader.exec_module(module)
-        plugin.processor = module.StatusProcessor()
+        plugin.processor = load(name, directory / PROCESSOR).StatusProcessor()
         float(plugin.processor.period)
     except Exception as error:  # third-party code may raise anything
         log.exception("The plugin %s cannot be loaded", name)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import codecs
 import subprocess
 import tempfile
 from pathlib import Path
@@ -10,6 +9,7 @@ from typing import TypeVar
 
 import msgspec
 
+from ...cluster import saved_json
 from ...errors import Invalid
 from .dumps import CrushDump, Dumps, OsdDf, OsdDump, PgDump
 from .layout import Layout
@@ -73,24 +73,8 @@ def _run(source: Path, *words: str | Path) -> bytes:
 
 
 def _json(path: Path, kind: type[T]) -> T:
-    """Windows may have recoded it, and `2>&1` adds a line such as `dumped all`."""
-    try:
-        data = path.read_bytes()
-        if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-            data = data.decode("utf-16").encode()
-        # Ceph writes these where it has divided by zero
-        for word in (b":-nan", b":nan", b":inf", b": -nan", b": nan", b": inf"):
-            data = data.replace(word + b",", b":0,") if word in data else data
-        return msgspec.json.decode(
-            memoryview(data)[data.index(b"{") : data.rindex(b"}") + 1], type=kind
-        )
-    except OSError as error:
-        raise Invalid(f"{path} cannot be read: {error.strerror}") from None
-    except msgspec.DecodeError as error:
-        raise _not_output(path, str(error)) from None
-    except ValueError:
-        raise _not_output(path, "it is not JSON") from None
+    return saved_json.read(path, kind, COMMANDS[path.name])
 
 
 def _not_output(path: Path, why: str) -> Invalid:
-    return Invalid(f"{path} is not the output of `{COMMANDS[path.name]}`: {why}")
+    return saved_json.not_output(path, COMMANDS[path.name], why)

@@ -16,7 +16,7 @@ from ...requests.factory import RequestFactory
 from ...requests.plan import Plan
 from .library import LIBRARY
 from .mclock import check_mclock
-from .options import is_secret, target_of, text_of
+from .options import is_secret, option_of, target_of, text_of
 
 
 class ConfigOptionRequestFactory(RequestFactory):
@@ -25,13 +25,13 @@ class ConfigOptionRequestFactory(RequestFactory):
         return self._set(body.who, "_".join(body.name.split()), body.value)
 
     def update(self, identifier: str, body: ConfigOptionUpdate) -> Plan | None:
-        return self._set(*_parts(identifier), body.value)
+        return self._set(*option_of(identifier), body.value)
 
     def replace(self, identifier: str, body: ConfigOptionUpdate) -> Plan | None:
         return self.update(identifier, body)
 
     def delete(self, identifier: str) -> Plan:
-        who, name = _parts(identifier)
+        who, name = option_of(identifier)
         return Plan(
             kind="rados",
             headline=f"Removing the option {name} of {who} from {self.view.name}",
@@ -67,6 +67,8 @@ class StoredOption(msgspec.Struct):
     section: str = ""
     mask: str | None = None
     value: Any = None
+    level: str = ""
+    """`unknown` for an option that this release does not have."""
 
 
 def stored_options(view: ClusterView) -> list[StoredOption]:
@@ -78,14 +80,3 @@ def stored_value(view: ClusterView, section: str | None, mask: str, name: str) -
         if (entry.section, entry.mask or "", entry.name) == (section, mask, name):
             return text_of(entry.value)
     return None
-
-
-def option_id(section: str, mask: str, name: str) -> str:
-    """`osd~class:hdd:osd_recovery_sleep`: `~` stands for a slash, which would split the URL."""
-    who = f"{section}/{mask}" if mask else section
-    return f"{who}:{name}".replace("/", "~")
-
-
-def _parts(identifier: str) -> tuple[str, str]:
-    who, _, name = identifier.replace("~", "/").rpartition(":")
-    return who, name

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from ...cluster.view import ClusterView
 from ...errors import Conflict
-
-LIMITS = ("osd_max_backfills", "osd_recovery_max_active_hdd", "osd_recovery_max_active_ssd")
-OVERRIDE = "osd_mclock_override_recovery_settings"
+from .options import MCLOCK_LIMITS as LIMITS
+from .options import MCLOCK_OVERRIDE as OVERRIDE
 
 
 def check_mclock(view: ClusterView, name: str, section: str) -> None:

@@ -28,6 +28,8 @@ _TARGET = re.compile(
     r"(?P<section>global|(mon|mgr|osd|mds|client)(\.[A-Za-z0-9_.-]{1,128})?)"
     r"(?P<mask>(/(class|[a-z]{1,32}):[A-Za-z0-9_.-]{1,128}){0,2})"
 )
+MCLOCK_LIMITS = ("osd_max_backfills", "osd_recovery_max_active_hdd", "osd_recovery_max_active_ssd")
+MCLOCK_OVERRIDE = "osd_mclock_override_recovery_settings"
 _INTEGER = re.compile(r"-?\d{1,20}[KMGTPE]?i?")
 _SIZE = re.compile(r"\d{1,20}([KMGTPE]i?)?B?")
 _TIME = re.compile(r"\d{1,18}|(\d{1,18}\s*[a-zA-Z]+\s*)+")
@@ -68,6 +70,18 @@ def target_of(who: str) -> tuple[str, str] | None:
     """Section and mask of `osd/class:hdd`, `osd.3` or `global`; None if malformed."""
     found = _TARGET.fullmatch(who)
     return (found["section"], found["mask"].lstrip("/")) if found else None
+
+
+def option_id(section: str, mask: str, name: str) -> str:
+    """`osd~class:hdd:osd_recovery_sleep`: `~` stands for a slash, which would split the URL."""
+    who = f"{section}/{mask}" if mask else section
+    return f"{who}:{name}".replace("/", "~")
+
+
+def option_of(identifier: str) -> tuple[str, str]:
+    """Who it is set for, and its name."""
+    who, _, name = identifier.replace("~", "/").rpartition(":")
+    return who, name
 
 
 def text_of(value: Any) -> str:

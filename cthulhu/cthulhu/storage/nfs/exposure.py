@@ -28,8 +28,12 @@ def rules_after(rules: Rules, before: Access, access: Access) -> list[NfsRule]:
     return [NfsRule(**adjusted(asdict(it), asdict(before), asdict(access))) for it in rules]
 
 
+def rule_for_everybody(rules: Rules) -> NfsRule:
+    return _rule_for(OTHERS, rules)
+
+
 def is_public(rules: Rules, security: Sequence[str]) -> bool:
-    return _rule_for(OTHERS, rules).access != "none" and not _needs_kerberos(security)
+    return rule_for_everybody(rules).access != "none" and not _needs_kerberos(security)
 
 
 def openings(before: Rules, after: Rules, security: Sequence[str] = ()) -> list[Opening]:

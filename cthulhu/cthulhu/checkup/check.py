@@ -1,0 +1,133 @@
+"""Check: the declaration of one risk, and how it is run."""
+
+from __future__ import annotations
+
+import logging
+import typing
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass
+from functools import cached_property
+from itertools import islice
+from types import NoneType
+from typing import Any
+
+from calamari_api.resources.checkup import CheckRow
+from calamari_api.resources.finding import FindingRow
+from calamari_api.resources.finding import Fix as Fix
+from calamari_api.scopes import Scope
+
+log = logging.getLogger(__name__)
+
+ERROR, WARNING, INFO = SEVERITIES = "ERROR", "WARNING", "INFO"
+DOCS = "https://docs.ceph.com/en/latest/"
+MOST = 200
+"""Findings of one check."""
+
+
+@dataclass(frozen=True)
+class Found:
+    """What a check has found. `severity` and `source` replace those of the check."""
+
+    evidence: str
+    advice: str
+    about: str = ""
+    """Tells it from the check's other findings, and must stay the same while the cause does."""
+    fix: Fix | None = None
+    severity: str = ""
+    source: str = ""
+
+
+@dataclass(frozen=True)
+class Unknown:
+    """In place of a fact. A check can also yield it for a part that it cannot judge."""
+
+    reason: str
+
+
+LACKING = Unknown("It needs a running cluster")
+Function = Callable[..., Iterable[Found | Unknown]]
+Facts = Mapping[type, Any]
+"""Each type of `checkup.facts`, and of the maps, to its instance or to Unknown."""
+
+
+@dataclass(frozen=True)
+class Outcome:
+    row: CheckRow
+    findings: list[FindingRow]
+
+
+@dataclass(frozen=True, eq=False)
+class Check:
+    """The annotations of `function` are the facts that it needs; `X | None` is one that it can do
+    without. It must not block, and it is called again only when one of them has changed."""
+
+    name: str
+    severity: str
+    title: str
+    consequence: str
+    source: str
+    scope: Scope
+    """Whoever reads its findings needs this scope too."""
+    function: Function
+
+    @cached_property
+    def needs(self) -> dict[type, bool]:
+        """With whether it is required."""
+        hints = typing.get_type_hints(self.function)
+        kinds = [typing.get_args(it) or (it,) for name, it in hints.items() if name != "return"]
+        return {each[0]: NoneType not in each for each in kinds}
+
+    def run(self, facts: Facts) -> Outcome:
+        """Never raises: a plugin's mistake must not end the checkup."""
+        given = [facts.get(kind, LACKING) for kind in self.needs]
+        for fact, is_required in zip(given, self.needs.values(), strict=True):
+            if is_required and isinstance(fact, Unknown):
+                return self._outcome("not_checked", [fact.reason], [])
+        try:
+            results = self.function(*(None if isinstance(it, Unknown) else it for it in given))
+            yielded = list(islice(results, MOST + 1))
+            rows = {(row := self._row(it)).id: row for it in yielded[:MOST] if _is_found(it)}
+        except Exception as error:
+            log.exception("The check %s failed", self.name)
+            return self._outcome("not_checked", [f"The check failed: {error!r}"], [])
+        gaps = [it.reason for it in yielded if isinstance(it, Unknown)]
+        gaps += [it.gap for it in given if getattr(it, "gap", "")]
+        gaps += [f"Only the first {MOST} findings are listed"] * (len(yielded) > MOST)
+        state = "found" if rows else "partly_checked" if gaps else "passed"
+        return self._outcome(state, gaps, [*rows.values()])
+
+    def _outcome(self, state: str, gaps: list[str], findings: list[FindingRow]) -> Outcome:
+        note = ". ".join(dict.fromkeys(gaps)) or None
+        return Outcome(CheckRow(self.name, self.title, state, note), findings)
+
+    def _row(self, found: Found) -> FindingRow:
+        return FindingRow(
+            id=f"{self.name}:{found.about}" if found.about else self.name,
+            check=self.name,
+            severity=SEVERITIES[SEVERITIES.index(found.severity or self.severity)],
+            title=self.title,
+            evidence=str(found.evidence),
+            consequence=self.consequence,
+            advice=str(found.advice),
+            source=found.source or self.source,
+            fix=found.fix,
+        )
+
+
+def _is_found(result: Found | Unknown) -> typing.TypeGuard[Found]:
+    return not isinstance(result, Unknown)
+
+
+def check(
+    severity: str, title: str, consequence: str, source: str, scope: Scope = Scope.HEALTH
+) -> Callable[[Function], Check]:
+    """Declares a check that has the name of the function."""
+
+    def declare(function: Function) -> Check:
+        return Check(function.__name__, severity, title, consequence, source, scope, function)
+
+    return declare
+
+
+def by_severity(findings: Iterable[FindingRow]) -> list[FindingRow]:
+    return sorted(findings, key=lambda it: (SEVERITIES.index(it.severity), it.id))

@@ -1,0 +1,1 @@
+"""The built-in checks. Each module is read by `checkup.catalogue`."""

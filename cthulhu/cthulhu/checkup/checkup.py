@@ -1,0 +1,108 @@
+"""Checkup: the facts and findings of one cluster."""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections.abc import Hashable, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from math import inf
+from typing import Any
+
+from ..base.clock import now
+from ..base.yielding import Yielder
+from ..cluster.maps import MdsMap, MonMap
+from ..cluster.osd_map import OsdMap
+from ..cluster.sync_objects import SyncType
+from ..cluster.view import ClusterView
+from ..errors import CalamariError, NotReady
+from .check import Check, Outcome, Unknown
+from .facts import IntendedFlags, Managers, Today
+from .sources import SOURCES, Source
+
+log = logging.getLogger(__name__)
+
+SOONEST = 30.0
+"""Seconds between two readings of one source, however often its sign changes."""
+FOR_READERS = 50.0
+RETRY = 120.0
+UNREAD = Unknown("It has not been read yet")
+MAPS = {OsdMap: SyncType.OSD_MAP, MonMap: SyncType.MON_MAP, MdsMap: SyncType.MDS_MAP}
+
+
+@dataclass
+class _Reading:
+    value: Any = UNREAD
+    when: datetime | None = None
+    tried: float = -inf
+    sign: Hashable = None
+    failed: bool = False
+
+
+class Checkup:
+    """A fact that cannot be read again keeps its last value, with the time of that."""
+
+    def __init__(self) -> None:
+        self.outcomes: dict[Check, Outcome] = {}
+        self._given: dict[Check, list[Any]] = {}
+        self._readings = {it.kind: _Reading() for it in SOURCES}
+
+    def read_at(self, check: Check) -> datetime | None:
+        """The time of the oldest fact that it has queried."""
+        readings = (self._readings.get(kind) for kind in check.needs)
+        return min((it.when for it in readings if it and it.when), default=None)
+
+    def due(self, view: ClusterView, is_watched: bool) -> list[Source]:
+        def is_due(source: Source) -> bool:
+            reading = self._readings[source.kind]
+            age = time.monotonic() - reading.tried
+            most = min(source.at_rest, RETRY if reading.failed else inf)
+            most = min(most, FOR_READERS if is_watched and source.for_readers else inf)
+            return age > most or (age > SOONEST and source.sign(view) != reading.sign)
+
+        if not view.sync_objects.peek(SyncType.OSD_MAP):
+            return []
+        return [it for it in SOURCES if is_due(it)]
+
+    def read(self, view: ClusterView, source: Source) -> None:
+        reading = self._readings[source.kind]
+        reading.tried, reading.sign, began = time.monotonic(), source.sign(view), now()
+        try:
+            if source.needs_manager and view.manager_contact.lost:
+                raise NotReady("No manager answers")
+            reading.value, reading.when, reading.failed = source.read(view), began, False
+        except CalamariError as error:
+            log.info("Checking %s: %s", view.name, error)
+            # Asking again soon does not help against a missing cap
+            reading.failed = error.status == 503
+            if reading.when is None:
+                reading.value = Unknown(error.detail)
+
+    def run(self, view: ClusterView, checks: Sequence[Check], intended: IntendedFlags) -> bool:
+        """Runs the checks whose facts have changed. Returns whether any outcome has."""
+        facts = {kind: it.value for kind, it in self._readings.items()}
+        for kind, name in MAPS.items():
+            held = view.sync_objects.peek(name)
+            facts[kind] = held.data if held else Unknown(f"The {name} has not been received yet")
+        standbys = view.manager_contact.standbys
+        facts[Managers] = (
+            Unknown("The monitors have not reported the managers yet")
+            if standbys is None
+            else Managers(standbys)
+        )
+        facts |= {Today: Today(now().date()), IntendedFlags: intended}
+        has_changed, pause = False, Yielder()
+        for check in checks:
+            given, before = [facts.get(kind) for kind in check.needs], self._given.get(check)
+            if before is None or not all(map(_is_same, given, before)):
+                outcome = check.run(facts)
+                has_changed |= outcome != self.outcomes.get(check)
+                self.outcomes[check], self._given[check] = outcome, given
+                pause()
+        return has_changed
+
+
+def _is_same(one: object, other: object) -> bool:
+    """Comparing two big maps would cost more than the check."""
+    return one is other or (not isinstance(one, OsdMap) and one == other)

@@ -1,0 +1,165 @@
+"""Checkups: keeps each cluster's findings current, and knows which are accepted."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Collection, Iterator
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
+from math import inf
+
+import gevent
+import msgspec
+from gevent.lock import Semaphore
+
+from calamari_api.inputs import TEN_YEARS
+from calamari_api.resources.checkup import CheckRow
+from calamari_api.resources.finding import Acceptance, FindingAccept, FindingRow
+
+from ..base.clock import iso, now
+from ..base.hooks import Hooks
+from ..cluster.monitor import ClusterMonitor
+from ..config import Config
+from ..errors import Invalid
+from ..monitoring.alerts.measures import Sampled
+from ..persistence import acceptances as table
+from ..persistence.store import Store
+from .catalogue import all_checks
+from .check import SEVERITIES, Check, by_severity
+from .checkup import Checkup
+from .facts import IntendedFlags
+
+RESOURCES = ("finding", "checkup")
+EVERY = 30.0
+"""Seconds between two runs on a cluster whose maps keep changing, while nobody reads."""
+WATCHED = 90.0
+"""Seconds after a read. An open page reads again every minute."""
+WAIT = 10.0
+"""Seconds that a reader waits for queries."""
+
+
+@dataclass
+class _State:
+    checkup: Checkup = field(default_factory=Checkup)
+    running: Semaphore = field(default_factory=Semaphore)
+    reading: gevent.Greenlet[..., None] | None = None
+    ran_at: float = field(default_factory=time.monotonic)
+    """The first run waits too: after a start, the cluster's maps matter more."""
+    watched_at: float = -inf
+
+
+class Checkups:
+    def __init__(
+        self,
+        config: Config,
+        store: Store,
+        clusters: Callable[[], list[ClusterMonitor]],
+        intended_flags: Callable[[str], Collection[str]],
+    ) -> None:
+        self._store, self._clusters, self._intended_flags = store, clusters, intended_flags
+        self._checks = all_checks(config.plugin_path)
+        self._accepted: dict[tuple[str, str], Acceptance] = {}
+
+    def register(self, hooks: Hooks) -> None:
+        hooks.on_restore.append(self._restore)
+        hooks.on_tick.append(self._tick)
+
+    def _restore(self) -> None:
+        stored = self._store.run(table.load)
+        self._accepted = {key: msgspec.convert(it, Acceptance) for key, it in stored.items()}
+
+    def findings(self, cluster: ClusterMonitor, hidden: Collection[str] = ()) -> list[FindingRow]:
+        """The most severe first. `hidden` are scopes that the caller may not read."""
+        self._for_reader(cluster)
+        return by_severity(it for check, it in self._found(cluster) if check.scope not in hidden)
+
+    def checks(self, cluster: ClusterMonitor, hidden: Collection[str] = ()) -> list[CheckRow]:
+        checkup = self._for_reader(cluster)
+        return [
+            msgspec.structs.replace(it.row, read_at=iso(checkup.read_at(check)))
+            for check, it in checkup.outcomes.items()
+            if check.scope not in hidden
+        ]
+
+    def accept(
+        self, cluster: ClusterMonitor, row: FindingRow, given: FindingAccept, user: str
+    ) -> None:
+        """Raises Invalid."""
+        until = datetime.fromisoformat(given.until)
+        if not now() < until <= now() + timedelta(seconds=TEN_YEARS):
+            raise Invalid("Must be in the future, and at most ten years from now", field="until")
+        accepted = Acceptance(given.reason, iso(until), user, iso(now()), row.severity)
+        self._store.run(table.save, cluster.fsid, row.id, until, msgspec.to_builtins(accepted))
+        self._accepted[cluster.fsid, row.id] = accepted
+        cluster.view.announce(RESOURCES)
+
+    def reopen(self, cluster: ClusterMonitor, identifier: str) -> None:
+        self._store.run(table.drop, cluster.fsid, identifier)
+        self._accepted.pop((cluster.fsid, identifier), None)
+        cluster.view.announce(RESOURCES)
+
+    def sampled(self, cluster: ClusterMonitor) -> Sampled | None:
+        """For alerts. One does not end merely because its check cannot run."""
+        outcomes = cluster.view.state(_State).checkup.outcomes
+        if not outcomes:
+            return None
+        rows = [it for _, it in self._found(cluster) if not it.accepted]
+        unchecked = {check.name for check, it in outcomes.items() if it.row.state == "not_checked"}
+        return Sampled(
+            [it.id for it in rows],
+            {it.id: len(SEVERITIES) - SEVERITIES.index(it.severity) for it in rows},
+            {},
+            reasons={it.id: f"{it.title}. {it.evidence}" for it in rows},
+            may_exist=lambda identifier: identifier.partition(":")[0] in unchecked,
+        )
+
+    def _found(self, cluster: ClusterMonitor) -> Iterator[tuple[Check, FindingRow]]:
+        checkup = cluster.view.state(_State).checkup
+        for check, outcome in checkup.outcomes.items():
+            read_at = iso(checkup.read_at(check))
+            for row in outcome.findings:
+                accepted = self._acceptance(cluster.fsid, row)
+                yield check, msgspec.structs.replace(row, accepted=accepted, read_at=read_at)
+
+    def _acceptance(self, fsid: str, row: FindingRow) -> Acceptance | None:
+        """It does not cover a finding that has become more severe."""
+        it = self._accepted.get((fsid, row.id))
+        if it is None or datetime.fromisoformat(it.until) <= now():
+            return None
+        return it if SEVERITIES.index(row.severity) >= SEVERITIES.index(it.severity) else None
+
+    def _for_reader(self, cluster: ClusterMonitor) -> Checkup:
+        state = cluster.view.state(_State)
+        state.watched_at = time.monotonic()
+        if started := self._start_reading(cluster):
+            started.join(WAIT)
+        self._run(cluster)
+        return state.checkup
+
+    def _tick(self) -> None:
+        for cluster in self._clusters():
+            state = cluster.view.state(_State)
+            if time.monotonic() - state.ran_at >= EVERY - 1 and not self._start_reading(cluster):
+                gevent.spawn(self._run, cluster)
+
+    def _start_reading(self, cluster: ClusterMonitor) -> gevent.Greenlet[..., None] | None:
+        state = cluster.view.state(_State)
+        if state.reading or cluster.stale:
+            return None
+        due = state.checkup.due(cluster.view, time.monotonic() - state.watched_at < WATCHED)
+
+        def read() -> None:
+            for source in due:
+                state.checkup.read(cluster.view, source)
+            self._run(cluster)
+
+        state.reading = gevent.spawn(read) if due else None
+        return state.reading
+
+    def _run(self, cluster: ClusterMonitor) -> None:
+        state = cluster.view.state(_State)
+        with state.running:
+            state.ran_at, was_run = time.monotonic(), bool(state.checkup.outcomes)
+            intended = IntendedFlags(frozenset(self._intended_flags(cluster.fsid)))
+            if state.checkup.run(cluster.view, self._checks, intended) and was_run:
+                cluster.view.announce(RESOURCES)

@@ -1,0 +1,235 @@
+"""The facts that need a query, and when each is read again."""
+
+from __future__ import annotations
+
+import time
+from collections import Counter
+from collections.abc import Callable, Hashable
+from dataclasses import dataclass, field
+from typing import Any
+
+import msgspec
+
+from ..base.clock import now
+from ..cluster import agent_commands
+from ..cluster.command_output import typed
+from ..cluster.releases import version_in
+from ..cluster.sync_objects import SyncType
+from ..cluster.view import ClusterView
+from ..errors import CommandRefused, NotReady
+from ..rados.configuration.database import stored_options
+from ..rados.configuration.options import text_of
+from ..storage.cephx import sessions
+from ..storage.nfs import exposure
+from ..storage.nfs import inventory as nfs
+from ..storage.s3 import buckets
+from ..storage.s3.gateways import has_gateway, is_in_use
+from ..storage.usage.presence import S3_NOT_IN_USE
+from . import facts
+
+MINUTE, HOUR = 60.0, 3600.0
+DISKS_AT_ONCE = 50
+SCRUBBED_OSDS = 4
+LOCAL = ("file", "cmdline", "env", "override")
+
+
+@dataclass(frozen=True)
+class Source:
+    kind: type
+    read: Callable[[ClusterView], Any]
+    """Raises a CalamariError."""
+    at_rest: float
+    """Seconds between two readings while nothing suggests a change."""
+    sign: Callable[[ClusterView], Hashable] = lambda _: None
+    """It is read again when this has changed."""
+    for_readers: bool = False
+    """No sign shows what other tools change, so it is read each minute while somebody looks."""
+    needs_manager: bool = False
+
+
+def _daemons(view: ClusterView) -> Hashable:
+    """Changes when a monitor, a manager, an MDS or an OSD has restarted."""
+    booted = max((it.up_from for it in view.osd_map.osds), default=0)
+    epochs = map(view.version, (SyncType.MON_STATUS, SyncType.MDS_MAP))
+    return booted, *epochs, view.manager_contact.standbys
+
+
+def _versions(view: ClusterView) -> facts.Versions:
+    by_type: dict[str, Counter[str]] = {}
+    for kind, counts in typed(view.ask([("versions", {})])[0], dict[str, dict[str, int]]).items():
+        for text, count in counts.items():
+            if kind != "overall" and (version := version_in(text)):
+                by_type.setdefault(kind, Counter())[version] += count
+    return facts.Versions(by_type)
+
+
+class _Monitor(msgspec.Struct):
+    name: str
+    hostname: str = ""
+
+
+def _monitor_hosts(view: ClusterView) -> facts.MonitorHosts:
+    found = typed(view.ask([("mon metadata", {})])[0], list[_Monitor])
+    return facts.MonitorHosts({it.name: it.hostname for it in found})
+
+
+class _Running(msgspec.Struct):
+    name: str
+    value: Any = None
+    source: str = ""
+
+
+def _options(view: ClusterView) -> facts.Options:
+    settings = [
+        facts.Setting(
+            "/".join(filter(None, (it.section, it.mask))),
+            it.name,
+            text_of(it.value),
+            it.level != "unknown",
+        )
+        for it in stored_options(view)
+    ]
+    osd = next((f"osd.{it.id}" for it in view.osd_map.osds if it.up), None)
+    running: list[_Running] = []
+    if osd and not view.manager_contact.lost:
+        try:
+            given = {"who": osd, "__target__": ["mgr"]}
+            running = typed(view.ask([("config show-with-defaults", given)])[0], list[_Running])
+        except CommandRefused as error:
+            if error.status == 503:
+                raise
+    settings += [
+        facts.Setting(osd or "", it.name, text_of(it.value), is_local=True)
+        for it in running
+        if it.source in LOCAL
+    ]
+    defaults = {it.name: text_of(it.value) for it in running if it.source != "mon"}
+    gap = "No OSD has reported the options of its ceph.conf" if osd and not running else ""
+    return facts.Options(settings, defaults, gap)
+
+
+class _Stored(msgspec.Struct):
+    stored: int = 0
+
+
+class _PoolDf(msgspec.Struct):
+    id: int
+    stats: _Stored
+
+
+class _Df(msgspec.Struct):
+    pools: list[_PoolDf] = []
+
+
+def _usage(view: ClusterView) -> facts.PoolUsage:
+    pools = typed(view.ask([("df", {})])[0], _Df).pools
+    return facts.PoolUsage({it.id: it.stats.stored for it in pools})
+
+
+class _PgList(msgspec.Struct):
+    pg_stats: list[facts.ScrubbedPg] = []
+
+
+def _scrubs(view: ClusterView) -> facts.Scrubs:
+    counts = {int(osd): sum(it.values()) for osd, it in view.pg_summary.by_osd.items()}
+    nodes = view.osd_map.osd_node_by_id
+    busiest = {
+        nodes[it].device_class: it for it in sorted(counts, key=counts.__getitem__) if it in nodes
+    }
+    osds = [*busiest.values()][:SCRUBBED_OSDS]
+    replies = view.ask([("pg ls-by-osd", {"osd": it, "__target__": ["mgr"]}) for it in osds])
+    found = (typed(it or {}, _PgList).pg_stats for it in replies)
+    return facts.Scrubs(dict(zip(osds, found, strict=True)), now())
+
+
+class _Place(msgspec.Struct):
+    host: str = ""
+
+
+class _Device(msgspec.Struct):
+    devid: str
+    daemons: list[str] = []
+    location: list[_Place] = []
+
+
+@dataclass
+class _ReadDisks:
+    by_id: dict[str, facts.Disk] = field(default_factory=dict)
+
+
+def _disks(view: ClusterView) -> facts.Disks:
+    """A few at a time, the least recently read first: the manager sends all readings of a disk."""
+    listed = typed(view.ask([("device ls", {})])[0] or [], list[_Device])
+    devices, kept = {it.devid: it for it in listed if it.daemons}, view.state(_ReadDisks)
+    read = {name: it for name, it in kept.by_id.items() if name in devices}
+    due = [name for name, it in read.items() if (now() - it.read_at).total_seconds() > HOUR]
+    if wanted := [*(it for it in devices if it not in read), *due][:DISKS_AT_ONCE]:
+        reply = agent_commands.ask(view, "calamari smart trends", devices=wanted)
+        for name, trend in typed(reply, dict[str, facts.SmartTrend]).items():
+            hosts = [it.host for it in devices[name].location]
+            read.pop(name, None)
+            read[name] = facts.Disk(name, devices[name].daemons, hosts, trend, now())
+    kept.by_id = read
+    gap = f"{len(read)} of {len(devices)} disks have been read" * (len(read) < len(devices))
+    return facts.Disks([*read.values()], gap)
+
+
+@dataclass
+class _AdminSessions:
+    since: dict[sessions.Session, float] = field(default_factory=dict)
+
+
+def _admin_clients(view: ClusterView) -> facts.AdminClients:
+    """An operator's `ceph` command is a session too, but a short one."""
+    found, kept, moment = sessions.recent(view), view.state(_AdminSessions), time.monotonic()
+    if found.silent and not found.known:
+        raise found.lack.error() if found.lack else NotReady("No monitor has listed its sessions")
+    of_admin = (it for it in found.known if it.entity == "client.admin")
+    kept.since = {it: kept.since.get(it, moment) for it in of_admin}
+    lasting = (it for it, since in kept.since.items() if moment - since >= MINUTE)
+    hosts = {it.host or it.address.rpartition(":")[0] for it in lasting}
+    gap = f"These monitors have not listed their sessions: {', '.join(found.silent)}"
+    return facts.AdminClients(sorted(hosts), gap * bool(found.silent))
+
+
+def _buckets(view: ClusterView) -> facts.PublicBuckets:
+    if not has_gateway(view):
+        return facts.PublicBuckets({})
+    if not is_in_use(view):
+        raise NotReady(S3_NOT_IN_USE)
+    rows = buckets.inventory(view).current()
+    unknown = sum(it.public is None for it in rows)
+    gap = f"It is not known for {unknown} of {len(rows)} buckets" * bool(unknown)
+    return facts.PublicBuckets({it.id: it.public_by for it in rows if it.public}, gap)
+
+
+def _exports(view: ClusterView) -> facts.OpenExports:
+    return facts.OpenExports(
+        [
+            facts.OpenExport(it.id, it.pseudo_path, rule.access == "ro", rule.squash == "none")
+            for it in nfs.recent(view).value.exports
+            if exposure.is_public(it.rules, it.security)
+            for rule in [exposure.rule_for_everybody(it.rules)]
+        ]
+    )
+
+
+def _changes(view: ClusterView) -> Hashable:
+    return view.changes
+
+
+def _configuration(view: ClusterView) -> Hashable:
+    return view.version(SyncType.CONFIG), any(it.up for it in view.osd_map.osds)
+
+
+SOURCES = (
+    Source(facts.Versions, _versions, 15 * MINUTE, _daemons, for_readers=True),
+    Source(facts.MonitorHosts, _monitor_hosts, HOUR, lambda it: it.version(SyncType.MON_STATUS)),
+    Source(facts.Options, _options, 15 * MINUTE, _configuration),
+    Source(facts.PoolUsage, _usage, HOUR),
+    Source(facts.Scrubs, _scrubs, HOUR, needs_manager=True),
+    Source(facts.Disks, _disks, 10 * MINUTE, needs_manager=True),
+    Source(facts.AdminClients, _admin_clients, 10 * MINUTE, for_readers=True),
+    Source(facts.PublicBuckets, _buckets, 5 * MINUTE, _changes, for_readers=True),
+    Source(facts.OpenExports, _exports, 5 * MINUTE, _changes, for_readers=True),
+)

@@ -1,0 +1,1 @@
+"""The OSD map and the configuration as they were (docs/history.md)."""

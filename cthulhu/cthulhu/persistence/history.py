@@ -1,0 +1,62 @@
+"""Past states of clusters: whole ones, each followed by deltas (`cthulhu.history.states`)."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import NamedTuple
+
+from django.db.models import QuerySet
+
+from .models import PastStateRecord
+
+
+class Record(NamedTuple):
+    id: int
+    when: datetime
+    data: bytes
+
+
+def _of(fsid: str, kind: str) -> QuerySet[PastStateRecord]:
+    return PastStateRecord.objects.filter(fsid=fsid, kind=kind)
+
+
+def add(fsid: str, kind: str, when: datetime, is_whole: bool, data: bytes) -> None:
+    PastStateRecord.objects.create(
+        fsid=fsid, kind=kind, when=when, is_whole=is_whole, size=len(data), data=data
+    )
+
+
+def earliest(fsid: str, kind: str) -> datetime | None:
+    return _of(fsid, kind).order_by("when").values_list("when", flat=True).first()
+
+
+def up_to(fsid: str, kind: str, when: datetime) -> list[Record]:
+    """A whole state, and the deltas until that time. They are in the order of their ids, so that
+    none is left out where the clock was set back."""
+    last = _of(fsid, kind).filter(when__lte=when).order_by("-when", "-id").values_list("id").first()
+    if last is None:
+        return []
+    earlier = _of(fsid, kind).filter(id__lte=last[0])
+    whole = earlier.filter(is_whole=True).order_by("-id").values_list("id", flat=True)[0]
+    rows = earlier.filter(id__gte=whole).order_by("id").values_list("id", "when", "data")
+    return [Record(number, moment, bytes(data)) for number, moment, data in rows]
+
+
+def prune(before: datetime, most_bytes: int) -> None:
+    """Keeps what the state at `before` needs, unless that exceeds the limit."""
+    for fsid, kind in PastStateRecord.objects.values_list("fsid", "kind").distinct():
+        rows = _of(fsid, kind).order_by("-id").values_list("id", "when", "is_whole", "size")
+        first, total = None, 0
+        for number, when, is_whole, size in rows:
+            total += size
+            if first is not None and total > most_bytes:
+                break
+            if is_whole:
+                first = number
+                if when <= before:
+                    break
+        _of(fsid, kind).filter(id__lt=first or 0).delete()
+
+
+def forget(fsid: str) -> None:
+    PastStateRecord.objects.filter(fsid=fsid).delete()

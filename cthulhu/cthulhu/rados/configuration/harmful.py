@@ -1,0 +1,57 @@
+"""Values of options that turn a protection off, or that slow a cluster down on purpose."""
+
+from __future__ import annotations
+
+import re
+from typing import NamedTuple
+
+OFF = r"false|0*\.?0*"
+ON = rf"(?!(?:{OFF})$).*"
+CEPHX = "anybody who reaches the cluster's network can read and delete all data"
+
+
+class Harm(NamedTuple):
+    name: str
+    value: str
+    """Both are patterns."""
+    effect: str
+    is_grave: bool = True
+
+
+HARMS = (
+    Harm("auth_(cluster|service)_required", "none", CEPHX),
+    Harm("bluestore_csum_type", "none", "damaged data is written without a checksum to notice it"),
+    Harm("bluestore_ignore_data_csum", ON, "clients get damaged data without an error"),
+    Harm(
+        "osd_find_best_info_ignore_history_les",
+        ON,
+        "a PG can go on from an outdated replica, and lose writes",
+    ),
+    Harm(
+        "bluestore_debug_omit_(block_device_write|kv_commit)|objectstore_blackhole",
+        ON,
+        "OSDs discard what clients write",
+    ),
+    Harm(
+        "mon_osd_down_out_interval",
+        OFF,
+        "the data of an OSD that has failed is never recovered elsewhere",
+        is_grave=False,
+    ),
+    Harm(
+        "ms_inject_(socket_failures|delay_probability|internal_delays)"
+        "|osd_debug_inject_dispatch_delay_probability",
+        ON,
+        "daemons delay or drop messages on purpose",
+    ),
+    Harm(
+        "bluestore_debug_inject_(csum_err_probability|read_err)|bluestore_debug_random_read_err",
+        ON,
+        "OSDs report errors on purpose",
+    ),
+)
+
+
+def harm_of(name: str, value: str) -> Harm | None:
+    found = (it for it in HARMS if re.fullmatch(it.name, name) and re.fullmatch(it.value, value))
+    return next(found, None)

@@ -1,0 +1,86 @@
+"""`checkup`: the risks that Ceph's health does not show."""
+
+from __future__ import annotations
+
+import argparse
+from collections import defaultdict
+from collections.abc import Sequence
+from typing import Any
+
+from ..errors import CommandError
+from .arguments import argument, local, switch
+from .calls import Calls, request_of
+from .command import command
+from .output import Row, cell, fields, tell
+from .subjects import Subject
+
+ALL = switch("--all", "Also print the findings that are accepted")
+FAIL_ON = local(
+    "--fail-on",
+    "Exit with 1 if a finding of at least this severity is not accepted",
+    str.upper,
+    choices=("ERROR", "WARNING", "INFO"),
+    metavar="SEVERITY",
+)
+ID = argument("ID", "id", help="The id that `checkup` prints")
+
+
+def print_checkup(findings: Sequence[Row], checks: Sequence[Row], accepted: bool = False) -> None:
+    shown = [it for it in findings if accepted or not it["accepted"]]
+    for it in shown:
+        lines = [f"{it['evidence']}.", it["consequence"], it["advice"], f"See {it['source']}"]
+        if given := it["accepted"]:
+            lines.append(f"{given['user']} has accepted it until {cell('at', given['until'])}: ")
+            lines[-1] += given["reason"]
+        tell(f"{it['severity']}: {it['title']} [{it['id']}]")
+        tell("".join(f"  {line}\n" for line in lines) + "\n")
+    gaps: dict[str, list[str]] = defaultdict(list)
+    for it in checks:
+        if it["note"]:
+            how = "Not checked" if it["state"] == "not_checked" else "Partly checked"
+            gaps[f"{how} ({it['note']})"].append(it["id"])
+    for why, names in sorted(gaps.items()):
+        tell(f"{why}: {', '.join(names)}")
+    ran = sum(it["state"] != "not_checked" for it in checks)
+    others = len(findings) - len(shown)
+    more = f" Accepted: {others}, which --all prints." if others else ""
+    print(f"{ran} of {len(checks)} checks have run. Findings: {len(shown)}.{more}")
+
+
+def fails(findings: Sequence[Row], least: str | None) -> bool:
+    order = FAIL_ON.more["choices"]
+    failing = order[: order.index(least) + 1] if least else ()
+    return any(it["severity"] in failing and not it["accepted"] for it in findings)
+
+
+def _checkup(options: argparse.Namespace, calls: Calls) -> Any:
+    reply = calls.send("finding", "list")
+    calls.warn_if_stale(reply)
+    checks = calls.read("checkup")
+    print_checkup(reply.data, checks, options.all)
+    calls.status = int(fails(reply.data, options.fail_on))
+    return {"findings": reply.data, "checks": checks}
+
+
+def _fix(options: argparse.Namespace, calls: Calls) -> None:
+    finding = calls.read("finding", options.id)
+    if (fix := finding["fix"]) is None:
+        raise CommandError(f"No single call fixes this. {finding['advice']}", code="no_fix")
+    resource, _, id = fix["path"].partition("/")
+    operation = {"PATCH": "update", "DELETE": "delete", "POST": "create"}[fix["method"]]
+    if request := request_of(calls.send(resource, operation, id or None, fix["body"])):
+        calls.follow(request)
+
+
+# fmt: off
+SUBJECTS = (
+    Subject("checkup", "finding", commands=[
+        command("", "list", ALL, FAIL_ON, only=True, run=_checkup, covers="checkup.list",
+                help="Print the risks that Ceph's health does not show")]),
+    Subject("finding", "finding", id=ID, commands=[
+        command("list", "list", columns=fields("id", "severity", "title", accepted=lambda row: bool(row["accepted"]))),
+        command("fix", "get", only=True, audited=True, run=_fix, help="Apply the fix that the finding offers"),
+        command("accept", "accept", says="Accepted: {id}"),
+        command("reopen", "reopen", says="Reopened: {id}")]),
+)
+# fmt: on
