@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { local, written } from "@/pages/events/LogRange";
+import { local, written } from "@/components/MomentInput";
 import { apart, compared, type Counter } from "@/pages/osds/counters";
 
 const counter = (kind: Counter["kind"], value: number, count: number | null = null): Counter => ({

@@ -9,4 +9,5 @@ export const page = definePage({
   reads: ["config"],
   goKey: "s",
   load: () => import("./ConfigurationPage"),
+  catalogues: ["past"],
 });

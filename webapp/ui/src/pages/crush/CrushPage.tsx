@@ -11,18 +11,20 @@ import { editAction, removeAction, type RowAction } from "@/components/RowMenu";
 import { TabbedView } from "@/components/TabbedView";
 import { useCanWrite } from "@/components/useCan";
 import { type CrushBucket, crushTree } from "@/maps/crushTree";
+import { PastTab } from "@/past/PastTab";
 import { crushQueries } from "./data";
 import { type RuleRow, useRuleSheets, useTunableSheets, writeStep } from "./ruleSheets";
 import { TreeCard } from "./TreeCard";
 
 export default function CrushPage() {
-  const { t } = useTranslation("crush");
+  const { t } = useTranslation(["crush", "past"]);
   const fsid = useFsid();
   const tabs = useMemo(
     () => [
       { key: "tree", label: t("tab.tree"), content: () => <TreeCard fsid={fsid} /> },
       { key: "rules", label: t("tab.rules"), content: () => <Rules fsid={fsid} /> },
       { key: "tunables", label: t("tab.tunables"), content: () => <Tunables fsid={fsid} /> },
+      { key: "past", label: t("tab", { ns: "past" }), content: () => <PastTab subject="crush" /> },
     ],
     [t, fsid],
   );

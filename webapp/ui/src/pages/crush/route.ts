@@ -9,5 +9,5 @@ export const page = definePage({
   reads: ["crush"],
   goKey: "c",
   load: () => import("./CrushPage"),
-  catalogues: ["maps"],
+  catalogues: ["maps", "past"],
 });

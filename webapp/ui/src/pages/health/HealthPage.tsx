@@ -12,6 +12,7 @@ import { TabbedView } from "@/components/TabbedView";
 import { useCanWrite } from "@/components/useCan";
 import { AlertsTab } from "./AlertsTab";
 import { Check } from "./Check";
+import { CheckupTab } from "./CheckupTab";
 import { type CheckRow, checksQuery, incidents, sorted } from "@/health/data";
 import classes from "@/health/Health.module.css";
 import { HistoryCard } from "./HistoryCard";
@@ -27,6 +28,7 @@ export default function HealthPage() {
   const tabs = useMemo(
     () => [
       { key: "now", label: t("tab.now"), content: () => <Now /> },
+      { key: "checkup", label: t("tab.checkup"), content: () => <CheckupTab /> },
       { key: "alerts", label: t("tab.alerts"), content: () => <AlertsTab /> },
       { key: "history", label: t("tab.history"), content: () => <HistoryCard /> },
     ],

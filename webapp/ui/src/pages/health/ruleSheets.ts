@@ -14,7 +14,7 @@ type Body = BodyOf<"/api/v2/alert_rule", "post">;
 type Values = Omit<Body, "scope">;
 type Measure = { scope: string; name: string; unit: string; title?: string };
 
-const SCOPES = ["osd", "pool", "host", "cluster", ...QUOTA_SCOPES, "rbd_image", "wait"] as const;
+const SCOPES = ["osd", "pool", "host", "cluster", ...QUOTA_SCOPES, "rbd_image", "wait", "finding"] as const;
 const SAMPLED: Measure[] = [
   ...QUOTA_SCOPES.flatMap((scope) => [
     { scope, name: "quota_fill", unit: "ratio" },
@@ -23,6 +23,7 @@ const SAMPLED: Measure[] = [
   { scope: "bucket", name: "objects_per_shard", unit: "objects" },
   { scope: "rbd_image", name: "mirror_overdue", unit: "minutes" },
   { scope: "cluster", name: "days_until_unsafe", unit: "days" },
+  { scope: "finding", name: "severity", unit: "level" },
   { scope: "wait", name: "stalled", unit: "minutes" },
 ];
 const SEVERITIES = ["CRITICAL", "ERROR", "WARNING", "INFO"] as const;

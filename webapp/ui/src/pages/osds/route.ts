@@ -12,7 +12,7 @@ export const page = definePage({
   goKey: "o",
   load: () => import("./OsdsPage"),
   below: { $id: () => import("./OsdPage") },
-  catalogues: ["maps", "graph", "events", "devices", "orchestrator"],
+  catalogues: ["maps", "graph", "events", "devices", "orchestrator", "past"],
   objects: objectsOf(queries.osds, (osds: OsdRow[]) =>
     osds.map(({ id, server }) => ({ id: String(id), label: `osd.${id}`, hint: server ?? undefined })),
   ),

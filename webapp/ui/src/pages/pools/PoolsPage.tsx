@@ -14,6 +14,7 @@ import { editAction, removeAction, type RowAction } from "@/components/RowMenu";
 import { type Tab, TabbedView } from "@/components/TabbedView";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
+import { PastTab } from "@/past/PastTab";
 import { poolColumns } from "./columns";
 import { poolQueries, useCheckedPools } from "./data";
 import { ProfilesCard } from "./ProfilesCard";
@@ -22,7 +23,7 @@ import { usePoolSheets } from "./sheets";
 const NO_COMMANDS: Command[] = [];
 
 export default function PoolsPage() {
-  const { t } = useTranslation("pools");
+  const { t } = useTranslation(["pools", "past"]);
   const fsid = useFsid();
   const canWrite = useCanWrite("pool", "create");
   const sheets = usePoolSheets(fsid);
@@ -30,6 +31,7 @@ export default function PoolsPage() {
     () => [
       { key: "pools", label: t("tab.pools"), content: () => <PoolsCard fsid={fsid} /> },
       { key: "profiles", label: t("tab.profiles"), content: () => <ProfilesCard fsid={fsid} /> },
+      { key: "past", label: t("tab", { ns: "past" }), content: () => <PastTab subject="pools" /> },
     ],
     [t, fsid],
   );

@@ -12,7 +12,7 @@ export const page = definePage({
   goKey: "p",
   load: () => import("./PoolsPage"),
   below: { $id: () => import("./PoolPage") },
-  catalogues: ["graph"],
+  catalogues: ["graph", "past"],
   objects: objectsOf(queries.pools, (pools: PoolRow[]) =>
     pools.map(({ id, name }) => ({ id: String(id), label: name ?? "" })),
   ),

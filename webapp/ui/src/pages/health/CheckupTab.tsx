@@ -1,0 +1,136 @@
+import { useQuery } from "@tanstack/react-query";
+import { useTranslation } from "react-i18next";
+import { readResource, type Row } from "@/api/read";
+import { useFsid } from "@/app/links";
+import { CardButton } from "@/components/buttons";
+import { Card } from "@/components/Card";
+import { type Column, DataTable } from "@/components/DataTable";
+import { StateMark } from "@/components/StateMark";
+import { useCanWrite } from "@/components/useCan";
+import { useFormat } from "@/format/useFormat";
+import { useNow } from "@/format/useNow";
+import classes from "@/health/Health.module.css";
+import { accept, type Finding, fix, fixScope, reopen } from "./findingSheets";
+import { Muted } from "./MutedCard";
+
+type CheckRow = Row<"/api/v2/cluster/{fsid}/checkup">;
+
+const TONES = { ERROR: "err", WARNING: "warn", INFO: "info" } as const;
+const STATES = { not_checked: "quiet", partly_checked: "quiet", found: "warn", passed: "ok" } as const;
+/** The server reads sessions, buckets and exports this often only while somebody asks; ms. */
+const every = 60_000;
+
+/** The risks that Ceph's health does not show, and what could not be checked. */
+export function CheckupTab() {
+  const { t } = useTranslation("health");
+  const query = useQuery(readResource(useFsid(), "finding", { every }));
+  const accepted = query.data?.data.filter((it) => it.accepted) ?? [];
+  return (
+    <div className="calamari-stack">
+      <Card title={t("checkup.open")} query={query} lines={5}>
+        {(rows) =>
+          rows.length === accepted.length ? (
+            <p className={classes.plain}>{t("checkup.none")}</p>
+          ) : (
+            <Findings label={t("checkup.open")} rows={rows.filter((it) => !it.accepted)} />
+          )
+        }
+      </Card>
+      {accepted.length > 0 && (
+        <Card title={t("checkup.accepted")}>
+          <Findings label={t("checkup.accepted")} rows={accepted} />
+        </Card>
+      )}
+      <ChecksCard />
+    </div>
+  );
+}
+
+function Findings({ label, rows }: { label: string; rows: Finding[] }) {
+  return (
+    <ul className={classes.list} aria-label={label}>
+      {rows.map((row) => (
+        <Item key={row.id} row={row} />
+      ))}
+    </ul>
+  );
+}
+
+function Item({ row }: { row: Finding }) {
+  const { t } = useTranslation("health");
+  const fsid = useFsid();
+  const format = useFormat();
+  const now = useNow();
+  const mayAccept = useCanWrite("health", "update");
+  const mayFix = useCanWrite(fixScope(row));
+  const button = (word: "fix" | "accept" | "reopen", open: typeof fix) => (
+    <CardButton
+      aria-label={t("checkup.of", { action: t(`checkup.${word}`), id: row.id })}
+      run={(from) => open(fsid, row, t, from)}
+    >
+      {t(`checkup.${word}`)}
+    </CardButton>
+  );
+  return (
+    <li className={classes.check}>
+      <div className={classes.head}>
+        <StateMark tone={row.accepted ? "quiet" : TONES[row.severity]} strong wrap>
+          {t("checkup.heading", { severity: t(`checkup.severity.${row.severity}`), title: row.title })}
+        </StateMark>
+        <span className={classes.end}>
+          {row.fix && mayFix && button("fix", fix)}
+          {mayAccept && (row.accepted ? button("reopen", reopen) : button("accept", accept))}
+        </span>
+      </div>
+      <div className={classes.body}>
+        <p>{row.evidence}.</p>
+        <p>
+          {row.consequence} {row.advice}
+        </p>
+        <p className={classes.code}>
+          <span>{row.id}</span>
+          {row.read_at && <span>{t("checkup.read", { age: format.age(row.read_at, now) })}</span>}
+          {/^https?:/.test(row.source) && (
+            <a className="calamari-link" href={row.source} target="_blank" rel="noreferrer">
+              {t("checkup.source")}
+            </a>
+          )}
+        </p>
+        <Muted check={{ mute: row.accepted ?? null }} />
+      </div>
+    </li>
+  );
+}
+
+function ChecksCard() {
+  const { t } = useTranslation("health");
+  const query = useQuery(readResource(useFsid(), "checkup"));
+  const rank = ({ state }: CheckRow) => Object.keys(STATES).indexOf(state);
+  const columns: Column<CheckRow>[] = [
+    { key: "risk", title: t("checkup.risk"), cell: ({ title }) => title, sort: ({ title }) => title },
+    {
+      key: "result",
+      title: t("checkup.result"),
+      sort: rank,
+      cell: ({ state, note }) => (
+        <StateMark tone={STATES[state]} wrap>
+          {t(`checkup.state.${state}`)}
+          {note && ` (${note})`}
+        </StateMark>
+      ),
+    },
+  ];
+  return (
+    <Card title={t("checkup.checks")} query={query}>
+      {(rows) => (
+        <DataTable
+          caption={t("checkup.checks")}
+          columns={columns}
+          rows={rows.toSorted((a, b) => rank(a) - rank(b))}
+          rowKey={({ id }) => id}
+          empty={t("checkup.noChecks")}
+        />
+      )}
+    </Card>
+  );
+}
