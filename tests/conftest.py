@@ -57,7 +57,7 @@ def _no_log_handler_outlives_its_stream() -> Iterator[None]:
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
-    if item.get_closest_marker("extended"):
+    if item.get_closest_marker("extended") or item.get_closest_marker("soak"):
         item.add_marker(pytest.mark.long)
 
 
