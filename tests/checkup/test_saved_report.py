@@ -58,6 +58,12 @@ def test_another_file_is_refused_with_the_cause(checkup, data, why):
     assert (status, out, why in error) == (1, "", True)
 
 
+def test_a_bug_of_cephfs_is_found_although_a_report_has_no_version_of_an_mds(checkup):
+    fsmap = {"filesystems": [{"id": 1, "mdsmap": {"fs_name": "home"}}]}
+    _, out, _ = checkup(json.dumps(cluster(version="20.2.0") | {"fsmap": fsmap}).encode())
+    assert "[release_loses_data:cephfs-read-affinity]" in out
+
+
 def test_a_script_gets_json_and_can_fail_on_a_severity(checkup):
     status, out, _ = checkup(REPORT.encode(), "--json", "--fail-on", "warning")
     assert (status, json.loads(out)["findings"][0]["id"]) == (1, "min_size_too_low:pool-1")

@@ -9,10 +9,11 @@ import pytest
 from calamari_api.scopes import Permission, Scope
 from cthulhu.base.clock import now
 from cthulhu.checkup.catalogue import all_checks
+from cthulhu.persistence.models import AcceptanceRecord, PastStateRecord
 from tests.api.conftest import client_of, make_role
 from tests.unit.cthulhu.fake_hosts import wait_for
 
-from .two_clusters import OURS, call, get
+from .two_clusters import OURS, THEIRS, call, get
 
 FINDINGS = f"cluster/{OURS}/finding"
 LOW = "min_size_too_low:pool-2"
@@ -64,6 +65,15 @@ def test_an_acceptance_outlasts_a_restart_and_ends_at_its_time(risky, monkeypatc
     assert get(risky.admin, f"{FINDINGS}/{LOW}")["accepted"]["reason"] == "test data"
     monkeypatch.setattr("cthulhu.checkup.checkups.now", lambda: TOMORROW)
     assert findings(risky)[LOW]["accepted"] is None
+
+
+def test_forgetting_a_cluster_deletes_its_acceptances_and_its_history(risky):
+    accept(risky)
+    kept = AcceptanceRecord.objects.filter(fsid=OURS), PastStateRecord.objects.filter(fsid=OURS)
+    wait_for(lambda: all(it.exists() for it in kept))
+    risky.do("DELETE", f"cluster/{OURS}")
+    assert [it.count() for it in kept] == [0, 0]
+    assert PastStateRecord.objects.filter(fsid=THEIRS).exists()
 
 
 def test_a_finding_alerts_unless_it_is_accepted(risky):

@@ -23,8 +23,9 @@ from .sources import SOURCES, Source
 
 log = logging.getLogger(__name__)
 
-SOONEST = 30.0
-"""Seconds between two readings of one source, however often its sign changes."""
+SOONEST, SOONEST_WATCHED = 25.0, 4.0
+"""Seconds between two readings of one source, however often its sign changes. It is less than the
+time between two runs, so that a change never waits for a second one."""
 FOR_READERS = 50.0
 RETRY = 120.0
 UNREAD = Unknown("It has not been read yet")
@@ -59,7 +60,8 @@ class Checkup:
             age = time.monotonic() - reading.tried
             most = min(source.at_rest, RETRY if reading.failed else inf)
             most = min(most, FOR_READERS if is_watched and source.for_readers else inf)
-            return age > most or (age > SOONEST and source.sign(view) != reading.sign)
+            soonest = SOONEST_WATCHED if is_watched else SOONEST
+            return age > most or (age > soonest and source.sign(view) != reading.sign)
 
         if not view.sync_objects.peek(SyncType.OSD_MAP):
             return []

@@ -32,6 +32,8 @@ from .facts import IntendedFlags
 RESOURCES = ("finding", "checkup")
 EVERY = 30.0
 """Seconds between two runs on a cluster whose maps keep changing, while nobody reads."""
+EVERY_WATCHED = 5.0
+"""The same while somebody reads, who expects a finding to go when it is fixed."""
 WATCHED = 90.0
 """Seconds after a read. An open page reads again every minute."""
 WAIT = 10.0
@@ -46,6 +48,11 @@ class _State:
     ran_at: float = field(default_factory=time.monotonic)
     """The first run waits too: after a start, the cluster's maps matter more."""
     watched_at: float = -inf
+    planned: gevent.Greenlet[..., None] | None = None
+
+    @property
+    def is_watched(self) -> bool:
+        return time.monotonic() - self.watched_at < WATCHED
 
 
 class Checkups:
@@ -63,10 +70,16 @@ class Checkups:
     def register(self, hooks: Hooks) -> None:
         hooks.on_restore.append(self._restore)
         hooks.on_tick.append(self._tick)
+        hooks.on_cluster_change.append(self._on_change)
+        hooks.on_forget_cluster.append(self._forget)
 
     def _restore(self) -> None:
         stored = self._store.run(table.load)
         self._accepted = {key: msgspec.convert(it, Acceptance) for key, it in stored.items()}
+
+    def _forget(self, fsid: str) -> None:
+        self._store.run(table.forget, fsid)
+        self._accepted = {key: it for key, it in self._accepted.items() if key[0] != fsid}
 
     def findings(self, cluster: ClusterMonitor, hidden: Collection[str] = ()) -> list[FindingRow]:
         """The most severe first. `hidden` are scopes that the caller may not read."""
@@ -139,14 +152,27 @@ class Checkups:
     def _tick(self) -> None:
         for cluster in self._clusters():
             state = cluster.view.state(_State)
-            if time.monotonic() - state.ran_at >= EVERY - 1 and not self._start_reading(cluster):
+            if time.monotonic() - state.ran_at >= EVERY - 1:
+                self._refresh(cluster.fsid)
+
+    def _on_change(self, fsid: str) -> None:
+        for state in (it.view.state(_State) for it in self._clusters() if it.fsid == fsid):
+            if state.is_watched and state.planned is None:
+                delay = max(0.0, state.ran_at + EVERY_WATCHED - time.monotonic())
+                state.planned = gevent.spawn_later(delay, self._refresh, fsid)
+
+    def _refresh(self, fsid: str) -> None:
+        """Does not block. The cluster may have been forgotten since this was planned."""
+        for cluster in (it for it in self._clusters() if it.fsid == fsid):
+            cluster.view.state(_State).planned = None
+            if not self._start_reading(cluster):
                 gevent.spawn(self._run, cluster)
 
     def _start_reading(self, cluster: ClusterMonitor) -> gevent.Greenlet[..., None] | None:
         state = cluster.view.state(_State)
         if state.reading or cluster.stale:
             return None
-        due = state.checkup.due(cluster.view, time.monotonic() - state.watched_at < WATCHED)
+        due = state.checkup.due(cluster.view, state.is_watched)
 
         def read() -> None:
             for source in due:

@@ -15,7 +15,7 @@ import msgspec
 
 from calamari_api.resources.difference import DifferenceRow
 
-from ..base.clock import from_epoch, iso, now
+from ..base.clock import from_epoch, now
 from ..base.hooks import Hooks
 from ..base.yielding import Yielder, yielding
 from ..cluster.monitor import ClusterMonitor
@@ -104,7 +104,8 @@ class History:
         if records := self._store.run(table.up_to, fsid, kind, when):
             return records
         first = self._store.run(table.earliest, fsid, kind)
-        begins = f"begins at {iso(first)}" if first else "has not begun yet"
+        shown = first and first + timedelta(seconds=1)  # so that it is valid without its fraction
+        begins = f"begins at {shown:%Y-%m-%d %H:%M:%S} UTC" if shown else "has not begun yet"
         raise NoHistory(f"The history of this cluster {begins}", field=name)
 
     def _on_change(self, fsid: str) -> None:

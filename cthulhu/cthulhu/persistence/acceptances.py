@@ -24,3 +24,7 @@ def save(fsid: str, finding: str, until: datetime, data: object) -> None:
 
 def drop(fsid: str, finding: str) -> None:
     AcceptanceRecord.objects.filter(fsid=fsid, finding=finding).delete()
+
+
+def forget(fsid: str) -> None:
+    AcceptanceRecord.objects.filter(fsid=fsid).delete()

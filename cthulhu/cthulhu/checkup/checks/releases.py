@@ -15,10 +15,9 @@ RELEASES = f"{DOCS}releases/"
 
 
 def _advisories(versions: Versions, kind: str) -> Iterator[Found]:
-    types = {name for name, counts in versions.by_type.items() if counts}
     seen = set()
     for version in versions.running:
-        for it in advisories.against(version, types):
+        for it in advisories.against(version, versions.by_type):
             if it.kind == kind and it.id not in seen:
                 seen.add(it.id)
                 yield Found(
