@@ -139,6 +139,8 @@ movement cancel
 movement plan change --drain n1 --weight osd.1=2 --rule a=b
 osd remove 1 --paced
 capacity
+checkup --all --fail-on error
+finding fix a:b
 used-by pool a
 used-by rbd-image p/a --fresh
 """.splitlines()
@@ -149,7 +151,7 @@ EXAMPLES = (
 """An argument gets the first that it takes, unless it has choices or VALUES has its field."""
 IDS = "1", "a", "1.1", "osd.1", "A", "n1:sdb", "1.a", "1.a.a"
 VALUES = {
-    **dict.fromkeys(("start", "since", "until"), "2030-01-31T02:00:00+00:00"),
+    **dict.fromkeys(("start", "since", "until", "at"), "2030-01-31T02:00:00+00:00"),
     **dict.fromkeys(("items", "steps", "args"), "[]"),
     "rate_limit": "read_ops=5",
     "daemon": "osd.1",
@@ -215,6 +217,8 @@ def reply_to(call, calls):
         return ROW | {"state": "complete", "next": 0, "total": 0}
     if parts[0] == "connection":
         return ROW | {"profile": "manage", "problems": [{"message": "Skew", "fix": "Use NTP"}]}
+    if parts[0] == "finding":
+        return ROW | {"fix": {"method": "PATCH", "path": "pool/1", "body": {"min_size": 2}}}
     if parts[0] == "disk":
         return ROW | {"id": "n1:dm-1"}
     removed = any(each.path.endswith("remove_module") for each in calls)

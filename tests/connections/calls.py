@@ -14,6 +14,7 @@ from typing import Any
 from urllib.parse import quote
 
 from calamari_api.catalogue import declarations
+from cthulhu.base.clock import iso, now
 from tests.fixtures import nfs
 from tests.fixtures.writes import bodies
 
@@ -33,6 +34,7 @@ NO_OBJECTS = {
 """A healthy cluster without disks and agents has none of these, so 404 is right for these ids."""
 OF_HOSTS = ("daemon", "disk", "host", "orchestrator", "osd_removal", "service")
 QUERIES = {
+    "GET difference": "since={now}",
     "GET metrics/batch": "graphs=cluster_client_ops",
     "GET osd/ok_to_stop": "ids=0",
     "GET osd/safe_to_destroy": "ids=0",
@@ -210,7 +212,8 @@ class Arguments:
             collection = call.template.partition("/{id}")[0].format(**values)
             target = self._first(collection) if call.target is None else call.target
             values["id"] = quote(str(target), safe=":@")
-        query = QUERIES.get(str(call).replace("cluster/{fsid}/", ""), "").format(**self._ids)
+        query = QUERIES.get(str(call).replace("cluster/{fsid}/", ""), "")
+        query = query.format(**self._ids, now=quote(iso(now())))
         return call.template.format(**values) + (f"?{query}" if query else "")
 
     def _first(self, collection: str) -> Any:

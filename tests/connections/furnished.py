@@ -184,6 +184,9 @@ class Furnished:
         self.ceph("osd set-group", flags="noout", who=[f"osd.{(number := self.new_osd())}"])
         return f"noout.osd.{number}"
 
+    def new_finding(self) -> str:
+        return f"flag_left_on:{self.new_flag()}"
+
     def new_config_option(self) -> str:
         self.ceph(
             "config set", who=(who := f"client.{self.name()}"), name="ms_tcp_rcvbuf", value="1"

@@ -82,7 +82,7 @@ def test_every_write_refuses_a_stale_tag_and_takes_the_current_one(two: TwoClust
     two.do("POST", f"cluster/{OURS}/osd_removal", {"osd": 1, "force": True})
     settle(two)
     ids = two.ids[OURS] | {"pool": 2, "osd": 0, "osd_removal": 1, "service": "mgr"}
-    for name in ("crush_node", "crush_rule", "daemon", "flag"):
+    for name in ("crush_node", "crush_rule", "daemon", "finding", "flag"):
         ids[name] = get(two.admin, f"cluster/{OURS}/{name}")[0]["id"]
     ids["token"] = ApiToken.issue(User.objects.get(pk=ids["user"]))[0].token_key
     ids["key"] = f"{MARK}-new.sim"

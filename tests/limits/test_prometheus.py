@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 from django.test import Client
@@ -47,8 +48,13 @@ def clusters_in(found: Samples) -> set[str | None]:
 
 
 @pytest.fixture
-def scraped(two: TwoClusters, monkeypatch: pytest.MonkeyPatch) -> TwoClusters:
-    monkeypatch.setitem(commands._COMMANDS, exporter.STATISTICS, lambda *_: STATISTICS)
+def statistics() -> Mock:
+    return Mock(return_value=STATISTICS)
+
+
+@pytest.fixture
+def scraped(two: TwoClusters, monkeypatch: pytest.MonkeyPatch, statistics: Mock) -> TwoClusters:
+    monkeypatch.setitem(commands._COMMANDS, exporter.STATISTICS, statistics)
     monkeypatch.setattr(exporter, "LONGEST_PERIOD", 1000.0)
     assert "ceph_osd_numpg" not in scrape(two.admin), "the first scrape does not wait"
     wait_for(lambda: len(scrape(two.admin).get("ceph_osd_numpg", ())) == 2)
@@ -56,7 +62,7 @@ def scraped(two: TwoClusters, monkeypatch: pytest.MonkeyPatch) -> TwoClusters:
 
 
 def test_each_caller_gets_what_its_role_and_its_clusters_allow(
-    scraped: TwoClusters, member: Client
+    scraped: TwoClusters, member: Client, statistics: Mock
 ) -> None:
     whole = scrape(scraped.admin)
     assert clusters_in(whole) == {OURS, THEIRS}
@@ -74,8 +80,7 @@ def test_each_caller_gets_what_its_role_and_its_clusters_allow(
         "ceph_health_detail",
         *(f"ceph_{it}_metadata" for it in ("osd", "mon", "mgr")),
     }
-    asked = [job for job in scraped.jobs if job[1] == "ceph.rados_commands"]
-    assert len(asked) == 2, "one query for each cluster, however many scrapes"
+    assert statistics.call_count == 2, "one query for each cluster, however many scrapes"
 
 
 def test_each_series_ends_when_its_source_is_stale(

@@ -82,6 +82,7 @@ class TwoClusters:
         self.key_changes: list[str] = []
         gateway: Any = self.manager.gateway
         gateway._error, gateway.publish, gateway._call = None, self._publish, self._gateway_call
+        self.manager.modules.listen = lambda: False  # there is no salt-master to listen beside
         self.server = RpcServer(self.manager.config, self.manager)
         self.server.start()
         self.report()

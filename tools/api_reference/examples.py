@@ -41,6 +41,7 @@ PICKS: Mapping[str, Mapping[str, Any]] = {
     f"{CLUSTER}/crush_node": {"name": "default"},
     f"{CLUSTER}/health_check": {"id": "OSDMAP_FLAGS"},
     f"{CLUSTER}/flag": {"flag": "noout"},
+    f"{CLUSTER}/finding": {"check": "cannot_heal"},
     f"{CLUSTER}/request": {"headline": _LAST_CHANGE},
     "request": {"headline": _LAST_CHANGE},
     f"{CLUSTER}/event": {"message": f"Succeeded: {_LAST_CHANGE}"},
@@ -123,6 +124,7 @@ NEVER_CALLED = frozenset(
 ALWAYS_NEW = frozenset(
     {
         "audit",
+        *(f"{CLUSTER}/{name}" for name in ("checkup", "finding", "finding/{id}")),
         "info",
         "management_server",
         "management_server/{id}",
