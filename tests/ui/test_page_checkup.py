@@ -32,6 +32,8 @@ def test_a_finding_is_accepted_and_fixed_and_its_cause_is_in_the_history(
     ui.open(f"osds?tab=past&at={before}")
     expect(ui.card("What has changed since")).to_contain_text('["noout"]')
     expect(ui.row("osd.2")).to_contain_text("up, in")
+    ui.open("osds?tab=past&at=2020-01-01T00:00:00Z")
+    expect(ui.page.get_by_text("The history of this cluster begins at")).to_be_visible()
     ui.open("health?tab=checkup")
     ui.button(f"Accept: {FLAG}").click()
     ui.field("Reason").fill("a disk is being replaced")
@@ -42,7 +44,7 @@ def test_a_finding_is_accepted_and_fixed_and_its_cause_is_in_the_history(
     ui.button(f"Fix: {FLAG}").click()
     expect(ui.dialog).to_contain_text("Unset noout on osd 1")
     ui.confirm("Fix")
-    expect(ui.button(f"Fix: {FLAG}")).to_have_count(0, timeout=30_000)
+    expect(ui.button(f"Fix: {FLAG}")).to_have_count(0, timeout=20_000)
     assert "noout" not in calamari.cluster.command("osd dump")["osds"][1]["state"]
 
 

@@ -4,7 +4,7 @@ import type { Action, BodyOf } from "./action";
 import { api } from "./client";
 
 /** Calls to these resources map to Ceph, Salt or calamari-ctl commands; the others are internal to Calamari. */
-const RUNS = /^\/api\/v2\/(cluster(?:\/[^/]+\/(?!rbd_schedule).|$)|cluster_spec\b|key\b|host\b|orchestrator\b)/;
+const RUNS = /^\/api\/v2\/(cluster(?:\/[^/]+\/(?!rbd_schedule|finding).|$)|cluster_spec\b|key\b|host\b|orchestrator\b)/;
 
 type Change = BodyOf<"/api/v2/preview/commands", "post">["changes"][number];
 

@@ -1,6 +1,7 @@
 import { Group } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
+import { ApiProblem } from "@/api/problem";
 import { readResource, type Row } from "@/api/read";
 import { useFsid } from "@/app/links";
 import { text, useUrlState } from "@/app/urlState";
@@ -19,7 +20,6 @@ const SEARCH = { at: text(), until: text() };
 export function PastTab({ subject }: { subject: keyof typeof SUBJECTS }) {
   const { t } = useTranslation("past");
   const [{ at, until }, set] = useUrlState(SEARCH);
-  const { State, kinds } = SUBJECTS[subject];
   const isChosen = !Number.isNaN(Date.parse(at));
   return (
     <div className="calamari-stack">
@@ -28,14 +28,25 @@ export function PastTab({ subject }: { subject: keyof typeof SUBJECTS }) {
         <MomentInput label={t("until")} moment={until} onMoment={(next) => set({ until: next })} />
         <Hint>{t(isChosen ? "untilNow" : "choose")}</Hint>
       </Group>
-      {isChosen && <Differences since={at} until={until} kinds={kinds} />}
-      {isChosen && <State at={at} />}
+      {isChosen && <Past since={at} until={until} subject={subject} />}
     </div>
   );
 }
 
-function Differences({ since, until, kinds }: { since: string; until: string; kinds: readonly string[] }) {
+/** Of the cluster's flags, only those that differ: most of them never change. */
+function shortened(row: Difference): Difference {
+  if (row.kind !== "cluster" || row.name !== "flags") return row;
+  const only = (one: string | null, other: string | null) =>
+    (one ?? "")
+      .split(",")
+      .filter((it) => !other?.split(",").includes(it))
+      .join(", ");
+  return { ...row, before: only(row.before, row.after), after: only(row.after, row.before) };
+}
+
+function Past({ since, until, subject }: { since: string; until: string; subject: keyof typeof SUBJECTS }) {
   const { t } = useTranslation("past");
+  const { State, kinds } = SUBJECTS[subject];
   const fsid = useFsid();
   const key = ["past", fsid, "difference", since, until];
   const query = useQuery(
@@ -57,18 +68,22 @@ function Differences({ since, until, kinds }: { since: string; until: string; ki
     value("before"),
     value("after"),
   ];
+  if (query.error instanceof ApiProblem && query.error.code === "no_history") return <p>{query.error.detail}.</p>;
   return (
-    <Card title={t("differences")} query={query}>
-      {(rows) => (
-        <DataTable
-          caption={t("differences")}
-          columns={columns}
-          rows={rows.filter(({ kind }) => kinds.includes(kind))}
-          rowKey={({ id }) => id}
-          maxHeight="20rem"
-          empty={t("same")}
-        />
-      )}
-    </Card>
+    <>
+      <Card title={t("differences")} query={query}>
+        {(rows) => (
+          <DataTable
+            caption={t("differences")}
+            columns={columns}
+            rows={rows.filter(({ kind }) => kinds.some((it) => it === kind)).map(shortened)}
+            rowKey={({ id }) => id}
+            maxHeight="20rem"
+            empty={t("same")}
+          />
+        )}
+      </Card>
+      <State at={since} />
+    </>
   );
 }

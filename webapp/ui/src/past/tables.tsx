@@ -109,7 +109,14 @@ function Crush({ at }: At) {
         cells={{
           name: ({ name }) => name,
           type: ({ type }) => type,
-          steps: ({ steps }) => steps.map((step) => Object.values(step).join(" ")).join("; "),
+          steps: ({ steps }) =>
+            steps
+              .map((step) =>
+                Object.values({ ...step, item: "" })
+                  .filter((it) => it !== "")
+                  .join(" "),
+              )
+              .join("; "),
         }}
       />
     </>

@@ -12,6 +12,7 @@ import { useNow } from "@/format/useNow";
 import classes from "@/health/Health.module.css";
 import { accept, type Finding, fix, fixScope, reopen } from "./findingSheets";
 import { Muted } from "./MutedCard";
+import { WithCode } from "./words";
 
 type CheckRow = Row<"/api/v2/cluster/{fsid}/checkup">;
 
@@ -85,7 +86,7 @@ function Item({ row }: { row: Finding }) {
       <div className={classes.body}>
         <p>{row.evidence}.</p>
         <p>
-          {row.consequence} {row.advice}
+          {row.consequence} <WithCode text={row.advice} />
         </p>
         <p className={classes.code}>
           <span>{row.id}</span>

@@ -30,11 +30,11 @@ export function accept(fsid: string, { id, evidence }: Finding, t: T, returnTo: 
   const now = Date.now();
   openForm<{ reason: string; days: number }>({
     title: t("checkup.acceptTitle"),
-    text: `${evidence}.`,
+    text: `${evidence}. ${t("checkup.daysHelp")}`,
     button: t("checkup.accept"),
     fields: [
       { name: "reason", label: t("checkup.reason"), required: true },
-      { name: "days", label: t("checkup.days"), help: t("checkup.daysHelp"), kind: "integer", required: true },
+      { name: "days", label: t("checkup.days"), kind: "integer", required: true },
     ],
     initial: { reason: "", days: "90" },
     action: ({ reason, days }) =>
