@@ -4,17 +4,23 @@ from __future__ import annotations
 
 import json
 import subprocess
-from datetime import UTC, datetime
+from contextlib import ExitStack
+from datetime import UTC, datetime, timedelta
 from urllib.parse import quote
 
 import pytest
+import rados
 
 from calamari_ctl.main import main
+from tests.checkup.test_scrubs_and_disks import ata
 from tests.fixtures.connected import connected
+from tests.fixtures.release import ceph_release
 
 pytestmark = [pytest.mark.slow, pytest.mark.extended, pytest.mark.timeout(600)]
 
 A_MINUTE = 60
+FOR_AN_OPTION = A_MINUTE + 20
+"""Ceph does not log `config set`. The agent finds it by a reading each minute, at a heartbeat."""
 
 
 @pytest.fixture(scope="module")
@@ -61,8 +67,10 @@ def test_every_check_runs_or_names_the_cap_that_it_lacks(site):
     assert unchecked().keys() <= {"admin_key_in_use"}
 
 
-def test_changes_are_found_within_a_minute_and_in_a_saved_report(site, risky, tmp_path, capsys):
-    site.wait_for(lambda: risky <= rows(site, "finding").keys(), A_MINUTE, 2)
+def test_changes_are_found_in_time_and_in_a_saved_report(site, risky, tmp_path, capsys):
+    in_maps = {it for it in risky if it.startswith(("min_size", "flag"))}
+    site.wait_for(lambda: in_maps <= rows(site, "finding").keys(), A_MINUTE, 2)
+    site.wait_for(lambda: risky <= rows(site, "finding").keys(), FOR_AN_OPTION, 2)
     with (tmp_path / "report").open("w") as file:
         words = ["ceph", "-c", site.cluster.conf, "report"]
         subprocess.run(words, stdout=file, stderr=file, check=True)
@@ -86,10 +94,67 @@ def test_the_state_before_a_change_outlasts_a_restart(site, request):
         lambda: site.admin.get(site.cluster_path(f"config_option?at={now()}")).status_code == 200
     )
     # What other tests have just changed is recorded within seconds
-    site.wait_for(lambda: state(f"?at={now()}") == state(), A_MINUTE, 2)
+    site.wait_for(lambda: state(f"?at={now()}") == state(), FOR_AN_OPTION, 2)
     before, then = now(), state()
     request.getfixturevalue("risky")
     changed = {"osd:1:flags", "config_option:mds:debug_mds", "config_option:osd:no_such_option"}
-    site.wait_for(lambda: changed <= rows(site, f"difference?since={before}").keys(), A_MINUTE, 2)
+    site.wait_for(
+        lambda: changed <= rows(site, f"difference?since={before}").keys(), FOR_AN_OPTION, 2
+    )
     site.restart("cthulhu")
     assert state(f"?at={before}") == then
+
+
+def first_reading(site, check):
+    """Scrubs and disks are read rarely, but at once after a start."""
+    site.restart("cthulhu")
+    site.wait_for(lambda: rows(site, "checkup")[check]["state"] != "not_checked", A_MINUTE, 2)
+    return [it for it in rows(site, "finding").values() if it["check"] == check]
+
+
+def test_deep_scrubs_that_are_long_overdue_are_found(site):
+    ceph = site.cluster
+
+    def is_reported():
+        pgs = ceph.command("pg ls-by-osd", osd=0)["pg_stats"]
+        return any(it["stat_sum"]["num_bytes"] for it in pgs)
+
+    with ExitStack() as stack:
+        client = stack.enter_context(rados.Rados(conffile=str(ceph.conf)))
+        objects = stack.enter_context(client.open_ioctx("data"))
+        objects.write_full("unscrubbed", bytes(4096))
+        stack.callback(objects.remove_object, "unscrubbed")
+        site.wait_for(is_reported, A_MINUTE, 1)
+        assert first_reading(site, "scrubs_too_slow") == []
+        for flag in ("noscrub", "nodeep-scrub"):
+            site.ceph("osd", "set", flag)
+            stack.callback(site.ceph, "osd", "unset", flag)
+        site.ceph("config", "set", "osd", "osd_deep_scrub_interval", "1")
+        stack.callback(site.ceph, "config", "rm", "osd", "osd_deep_scrub_interval")
+        (finding,) = first_reading(site, "scrubs_too_slow")
+    assert "100% is long overdue" in finding["evidence"]
+
+
+def test_smart_data_is_read_from_the_manager(site):
+    """No test may read a real disk, so a client reports one, and its readings are made up. Only the
+    manager of Ceph 16 keeps them where a test can write them."""
+    ceph, disk, pool = site.cluster, "MADE_UP_1", "device_health_metrics"
+    with ExitStack() as stack:
+        client = stack.enter_context(rados.Rados(conffile=str(ceph.conf)))
+        client.service_daemon_register("test", "a", {"device_ids": f"sdz={disk}"})
+        site.wait_for(lambda: disk in site.ceph("device", "ls"), A_MINUTE, 1)
+        assert first_reading(site, "smart_data_stopped") == []
+        assert "no SMART data of 1 of" in rows(site, "checkup")["smart_data_stopped"]["note"]
+        if ceph_release() > 16:
+            return
+        client.create_pool(pool, pg_num=1)
+        stack.callback(client.delete_pool, pool)
+        with client.open_ioctx(pool) as objects, rados.WriteOpCtx() as write:
+            for days, sectors in ((9, 8), (5, 24)):
+                stamp = f"{datetime.now(UTC) - timedelta(days=days):%Y%m%d-%H%M%S}"
+                objects.set_omap(write, (stamp,), (json.dumps(ata(sectors)).encode(),))
+            objects.operate_write_op(write, disk)
+        (stopped,) = first_reading(site, "smart_data_stopped")
+        assert f"for over 3 days of {disk}" in stopped["evidence"]
+        worse = rows(site, "finding")[f"disk_getting_worse:{disk}"]
+        assert "reallocated sectors rose from 8 to 24" in worse["evidence"]

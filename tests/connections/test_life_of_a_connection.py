@@ -8,6 +8,8 @@ import signal
 import time
 import zipfile
 from concurrent.futures import ThreadPoolExecutor
+from datetime import timedelta
+from urllib.parse import quote
 
 import pytest
 
@@ -15,6 +17,7 @@ from calamari_demo import ports, processes
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import ClusterSpec, PoolSpec
 from calamari_demo.salt_cluster import SaltCluster
+from cthulhu.base.clock import iso, now
 from tests.fixtures.connected import access_to, connected
 from tests.fixtures.release import ceph_release
 from tests.integration.changes import carried_out
@@ -108,10 +111,16 @@ def test_a_revoked_key_is_named_and_can_be_replaced(bare, other):
         set_flag(site, False)
 
 
-def test_a_backup_has_the_encrypted_key_and_restores_the_connection(bare, other, tmp_path):
+def test_a_backup_has_the_encrypted_key_and_restores_the_connection_and_its_past(
+    bare, other, tmp_path
+):
     with connected(bare, other) as site:
         key = other.command("auth get", entity=own(site)["user"])[0]["key"]
         file = str(tmp_path / "backup.zip")
+        finding, past = site.cluster_path("finding/single_host"), f"pool?at={quote(iso(now()))}"
+        acceptance = {"reason": "a lab", "until": iso(now() + timedelta(days=1))}
+        assert site.admin.post(f"{finding}/accept", acceptance).status_code == 204
+        pools = site.wait_for(lambda: site.admin.rows(site.cluster_path(past)))
         site.server.ctl("backup", file)
         with zipfile.ZipFile(file) as backup:
             assert not any(key.encode() in backup.read(name) for name in backup.namelist())
@@ -120,6 +129,8 @@ def test_a_backup_has_the_encrypted_key_and_restores_the_connection(bare, other,
         site.server.ctl("restore", file, "--yes-i-am-sure")
         site.server.start()
         site.wait_for(lambda: own(site)["state"] == "connected", 90)
+        assert site.admin.get(finding).json()["accepted"]["reason"] == "a lab"
+        assert site.admin.rows(site.cluster_path(past)) == pools
         set_flag(site, True)
         set_flag(site, False)
 

@@ -19,6 +19,21 @@ def test_it_is_ready_and_each_step_of_its_plan_is_done(deployed: Deployed) -> No
     assert holding == {"Ready", "Connected", "MonsReady", "MgrReady", "OsdsReady", "ServicesReady"}
 
 
+def test_the_checkup_finds_nothing_that_calamari_has_chosen(deployed: Deployed) -> None:
+    """The release is this machine's choice. Buckets are checked only once they have been listed."""
+
+    def unchecked() -> dict[str, str]:
+        rows = deployed.get("checkup")
+        return {it["id"]: it["note"] for it in rows if it["state"] == "not_checked"}
+
+    def found() -> dict[str, str]:
+        rows = [it for it in deployed.get("finding") if not it["check"].startswith("release_")]
+        return {it["check"]: it["evidence"] for it in rows}
+
+    deployed.wait_until(lambda: unchecked().keys() <= {"public_bucket"}, unchecked, 60)
+    deployed.wait_until(lambda: not found(), found, 60)
+
+
 def test_drift_is_reported_or_repaired_and_there_is_a_way_back(deployed: Deployed) -> None:
     def value() -> str:
         return deployed.says("config get osd osd_max_scrubs").strip()

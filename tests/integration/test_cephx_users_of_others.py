@@ -47,3 +47,10 @@ def test_ceph_csi_can_take_the_lock_of_an_encrypted_volume(calamari, cephfs, cep
     with connected(ceph.conf, cephx_user, key=key) as client, client.open_ioctx(pool) as objects:
         objects.lock_exclusive("volume", "mutex", "cookie")
         assert objects.remove_object("volume")
+
+
+def test_the_checkup_finds_a_client_that_stays_connected_as_admin(calamari):
+    with connected(calamari.cluster.conf, "client.admin"):
+        found = calamari.wait_for(lambda: calamari.findings("admin_key_in_use"), 150, 2)
+    assert "stay connected as client.admin" in found[""]["evidence"]
+    calamari.wait_for(lambda: not calamari.findings("admin_key_in_use"), 90, 2)

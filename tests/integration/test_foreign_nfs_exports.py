@@ -100,6 +100,17 @@ def test_rules_and_kerberos_are_shown_as_they_are(calamari):
     assert line.endswith("public,krb5,sys")
 
 
+def test_the_checkup_finds_the_exports_that_everybody_may_mount(calamari):
+    def severities():
+        found = calamari.findings("open_export")
+        rows = calamari.admin.rows(calamari.cluster_path("nfs_export"))
+        return {it["pseudo_path"]: found[it["id"]]["severity"] for it in rows if it["id"] in found}
+
+    ForeignExport(calamari, "/shown").apply(CUSTOM, sectype=["krb5", "sys"])
+    # /old may be changed as root. The other open ones need Kerberos
+    calamari.wait_for(lambda: severities() == {"/shown": "WARNING", "/old": "ERROR"}, 90, 2)
+
+
 def test_our_own_output_is_valid_input_and_changes_nothing(calamari, declared):
     for name in ("/nobody", *(f"/rest-{shape}" for shape in SHAPES)):
         export = ForeignExport(calamari, name)

@@ -51,6 +51,8 @@ def test_lists_mark_the_buckets_that_anybody_can_read(s3: S3, ann: Any) -> None:
     assert s3.row("bucket", "acl-0")["acl"] == [{"grantee": "AllUsers", "permission": "READ"}]
     printed = {line.split()[0]: line.split()[-2] for line in s3.ctl("bucket", "list").splitlines()}
     assert (printed["ID"], printed["private"], printed["acl-0"]) == ("PUBLIC", "no", "yes")
+    public = {name for name, is_public in marks.items() if is_public}
+    s3.calamari.wait_for(lambda: s3.calamari.findings("public_bucket").keys() == public, 90, 2)
 
 
 def test_a_condition_or_a_grant_through_swift_leaves_it_unknown(s3: S3, ann: Any) -> None:

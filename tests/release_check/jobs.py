@@ -136,6 +136,7 @@ JOBS = (
     _connections("series", 20, SERIES, 10),
     _connections("pages-of-connections", 20, PAGES_OF_CONNECTIONS, 24),
     Job("connections", "confined-16", _pytest(f"tests/connections -k {CONFINED}"), 2),
+    Job("connections", "smart-16", _pytest("tests/connections/test_checkup.py -k smart"), 2),
     *(
         Job(
             "movement",
