@@ -1,6 +1,7 @@
 """The checkup and the history with 10,000 OSDs, in one process with a real SQLite database.
 
 The map is the simulator's, with random ids and addresses so that it compresses as a real one does.
+The replies to the checkup's queries are made up, and have the size of real ones.
 """
 
 from __future__ import annotations
@@ -10,15 +11,17 @@ import subprocess
 import sys
 import tempfile
 import time
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from random import Random
+from types import SimpleNamespace
+from unittest.mock import patch
 from uuid import UUID
 
 import msgspec
 from msgspec.structs import replace
 
-from calamari_sim import maps
+from calamari_sim import maps, metadata
 from calamari_sim.cluster import SimulatedCluster
 
 from .report import Report
@@ -37,20 +40,62 @@ def run() -> Report:
         environment = os.environ | settings | {"CALAMARI_CONFIG": str(conf)}
         out = subprocess.check_output([sys.executable, "-m", __name__], env=environment)
     report = Report("checkup_and_history", "their cost with 10,000 OSDs", msgspec.json.decode(out))
-    report.aim("a checkup takes at most 1 s of CPU", report.rows["checkup: CPU seconds"] <= 1)
-    report.aim("10,000 changes take at most 100 MB", report.rows["history: MB"] <= 100)
-    report.aim("a past state opens within 1 s", report.rows["past OSDs: slowest seconds"] <= 1)
+    rows = report.rows
+    report.aim("a checkup takes at most 1 s of CPU", rows["a whole checkup: CPU, s"] <= 1)
+    report.aim("at rest it takes under 1 % of a core", rows["at rest: CPU, % of one core"] < 1)
+    report.aim("10,000 changes take at most 100 MB", rows["10,000 changes: MB"] <= 100)
+    report.aim("a past state opens within 1 s of CPU", rows["past OSDs, slowest: CPU, s"] <= 1)
     return report
 
 
-def _map(chance: Random) -> bytes:
-    hosts = {f"node{n}": f"node{n}.sim" for n in range(HOSTS)}
-    found = maps.osd_map(SimulatedCluster("big", hosts, 3, OSDS_PER_HOST, pools=20))
-    for osd, metadata in zip(found["osds"], found["osd_metadata"], strict=True):
+def _map(cluster: SimulatedCluster, chance: Random) -> bytes:
+    found = maps.osd_map(cluster)
+    for osd, told in zip(found["osds"], found["osd_metadata"], strict=True):
         osd |= {"uuid": str(UUID(int=chance.getrandbits(128))), **_addresses(chance)}
-        metadata |= {"device_ids": f"sdb=DISK_{chance.getrandbits(48):x}", "mem_total_kb": "1000"}
-        metadata |= {"front_addr": osd["public_addr"], "back_addr": osd["cluster_addr"]}
+        told |= {"device_ids": f"sdb=DISK_{chance.getrandbits(48):x}", "mem_total_kb": str(2**28)}
+        told |= {"front_addr": osd["public_addr"], "back_addr": osd["cluster_addr"]}
+        told |= {"osd_objectstore": "bluestore"}
     return msgspec.json.encode(found)
+
+
+def _replies(cluster: SimulatedCluster) -> dict[str, bytes]:
+    """Each host has options of its own, and each OSD a disk and a session."""
+    osds, stamp = range(HOSTS * OSDS_PER_HOST), datetime.now(UTC).isoformat()
+    values = {"osd_memory_target": str(2**32), "osd_recovery_sleep_hdd": "0.1"}
+    defaults = values | {"osd_op_queue": "mclock_scheduler", "osd_deep_scrub_interval": "604800"}
+    defaults |= {"osd_max_scrubs": "3", **{f"option_{n}": "0" for n in range(2000)}}
+    for end in ("begin", "end"):
+        defaults |= {f"osd_scrub_{end}_hour": "0", f"osd_scrub_{end}_week_day": "0"}
+    stamps = {"last_scrub_stamp": stamp, "last_deep_scrub_stamp": stamp}
+    sums = {"num_bytes": 2**35, **{f"num_{n}": 0 for n in range(80)}}
+    place = {"host": "node-0", "dev": "sdb", "path": "/dev/disk/by-path/pci-0000:00:17.0-ata-1"}
+    found = {
+        "versions": {"osd": {"ceph version 20.2.5 (a) tentacle (stable)": len(osds)}},
+        "mon metadata": metadata.mon_metadata(cluster),
+        "config dump": [
+            {"section": "osd", "mask": f"host:{host}", "name": name, "value": value}
+            for host in cluster.hosts
+            for name, value in values.items()
+        ],
+        "config show-with-defaults": [
+            {"name": name, "value": value, "source": "default"} for name, value in defaults.items()
+        ],
+        "df": {"pools": [{"id": n, "stats": {"stored": 2**30}} for n in range(1, 21)]},
+        "pg ls-by-osd": {
+            "pg_stats": [{"pgid": f"1.{n:x}", "stat_sum": sums, **stamps} for n in range(200)]
+        },
+        "device ls": [
+            {"devid": f"DISK_{n}", "daemons": [f"osd.{n}"], "location": [place]} for n in osds
+        ],
+        "calamari cephx sessions": {
+            mon.name: [
+                {"entity": f"osd.{n}", "address": f"10.0.0.1:0/{n}", "name": f"osd.{n}"}
+                for n in osds[rank::3]
+            ]
+            for rank, mon in enumerate(cluster.mons.values())
+        },
+    }
+    return {name: msgspec.json.encode(it) for name, it in found.items()}
 
 
 def _addresses(chance: Random) -> dict[str, str]:
@@ -83,52 +128,117 @@ def _changed(osd_map, chance: Random):
     return replace(osd_map, osds=osds)
 
 
+def _view(cluster: SimulatedCluster, chance: Random, servers):
+    from cthulhu.cluster.connected import Connected
+    from cthulhu.cluster.queries import QueryClient
+    from cthulhu.cluster.sync_objects import SyncObject, SyncObjects, SyncType
+    from cthulhu.cluster.view import ClusterView
+
+    replies, stamp = _replies(cluster), datetime.now(UTC).isoformat()
+    counters = {"reallocated sectors": 0, "pending sectors": 0}
+    trend = {"first": stamp, "last": stamp, "before": counters, "now": counters, "passed": True}
+
+    def result(prefix, given):
+        if prefix == "calamari smart trends":
+            return dict.fromkeys(given["devices"], trend)
+        return msgspec.json.decode(replies[prefix])
+
+    def run(_minion, _function, arguments, *_, **__):
+        return {"error": False, "results": [result(*it) for it in arguments[2]]}
+
+    held, osds = SyncObjects(), range(HOSTS * OSDS_PER_HOST)
+    by_osd = {n: {"active+clean": 200} for n in osds}
+    for kind, raw in (
+        (SyncType.OSD_MAP, _map(cluster, chance)),
+        (SyncType.MON_MAP, msgspec.json.encode(maps.mon_map(cluster))),
+        (SyncType.MDS_MAP, b"{}"),
+        (SyncType.PG_SUMMARY, msgspec.json.encode({"by_osd": by_osd})),
+    ):
+        held.accept(SyncObject.from_raw(kind, 1, raw, 0))
+    asker = QueryClient("big", "big", SimpleNamespace(run=run), lambda: "own", lambda: None)
+    view = ClusterView("big", "big", held, servers, asker)
+    view.connection, view.manager_contact.standbys = Connected("own", "big", None, None), 1
+    return view
+
+
+def _checkup(view) -> dict[str, float]:
+    """The rounds of an hour run without pauses, on a clock that is set forward."""
+    from cthulhu.checkup.catalogue import all_checks
+    from cthulhu.checkup.checkup import Checkup
+    from cthulhu.checkup.checkups import EVERY
+    from cthulhu.checkup.facts import IntendedFlags
+    from cthulhu.cluster.sync_objects import SyncType
+
+    checkup, checks, clock = Checkup(), all_checks(), SimpleNamespace(now=0.0)
+    clock.monotonic = lambda: clock.now
+
+    def one_round() -> float:
+        clock.now += EVERY
+        view.changes += clock.now % 600 == 0  # which expires the cached sessions, as time would
+        began = time.process_time()
+        for source in checkup.due(view, is_watched=False):
+            checkup.read(view, source)
+        checkup.run(view, checks, IntendedFlags(frozenset()))
+        return time.process_time() - began
+
+    with patch("cthulhu.checkup.checkup.time", clock):
+        with patch("cthulhu.checkup.sources.DISKS_AT_ONCE", HOSTS * OSDS_PER_HOST):
+            rows = {"a whole checkup: CPU, s": one_round()}
+        gaps = {it.row.id: it.row.note for it in checkup.outcomes.values()}
+        assert not [it for it in gaps.values() if it and "Only the first" not in it], gaps
+        hour = sum(one_round() for _ in range(int(3600 / EVERY)))
+        rows["at rest: CPU, % of one core"] = hour / 3600 * 100
+        held = view.object(SyncType.OSD_MAP)
+        view.sync_objects.accept(held.from_raw(held.type, 2, held.raw, 0, former=held))
+        return rows | {"after a new OSD map: CPU, s": one_round()}
+
+
+def _history(manager, view, chance: Random) -> dict[str, float]:
+    from cthulhu.history.recorder import MapRecorder
+    from cthulhu.listing.encoding import encode
+
+    history, osd_map = manager.history, view.osd_map
+    times = [datetime.now(UTC) - timedelta(seconds=n) for n in range(CHANGES, 0, -1)]
+    recorder, began = MapRecorder(manager.store, "big"), time.process_time()
+    for when in times:
+        recorder.record_map(osd_map := _changed(osd_map, chance), when)
+    rows = {"recording a change: CPU, ms": (time.process_time() - began) / CHANGES * 1000}
+    files = manager.config.state_dir.glob("db*")
+    rows["10,000 changes: MB"] = sum(it.stat().st_size for it in files) / 1e6
+
+    def osds(when):
+        return manager.resources["osd"].rows_at(history, history.view_at(view, when), when)
+
+    def differences(when):
+        return history.differences("big", when, times[-1])
+
+    for name, read in (("past OSDs", osds), ("a comparison", differences)):
+        cpu, wall = [], []
+        for when in chance.sample(times, 10):
+            began = time.process_time(), time.perf_counter()
+            encode(read(when))
+            cpu.append(time.process_time() - began[0])
+            wall.append(time.perf_counter() - began[1])
+        rows |= {f"{name}, slowest: CPU, s": max(cpu), f"{name}, slowest: elapsed, s": max(wall)}
+    return rows
+
+
 def _measure() -> dict[str, float]:
     import django
     from django.core.management import call_command
 
     django.setup()
     call_command("migrate", verbosity=0)
-    from cthulhu.base.clock import now
-    from cthulhu.checkup import facts
-    from cthulhu.checkup.catalogue import all_checks
-    from cthulhu.cluster.sync_objects import SyncObject, SyncObjects, SyncType
-    from cthulhu.cluster.view import ClusterView
     from cthulhu.config import Config
-    from cthulhu.history.recorder import MapRecorder
-    from cthulhu.listing.encoding import encode
     from cthulhu.manager import Manager
     from cthulhu.resource import discover
 
-    chance, config = Random(1), Config.load()
-    osd_map = SyncObject.from_raw(SyncType.OSD_MAP, 1, _map(chance), 0).data
-    names = "osd_memory_target", "osd_recovery_sleep_hdd"
-    settings = [facts.Setting(f"osd/host:node{n}", it, "1") for n in range(HOSTS) for it in names]
-    known = osd_map, facts.Options(settings, {}), facts.PoolUsage({}), facts.Managers(1)
-    began = time.process_time()
-    for check in all_checks():
-        check.run({type(it): it for it in known})
-    rows = {"checkup: CPU seconds": time.process_time() - began}
-
-    manager = Manager(config, discover(()))
-    recorder, first = MapRecorder(manager.store, "big"), now() - timedelta(seconds=CHANGES)
-    began = time.process_time()
-    for number in range(CHANGES):
-        recorder.record_map(osd_map := _changed(osd_map, chance), first + timedelta(seconds=number))
-    rows["history: CPU milliseconds for a change"] = (time.process_time() - began) / CHANGES * 1000
-    rows["history: MB"] = sum(it.stat().st_size for it in config.state_dir.glob("db*")) / 1e6
-
-    view, times = ClusterView("big", "big", SyncObjects(), manager.servers), []
-    for when in (first + timedelta(seconds=chance.randrange(CHANGES)) for _ in range(10)):
-        began = time.perf_counter()
-        encode(
-            manager.resources["osd"].rows_at(
-                manager.history, manager.history.view_at(view, when), when
-            )
-        )
-        times.append(time.perf_counter() - began)
-    rows["past OSDs: slowest seconds"] = max(times)
-    return {name: round(it, 2) for name, it in rows.items()}
+    chance, manager = Random(1), Manager(Config.load(), discover(()))
+    hosts = {f"node-{n}": f"node-{n}.sim" for n in range(HOSTS)}
+    cluster = SimulatedCluster("big", hosts, 3, OSDS_PER_HOST, pools=20)
+    view = _view(cluster, chance, manager.servers)
+    rows = _checkup(view) | _history(manager, view, chance)
+    return {name: round(it, 3) for name, it in rows.items()}
 
 
 if __name__ == "__main__":
