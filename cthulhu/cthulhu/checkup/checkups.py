@@ -19,6 +19,7 @@ from calamari_api.resources.finding import Acceptance, FindingAccept, FindingRow
 from ..base.clock import iso, now
 from ..base.hooks import Hooks
 from ..cluster.monitor import ClusterMonitor
+from ..cluster.sync_objects import SyncType, Version
 from ..config import Config
 from ..errors import Invalid
 from ..monitoring.alerts.measures import Sampled
@@ -48,6 +49,7 @@ class _State:
     ran_at: float = field(default_factory=time.monotonic)
     """The first run waits too: after a start, the cluster's maps matter more."""
     watched_at: float = -inf
+    config: Version | None = None
     planned: gevent.Greenlet[..., None] | None = None
 
     @property
@@ -156,8 +158,11 @@ class Checkups:
                 self._refresh(cluster.fsid)
 
     def _on_change(self, fsid: str) -> None:
-        for state in (it.view.state(_State) for it in self._clusters() if it.fsid == fsid):
-            if state.is_watched and state.planned is None:
+        """A new option does not wait for the next run: the agent may have needed a minute for it."""
+        for view in (it.view for it in self._clusters() if it.fsid == fsid):
+            state = view.state(_State)
+            former, state.config = state.config, view.version(SyncType.CONFIG)
+            if (state.is_watched or former not in (None, state.config)) and state.planned is None:
                 delay = max(0.0, state.ran_at + EVERY_WATCHED - time.monotonic())
                 state.planned = gevent.spawn_later(delay, self._refresh, fsid)
 
