@@ -55,6 +55,8 @@ FUNCTIONS = frozenset(
         "ceph_daemon.rescan",
         "ceph_daemon.restart",
         "ceph_daemon.revoke_access",
+        "ceph_daemon.rotate_key",
+        "ceph_daemon.set_service_cipher",
         "ceph_daemon.start",
         "ceph_daemon.stop",
         "ceph_daemon.take_access",

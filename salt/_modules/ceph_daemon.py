@@ -165,6 +165,17 @@ redeploy = _journalled(
 remove = _journalled(
     "remove", "Remove a daemon from the cluster and this host. `fsid`, `name`, `last`?, `uuid`?."
 )
+rotate_key = _journalled(
+    "rotate_key",
+    """Give a monitor, manager, OSD or MDS a key of the type aes256k, and restart it.
+
+    `fsid`, `name`, `stopped`? (it is stopped, and stays so).
+    """,
+)
+set_service_cipher = _journalled(
+    "set_service_cipher",
+    "Set auth_service_cipher to aes256k, unless a daemon is older than `version`. `fsid`, `version`.",
+)
 zap = _journalled(
     "zap",
     """Wipe the OSDs on a device; they must have been destroyed or purged.

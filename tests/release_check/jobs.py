@@ -147,6 +147,7 @@ JOBS = (
         for it in SUITES
     ),
     Job("movement", "paced-removal", _pytest("tests/hosts/test_disk_swap.py -k paced"), 8),
+    Job("releases", "new-keys", _pytest("tests/long/test_upgrade_of_keys.py"), 25),
     Job("image", "image", _pytest(IMAGE, "long"), 25),
     Job("cephadm", "cephadm-20", _pytest("tests/systemd/test_cephadm.py"), 12),
     Job("cephadm", "cephadm-by-key-20", _pytest("tests/systemd/test_cephadm_by_key.py"), 34),

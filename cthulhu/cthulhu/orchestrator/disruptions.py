@@ -13,7 +13,7 @@ from ..base.clock import now
 from ..requests.plan import Plan
 from ..requests.user_request import State, UserRequest
 
-INTERRUPTING = ("stop", "restart", "reconfigure", "redeploy", "remove")
+INTERRUPTING = ("stop", "restart", "reconfigure", "redeploy", "remove", "rotate_key")
 """Functions of `ceph_daemon` that end the daemon's process."""
 ROLLING = "interrupt "
 """Prefix of the keys of the steps of upgrades and rolling restarts."""

@@ -29,6 +29,7 @@ from .steps import (
     stretch,
     upgrade,
     upgrade_cephfs,
+    upgrade_keys,
 )
 from .steps.osds import choice_on, hosts_of
 
@@ -274,14 +275,29 @@ def of_upgrade(snapshot: ClusterSnapshot, desired: Upgrade) -> Iterator[PlannedR
                 host=host.name,
             )
         seen.add(host.name)
-        effect, risks = _of_restart(daemon.type)
-        if daemon.type == "mon" and len(snapshot.mons) < 3:
-            effect, risks = "The cluster is unavailable until it is back", [INTERRUPTS]
         if daemon.state != "stopped":
-            headline = f"Restart {daemon.name} with Ceph {version}"
-            yield PlannedRow(headline, "interrupts", effect, host=host.name, risks=risks)
+            yield _restart(snapshot, host.name, daemon, f"with Ceph {version}")
         if daemon in servers[-1:]:
             yield from map(PlannedRow, after)
+    keys = upgrade.keys_chosen(snapshot, desired)
+    for host, daemon in keys:
+        if daemon.state == "stopped":
+            yield PlannedRow(f"Rotate the key of {daemon.name}", host=host.name)
+        else:
+            yield _restart(snapshot, host.name, daemon, "with a new key")
+    # Monitors of an older version do not report the old cipher
+    is_old = (keys and chosen) or upgrade_keys.has_old_tickets(snapshot, version)
+    is_whole = len(chosen) == len(upgrade.outdated(snapshot, version))
+    if is_old and is_whole and len(keys) == len(upgrade.old_keys(snapshot, version)):
+        headline = f"Set auth_service_cipher to {upgrade_keys.NEW_TYPE}"
+        yield PlannedRow(headline, effect="Clients do not notice")
+
+
+def _restart(snapshot: ClusterSnapshot, host: str, daemon: DaemonReport, how: str) -> PlannedRow:
+    effect, risks = _of_restart(daemon.type)
+    if daemon.type == "mon" and len(snapshot.mons) < 3:
+        effect, risks = "The cluster is unavailable until it is back", [INTERRUPTS]
+    return PlannedRow(f"Restart {daemon.name} {how}", "interrupts", effect, host=host, risks=risks)
 
 
 def _deletion(snapshot: ClusterSnapshot) -> Iterator[PlannedRow]:

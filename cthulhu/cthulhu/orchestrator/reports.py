@@ -40,6 +40,8 @@ class DaemonReport(msgspec.Struct, frozen=True, gc=False):
     """`leveldb` or `rocksdb`, of monitors and FileStore OSDs; None: not known."""
     controllable: bool = True
     """Whether it can be started and stopped: not one in a container, or one started by hand."""
+    key_type: str | None = None
+    """`aes` or `aes256k`, of monitors, managers, OSDs and MDS daemons; None: not known."""
 
     @property
     def name(self) -> str:

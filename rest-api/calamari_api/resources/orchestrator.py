@@ -69,6 +69,13 @@ class UpgradeRow(msgspec.Struct):
     """When that wait began; null if the upgrade is not waiting"""
     image: str | None = None
     """The container image to which cephadm upgrades. It is also the `version` until that is known"""
+    phase: Annotated[str, one_of("daemons", "keys")] = "daemons"
+    """`keys`: all daemons run the new version, and get keys of the type aes256k. Under cephadm it is
+    always `daemons`"""
+    keys_done: int = 0
+    """The number of daemons whose keys have been rotated"""
+    keys_left: list[str] = []
+    """Daemons whose keys are still to be rotated, in order"""
 
 
 class OrchestratorRow(msgspec.Struct):

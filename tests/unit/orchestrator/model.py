@@ -108,6 +108,7 @@ class Model:
         self.epoch = 1
         self.flags: dict[str, list[str]] = {}
         self.release = "pacific"
+        self.cipher = "aes"
         self.module = ModuleState("code", "link")
         self.config: dict[tuple[str, str], str] = {}
         self.failures: dict[str, str] = {}
@@ -331,6 +332,14 @@ class Model:
         host.daemons[daemon.name] = replace(
             daemon, state="running", pid=daemon.pid + 1, version=host.version
         )
+
+    def _rotate_key(self, host: ModelHost, given: dict[str, Any]) -> None:
+        if not given["stopped"]:
+            self._restart(host, given)
+        host.daemons[given["name"]] = replace(host.daemons[given["name"]], key_type="aes256k")
+
+    def _set_service_cipher(self, _host: ModelHost, _given: dict[str, Any]) -> None:
+        self.cipher = "aes256k"
 
     def _put_module(self, host: ModelHost, _given: dict[str, Any]) -> None:
         host.module = self.module.code

@@ -86,7 +86,7 @@ class Upgrading(Model):
         return MdsMap(1, standbys, [FileSystem(ranks, 1)])
 
     def _restart(self, host: ModelHost, given: dict[str, Any]) -> None:
-        if given["name"].startswith("mds."):
+        if given["name"].startswith("mds.") and "stopped" not in given:  # not for a new key
             assert list(self.ranks.values()) == ["up:active"], "two versions on one file system"
         super()._restart(host, given)
 

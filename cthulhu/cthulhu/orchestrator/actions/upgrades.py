@@ -10,6 +10,7 @@ from .. import prerequisites, versions
 from ..engine import Engine
 from ..snapshot import ClusterSnapshot
 from ..steps import upgrade as steps
+from ..steps import upgrade_keys
 from ..steps.step import UPGRADE
 from ..unmanaged_hosts import with_unmanaged
 
@@ -20,13 +21,21 @@ def row_of(engine: Engine, snapshot: ClusterSnapshot) -> UpgradeRow | None:
         return None
     waiting = engine.reconciler(snapshot.fsid).waiting.of("", UPGRADE)
     left = [daemon.name for _, daemon in steps.chosen(snapshot, upgrade)]
+    version = upgrade["version"]
+    # A daemon that restarts with its new key reports no version for a moment
+    rotates = upgrade_keys.has_begun(snapshot, version) or (
+        upgrade_keys.is_asked_for(version) and not steps.outdated(snapshot, version)
+    )
     return UpgradeRow(
-        upgrade["version"],
-        steps.restarted(snapshot, upgrade["version"]),
+        version,
+        steps.restarted(snapshot, version),
         left,
         bool(upgrade["paused"]),
         upgrade["paused"] or waiting.why,
         waiting.since,
+        phase="keys" if rotates else "daemons",
+        keys_done=upgrade_keys.rotated(snapshot, version),
+        keys_left=[daemon.name for _, daemon in steps.keys_chosen(snapshot, upgrade)],
     )
 
 
@@ -94,7 +103,7 @@ def start(engine: Engine, fsid: str, given: StartUpgrade) -> None:
     cluster.annotations = {
         key: value
         for key, value in cluster.annotations.items()
-        if not key.startswith(steps.RESTARTED)
+        if not key.startswith((steps.RESTARTED, upgrade_keys.ROTATED))
     }
     engine.desired.save_cluster(cluster)
 

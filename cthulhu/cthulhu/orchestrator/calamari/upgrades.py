@@ -79,7 +79,10 @@ class UpgradeAdapter(AdapterBase):
 
         def progress() -> float:
             row = upgrades.row_of(self._engine, self._snapshot())
-            return row.done / (row.done + len(row.left) + 1) if row else 1.0
+            if row is None:
+                return 1.0
+            done = row.done + row.keys_done
+            return done / (done + len(row.left) + len(row.keys_left) + 1)
 
         return self._write(f"Upgrading to {version}", start, progress)
 
@@ -104,14 +107,17 @@ class UpgradeAdapter(AdapterBase):
             if row is None:
                 return UpgradeStatusSpec()
             old = {daemon.type for _, daemon in outdated(snapshot, row.version)}
+            done, left, what = row.done, row.left, "daemons upgraded"
+            if row.phase == "keys":
+                done, left, what = row.keys_done, row.keys_left, "keys rotated"
             return UpgradeStatusSpec(
                 in_progress=True,
                 target_image=row.version,
                 services_complete=sorted(
                     {daemon.type for _, daemon in all_daemons(snapshot)} - old
                 ),
-                which=f"Next: {', '.join(row.left[:5])}",
-                progress=f"{row.done}/{row.done + len(row.left)} daemons upgraded",
+                which=f"Next: {', '.join(left[:5])}",
+                progress=f"{done}/{done + len(left)} {what}",
                 message=row.why,
                 is_paused=row.paused,
             )

@@ -73,6 +73,8 @@ class Finished:
 Finding = Step | Wait | Finished
 
 UPGRADE = "upgrade"
+BEGUN = " begun"
+"""Ends an annotation of the upgrade from before a daemon's restart until that has succeeded."""
 ON_BEHALF = "on_behalf"
 VERB_HEADLINES = {
     "start": "Starting",

@@ -2,7 +2,8 @@
 
 A host gets the packages just before the first of its daemons is restarted. A step that fails pauses
 the upgrade, with its reason (`DesiredState.on_end`). Before each step the release's prerequisites are checked
-again, and every daemon that the upgrade has restarted has to be back.
+again, and every daemon that the upgrade has restarted has to be back. Some versions need a second
+round of restarts, with new keys (`upgrade_keys`).
 """
 
 from __future__ import annotations
@@ -19,16 +20,14 @@ from ..prerequisites import unmet
 from ..reports import DaemonReport
 from ..snapshot import ClusterSnapshot, HostState, service_of
 from ..versions import RELEASES, numbers
-from . import upgrade_cephfs
+from . import upgrade_cephfs, upgrade_keys
 from .access import why_unavailable
 from .interruptions import KEY, key_of, next_batch, together
-from .step import UPGRADE, Finding, Finished, Step, Wait, by_monitors, on_host
+from .step import BEGUN, UPGRADE, Finding, Finished, Step, Wait, by_monitors, on_host
 
 ORDER = ("mon", "mgr", "crash", "osd", "mds", "rgw", "rbd-mirror")
 RESTARTED = "upgraded "
 """Annotation of each daemon, with the version: some daemons never report theirs."""
-BEGUN = " begun"
-"""Suffix of that version, from before the restart until it has succeeded."""
 BY_USER = " has paused it"
 """Ends the reason of a pause that no failure has caused."""
 Placed = tuple[HostState, DaemonReport]
@@ -56,16 +55,44 @@ def outdated(snapshot: ClusterSnapshot, version: str) -> list[Placed]:
 
 def chosen(snapshot: ClusterSnapshot, upgrade: Upgrade) -> list[Placed]:
     """The daemons that this upgrade still has to restart."""
+    version = upgrade["version"]
+    return _selected(outdated(snapshot, version), upgrade, restarted(snapshot, version))
+
+
+def old_keys(snapshot: ClusterSnapshot, version: str) -> list[Placed]:
+    """In the order of their rotation. A monitor outside of the quorum may only lack the new key, so
+    it is first. Stopped OSDs are last, since their disks may be lost."""
+    if not upgrade_keys.is_asked_for(version):
+        return []
+    absent = {f"mon.{mon.name}" for mon in snapshot.mons if not mon.in_quorum}
+    return sorted(
+        (it for it in all_daemons(snapshot) if upgrade_keys.is_due(snapshot, it[1], version)),
+        key=lambda it: (it[1].name not in absent, _is_stopped_osd(it[1])),
+    )
+
+
+def keys_chosen(snapshot: ClusterSnapshot, upgrade: Upgrade) -> list[Placed]:
+    """The daemons whose keys this upgrade still has to rotate: none if it leaves any outdated."""
+    version, first = upgrade["version"], len(chosen(snapshot, upgrade))
+    if first < len(outdated(snapshot, version)):
+        return []
+    done = first + restarted(snapshot, version) + upgrade_keys.rotated(snapshot, version)
+    return _selected(old_keys(snapshot, version), upgrade, done)
+
+
+def _is_stopped_osd(daemon: DaemonReport) -> bool:
+    return (daemon.type, daemon.state) == ("osd", "stopped")
+
+
+def _selected(daemons: list[Placed], upgrade: Upgrade, done: int) -> list[Placed]:
     found = [
         (host, daemon)
-        for host, daemon in outdated(snapshot, upgrade["version"])
+        for host, daemon in daemons
         if daemon.type in (upgrade["types"] or ORDER)
         and host.name in (upgrade["hosts"] or [host.name])
         and (not upgrade["services"] or service_of(daemon) in upgrade["services"])
     ]
-    if upgrade["limit"] is None:
-        return found
-    return found[: max(0, upgrade["limit"] - restarted(snapshot, upgrade["version"]))]
+    return found if upgrade["limit"] is None else found[: max(0, upgrade["limit"] - done)]
 
 
 def restarted(snapshot: ClusterSnapshot, version: str) -> int:
@@ -96,7 +123,10 @@ def _is_old(snapshot: ClusterSnapshot, host: HostState, daemon: DaemonReport, ve
 
 def _was_restarted(snapshot: ClusterSnapshot, daemon: DaemonReport, version: str) -> bool:
     """Whether the upgrade has restarted the daemon, successfully or not."""
-    return snapshot.cluster.annotations.get(RESTARTED + daemon.name) in (version, version + BEGUN)
+    return any(
+        snapshot.cluster.annotations.get(prefix + daemon.name) in (version, version + BEGUN)
+        for prefix in (RESTARTED, upgrade_keys.ROTATED)
+    )
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
@@ -117,13 +147,11 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         yield Wait(UPGRADE, why, intended=why.endswith(BY_USER))
     elif why := _why_not_now(snapshot, version):
         yield Wait(UPGRADE, why)
-    elif not left:
-        yield _end(snapshot, version)
-    elif reasons := unmet(snapshot, version):
+    elif left and (reasons := unmet(snapshot, version)):
         yield Wait(UPGRADE, ". ".join(reasons))
     else:
         reasons = []
-        for found in _next(snapshot, left, version):
+        for found in _next(snapshot, left, version) if left else _end(snapshot, upgrade):
             if not isinstance(found, Wait):
                 yield found
             elif found.why not in reasons:
@@ -148,8 +176,13 @@ def _why_not_now(snapshot: ClusterSnapshot, version: str) -> str:
         if host.online and daemon.state == "error":
             return f"{where} has failed ({daemon.why}): start or stop it"
     if snapshot.health and snapshot.health.level == "HEALTH_ERR":
-        checks = ", ".join(snapshot.health.checks)
-        return f"The cluster is in HEALTH_ERR ({checks}): resolve or mute these checks"
+        checks = snapshot.health.unmuted
+        errors = {code for code, check in checks.items() if check.severity == "HEALTH_ERR"}
+        # Only the upgrade's last phase ends these two
+        expected = {upgrade_keys.OLD_KEYS, upgrade_keys.OLD_TICKETS}
+        if not errors or errors - expected:
+            others = ", ".join(code for code in checks if code not in expected)
+            return f"The cluster is in HEALTH_ERR ({others}): resolve or mute these checks"
     return ""
 
 
@@ -205,14 +238,42 @@ def _restart(
     return step.annotating(RESTARTED + name, version)
 
 
-def _end(snapshot: ClusterSnapshot, version: str) -> Finding:
-    release = RELEASES[numbers(version)[0]]
-    if (
-        not snapshot.osd_map
-        or snapshot.osd_map.require_osd_release == release
-        or outdated(snapshot, version)
+def _end(snapshot: ClusterSnapshot, upgrade: Upgrade) -> Iterator[Finding]:
+    version = upgrade["version"]
+    if outdated(snapshot, version):
+        yield Finished(UPGRADE)
+    elif found := _require_release(snapshot, version):
+        yield found
+    elif upgrade_keys.has_old_tickets(snapshot, version) and all(
+        _is_stopped_osd(daemon) for _, daemon in old_keys(snapshot, version)
     ):
-        return Finished(UPGRADE)
+        yield upgrade_keys.set_cipher(snapshot, version)
+    elif left := keys_chosen(snapshot, upgrade):
+        yield from _rotate(snapshot, left, version)
+    else:
+        yield Finished(UPGRADE)
+
+
+def _rotate(snapshot: ClusterSnapshot, left: list[Placed], version: str) -> Iterator[Finding]:
+    first = left[0][1]
+    absent = [f"mon.{mon.name}" for mon in snapshot.mons if not mon.in_quorum]
+    is_begun = any(mon.key_type == upgrade_keys.NEW_TYPE for _, mon in snapshot.daemons("mon"))
+    if first.type == "mon" and absent and not is_begun:
+        why = f"The quorum lacks {listed(absent, 5)}, which would miss the monitors' new key"
+        yield Wait(UPGRADE, f"{why}: start or remove each")
+        return
+    alike = [it for it in left if _is_stopped_osd(it[1]) == _is_stopped_osd(first)]
+    names = next_batch(snapshot, [daemon.name for _, daemon in alike])
+    batch = [it for it in alike if it[1].name in names]
+    yield from together(
+        snapshot, [(*it, upgrade_keys.rotate(snapshot, *it, version)) for it in batch]
+    )
+
+
+def _require_release(snapshot: ClusterSnapshot, version: str) -> Finding | None:
+    release = RELEASES[numbers(version)[0]]
+    if not snapshot.osd_map or snapshot.osd_map.require_osd_release == release:
+        return None
     runs = {int(d.id) for _, d in all_daemons(snapshot) if d.type == "osd" and d.state == "running"}
     if down := [f"osd.{osd.id}" for osd in snapshot.osd_map.osds if osd.id in runs and not osd.up]:
         return Wait(UPGRADE, f"Not all OSDs are up again: {listed(down, 5)}", left=len(down))

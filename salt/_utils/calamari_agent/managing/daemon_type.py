@@ -9,6 +9,8 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
+    from pathlib import Path
+
     from .site import Site
 
 CEPH_PORTS = "6800-7568/tcp"
@@ -73,6 +75,10 @@ class DaemonType:
         """Its cephx user."""
         return f"{self.name}.{ident}"
 
+    def keyring(self, site: Site) -> Path:
+        """The file from which it reads its key."""
+        return site.directory / "keyring"
+
     def caps(self, site: Site) -> dict[str, str]:
         """The caps of its cephx user, by service."""
         return {}
@@ -127,7 +133,7 @@ class CephDaemonType(DaemonType):
         args = [self.program, "-f", "--name", name, "--conf", str(site.conf)]
         args += ["--setuser", "ceph", "--setgroup", "ceph"]
         options = {
-            "keyring": site.directory / "keyring",
+            "keyring": self.keyring(site),
             "admin-socket": site.socket,
             "log-file": site.logs / f"ceph-{name}.log",
             "crash-dir": site.crashes,

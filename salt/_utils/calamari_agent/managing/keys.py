@@ -13,19 +13,31 @@ DEPLOY_CAPS = {"mon": "allow *", "mgr": "allow *"}
 AGENT_CAPS = {"mon": "allow rw", "mgr": "allow rw", "osd": "allow rwx"}
 """For the user that reports and flushes cache pools."""
 ADMIN_CAPS = {"mon": "allow *", "osd": "allow *", "mds": "allow *", "mgr": "allow *"}
+MONITORS = "mon."
+"""The user that all monitors share."""
+OLD_TYPE, NEW_TYPE = "aes", "aes256k"
 
 
 def obtain(client: MonClient, entity: str, caps: Mapping[str, str]) -> str:
     """The cephx key of `entity`. Creates the user if needed, and sets exactly these caps."""
     args = [word for service, rule in caps.items() for word in (service, rule)]
     try:
-        found = client.json("auth get-or-create", entity=entity, caps=args)
+        found = client.json("auth get-or-create", entity=entity, caps=args, **_type(client, entity))
     except CommandError as error:
         if error.code != errno.EINVAL:
             raise
         client.bytes("auth caps", entity=entity, caps=args)  # it exists with other caps
         found = client.json("auth get", entity=entity)
     return str(found[0]["key"])
+
+
+def _type(client: MonClient, entity: str) -> dict[str, str]:
+    """An upgraded cluster still prefers the old type, for its clients. But where service tickets
+    have the new cipher, all daemons know it, and an old key of a daemon is a health error."""
+    if entity.startswith("client."):
+        return {}
+    cipher = client.json("mon dump").get("auth_service_cipher", {})
+    return {"key_type": NEW_TYPE} if cipher.get("name") == NEW_TYPE else {}
 
 
 def obtain_keeping_caps(client: MonClient, entity: str, caps: Mapping[str, str]) -> str:
@@ -39,5 +51,6 @@ def obtain_keeping_caps(client: MonClient, entity: str, caps: Mapping[str, str])
 
 
 def keyring(entity: str, key: str) -> str:
-    """A keyring file with one key."""
-    return f"[{entity}]\n\tkey = {key}\n"
+    """A keyring file with one key. Only the monitors take their caps from it."""
+    caps = '\tcaps mon = "allow *"\n' if entity == MONITORS else ""
+    return f"[{entity}]\n\tkey = {key}\n{caps}"

@@ -235,23 +235,31 @@ def ours(host: Host, fsid: str, name: str) -> Daemon:
 
 def start(host: Host, fsid: Uuid, name: DaemonName) -> Result:
     """Start it unless it runs."""
-    return _begin(host, fsid, name, "start")
+    with host.lock(f"calamari-{fsid}-{name}"):
+        begin(host, fsid, name, "start")
+    return {}
 
 
 def restart(host: Host, fsid: Uuid, name: DaemonName) -> Result:
-    return _begin(host, fsid, name, "restart")
-
-
-def _begin(host: Host, fsid: str, name: str, how: str) -> Result:
     with host.lock(f"calamari-{fsid}-{name}"):
-        if found := _packaged(host, fsid, name):
-            found.start(how)
-            _wait(found, name, host.places.log, found.answers)
-            return {}
-        with Site(host, ours(host, fsid, name)) as site:
-            _update_firewall(host)  # the firewall may have been enabled since
-            run(site, host.units.start if how == "start" else host.units.restart)
+        begin(host, fsid, name, "restart")
     return {}
+
+
+def begin(
+    host: Host, fsid: str, name: str, how: str, then: Callable[[], None] = lambda: None
+) -> None:
+    """`start` or `restart` it, call `then`, and wait until it is ready. The caller holds its lock."""
+    if found := _packaged(host, fsid, name):
+        found.start(how)
+        then()
+        _wait(found, name, host.places.log, found.answers)
+        return
+    with Site(host, ours(host, fsid, name)) as site:
+        _update_firewall(host)  # the firewall may have been enabled since
+        (host.units.start if how == "start" else host.units.restart)(site.daemon.unit)
+        then()
+        _wait(site, name, site.logs, lambda: site.kind.answers(site))
 
 
 def _packaged(host: Host, fsid: str, name: str) -> packaged.PackagedDaemon | None:

@@ -11,7 +11,17 @@ from .. import daemons, programs
 from ..protocol import hosts
 from ..protocol.problems import AgentError
 from ..settings import Settings
-from . import blocked_ports, digest, facts, inventory, kv_store, mgr_module, packaged, packages
+from . import (
+    blocked_ports,
+    digest,
+    facts,
+    inventory,
+    key_rotation,
+    kv_store,
+    mgr_module,
+    packaged,
+    packages,
+)
 from .access import is_ours
 from .host import Host
 from .site import Site, all_daemons
@@ -97,7 +107,8 @@ def _daemons(host: Host, found: daemons.Found) -> list[Report]:
         for other, state in packaged.daemons(host, fsid):
             if (fsid, other.name) not in ours:
                 service = answering.pop((fsid, other.type, other.id), None)
-                rows.append(_packaged(other, state, service))
+                row = _packaged(other, state, service)
+                rows.append({**row, "key_type": key_rotation.key_type_of(other)})
     rows += [{**_answering(service), "controllable": False} for service in answering.values()]
     rows = [{**row, "kv_store": kv_store.of(host, row)} for row in rows]
     return sorted(rows, key=lambda row: (row["fsid"] or "", row["type"], row["id"]))
@@ -120,6 +131,7 @@ def _ours(site: Site, unit: UnitState, service: Report | None) -> Report:
         "options": hosts.report_digest(dict(daemon.options)),
         "uuid": daemon.options.get("uuid") if daemon.type == "osd" else None,
         "why": _why(site, unit),
+        "key_type": key_rotation.key_type_of(site),
     }
 
 
@@ -163,6 +175,7 @@ def _row(fsid: str | None, kind: str, ident: str, pid: int | None = None) -> Rep
         "memory": _memory(pid) if pid else None,
         "ports": [],
         "why": "",
+        "key_type": None,
     }
 
 

@@ -39,6 +39,7 @@ export function Upgrade({ state }: { state: Orchestrator }) {
   const canWrite = useCanWrite("orchestrator", "update");
   if (!state.upgrade) return null;
   const { version, done, left, paused, why, waiting_since: since } = state.upgrade;
+  const { phase, keys_done: rotated = 0, keys_left: unrotated = [] } = state.upgrade;
   const verbs = ([paused ? "resume" : "pause", "stop"] as const).filter(
     (verb) => canWrite && offers(state, `${verb}_upgrade`),
   );
@@ -61,7 +62,11 @@ export function Upgrade({ state }: { state: Orchestrator }) {
     >
       <div className={classes.banner}>
         <div>
-          <p>{t("upgrade.progress", { done, total: done + left.length })}</p>
+          <p>
+            {phase === "keys"
+              ? t("upgrade.keys", { done: rotated, total: rotated + unrotated.length })
+              : t("upgrade.progress", { done, total: done + left.length })}
+          </p>
           {why && (
             <p>
               <Waited why={why} since={since ?? null} />

@@ -7,7 +7,7 @@ import time
 from typing import TYPE_CHECKING
 
 from ...protocol.problems import CommandError, refusal
-from .. import files, tools
+from .. import files, keys, tools
 from ..daemon_type import SERVES_MOUNTS, CephDaemonType
 
 if TYPE_CHECKING:
@@ -30,12 +30,12 @@ class Mon(CephDaemonType):
     def prepare(self, site: Site) -> None:
         """Create its store from the other monitors' key and monmap, unless it has one."""
         if not (site.directory / "store.db").is_dir():
-            key = site.client.json("auth get", entity="mon.")[0]["key"]
+            key = site.client.json("auth get", entity=keys.MONITORS)[0]["key"]
             self.make_store(site, key, site.client.bytes("mon getmap"))
 
     def make_store(self, site: Site, key: str, monmap: bytes) -> None:
         """Atomic: the store is built in a temporary directory, then moved into place."""
-        keyring = site.write("keyring", f'[mon.]\n\tkey = {key}\n\tcaps mon = "allow *"\n')
+        keyring = site.write("keyring", keys.keyring(keys.MONITORS, key))
         place = site.directory / "store.new"
         files.remove(place)
         files.make_directory(place, files.ceph())

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from .. import osd_directory
@@ -9,8 +10,6 @@ from ..daemon_type import CEPH_PORTS, SERVES_MOUNTS, CephDaemonType
 from ..supervised_units import install_program, python
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from ..site import Site
 
 
@@ -28,6 +27,9 @@ class Osd(CephDaemonType):
 
     def caps(self, site: Site) -> dict[str, str]:
         return {"mon": "allow profile osd", "mgr": "allow profile osd", "osd": "allow *"}
+
+    def keyring(self, site: Site) -> Path:
+        return Path(self.tmpfs(site) or site.directory) / "keyring"
 
     def prepare(self, site: Site) -> None:
         """A new OSD must not inherit the CRUSH location of a purged one with the same id."""
@@ -59,8 +61,7 @@ class Osd(CephDaemonType):
             "default-crush-location": location,
         }
         if site.daemon.options["method"] == "lvm":
-            mounted = _mounted(site)
-            arguments |= {"osd-data": mounted, "keyring": f"{mounted}/keyring"}
+            arguments["osd-data"] = _mounted(site)
         return arguments
 
     def clear(self, site: Site) -> None:
