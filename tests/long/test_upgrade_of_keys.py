@@ -43,7 +43,8 @@ DOCUMENT = {
 
 
 @pytest.fixture(scope="module")
-def deployed(new_path: NewPath) -> Iterator[Deployed]:
+def lab(new_path: NewPath) -> Iterator[Deployed]:
+    """Not named `deployed`: that would have to be HEALTH_OK before each test, with an OSD on n4."""
     with own_rack(new_path("own")) as managed:
         yield on_ceph_18(managed)
 
@@ -67,50 +68,48 @@ def on_ceph_18(managed: Managed) -> Deployed:
     return made
 
 
-def key_types(deployed: Deployed) -> dict[str, str]:
+def key_types(lab: Deployed) -> dict[str, str]:
     return {
         "{type_str}.{id}".format(**each["entity"]): each["auth"]["key"]["type_str"]
-        for each in deployed.ceph("auth", "dump-keys")["data"]["secrets"]
+        for each in lab.ceph("auth", "dump-keys")["data"]["secrets"]
     }
 
 
-def key_of(deployed: Deployed, entity: str) -> str:
-    return deployed.says(f"auth get-key {entity}").strip()
+def key_of(lab: Deployed, entity: str) -> str:
+    return lab.says(f"auth get-key {entity}").strip()
 
 
-def osd_on(deployed: Deployed, host: str) -> tuple[str, str]:
+def osd_on(lab: Deployed, host: str) -> tuple[str, str]:
     """Its name and its directory."""
-    (name,) = (row["id"] for row in deployed.get("daemon?type=osd") if row["host"] == host)
-    return name, f"/var/lib/ceph/{deployed.fsid}/{name}"
+    (name,) = (row["id"] for row in lab.get("daemon?type=osd") if row["host"] == host)
+    return name, f"/var/lib/ceph/{lab.fsid}/{name}"
 
 
-def label_on(deployed: Deployed, host: str) -> str:
-    device = deployed.hosts[host].disks[0]
-    return (
-        deployed.hosts[host].run("sh", "-c", f"head -c 4096 {device} | tr -cd '[:print:]'").stdout
-    )
+def label_on(lab: Deployed, host: str) -> str:
+    device = lab.hosts[host].disks[0]
+    return lab.hosts[host].run("sh", "-c", f"head -c 4096 {device} | tr -cd '[:print:]'").stdout
 
 
-def act(deployed: Deployed, name: str, verb: str) -> None:
+def act(lab: Deployed, name: str, verb: str) -> None:
     given = FORCE if verb == "stop" else {}
-    deployed.wait_for_request(deployed.admin.post(deployed.path(f"daemon/{name}/{verb}"), given))
+    lab.wait_for_request(lab.admin.post(lab.path(f"daemon/{name}/{verb}"), given))
 
 
-def control(deployed: Deployed, verb: str, **given: object) -> None:
-    reply = deployed.admin.post(f"orchestrator/{deployed.fsid}/{verb}_upgrade", given)
+def control(lab: Deployed, verb: str, **given: object) -> None:
+    reply = lab.admin.post(f"orchestrator/{lab.fsid}/{verb}_upgrade", given)
     assert reply.status_code == 200, reply.text
 
 
-def go_on_until(deployed: Deployed, holds: Callable[[], object]) -> None:
+def go_on_until(lab: Deployed, holds: Callable[[], object]) -> None:
     def holds_unless_paused() -> object:
-        assert not (row := upgrade(deployed)) or not row["paused"], row
+        assert not (row := upgrade(lab)) or not row["paused"], row
         return holds()
 
-    deployed.wait_until(holds_unless_paused, lambda: upgrade(deployed), 1800)
+    lab.wait_until(holds_unless_paused, lambda: upgrade(lab), 1800)
 
 
-def are_all_osds_up(deployed: Deployed) -> bool:
-    return all(osd["up"] for osd in deployed.ceph("osd", "dump")["osds"])
+def are_all_osds_up(lab: Deployed) -> bool:
+    return all(osd["up"] for osd in lab.ceph("osd", "dump")["osds"])
 
 
 def restore_keyring_from_label(host: RackHost, directory: str) -> None:
@@ -120,25 +119,25 @@ def restore_keyring_from_label(host: RackHost, directory: str) -> None:
 
 
 def test_all_daemons_get_new_keys_despite_kills_and_an_old_client_sees_no_error(
-    deployed: Deployed,
+    lab: Deployed,
 ) -> None:
     def rotates(name: str) -> bool:
-        return any(f"Rotating the key of {name}" in line for line in deployed.headlines())
+        return any(f"Rotating the key of {name}" in line for line in lab.headlines())
 
     for host in NAMES[1:]:  # as the labels of ceph-volume have it
-        name, _ = osd_on(deployed, host)
+        name, _ = osd_on(lab, host)
         tell = "ceph", "tell", name, "rotate-stored-key", "-i", "-"
-        run = partial(deployed.hosts["n1"].run, *tell, stdin=key_of(deployed, name), check=False)
-        deployed.until(lambda run=run: run().returncode == 0)  # it may still be booting
-    old = deployed.hosts["n4"]
+        run = partial(lab.hosts["n1"].run, *tell, stdin=key_of(lab, name), check=False)
+        lab.until(lambda run=run: run().returncode == 0)  # it may still be booting
+    old = lab.hosts["n4"]
     for file in ("/etc/ceph/ceph.conf", "/etc/ceph/ceph.client.admin.keyring"):
-        old.run("tee", file, stdin=deployed.hosts["n1"].run("cat", file).stdout)
+        old.run("tee", file, stdin=lab.hosts["n1"].run("cat", file).stdout)
     clients = {
         each["entity"]: each["key"]
-        for each in deployed.ceph("auth", "ls")["auth_dump"]
+        for each in lab.ceph("auth", "ls")["auth_dump"]
         if each["entity"].startswith("client.")
     }
-    offer([deployed.hosts[name] for name in NAMES], *PACKAGES, suite="forky")
+    offer([lab.hosts[name] for name in NAMES], *PACKAGES, suite="forky")
 
     words = [*old.entrance(), "python3", "-c", WRITE]
     with subprocess.Popen(
@@ -146,45 +145,45 @@ def test_all_daemons_get_new_keys_despite_kills_and_an_old_client_sees_no_error(
     ) as client:
         try:
             client.stdout.readline()
-            control(deployed, "start", version=NEW, **FORCE)
-            go_on_until(deployed, lambda: rotates("mon"))
-            deployed.managed.crash("cthulhu", random.Random(0))
-            go_on_until(deployed, lambda: rotates("mgr"))
-            control(deployed, "pause")
-            row = upgrade(deployed)
+            control(lab, "start", version=NEW, **FORCE)
+            go_on_until(lab, lambda: rotates("mon"))
+            lab.managed.crash("cthulhu", random.Random(0))
+            go_on_until(lab, lambda: rotates("mgr"))
+            control(lab, "pause")
+            row = upgrade(lab)
             assert (row["phase"], row["keys_done"] + len(row["keys_left"])) == ("keys", 10)
-            control(deployed, "resume")
+            control(lab, "resume")
 
             # Between the new key in the label and the restart
-            name, directory = osd_on(deployed, "n2")
-            go_on_until(deployed, lambda: rotates(osd_on(deployed, "n1")[0]))
+            name, directory = osd_on(lab, "n2")
+            go_on_until(lab, lambda: rotates(osd_on(lab, "n1")[0]))
             watch = (
                 f"until grep -q 'key = Ag' {directory}/keyring; do sleep 0.01; done; kill -USR2 1"
             )
-            deployed.hosts["n2"].run("sh", "-c", watch, timeout=600)
-            deployed.hosts["n2"].start_minion()
-            go_on_until(deployed, lambda: upgrade(deployed) is None)
+            lab.hosts["n2"].run("sh", "-c", watch, timeout=600)
+            lab.hosts["n2"].start_minion()
+            go_on_until(lab, lambda: upgrade(lab) is None)
             assert int(client.communicate(timeout=300)[0]) > 100
         finally:
             client.kill()
 
-    types = key_types(deployed)
+    types = key_types(lab)
     assert [kind for name, kind in types.items() if not name.startswith("client.")] == [
         "aes256k"
     ] * 8
-    assert {name: key_of(deployed, name) for name in clients} == clients
-    monmap = deployed.ceph("mon", "dump")
+    assert {name: key_of(lab, name) for name in clients} == clients
+    monmap = lab.ceph("mon", "dump")
     assert monmap["auth_service_cipher"]["name"] == "aes256k"
     assert monmap["auth_preferred_cipher"]["name"] == "aes"
-    deployed.until(lambda: deployed.ceph("health")["status"] == "HEALTH_WARN")
-    assert "osd_key" not in label_on(deployed, "n1")
-    assert key_of(deployed, name) in label_on(deployed, "n2")
+    lab.until(lambda: lab.ceph("health")["status"] == "HEALTH_WARN")
+    assert "osd_key" not in label_on(lab, "n1")
+    assert key_of(lab, name) in label_on(lab, "n2")
 
 
-def test_no_new_key_is_in_a_log_the_database_or_the_job_cache(deployed: Deployed) -> None:
-    names = [name for name, kind in key_types(deployed).items() if kind == "aes256k"]
-    secrets = "\n".join(key_of(deployed, name) for name in names)
-    rack = deployed.managed.rack
+def test_no_new_key_is_in_a_log_the_database_or_the_job_cache(lab: Deployed) -> None:
+    names = [name for name, kind in key_types(lab).items() if kind == "aes256k"]
+    secrets = "\n".join(key_of(lab, name) for name in names)
+    rack = lab.managed.rack
     places = [rack.directory / "srv", rack.directory / "salt"]
     places += [rack.hosts[name].home / "upper/var/log" for name in NAMES]
     places += [rack.hosts[name].console for name in NAMES]
@@ -193,48 +192,46 @@ def test_no_new_key_is_in_a_log_the_database_or_the_job_cache(deployed: Deployed
     assert (found.returncode, found.stdout) == (1, "")
 
 
-def test_an_osd_starts_from_its_label_and_after_a_power_cut(deployed: Deployed) -> None:
-    (name, directory), host = osd_on(deployed, "n2"), deployed.hosts["n2"]
-    act(deployed, name, "stop")
+def test_an_osd_starts_from_its_label_and_after_a_power_cut(lab: Deployed) -> None:
+    (name, directory), host = osd_on(lab, "n2"), lab.hosts["n2"]
+    act(lab, name, "stop")
     restore_keyring_from_label(host, directory)
-    act(deployed, name, "start")
-    deployed.until(lambda: are_all_osds_up(deployed))
-    epoch = deployed.ceph("osd", "dump")["epoch"]
+    act(lab, name, "start")
+    lab.until(lambda: are_all_osds_up(lab))
+    epoch = lab.ceph("osd", "dump")["epoch"]
     host.power_off()
     host.boot()
-    deployed.until(lambda: deployed.ceph("osd", "info", name)["up_from"] > epoch)
-    deployed.until(lambda: len(deployed.ceph("quorum_status")["quorum"]) == 3)
+    lab.until(lambda: lab.ceph("osd", "info", name)["up_from"] > epoch)
+    lab.until(lambda: len(lab.ceph("quorum_status")["quorum"]) == 3)
 
 
-def test_an_old_client_connects_when_all_tickets_have_the_new_cipher(deployed: Deployed) -> None:
-    deployed.says("auth wipe-rotating-service-keys")  # instead of waiting for hours
-    deployed.until(lambda: "ROTATING" not in json.dumps(deployed.ceph("health")))
-    old = deployed.hosts["n4"]
+def test_an_old_client_connects_when_all_tickets_have_the_new_cipher(lab: Deployed) -> None:
+    lab.says("auth wipe-rotating-service-keys")  # instead of waiting for hours
+    lab.until(lambda: "ROTATING" not in json.dumps(lab.ceph("health")))
+    old = lab.hosts["n4"]
     assert "version 16" in old.run("rados", "--version").stdout
     old.run("rados", "--pool=plain", "put", "late", "-", stdin="written", timeout=240)
     assert old.run("rados", "--pool=plain", "get", "late", "-").stdout == "written"
 
 
-def test_a_daemon_that_is_deployed_afterwards_gets_the_new_type(deployed: Deployed) -> None:
-    deployed.change(mgr={"count": 3}, ceph_version=NEW)
-    deployed.until(lambda: len(deployed.daemons("mgr")) == 3)
-    assert {key_types(deployed)[name] for name in deployed.daemons("mgr")} == {"aes256k"}
+def test_a_daemon_that_is_deployed_afterwards_gets_the_new_type(lab: Deployed) -> None:
+    lab.change(mgr={"count": 3}, ceph_version=NEW)
+    lab.until(lambda: len(lab.daemons("mgr")) == 3)
+    assert {key_types(lab)[name] for name in lab.daemons("mgr")} == {"aes256k"}
 
 
 def test_an_upgrade_to_the_running_version_rotates_the_old_key_of_a_stopped_osd(
-    deployed: Deployed,
+    lab: Deployed,
 ) -> None:
-    (name, directory), host = osd_on(deployed, "n3"), deployed.hosts["n3"]
-    act(deployed, name, "stop")
-    host.run(
-        "tee", f"{directory}/keyring", stdin=deployed.says(f"auth rotate {name} --key-type aes")
-    )
-    act(deployed, name, "stop")  # its reply has the host's new report
-    before = len(deployed.headlines())
-    control(deployed, "start", version=NEW, **FORCE)
-    go_on_until(deployed, lambda: upgrade(deployed) is None)
-    assert deployed.headlines()[:-before] == [f"Rotating the key of {name} on n3"]
-    assert (key_types(deployed)[name], deployed.daemon(name)["state"]) == ("aes256k", "stopped")
+    (name, directory), host = osd_on(lab, "n3"), lab.hosts["n3"]
+    act(lab, name, "stop")
+    host.run("tee", f"{directory}/keyring", stdin=lab.says(f"auth rotate {name} --key-type aes"))
+    act(lab, name, "stop")  # its reply has the host's new report
+    before = len(lab.headlines())
+    control(lab, "start", version=NEW, **FORCE)
+    go_on_until(lab, lambda: upgrade(lab) is None)
+    assert lab.headlines()[:-before] == [f"Rotating the key of {name} on n3"]
+    assert (key_types(lab)[name], lab.daemon(name)["state"]) == ("aes256k", "stopped")
     restore_keyring_from_label(host, directory)
-    act(deployed, name, "start")
-    deployed.until(lambda: are_all_osds_up(deployed))
+    act(lab, name, "start")
+    lab.until(lambda: are_all_osds_up(lab))
