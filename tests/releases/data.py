@@ -17,7 +17,7 @@ from typing import Any
 from calamari_demo import ports
 from calamari_demo.ceph_cluster import CephCluster
 
-from . import database_text, used_accounts, used_storage
+from . import database_text, used_accounts, used_checkup, used_storage
 from .opened_server import HOME, OpenedServer
 from .released import json_of, write_lines
 from .replies import Replies, all_replies, common
@@ -42,6 +42,7 @@ STEPS: tuple[Callable[[UsedServer], None], ...] = (
     used_storage.change,
     used_storage.schedule_and_sample,
     UsedServer.use,
+    used_checkup.accept_and_change,
     used_accounts.sign_on,
 )
 
@@ -62,7 +63,8 @@ def write_data(tree: Path, target: Path) -> None:
 
 
 def data_replies(server: OpenedServer, facts: dict[str, Any], tree: Path) -> Replies:
-    return all_replies(server.login("susan", PASSWORD), facts["fsid"])
+    susan = server.login("susan", PASSWORD)
+    return all_replies(susan, facts["fsid"]) | used_checkup.replies(susan, facts)
 
 
 def _keep(used: UsedServer, target: Path) -> None:
