@@ -141,14 +141,15 @@ def test_smart_data_is_read_from_the_manager(site):
     ceph, disk, pool = site.cluster, "MADE_UP_1", "device_health_metrics"
     with ExitStack() as stack:
         client = stack.enter_context(rados.Rados(conffile=str(ceph.conf)))
+        if ceph_release() == 16:  # its manager fails without it, and here does not create it
+            site.ceph("osd", "pool", "create", pool, "1")
+            stack.callback(client.delete_pool, pool)
         client.service_daemon_register("test", "a", {"device_ids": f"sdz={disk}"})
         site.wait_for(lambda: disk in site.ceph("device", "ls"), A_MINUTE, 1)
         assert first_reading(site, "smart_data_stopped") == []
         assert "no SMART data of 1 of" in rows(site, "checkup")["smart_data_stopped"]["note"]
         if ceph_release() > 16:
             return
-        client.create_pool(pool, pg_num=1)
-        stack.callback(client.delete_pool, pool)
         with client.open_ioctx(pool) as objects, rados.WriteOpCtx() as write:
             for days, sectors in ((9, 8), (5, 24)):
                 stamp = f"{datetime.now(UTC) - timedelta(days=days):%Y%m%d-%H%M%S}"
