@@ -73,6 +73,8 @@ class Config:
     event_tag_prefix: Annotated[str, Key("cthulhu", "calamari/")]
     request_retention_days: Annotated[float, Key("cthulhu", "30")]
     event_retention_days: Annotated[float, Key("cthulhu", "365")]
+    incidents: Annotated[bool, Key("cthulhu", "true")]
+    incident_retention_days: Annotated[float, Key("cthulhu", "90")]
     health_retention_days: Annotated[float, Key("cthulhu", "365")]
     plugin_path: Annotated[tuple[Path, ...], Key("cthulhu")]
     gateway_socket: Annotated[

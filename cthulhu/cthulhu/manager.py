@@ -12,6 +12,7 @@ from .core import Core
 from .declared.registry import Registry
 from .foreign_orchestrator.clusters import ForeignClusters
 from .history.history import History
+from .incidents.incidents import Incidents
 from .mgr.modules import Modules
 from .monitoring.alerts.measures import (
     FINDING,
@@ -104,6 +105,7 @@ class Manager(Core):
         self.surveys = Surveys(config, self.clusters, self.movements.ledger_of)
         self.checkups = Checkups(config, store, self.clusters, self._intended_flags)
         self.history = History(store, self.cluster)
+        self.incidents = Incidents(config, store, eventer, self.cluster_table, self.hosts)
         for kinds in (pool_kinds, rbd_kinds, cephfs_kinds, subvolume_kinds, nfs_kinds, s3_kinds):
             kinds.register(requests)
         muting.register(requests)
@@ -115,7 +117,7 @@ class Manager(Core):
             *(self.orchestrator, self.stops, self.modules, self.declared, self.diamond),
             *(self.rbd_schedules, self.mirrors, self.load, self.quotas, self.management_servers),
             *(ScheduleWatch(eventer, self.clusters), self.movements, self.surveys),
-            *(self.checkups, self.history),
+            *(self.checkups, self.history, self.incidents),
         ):
             feature.register(self.hooks)
 

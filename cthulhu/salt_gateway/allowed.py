@@ -8,6 +8,7 @@ FUNCTIONS = frozenset(
         "ceph.get_heartbeats",
         "ceph.get_cluster_object",
         "ceph.get_cluster_objects",
+        "ceph.evidence",
         "ceph.perf_counters",
         "ceph.pg_brief",
         "ceph.pg_query",

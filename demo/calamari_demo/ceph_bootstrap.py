@@ -63,6 +63,7 @@ def create_keyrings(spec: ClusterSpec, directory: Path, fsid: str, hosts: list[H
     for host in hosts:
         host.run_dir.mkdir(parents=True, exist_ok=True)
         (host.log_dir / "ceph").mkdir(parents=True, exist_ok=True)
+        (host.log_dir.parent / "kmsg").touch()
         write_keyring(host.etc_dir / f"ceph.{AGENT}.keyring", [agent])
         host.conf.write_text(host_conf(spec, fsid, host))
 

@@ -56,6 +56,7 @@ class SaltCluster(SaltMaster):
             "client_name": AGENT,
             "keyring": str(host.etc_dir / f"ceph.{AGENT}.keyring"),
             "log_root": str(host.log_dir),
+            "kernel_log": str(host.log_dir.parent / "kmsg"),
         }
 
     def start(self, timeout: float = 60) -> None:

@@ -120,6 +120,15 @@ def perf_counters(fsid: str, daemon: str, of_users: bool = False) -> dict[str, A
     return _salt_call(_agent.perf_counters, fsid, daemon, of_users)
 
 
+def evidence(fsid: str, osds: Sequence[int], addresses: Sequence[str] = ()) -> dict[str, Any]:
+    """Slow operations, heartbeat times and counters of these OSDs, the kernel's messages about
+    disks and links, and the results of pings to `addresses`: `{"data": zlib-compressed JSON}`.
+
+    Raises CommandExecutionError.
+    """
+    return _salt_call(_agent.evidence, fsid, osds, addresses)
+
+
 def rbd_images(
     fsid: str,
     cluster_name: str,

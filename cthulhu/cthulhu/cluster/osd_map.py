@@ -158,6 +158,10 @@ class OsdMetadata(msgspec.Struct, gc=False):
     ceph_version: str = ""
     device_ids: str = ""
     """`sdb=VENDOR_MODEL_SERIAL`, separated by commas."""
+    bluestore_bdev_devices: str = ""
+    bluefs_db_devices: str = ""
+    bluefs_wal_devices: str = ""
+    """These three name whole disks, such as `sdb`, separated by commas."""
     mem_total_kb: str = ""
     """Of its host."""
 

@@ -60,3 +60,9 @@ def prune(before: datetime, most_bytes: int) -> None:
 
 def forget(fsid: str) -> None:
     PastStateRecord.objects.filter(fsid=fsid).delete()
+
+
+def newest(fsid: str, kind: str, since: datetime, most: int) -> list[tuple[Record, bool]]:
+    """The last records after that time, oldest first, each with whether it is whole."""
+    found = _of(fsid, kind).filter(when__gt=since).order_by("-id")[:most]
+    return [(Record(it.pk, it.when, bytes(it.data)), it.is_whole) for it in found][::-1]

@@ -469,6 +469,28 @@ class PastStateRecord(models.Model):
         indexes = [models.Index(fields=["fsid", "kind", "when"], name="past_state_when")]
 
 
+class IncidentRecord(models.Model):
+    """`data` is a `cthulhu.incidents.record.Incident`."""
+
+    fsid = models.CharField(max_length=36, db_index=True)
+    ended_at = models.DateTimeField(null=True)
+    data = models.JSONField()
+
+    class Meta:
+        db_table = "cthulhu_incident"
+
+
+class EvidenceRecord(models.Model):
+    """The timeline, the graphs or one round of evidence of an incident, as compressed JSON."""
+
+    incident = models.ForeignKey(IncidentRecord, models.CASCADE)
+    name = models.CharField(max_length=32)
+    data = models.BinaryField()
+
+    class Meta:
+        db_table = "cthulhu_evidence"
+
+
 class LeaseRecord(models.Model):
     """One row: which cthulhu may use a PostgreSQL database. Times are the database's."""
 

@@ -32,6 +32,7 @@ from . import heartbeat as beats
 from . import perf_counters as counters
 from . import preview as previews
 from .cephfs.commands import LOCAL_COMMANDS
+from .evidence import collecting
 from .journal import Journal
 from .managing import sealing
 from .protocol import cephx_hiding, secret_rule
@@ -49,6 +50,7 @@ boot_time = beats.boot_time
 diagnose = chain.run
 doctor = chain.examine
 end_program = async_programs.end
+evidence = collecting.collect
 perf_counters = counters.read
 pg_query = placement_groups.query
 program_output = async_programs.output

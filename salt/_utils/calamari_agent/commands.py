@@ -23,6 +23,7 @@ from . import (
 )
 from .cephfs import commands as cephfs
 from .connections import tell
+from .evidence import inconsistent
 from .mon_client import MonClient, Reply, Target, connect, decoded
 from .nfs import commands as nfs
 from .protocol import checks
@@ -42,6 +43,7 @@ the request may have finished meanwhile."""
 COMMANDS = {
     **crush_maps.COMMANDS,
     **cache_pools.COMMANDS,
+    **inconsistent.COMMANDS,
     **live_state.COMMANDS,
     **movement.COMMANDS,
     **orchestrator.COMMANDS,

@@ -7,6 +7,7 @@ from collections.abc import Callable
 from typing import Any
 
 from . import daemons, heartbeat, maps
+from .latency import LatencySampler
 from .mon_client import MonClient
 from .protocol.maps import SyncObject, Version
 from .protocol.problems import AgentError
@@ -66,6 +67,7 @@ class Reporter:
         self._config_changed_at: float | None = None
         self._too_many_osds: int | None = None
         self._big_osd_map = DeltaEncoder()
+        self._latency = LatencySampler(client)
         self.due: float | None = None  # monotonic time of the next poll, if one is needed
 
     @property
@@ -112,6 +114,8 @@ class Reporter:
             payload["pg_summary_age"] = time.monotonic() - self._pg_at
         if monitor.leads:
             payload["status"] = {name: status[name] for name in STATISTICS if name in status}
+            if keepalive and self._manager_answers and (sample := self._latency.sample(status)):
+                payload["latency"] = sample
         return payload | more | ({"changes": changes} if changes else {})
 
     def _current_monitor(self, status: dict[str, Any]) -> daemons.Reporting:

@@ -45,6 +45,7 @@ class Settings:
     """Whether Calamari may run daemons here and use disks."""
     devices: tuple[str, ...] | None = None
     """Paths or globs of the disks that it may use. None: all."""
+    kernel_log: Path = Path("/dev/kmsg")
     pki_dir: Path = Path("/etc/salt/pki/minion")
     containers: bool = True
     """Whether the ceph.conf files of cephadm and Rook count; never for code that writes them."""
@@ -82,6 +83,7 @@ class Settings:
             restart_command=tuple(section.get("restart_command") or DEFAULT_RESTART),
             manage=section.get("manage") is True,
             devices=None if devices is None else tuple(_listed(devices)),
+            kernel_log=Path(section.get("kernel_log") or "/dev/kmsg"),
             master=_listed(opts.get("master") or "")[0],
             pki_dir=Path(opts.get("pki_dir") or "/etc/salt/pki/minion"),
             connections=Path(connections) if connections else None,

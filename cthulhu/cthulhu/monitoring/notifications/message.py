@@ -74,6 +74,8 @@ def _page_of(event: EventRecord) -> str:
     kind, _, name = (event.matter or "").partition(".")
     if event.service_type == "osd" and event.service_id:
         page = f"osds/{quote(event.service_id, safe='')}"
+    elif kind == "incident":
+        page = f"health/incident/{name}"
     elif kind == "health" and name and name != "worse":
         page = f"health/{name.removesuffix('.worse')}"
     else:

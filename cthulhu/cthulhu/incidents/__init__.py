@@ -1,0 +1,1 @@
+"""Incidents: when one begins, its evidence, and its suspects (docs/incidents.md)."""

@@ -1,0 +1,68 @@
+"""Replaces the names and addresses in a report. The same name gets the same replacement."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Mapping
+
+from ..cluster.monitor import ClusterMonitor
+from ..cluster.sync_objects import SyncType
+from .case import Case
+
+_FORMS = {
+    "id": r"\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b",
+    "address": r"(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?!\w|\.\d)"
+    r"|(?<![\w:])(?:[0-9a-f]{0,4}:){2,7}[0-9a-f]{0,4}(?=\])"
+    r"|(?<![\w:])(?:[0-9a-f]{1,4}:){1,6}:(?:[0-9a-f]{1,4}:){0,5}[0-9a-f]{1,4}(?![\w:])"
+    r"|(?<![\w:])(?:[0-9a-f]{1,4}:){5,7}[0-9a-f]{1,4}(?![\w:])",
+    "object": r"(?<=:[0-9a-f]{8}:)[^:]*:[^:]*:.*?(?=:(?:head|snapdir|[0-9a-f]+)(?![\w-])|$)"
+    r"|(?<=“)[^”]*",
+    "client": r"(?<=\bclient\.)(?!admin\b|\d+\b)[\w.-]*\w",
+    "daemon": r"(?<=\b(?:mon|mgr|mds|rgw)\.)(?!\d+\b)[\w.-]*\w",
+}
+
+
+def names_in(cluster: ClusterMonitor, case: Case) -> dict[str, str]:
+    """With the kind of each."""
+
+    def found() -> Iterator[tuple[str, str]]:
+        view, osd_map = cluster.view, case.layout.osd_map
+        yield from ((name, "cluster") for name in (view.name, view.own_name))
+        yield from ((name, "bucket") for name in osd_map.bucket_types)
+        yield from ((name, "rule") for name in osd_map.rule_by_name)
+        yield from ((it.name, "pool") for it in osd_map.pools)
+        yield from ((row.name, "pool") for _, row in case.changes if row.kind == "pool")
+        if held := cluster.sync_objects.peek(SyncType.MDS_MAP):
+            yield from ((it.mdsmap.fs_name, "fs") for it in held.data.filesystems)
+        yield from ((name, "host") for name in case.layout.osds_of)
+        for server in view.servers.servers(view.fsid):
+            yield from ((name, "host") for name in (server.fqdn, server.hostname))
+        yield from ((it.who or "", "user") for it in case.timeline if it.kind == "request")
+        for osd in {*case.now.latency, *case.now.osds} & case.layout.places.keys():
+            pairs = osd_map.metadata_by_id[osd].device_ids.split(",")
+            yield from ((it.partition("=")[2], "device") for it in pairs)
+
+    usual = ("", "ceph", "default", "admin", "Calamari", ".mgr", "replicated_rule")
+    return {name: kind for name, kind in found() if name not in usual}
+
+
+class Anonymizer:
+    def __init__(self, names: Mapping[str, str]) -> None:
+        self._kinds, self._counts = names, Counter[str]()
+        self._given: dict[str, str] = {}
+        words = "|".join(map(re.escape, sorted(names, key=len, reverse=True))) or "(?!)"
+        forms = {**_FORMS, "name": rf"(?<![^\W_])(?:{words})(?![^\W_])"}
+        # A disk's serial number follows its name in a suspect, even if the map has lost it since
+        forms["device"] = r"(?<= \()[^()]+(?=\) of osd\.)"
+        self._pattern = re.compile("|".join(f"(?P<{kind}>{it})" for kind, it in forms.items()))
+
+    def __call__(self, text: str) -> str:
+        return self._pattern.sub(lambda it: self.name(it[0], it.lastgroup or "name"), text)
+
+    def name(self, name: str, kind: str) -> str:
+        if name not in self._given:
+            kind = self._kinds.get(name, kind)
+            self._counts[kind] += 1
+            self._given[name] = f"{kind}-{self._counts[kind]}"
+        return self._given[name]

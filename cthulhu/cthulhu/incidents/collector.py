@@ -1,0 +1,210 @@
+"""Collects one round of evidence, from a bounded number of OSDs and hosts."""
+
+from __future__ import annotations
+
+import re
+import time
+import zlib
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Sequence
+from datetime import UTC, datetime
+from functools import partial
+from itertools import chain
+
+import gevent
+import msgspec
+
+from calamari_api.resources.incident import TimelineEntry
+
+from ..cluster import agent_commands
+from ..cluster.command_output import typed
+from ..cluster.monitor import ClusterMonitor
+from ..cluster.sync_objects import SyncType
+from ..errors import AgentFailed, CalamariError
+from ..monitoring.health.affected import affected
+from . import damage
+from .case import listed
+from .evidence import Crash, HostEvidence, InconsistentPg, Latency, OsdEvidence, Round
+from .layout import Layout
+from .signs import LASTING, REMEMBERED
+
+MOST_OSDS = 48
+MOST_HOSTS = 12
+MOST_PROBES = 6
+MOST_PGS = 5
+MOST_DETAILS = 30
+TIMEOUT = 12.0
+_WORKING = re.compile(r"backfilling|recovering|scrubbing|snaptrim\b")
+_INCONSISTENT = re.compile(r"pg (\d+\.[0-9a-f]+) is \S*inconsistent")
+
+
+class _Reply(msgspec.Struct):
+    osds: dict[int, OsdEvidence] = {}
+    silent: list[int] = []
+    host: HostEvidence | None = None
+    gaps: list[str] = []
+
+
+class _Crash(msgspec.Struct):
+    timestamp: str
+    entity_name: str = ""
+    assert_condition: str = ""
+    assert_func: str = ""
+
+
+def checks_of(cluster: ClusterMonitor) -> dict[str, list[str]]:
+    if not cluster.sync_objects.peek(SyncType.HEALTH):
+        return {}
+    return {
+        code: [it.summary.message, *(line.message for line in it.detail[:MOST_DETAILS])]
+        for code, it in cluster.view.health.unmuted.items()
+    }
+
+
+class Collector:
+    """What fails or is late becomes a gap. `suspected` are the OSDs of the suspects so far."""
+
+    def __init__(
+        self,
+        cluster: ClusterMonitor,
+        layout: Layout,
+        latency: dict[int, Latency],
+        before: Round | None,
+        suspected: Sequence[int],
+    ) -> None:
+        self._cluster, self._view, self._layout = cluster, cluster.view, layout
+        self._round = found = Round(time.time(), checks_of(cluster))
+        found.blocked = {
+            it.id: [pool.name for pool in it.pools] for it in cluster.client_io.blocked
+        }
+        found.down = [it.id for it in layout.osd_map.osds if not it.up]
+        self._chosen = self._choose(latency, before, suspected)
+        slow = [osd for osd, it in latency.items() if it.is_slow][:200]
+        found.latency = {osd: latency[osd] for osd in (*self._chosen, *slow) if osd in latency}
+        found.working = self._working({*self._chosen, *slow})
+
+    def collect(self, since: float, timeline: Sequence[TimelineEntry]) -> Round:
+        found = self._round
+        calls = self._calls_to_osds()
+        calls["The crash reports"] = partial(self._crashes, since)
+        lines = found.checks.get("PG_DAMAGED", [])
+        pgs = [it[1] for it in map(_INCONSISTENT.match, lines) if it]
+        log = [it.text for it in timeline if it.kind == "log"]
+        calls |= {f"PG {it}": partial(self._inconsistent, it, log) for it in pgs[:MOST_PGS]}
+        if len(pgs) > MOST_PGS:
+            found.gaps.append(f"Only the first {MOST_PGS} inconsistent PGs were examined")
+        running = {name: gevent.spawn(self._attempt, name, it) for name, it in calls.items()}
+        try:
+            gevent.joinall([*running.values()], TIMEOUT + 2)
+            found.gaps += [f"{name}: no reply in time" for name, it in running.items() if it]
+        finally:
+            gevent.killall([*running.values()])
+        return found
+
+    def _attempt(self, name: str, call: Callable[[], None]) -> None:
+        try:
+            call()
+        except CalamariError as error:
+            self._round.gaps.append(f"{name}: {error.detail}")
+
+    def _choose(
+        self, latency: dict[int, Latency], before: Round | None, suspected: Sequence[int]
+    ) -> list[int]:
+        """Those in trouble, those that they wait for, and others to compare them with. A round
+        prefers the OSDs of the one before it, whose counters it needs."""
+        layout, checks = self._layout, self._round.checks
+        lines = [
+            line
+            for code, each in checks.items()
+            if LASTING.fullmatch(code) or REMEMBERED.fullmatch(code)
+            for line in each
+        ]
+        named = [int(it.id) for it in affected("", lines) if it.kind == "osd"]
+        slowest = sorted(latency, key=lambda osd: (not latency[osd].is_slow, -latency[osd].recent))
+        former = before.osds if before else {}
+        awaited = [osd for it in former.values() for op in it.ops[:3] for osd in op.replicas]
+        # Neighbours on the host share its devices, and one OSD of each host shows the links
+        first = [*suspected[:8], *slowest[:6], *named[:12]]
+        neighbours = [it for osd in first[:2] for it in layout.osds_of.get(layout.host_of(osd), [])]
+        spread = [osds[0] for osds in layout.osds_of.values() if osds]
+        hosts: set[str] = set()
+        chosen: dict[int, None] = {}
+        for osd in chain(first, awaited[:12], neighbours[:8], former, spread, layout.places):
+            host = layout.host_of(osd)
+            if host and len(chosen) < MOST_OSDS and (host in hosts or len(hosts) < MOST_HOSTS):
+                hosts.add(host)
+                chosen[osd] = None
+        return [*chosen]
+
+    def _working(self, osds: Iterable[int]) -> list[int]:
+        """The summary counts a PG for its acting OSDs, which a target of backfill is not yet."""
+        if not self._cluster.sync_objects.peek(SyncType.PG_SUMMARY):
+            return []
+        summary = self._view.pg_summary
+        if any("backfill" in state for state in summary.all):
+            return sorted(osds)
+        states = {osd: " ".join(summary.by_osd.get(str(osd), ())) for osd in osds}
+        return sorted(osd for osd, it in states.items() if _WORKING.search(it))
+
+    def _calls_to_osds(self) -> dict[str, Callable[[], None]]:
+        view, layout, down = self._view, self._layout, set(self._round.down)
+        by_host = defaultdict[str, list[int]](list)
+        for osd in self._chosen:
+            by_host[layout.host_of(osd)].append(osd)
+        calls: dict[str, Callable[[], None]] = {}
+        remote: dict[str, list[int]] = {}
+        for host, osds in by_host.items():
+            fqdn = view.servers.fqdn_of_host(host, view.fsid) or ""
+            minion, up = view.servers.minion_of(fqdn), [it for it in osds if it not in down]
+            if minion and not view.servers.get(fqdn).late:
+                others = (
+                    it for other in by_host if other != host for it in layout.addresses_of[other]
+                )
+                calls[host] = partial(self._ask, minion, host, up, [*others][:MOST_PROBES])
+            else:
+                remote[host] = up
+        if osds := [osd for each in remote.values() for osd in each] if view.connection else []:
+            assert view.connection
+            calls["The OSDs"] = partial(self._ask, view.connection.minion_id, "", osds, [])
+        if remote:
+            lacking = "the kernel's messages and pings" if view.connection else "its evidence"
+            self._round.gaps.append(f"{listed([*remote])}: no agent in contact, for {lacking}")
+        return calls
+
+    def _ask(self, minion: str, host: str, osds: list[int], addresses: list[str]) -> None:
+        call = "ceph.evidence", self._view.fsid, osds, addresses
+        packed = self._view.call(*call, minion_id=minion, timeout=TIMEOUT, resume=False)
+        try:
+            data = zlib.decompressobj().decompress(packed["data"], 16 * 2**20)
+            reply = msgspec.json.decode(data, type=_Reply)
+        except (msgspec.MsgspecError, zlib.error, KeyError, TypeError) as error:
+            raise AgentFailed(f"The agent's reply is invalid: {error}") from error
+        found = self._round
+        found.osds |= reply.osds
+        found.silent += reply.silent
+        found.gaps += [f"{host}: {it}" if host else it for it in reply.gaps]
+        if reply.host:
+            found.hosts[host] = reply.host
+
+    def _crashes(self, since: float) -> None:
+        if "RECENT_CRASH" not in self._round.checks:
+            return
+        for it in typed(self._view.ask([("crash ls-new", {})], TIMEOUT)[0] or [], list[_Crash]):
+            when = datetime.fromisoformat(it.timestamp).replace(tzinfo=UTC).timestamp()
+            what = f"the assertion {it.assert_condition} has failed in {it.assert_func[:200]}"
+            if when >= since and len(self._round.crashes) < MOST_DETAILS:
+                what = what if it.assert_condition else "see its crash report"
+                self._round.crashes.append(Crash(when, it.entity_name, what))
+
+    def _inconsistent(self, pgid: str, log: list[str]) -> None:
+        pgs = self._round.inconsistent
+        pgs[pgid] = InconsistentPg(0, damage.from_log(pgid, log), "no reply in time")
+        try:
+            reply = agent_commands.ask(
+                self._view, "calamari inconsistent objects", TIMEOUT, pgid=pgid
+            )
+            listing = typed(reply, InconsistentPg)
+        except CalamariError as error:
+            pgs[pgid].gap = error.detail
+        else:
+            pgs[pgid] = listing

@@ -1,0 +1,191 @@
+"""Incidents: opens and ends them. A cluster has at most one that is open.
+
+none ──a new sign──► open ──no sign for QUIET, or `close`──► ended
+                      └─ a new sign joins it; after APART, it ends it and opens the next
+"""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections.abc import Collection, Container
+from contextlib import suppress
+from dataclasses import dataclass, field
+from datetime import timedelta
+from math import inf
+from typing import Any, TypeVar
+
+import gevent
+import msgspec
+
+from calamari_agent.protocol.orchestrator import CEPHADM
+from calamari_api.resources.incident import IncidentRow
+
+from ..base.clock import now
+from ..base.hooks import Hooks
+from ..cluster.clusters import Clusters
+from ..cluster.deployment_tool import foreign_backend
+from ..cluster.monitor import ClusterMonitor
+from ..cluster.sync_objects import SyncType
+from ..config import Config
+from ..errors import CalamariError, Conflict, NotFound
+from ..events.eventer import Eventer
+from ..orchestrator.hosts import HostInventory
+from ..persistence import incidents as table
+from ..persistence.store import Store
+from . import signs
+from .collector import checks_of
+from .investigation import Investigation, Parts
+from .latency import LatencyWatch, Sample
+from .layout import Layout
+from .record import Incident, unpacked
+from .signs import Sign
+
+log = logging.getLogger(__name__)
+
+T = TypeVar("T")
+
+QUIET = 300.0
+APART = 1800.0
+"""Seconds: an OSD that has been down for days must not hide the next incident."""
+MOST = 200
+"""Ended incidents of one cluster."""
+MOST_SIGNS = 12
+
+
+@dataclass
+class _State:
+    latency: LatencyWatch = field(default_factory=LatencyWatch)
+    amounts: dict[str, int] | None = None
+    """The highest of each present sign. None: the cluster has not been looked at yet."""
+    checks: dict[str, list[str]] = field(default_factory=dict)
+    """The health checks at the last look."""
+
+
+class Incidents:
+    def __init__(
+        self,
+        config: Config,
+        store: Store,
+        eventer: Eventer,
+        clusters: Clusters,
+        hosts: HostInventory,
+    ) -> None:
+        self._config, self._store, self._clusters, self._hosts = config, store, clusters, hosts
+        self._parts = Parts(config, store, eventer, self._stoppable)
+        self._open: dict[str, Investigation] = {}
+        self._pruned_at = -inf
+
+    def register(self, hooks: Hooks) -> None:
+        hooks.on_start.append(self._resume)
+        hooks.on_tick.append(self._tick)
+        hooks.on_forget_cluster.append(self._forget)
+        if self._config.incidents:
+            hooks.on_cluster_change.append(self._look)
+            hooks.subscribe("ceph/cluster/*", self._on_report)
+
+    def rows(self, fsid: str, hidden: Collection[str] = ()) -> list[IncidentRow]:
+        stored = self._store.run(table.of_cluster, fsid)
+        return [msgspec.convert(it, Incident).row(number, hidden) for number, it in stored]
+
+    def get(self, fsid: str, number: int) -> Incident:
+        """Raises NotFound."""
+        for _, data in self._store.run(table.of_cluster, fsid, number):
+            return msgspec.convert(data, Incident)
+        raise NotFound.of("incident", number)
+
+    def evidence(self, number: int, name: str, kind: type[T]) -> list[T]:
+        return [unpacked(it, kind) for it in self._store.run(table.evidence, number, name)]
+
+    def close(self, fsid: str, number: int, user: str) -> None:
+        """Raises NotFound, Conflict."""
+        self.get(fsid, number)
+        if fsid not in self._open or self._open[fsid].number != number:
+            raise Conflict(f"Incident {number} has already ended")
+        self._open.pop(fsid).end(time.time(), user)
+
+    def _resume(self) -> None:
+        for number, fsid, data in self._store.run(table.still_open):
+            incident, cluster = msgspec.convert(data, Incident), self._clusters.find(fsid)
+            if cluster:
+                self._begin(cluster, incident, number)
+            if cluster and not self._config.incidents:
+                self._open.pop(fsid).end(incident.collected_at or incident.opened_at)
+
+    def _begin(
+        self, cluster: ClusterMonitor, incident: Incident, number: int | None = None
+    ) -> None:
+        if former := self._open.get(cluster.fsid):
+            gevent.spawn(former.end, time.time())
+        latency = cluster.view.state(_State).latency
+        self._open[cluster.fsid] = Investigation(self._parts, cluster, latency, incident, number)
+
+    def _on_report(self, fsid: str, minion_id: str, payload: dict[str, Any]) -> None:
+        cluster = self._clusters.find(fsid)
+        if cluster and "latency" in payload and cluster.sync_objects.peek(SyncType.OSD_MAP):
+            try:
+                sample = msgspec.convert(payload["latency"], Sample)
+            except msgspec.ValidationError as error:
+                log.warning("Invalid latencies from minion %s: %s", minion_id, error)
+            else:
+                gevent.spawn(self._observe, cluster, sample)
+
+    def _observe(self, cluster: ClusterMonitor, sample: Sample) -> None:
+        cluster.view.state(_State).latency.observe(time.time(), sample, cluster.view.osd_map)
+        self._look(cluster.fsid)
+
+    def _look(self, fsid: str) -> None:
+        """Never blocks. Without contact nothing is known, so nothing opens and nothing ends."""
+        cluster, moment, current = self._clusters.find(fsid), time.time(), self._open.get(fsid)
+        needed = SyncType.OSD_MAP, SyncType.HEALTH
+        if not cluster or cluster.stale or not all(map(cluster.sync_objects.peek, needed)):
+            if current:
+                current.sign_at = moment
+            return
+        state = cluster.view.state(_State)
+        present = [*signs.of_health(cluster), *(Sign(*it) for it in state.latency.signs(moment))]
+        if state.amounts is None:
+            state.checks = checks_of(cluster)
+            state.amounts = {it.key: it.amount for it in present if _is_old(cluster, it)}
+        known = state.amounts
+        new = [it for it in present if it.amount > known.get(it.key, 0)]
+        state.amounts = {it.key: max(it.amount, known.get(it.key, 0)) for it in present}
+        if new and (not current or moment - current.new_sign_at > APART):
+            self._begin(cluster, Incident(moment, {it.key: it.text for it in new}, state.checks))
+        elif new and current:
+            for it in new[: MOST_SIGNS - len(current.incident.signs)]:
+                current.incident.signs.setdefault(it.key, it.text)
+            current.on_new_sign()
+        state.checks = checks_of(cluster)
+        if current := self._open.get(fsid):
+            if new or any(it.lasts and it.key in current.incident.signs for it in present):
+                current.sign_at = moment
+            elif moment - current.sign_at > QUIET:
+                gevent.spawn(self._open.pop(fsid).end, current.sign_at)
+
+    def _tick(self) -> None:
+        for cluster in self._clusters.all() if self._config.incidents else ():
+            self._look(cluster.fsid)
+        if time.monotonic() - self._pruned_at > 3600:
+            self._pruned_at = time.monotonic()
+            oldest = now() - timedelta(days=self._config.incident_retention_days)
+            self._store.later(table.prune, oldest, MOST)
+
+    def _forget(self, fsid: str) -> None:
+        if current := self._open.pop(fsid, None):
+            current.stop()
+        self._store.run(table.forget, fsid)
+
+    def _stoppable(self, cluster: ClusterMonitor, layout: Layout) -> Container[str]:
+        if managed := self._hosts.all(cluster.fsid):
+            return {it.name for it in managed}
+        with suppress(CalamariError):
+            if foreign_backend(cluster.view) == CEPHADM:
+                return layout.osds_of
+        return ()
+
+
+def _is_old(cluster: ClusterMonitor, sign: Sign) -> bool:
+    """At the first look, after a restart or in a cluster that is new to Calamari."""
+    since = cluster.health_log.since(sign.key)
+    return not sign.lasts or (since is not None and (now() - since).total_seconds() > 60)

@@ -1,0 +1,205 @@
+"""Investigation: collects the evidence of one open incident in rounds, and ranks its suspects."""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections.abc import Callable, Container
+from dataclasses import dataclass
+
+import gevent
+import msgspec
+from gevent.event import Event
+from gevent.lock import Semaphore
+
+from calamari_api.resources.incident import SavedGraph, TimelineEntry
+
+from ..base.clock import from_epoch
+from ..cluster.monitor import ClusterMonitor
+from ..config import Config
+from ..events.eventer import Eventer, Severity
+from ..persistence import incidents as table
+from ..persistence.store import Store
+from . import damage, graphs, ranking, steps
+from .anonymous import names_in
+from .case import Case
+from .collector import Collector
+from .evidence import Round
+from .latency import LatencyWatch
+from .layout import Layout
+from .record import GRAPHS, ROUND, TIMELINE, Incident, packed, unpacked
+from .timeline import Timeline
+
+log = logging.getLogger(__name__)
+
+PAUSES = (8, 8, 10, 10, 15, 15, 20, 20, 30, 30, 60, 120, 300)
+"""Seconds between rounds. A new sign begins them again, until there have been MANY."""
+MANY = 40
+FIRST_KEPT, LAST_KEPT = 20, 4
+MOST_EVENTS = 3
+MOST_NOTES = 12
+
+
+@dataclass(frozen=True)
+class Parts:
+    config: Config
+    store: Store
+    eventer: Eventer
+    stoppable: Callable[[ClusterMonitor, Layout], Container[str]]
+
+
+class Investigation:
+    """`number` is None until the incident is stored."""
+
+    def __init__(
+        self,
+        parts: Parts,
+        cluster: ClusterMonitor,
+        latency: LatencyWatch,
+        incident: Incident,
+        number: int | None = None,
+    ) -> None:
+        self._parts, self._cluster, self._latency = parts, cluster, latency
+        self.incident, self.number = incident, number
+        self.sign_at = self.new_sign_at = time.time()
+        """When a sign was last seen, and when the last one began."""
+        self._since_sign = 0
+        self._woken, self._numbering = Event(), Semaphore()
+        self._timeline: Timeline | None = None
+        self._graphs: list[SavedGraph] = []
+        self._before: Round | None = None
+        self._leader: str | None = None
+        self._worker = gevent.spawn(self._run)
+
+    def on_new_sign(self) -> None:
+        self.new_sign_at = time.time()
+        if self.incident.rounds < MANY:
+            self._since_sign = 0
+            self._woken.set()
+
+    def stop(self) -> None:
+        self._worker.kill()
+
+    def end(self, when: float, user: str | None = None) -> None:
+        """Waits for the database."""
+        self._number()
+        self.stop()
+        self.incident.ended_at, self.incident.closed_by = when, user
+        self._save({})
+        if self.incident.announced:
+            self._emit(Severity.RECOVERY, f"was closed by {user}" if user else "has ended")
+
+    def _run(self) -> None:
+        while True:
+            try:
+                self._round()
+            except Exception:  # the next round may work, such as after an outage of the database
+                log.exception("Collecting evidence of %s failed", self._cluster.name)
+            pause = PAUSES[min(self._since_sign, len(PAUSES) - 1)]
+            self._since_sign += 1
+            gevent.sleep(PAUSES[0])
+            self._woken.wait(pause - PAUSES[0])
+            self._woken.clear()
+
+    def _number(self) -> int:
+        with self._numbering:
+            if self.number is None:
+                data = msgspec.to_builtins(self.incident)
+                self.number = self._parts.store.run(table.add, self._cluster.fsid, data)
+                self._cluster.view.announce(["incident"])
+        return self.number
+
+    def _restored(self) -> Timeline:
+        number, run = self._number(), self._parts.store.run
+        if self._timeline is None:
+            for data in run(table.evidence, number, GRAPHS):
+                self._graphs = unpacked(data, list[SavedGraph])
+            stored = run(table.evidence, number, TIMELINE)
+            entries = [it for data in stored for it in unpacked(data, list[TimelineEntry])]
+            self._timeline = Timeline(self.incident.opened_at, entries)
+        return self._timeline
+
+    def _round(self) -> None:
+        cluster, incident, timeline = self._cluster, self.incident, self._restored()
+        layout, latency = Layout(cluster.view.osd_map), self._latency.of_osds(time.time())
+        suspected = [osd for it in incident.suspects for osd in it.osds[:4]]
+        timeline.add_log(cluster)
+        found = Collector(cluster, layout, latency, self._before, suspected).collect(
+            incident.opened_at - 900, timeline.entries
+        )
+        if cluster.stale:
+            found.gaps.insert(0, "The monitors are out of contact, so the maps are outdated")
+        timeline.add_round(found)
+        timeline.update(self._parts.store, cluster)
+        case = Case(
+            *(incident.opened_at, layout, found, self._before),
+            *(timeline.changes, timeline.entries, incident.first_checks),
+        )
+        self._conclude(case)
+        incident.names |= names_in(cluster, case)
+        self._update_graphs(
+            found, latency_order=sorted(latency, key=lambda it: -latency[it].recent)
+        )
+        count, self._before = incident.rounds, found
+        place = count if count < FIRST_KEPT else FIRST_KEPT + count % LAST_KEPT
+        incident.rounds, incident.collected_at = count + 1, found.when
+        self._announce()
+        self._save({f"{ROUND}{place}": found, TIMELINE: timeline.entries, GRAPHS: self._graphs})
+        timeline.add_old_log(cluster)
+
+    def _conclude(self, case: Case) -> None:
+        incident, fsid = self.incident, self._cluster.fsid
+        current, notes = ranking.analyse(case)
+        stoppable = self._parts.stoppable(self._cluster, case.layout) if current else ()
+        incident.suspects = ranking.merged(incident.suspects, current)
+        present = {it.id for it in current}
+        for it in incident.suspects:
+            is_current = it.id in present and not self._cluster.stale
+            it.step = steps.for_suspect(case, fsid, it, stoppable) if is_current else None
+        damaged = {it.id: msgspec.structs.replace(it, step=None) for it in incident.damaged}
+        for pg in damage.damaged(case):
+            damaged[pg.id] = msgspec.structs.replace(pg, step=steps.for_damage(fsid, pg))
+        incident.damaged = [*damaged.values()][-20:]
+        # Only the names in a note change from round to round
+        kept = {it[-20:] if it.startswith("osd.") else it[:20]: it for it in incident.notes + notes}
+        incident.notes = [*kept.values()][:MOST_NOTES]
+        incident.gaps = case.now.gaps[:MOST_NOTES]
+
+    def _update_graphs(self, found: Round, latency_order: list[int]) -> None:
+        incident, view, now = self.incident, self._cluster.view, int(found.when)
+        if now - incident.opened_at > graphs.AFTER + PAUSES[-1]:
+            return
+        suspected = [osd for it in incident.suspects for osd in it.osds[:3]]
+        osds = [*dict.fromkeys([*suspected[:4], *latency_order[: graphs.MOST_OSDS]])]
+        hosts = dict.fromkeys(it.host for it in incident.suspects if it.host)
+        fqdns = [it for host in hosts if (it := view.servers.fqdn_of_host(host, view.fsid))][:3]
+        span = now - int(incident.opened_at) + graphs.BEFORE
+        self._graphs = graphs.merged(
+            incident.opened_at,
+            self._graphs,
+            graphs.sampled(self._latency, osds),
+            graphs.stored(self._parts.config.whisper_path, view.fsid, osds, fqdns, span, now),
+        )
+
+    def _announce(self) -> None:
+        """A suspect must lead in two rounds, since the first sign is often only a part of it."""
+        incident = self.incident
+        first = next((it for it in incident.suspects[:1] if it.confidence != "weak"), None)
+        was_leading, self._leader = self._leader, first.id if first else None
+        is_new = first and first.id == was_leading and first.id not in incident.announced
+        if first and is_new and len(incident.announced) < MOST_EVENTS:
+            incident.announced.append(first.id)
+            text = f"{ranking.conclusion(incident.suspects, True)} {first.reasons[0]}"
+            self._emit(Severity.WARNING, f"({next(iter(incident.signs.values()))}). {text}")
+
+    def _emit(self, severity: Severity, text: str) -> None:
+        message = f"Incident {self.number} of cluster '{self._cluster.name}' {text}"
+        matter = f"incident.{self.number}"
+        self._parts.eventer.emit(severity, message, fsid=self._cluster.fsid, matter=matter)
+
+    def _save(self, evidence: dict[str, object]) -> None:
+        ended = None if self.incident.ended_at is None else from_epoch(self.incident.ended_at)
+        parts = {name: packed(it) for name, it in evidence.items()}
+        data = msgspec.to_builtins(self.incident)
+        self._parts.store.run(table.save, self.number, ended, data, parts)
+        self._cluster.view.announce(["incident"])

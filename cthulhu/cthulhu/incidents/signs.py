@@ -1,0 +1,39 @@
+"""The health checks that open an incident. The others report a risk or a setting, not an outage."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from ..cluster.monitor import ClusterMonitor
+from ..cluster.sync_objects import SyncType
+
+LASTING = re.compile(
+    r"SLOW_OPS|OSD_SLOW_PING_TIME_\w+|OSD_(\w+_)?DOWN|OSD_UNREACHABLE|OSD_FULL"
+    r"|PG_DAMAGED|OBJECT_UNFOUND|MON_DOWN|MON_NETSPLIT|MGR_DOWN"
+    r"|FS_DEGRADED|FS_WITH_FAILED_MDS|MDS_(ALL_DOWN|DAMAGE|READ_ONLY|SLOW_REQUEST|SLOW_METADATA_IO)"
+)
+"""They end when the trouble does. Inactive PGs count once they block I/O."""
+REMEMBERED = re.compile(
+    r"RECENT_CRASH|BLUESTORE_(SLOW_OP_ALERT|SPURIOUS_READ_ERRORS)|\w+_STALLED_READ_ALERT"
+    r"|OSD_TOO_MANY_REPAIRS"
+)
+"""Ceph shows them for a day or longer, so they do not keep an incident open."""
+
+
+class Sign(NamedTuple):
+    key: str
+    text: str
+    amount: int = 1
+    lasts: bool = True
+
+
+def of_health(cluster: ClusterMonitor) -> Iterator[Sign]:
+    if cluster.sync_objects.peek(SyncType.HEALTH):
+        for code, check in cluster.view.health.unmuted.items():
+            if (lasts := bool(LASTING.fullmatch(code))) or REMEMBERED.fullmatch(code):
+                amount = 1 if "SLOW" in code and lasts else max(check.summary.count, 1)
+                yield Sign(code, f"{code}: {check.summary.message}", amount, lasts)
+    for cause in cluster.client_io.blocked:
+        yield Sign(f"blocked {cause.id}", f"Client I/O is blocked ({cause.id})")

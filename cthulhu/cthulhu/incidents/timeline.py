@@ -1,0 +1,171 @@
+"""Timeline: events, requests, other tools' commands, changes of maps and options, and logs."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from datetime import datetime
+
+import msgspec
+
+from calamari_agent.protocol.secret_rule import hidden_text
+from calamari_api.resources.difference import DifferenceRow
+from calamari_api.resources.incident import TimelineEntry
+from calamari_api.resources.log_entry import LogEntryRow
+
+from ..base.clock import from_epoch, iso
+from ..cluster.log_queries import last_lines
+from ..cluster.monitor import ClusterMonitor
+from ..errors import CalamariError
+from ..history import changes
+from ..persistence import incidents as table
+from ..persistence.store import Store
+from .case import listed
+from .evidence import Round
+
+BEFORE = 3600.0
+MOST = 150
+"""Entries of one kind: before the incident, at its beginning, and at its end."""
+MOST_CHANGES = 5000
+_AUDIT = re.compile(r"from='\S+ ?(?P<address>[^']*)' entity='(?P<user>[^']*)' cmd='?(?P<cmd>.*)")
+_REPEATED = (
+    "Health check ",
+    "Health detail",
+    "overall HEALTH_",
+    "Cluster is now",
+    "[WRN]",
+    "[ERR]",
+    " ",
+)
+"""The events have the health checks."""
+
+
+class Timeline:
+    def __init__(self, opened_at: float, entries: Iterable[TimelineEntry] = ()) -> None:
+        self._opened_at = opened_at
+        self.entries = [*entries]
+        self.changes: list[tuple[float, DifferenceRow]] = []
+        self._changes_until = from_epoch(opened_at - BEFORE)
+        self._has_old_log = False
+
+    def update(self, store: Store, cluster: ClusterMonitor) -> None:
+        since, fsid = from_epoch(self._opened_at - BEFORE), cluster.fsid
+        # The map and the options are recorded apart, so one may arrive after a later one
+        known = {(when, row.id) for when, row in self.changes}
+        found = [*changes.since(store, fsid, self._changes_until)]
+        new = [(at.timestamp(), row) for at, row in found if (at.timestamp(), row.id) not in known]
+        self.changes = sorted([*self.changes, *new], key=lambda it: it[0])[-MOST_CHANGES:]
+        self._changes_until = max(
+            self._changes_until, from_epoch(cluster.update_time.timestamp() - 15)
+        )
+        self._add(
+            *_of_changes(new),
+            *(
+                TimelineEntry(iso(it.when), "event", it.message)
+                for it in store.run(table.events, fsid, since, 2 * MOST)
+            ),
+            *(
+                TimelineEntry(iso(when), "request", headline, user or "Calamari")
+                for when, headline, user in store.run(table.requests, fsid, since, 2 * MOST)
+            ),
+        )
+        self.add_log(cluster)
+
+    def add_log(self, cluster: ClusterMonitor) -> None:
+        self._add(*_of_log(cluster.log.latest(1000, "*", "info")))
+
+    def add_old_log(self, cluster: ClusterMonitor) -> None:
+        """Once: the lines that cthulhu has not seen, because it has started since."""
+        if not self._has_old_log and not cluster.stale:
+            self._has_old_log = True
+            with suppress(CalamariError):
+                self._add(
+                    *_of_log(last_lines(cluster.view, cluster.log, 200, "cluster", "info")[0])
+                )
+
+    def add_round(self, found: Round) -> None:
+        seen = {(it.who, it.text) for it in self.entries if it.kind == "kernel"}
+        self._add(
+            *(
+                TimelineEntry(iso(from_epoch(when)), "kernel", text, host)
+                for host, evidence in found.hosts.items()
+                for when, text in evidence.kernel
+                # The time of a message is computed again in each round, and differs a little
+                if (host, text) not in seen
+            ),
+            *(
+                TimelineEntry(
+                    iso(from_epoch(it.when)), "crash", f"{it.daemon}: {it.what}", it.daemon
+                )
+                for it in found.crashes
+            ),
+        )
+
+    def _add(self, *new: TimelineEntry) -> None:
+        since, opened = (iso(from_epoch(self._opened_at - it)) for it in (BEFORE, 0))
+        clean = (msgspec.structs.replace(it, text=hidden_text(it.text)[:500]) for it in new)
+        parts = defaultdict[tuple[str, bool], list[TimelineEntry]](list)
+        for it in sorted({*self.entries, *clean}, key=lambda it: (it.when, it.text)):
+            if it.when >= since:
+                parts[it.kind, it.when >= opened].append(it)
+        kept = {
+            it for (_, later), each in parts.items() for it in each[: MOST * later] + each[-MOST:]
+        }
+        self.entries = sorted(kept, key=lambda it: (it.when, it.text))
+
+
+def _of_changes(found: list[tuple[float, DifferenceRow]]) -> Iterator[TimelineEntry]:
+    """The same change of several objects is one entry."""
+    names = defaultdict[tuple[float, str, str], list[str]](list)
+    for when, it in found:
+        values = f"from {it.before or 'nothing'} to {it.after or 'nothing'}"
+        if it.kind == "config_option":
+            what = f"changed from {it.before or 'its default'} to {it.after or 'its default'}"
+        elif it.field in ("up", "in"):
+            what = "marked " + {"uptrue": "up", "upfalse": "down", "intrue": "in"}.get(
+                f"{it.field}{it.after}", "out"
+            )
+        else:
+            what = it.change if it.change != "changed" else f"{it.field} changed {values}"
+        name = (
+            f"{it.kind.replace('_', ' ')} {it.name}"
+            if it.kind in ("pool", "crush_rule")
+            else it.name
+        )
+        names[when, "option" if it.kind == "config_option" else "map", what].append(name)
+    for (when, kind, what), each in names.items():
+        yield TimelineEntry(iso(from_epoch(when)), kind, f"{listed(each)}: {what}")
+
+
+def _of_log(rows: Iterable[LogEntryRow]) -> Iterator[TimelineEntry]:
+    last: dict[tuple[str, str], datetime] = {}
+    for row in rows:
+        if not row.stamp:
+            continue
+        # Each source of a line has another precision
+        when = datetime.fromisoformat(row.stamp)
+        stamp = iso(when.replace(microsecond=when.microsecond // 10_000 * 10_000))
+        if row.channel != "audit":
+            if not row.message.startswith(_REPEATED):
+                yield TimelineEntry(stamp, "log", row.message, row.who)
+        elif (it := _AUDIT.match(row.message)) and not it["user"].startswith(("osd.", "mon.")):
+            command, address = _command(it["cmd"]), it["address"].rpartition(":")[0]
+            who = it["user"] + f" from {address}" * bool(address)
+            # Most commands are logged when they arrive, and again when they have finished
+            is_again = (who, command) in last and (when - last[who, command]).total_seconds() < 10
+            last[who, command] = when
+            if not is_again and not (who.startswith("mgr.") and "mgr/" in command):
+                yield TimelineEntry(stamp, "command", command, who)
+
+
+def _command(logged: str) -> str:
+    """`[{"prefix": "osd set", "key": "noout"}]': finished` as `ceph osd set key=noout`."""
+    text = logged.rpartition(":")[0].strip("[]' ")
+    try:
+        given = msgspec.json.decode(text, type=dict[str, object])
+    except msgspec.MsgspecError:
+        return "ceph " + text.strip("{}").removeprefix("prefix=").replace(", ", " ")
+    words = (f"{name}={it}" for name, it in given.items() if name not in ("prefix", "format"))
+    return " ".join(["ceph", str(given.get("prefix", "")), *words])

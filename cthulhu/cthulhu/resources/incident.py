@@ -1,0 +1,101 @@
+"""Incidents, with their timeline, graphs, evidence and report."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import Any
+
+from calamari_api.resources.incident import IncidentReport, IncidentRow, SavedGraph, TimelineEntry
+from calamari_api.scopes import Scope
+from cthulhu.errors import NotFound
+from cthulhu.incidents.anonymous import Anonymizer
+from cthulhu.incidents.evidence import Round
+from cthulhu.incidents.record import GRAPHS, ROUND, TIMELINE
+from cthulhu.incidents.report import Report
+from cthulhu.manager import Manager
+from cthulhu.resource import Caller, Query, Result, ServiceResource
+from cthulhu.wire import HIDDEN_SCOPES
+
+SCOPES_OF_ENTRY = {
+    "request": {Scope.TASK},
+    "option": {Scope.CONFIG},
+    "map": {Scope.OSD, Scope.POOL},
+    "crash": {Scope.HEALTH},
+}
+"""The others need `log`."""
+OF_ROUNDS = {Scope.OSD, Scope.PG, Scope.LOG}
+
+
+def _timeline(manager: Manager, number: int, hidden: Collection[str]) -> list[TimelineEntry]:
+    return [
+        it
+        for entries in manager.incidents.evidence(number, TIMELINE, list[TimelineEntry])
+        for it in entries
+        if SCOPES_OF_ENTRY.get(it.kind, {Scope.LOG}).isdisjoint(hidden)
+    ]
+
+
+def _graphs(manager: Manager, number: int, hidden: Collection[str]) -> list[SavedGraph]:
+    stored = manager.incidents.evidence(number, GRAPHS, list[SavedGraph])
+    return [] if Scope.METRICS in hidden or not stored else stored[0]
+
+
+def _rounds(manager: Manager, number: int, hidden: Collection[str]) -> list[Round]:
+    return manager.incidents.evidence(number, ROUND, Round) if OF_ROUNDS.isdisjoint(hidden) else []
+
+
+PARTS = {"timeline": _timeline, "evidence": _rounds, "graphs": _graphs}
+
+
+class IncidentResource(ServiceResource):
+    def id_of(self, row: IncidentRow) -> int:
+        return -row.id
+
+    def list(self, manager: Manager, fsid: str | None, query: Query) -> list[IncidentRow]:
+        return manager.incidents.rows(
+            manager.cluster(fsid or "").fsid, query.get(HIDDEN_SCOPES, ())
+        )
+
+    def one(self, manager: Manager, fsid: str | None, identifier: str, query: Query) -> IncidentRow:
+        number = self.numeric_id(identifier, 9)
+        return manager.incidents.get(fsid or "", number).row(number, query.get(HIDDEN_SCOPES, ()))
+
+    def detail(
+        self, manager: Manager, fsid: str | None, identifier: str, name: str, query: Query
+    ) -> Any:
+        number, hidden = self.numeric_id(identifier, 9), query.get(HIDDEN_SCOPES, ())
+        incident = manager.incidents.get(fsid or "", number)
+        if name in PARTS:
+            return PARTS[name](manager, number, hidden)
+        if name != "report":
+            raise NotFound.of(self.name, f"{identifier}/{name}")
+        cluster = manager.cluster(fsid or "")
+        title = f"Incident {number} of the Ceph cluster {cluster.name} ({cluster.fsid})"
+        names = (
+            {**incident.names, cluster.name: "cluster"}
+            if cluster.name != "ceph"
+            else incident.names
+        )
+        is_anonymous = query.get("anonymize", [""])[-1].lower() in ("true", "1")
+        text = Report(title, Anonymizer(names) if is_anonymous else None).markdown(
+            incident.row(number, hidden),
+            _timeline(manager, number, hidden),
+            _rounds(manager, number, hidden),
+            _graphs(manager, number, hidden),
+        )
+        return IncidentReport(f"incident-{number}{'-anonymous' * is_anonymous}.md", text)
+
+    def apply(
+        self,
+        manager: Manager,
+        fsid: str | None,
+        identifier: str,
+        command: str,
+        arguments: None,
+        caller: Caller,
+    ) -> Result:
+        manager.incidents.close(fsid or "", self.numeric_id(identifier, 9), caller.user)
+        return Result(204)
+
+
+RESOURCE = IncidentResource()

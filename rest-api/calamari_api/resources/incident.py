@@ -1,0 +1,160 @@
+"""Incidents, with their suspects and their evidence."""
+
+from __future__ import annotations
+
+from typing import Annotated, Any
+
+import msgspec
+
+from calamari_api.declaration import NEVER, UPDATE, Detail, Operation, Parameter, Resource
+from calamari_api.formats import Time, one_of
+from calamari_api.scopes import Scope
+
+SUSPECTS = (
+    "disk",
+    "db_device",
+    "osd",
+    "link",
+    "host",
+    "bucket",
+    "daemon",
+    "option",
+    "pool",
+    "flag",
+)
+ENTRIES = ("event", "request", "command", "map", "option", "log", "kernel", "crash")
+
+
+class NextStep(msgspec.Struct):
+    """An API call, which passes the same permissions and safety checks as any other."""
+
+    summary: str
+    method: str
+    path: str
+    """Below `/api/v2`"""
+    body: dict[str, Any] | None = None
+
+
+class Suspect(msgspec.Struct):
+    """A possible cause."""
+
+    id: str
+    kind: Annotated[str, one_of(*SUSPECTS)]
+    name: str
+    host: str | None
+    osds: list[int]
+    """The OSDs that depend on it, at most 100"""
+    score: int
+    """The sum of the weights of its reasons. It only serves to rank the suspects"""
+    confidence: Annotated[str, one_of("strong", "moderate", "weak")]
+    reasons: list[str]
+    advice: str
+    step: NextStep | None
+    """Null if no single call is safe, and once the incident has ended"""
+
+
+class DamagedShard(msgspec.Struct):
+    """A replica or an erasure-coded shard of an object."""
+
+    object: str
+    osd: int
+    shard: int | None
+    """Its number, in an erasure-coded pool"""
+    errors: list[str]
+    host: str | None
+    disk: str | None
+
+
+class DamagedPg(msgspec.Struct):
+    """An inconsistent placement group."""
+
+    id: str
+    shards: list[DamagedShard]
+    """At most 20"""
+    repair_is_safe: bool | None
+    """Null if that is not known"""
+    verdict: str
+    step: NextStep | None = None
+
+
+class IncidentRow(msgspec.Struct):
+    """A time in which the cluster's health was worse, or its latency had jumped."""
+
+    id: int
+    opened_at: Time
+    ended_at: Time | None
+    closed_by: str | None
+    """The user, if it has not ended by itself"""
+    signs: list[str]
+    """What has opened it, and what has followed"""
+    conclusion: str
+    suspects: list[Suspect]
+    """The most likely first"""
+    damaged: list[DamagedPg]
+    notes: list[str]
+    """What was noticed but is no fault, and what could not be collected"""
+    collected_at: Time | None
+    """When the last evidence was saved"""
+
+
+class TimelineEntry(msgspec.Struct, frozen=True):
+    """Something that happened in the hour before an incident, or during it."""
+
+    when: Time
+    kind: Annotated[str, one_of(*ENTRIES)]
+    """A `request` came through Calamari, and a `command` from another tool"""
+    text: str
+    who: str | None = None
+    """Calamari's user, or the cephx user and its address, or the daemon or host that reports it"""
+
+
+class SavedSeries(msgspec.Struct):
+    name: str
+    points: list[tuple[float, float]]
+    """Seconds since 1970, and the value"""
+
+
+class SavedGraph(msgspec.Struct):
+    """A graph around an incident, at the resolution at which it was collected."""
+
+    title: str
+    unit: str
+    series: list[SavedSeries]
+
+
+class IncidentReport(msgspec.Struct):
+    """A document that can be read without Calamari."""
+
+    filename: str
+    markdown: str
+
+
+RESOURCE = Resource(
+    name="incident",
+    scope=Scope.HEALTH,
+    combines=(Scope.OSD, Scope.PG, Scope.POOL, Scope.CONFIG, Scope.LOG, Scope.TASK, Scope.METRICS),
+    help="Incidents, the newest first. Calamari opens one when health worsens or latency jumps, "
+    "saves the evidence, and ranks the suspects.",
+    row=IncidentRow,
+    in_cluster=True,
+    own_urls=True,
+    written="ended_at",
+    details={
+        "timeline": Detail("What happened before and during the incident", list[TimelineEntry]),
+        "graphs": Detail("The graphs around the incident", list[SavedGraph]),
+        "evidence": Detail("Each saved round of evidence", list[dict[str, Any]]),
+        "report": Detail(
+            "The incident as a document, without secrets",
+            IncidentReport,
+            query=(Parameter("anonymize", bool, "Replace names and addresses"),),
+        ),
+    },
+    commands={
+        "close": Operation(
+            "End the incident now. Further trouble opens a new one",
+            UPDATE,
+            NEVER,
+            replies={204: None},
+        ),
+    },
+)

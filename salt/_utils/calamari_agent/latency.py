@@ -1,0 +1,61 @@
+"""Samples of latency for the watch's reports: all that the manager knows, so any key can read them."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Callable
+from typing import Any
+
+from .mon_client import MonClient
+from .protocol.problems import CommandError
+
+EVERY = 4.5
+"""Seconds. OSDs report to the manager every five."""
+PER_OSD = 0.01
+LONGEST = 29.0
+"""The reply of `osd perf` grows with the cluster, and so does the time between two of them."""
+AFTER_IO = 60.0
+"""Seconds for which sampling continues without client I/O, which may be blocked."""
+AFTER_FAILURE = 60.0
+
+
+class LatencySampler:
+    """An idle cluster is not sampled."""
+
+    def __init__(self, client: MonClient, clock: Callable[[], float] = time.monotonic) -> None:
+        self._client, self._clock = client, clock
+        self._until = self._next = self._next_commits = 0.0
+
+    def sample(self, status: dict[str, Any]) -> dict[str, Any] | None:
+        """`oldest_ms`: the least age of the oldest operation in flight on any OSD. `commit_ms`, at
+        times: each OSD's mean commit latency, by id; 0 if it has not committed anything."""
+        now, rates = self._clock(), status.get("pgmap") or {}
+        if rates.get("read_op_per_sec") or rates.get("write_op_per_sec"):
+            self._until = now + AFTER_IO
+        if not self._next <= now < self._until:
+            return None
+        self._next = now + EVERY
+        try:
+            totals = self._ask("pg dump", dumpcontents=["sum"])
+            ages = totals.get("pg_map", totals)["osd_stats_sum"]["op_queue_age_hist"]["histogram"]
+            found: dict[str, Any] = {"oldest_ms": 2 ** len(ages) // 4}
+            if now >= self._next_commits:
+                found["commit_ms"] = commits = self._commits()
+                self._next_commits = now + min(LONGEST, PER_OSD * len(commits))
+        except (CommandError, AttributeError, KeyError, ValueError):
+            self._next = self._clock() + AFTER_FAILURE
+            return None
+        return found
+
+    def _commits(self) -> list[int]:
+        infos = self._ask("osd perf")["osdstats"].get("osd_perf_infos", [])
+        by_id = {it["id"]: int(it["perf_stats"]["commit_latency_ms"]) for it in infos}
+        return [by_id.get(osd, 0) for osd in range(max(by_id, default=-1) + 1)]
+
+    def _ask(self, prefix: str, **more: Any) -> Any:
+        request = {"prefix": prefix, "format": "json", **more}
+        code, out, message = self._client.raw(request, b"", ["mgr"])
+        if code:
+            raise CommandError.from_reply(code, message)
+        return json.loads(out)
