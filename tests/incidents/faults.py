@@ -138,7 +138,6 @@ OPTIONS = (
 @contextmanager
 def harmful_option(lab: Lab, chance: random.Random) -> Iterator[Injected]:
     options, osd = OPTIONS[lab.options_tried % len(OPTIONS)], chance.choice(OSDS)
-    lab.options_tried += 1
     who, osds = ("global", []) if options is OPTIONS[-1] else (f"osd.{osd}", [osd])
     for name, value in options.items():
         lab.ceph.command("config set", who=who, name=name, value=value)

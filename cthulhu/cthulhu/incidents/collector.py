@@ -167,8 +167,9 @@ class Collector:
             assert view.connection
             calls["The OSDs"] = partial(self._ask, view.connection.minion_id, "", osds, [])
         if remote:
-            lacking = "the kernel's messages and pings" if view.connection else "its evidence"
-            self._round.gaps.append(f"{listed([*remote])}: no agent in contact, for {lacking}")
+            missing = "the kernel's messages and pings" if view.connection else "their evidence"
+            hosts = listed(sorted(remote))
+            self._round.gaps.append(f"No agent is in contact on {hosts}, so Calamari lacks {missing}")
         return calls
 
     def _ask(self, minion: str, host: str, osds: list[int], addresses: list[str]) -> None:

@@ -15,6 +15,7 @@ from . import (
     declared,
     fs,
     hosts,
+    incidents,
     layout,
     mgr_module,
     monitoring,
@@ -34,7 +35,9 @@ FAILED, CHANGED, NOT_KNOWN, INTERRUPTED = 1, 3, 4, 130
 """Exit statuses; argparse has 2."""
 MODULES = monitoring, connections, layout, programs, rbd, fs, subvolume, nfs, s3, cephx, usage
 DEPLOYING = hosts, orchestrator, declared, mgr_module
-SUBJECTS = [it for module in (*MODULES, movement, checkup, *DEPLOYING) for it in module.SUBJECTS]
+SUBJECTS = [
+    it for module in (*MODULES, movement, checkup, incidents, *DEPLOYING) for it in module.SUBJECTS
+]
 
 
 def run(options: argparse.Namespace, calls: Calls) -> int:

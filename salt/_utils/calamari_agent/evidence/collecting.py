@@ -104,5 +104,7 @@ def _told(client: MonClient, osd: int, prefix: str, **more: Any) -> Any:
 
 
 def _lacking(client: MonClient) -> str:
-    lack = tell.lacking(client, "osd", "dump_ops_in_flight")
-    return f"Operations and heartbeats of OSDs need a cap, or agents on their hosts. {lack}"
+    return (
+        "The operations and heartbeats of OSDs are missing. They need agents on the hosts, or the "
+        f"cap osd 'allow *' for {client.credentials.client}"
+    )

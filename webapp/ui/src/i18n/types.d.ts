@@ -32,6 +32,7 @@ import type movement from "./en/movement.json";
 import type orchestrator from "./en/orchestrator.json";
 import type osds from "./en/osds.json";
 import type overview from "./en/overview.json";
+import type incidents from "./en/incidents.json";
 import type past from "./en/past.json";
 import type pgs from "./en/pgs.json";
 import type pools from "./en/pools.json";
@@ -75,6 +76,7 @@ declare module "i18next" {
       orchestrator: typeof orchestrator;
       osds: typeof osds;
       overview: typeof overview;
+      incidents: typeof incidents;
       past: typeof past;
       pgs: typeof pgs;
       pools: typeof pools;

@@ -1,5 +1,6 @@
 import { keys } from "@/api/keys";
 import { readResource, type Row } from "@/api/read";
+import { saveText } from "@/format/saveText";
 
 export type LogRow = Row<"/api/v2/cluster/{fsid}/log_entry">;
 
@@ -39,12 +40,8 @@ export function found(rows: readonly LogRow[], text: string): readonly LogRow[] 
 
 /** Gives the browser a file of it, named after the moment. */
 export function download(rows: readonly LogRow[], channel: Channel): void {
-  const address = URL.createObjectURL(new Blob([`${asText(rows)}\n`], { type: "text/plain" }));
-  const link = document.createElement("a");
-  link.href = address;
-  link.download = `ceph-${channel === "*" ? "all" : channel}-${new Date().toISOString().slice(0, 19).replaceAll(":", "")}.log`;
-  link.click();
-  URL.revokeObjectURL(address);
+  const moment = new Date().toISOString().slice(0, 19).replaceAll(":", "");
+  saveText(`ceph-${channel === "*" ? "all" : channel}-${moment}.log`, `${asText(rows)}\n`);
 }
 
 /** As Ceph's log file has it. */

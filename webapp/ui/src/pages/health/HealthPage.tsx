@@ -16,6 +16,7 @@ import { CheckupTab } from "./CheckupTab";
 import { type CheckRow, checksQuery, incidents, sorted } from "@/health/data";
 import classes from "@/health/Health.module.css";
 import { HistoryCard } from "./HistoryCard";
+import { IncidentsTab, OpenIncidentCard } from "./IncidentsTab";
 import { MutedCard } from "./MutedCard";
 import { useMuteSheets } from "@/health/sheets";
 import { ConnectionCard } from "./ConnectionCard";
@@ -28,6 +29,7 @@ export default function HealthPage() {
   const tabs = useMemo(
     () => [
       { key: "now", label: t("tab.now"), content: () => <Now /> },
+      { key: "incidents", label: t("tab.incidents"), content: () => <IncidentsTab /> },
       { key: "checkup", label: t("tab.checkup"), content: () => <CheckupTab /> },
       { key: "alerts", label: t("tab.alerts"), content: () => <AlertsTab /> },
       { key: "history", label: t("tab.history"), content: () => <HistoryCard /> },
@@ -63,6 +65,7 @@ function Now() {
   useMuteCommands(query.data?.data ?? NONE);
   return (
     <div className="calamari-stack">
+      <OpenIncidentCard />
       <Card title={t("checks.title")} query={query} lines={5}>
         {(rows) => {
           const { speaking } = sorted(rows);

@@ -10,8 +10,8 @@ export const page = definePage({
   reads: ["health"],
   goKey: "e",
   load: () => import("./HealthPage"),
-  below: { $id: () => import("./CheckPage") },
-  catalogues: ["healthCodes", "healthAdvice"],
+  below: { $id: () => import("./CheckPage"), "incident/$id": () => import("./IncidentPage") },
+  catalogues: ["healthCodes", "healthAdvice", "incidents", "graph", "orchestrator"],
   objects: objectsOf(checksQuery, (checks: CheckRow[]) =>
     checks.map(({ id, summary }) => ({ id, label: id, hint: summary })),
   ),

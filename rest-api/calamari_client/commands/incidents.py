@@ -1,0 +1,60 @@
+"""`incident`: what has gone wrong, and what is suspected."""
+
+from __future__ import annotations
+
+import argparse
+from typing import Any
+
+from .calls import Calls
+from .command import command
+from .output import cell, fields, print_rows, tell
+from .subjects import Subject
+
+
+def _show(options: argparse.Namespace, calls: Calls) -> Any:
+    row = calls.read("incident", options.id)
+    end = f"ended {cell('at', row['ended_at'])}" if row["ended_at"] else "is still open"
+    lines = [f"Incident {row['id']} began {cell('at', row['opened_at'])} and {end}."]
+    lines += [*(f"  {it}" for it in row["signs"]), "", row["conclusion"]]
+    for number, it in enumerate(row["suspects"], 1):
+        lines += ["", f"{number}. {it['name']} ({it['confidence']} evidence)"]
+        lines += [f"  {line}" for line in (*it["reasons"], it["advice"], *_step(it))]
+    for it in row["damaged"]:
+        lines += ["", f"PG {it['id']} is inconsistent. {it['verdict']}"]
+        for shard in it["shards"]:
+            where = ", ".join(filter(None, (f"osd.{shard['osd']}", shard["host"], shard["disk"])))
+            lines.append(f"  {shard['object']} ({where}): {', '.join(shard['errors'])}")
+        lines += [f"  {line}" for line in _step(it)]
+    for line in [*lines, *([""] if row["notes"] else []), *row["notes"]]:
+        tell(f"{line}\n")
+    return row
+
+
+def _step(of: dict[str, Any]) -> list[str]:
+    it = of["step"]
+    return [f"Next step: {it['summary']} ({it['method']} {it['path']})"] if it else []
+
+
+def _timeline(options: argparse.Namespace, calls: Calls) -> Any:
+    rows = calls.read("incident", options.id, "timeline")
+    print_rows(rows, fields("when", "kind", "who", "text"))
+    return rows
+
+
+def _report(options: argparse.Namespace, calls: Calls) -> Any:
+    query = {"anonymize": True} if getattr(options, "anonymize", False) else {}
+    report = calls.read("incident", options.id, "report", **query)
+    tell(report["markdown"])
+    return report
+
+
+# fmt: off
+SUBJECTS = (
+    Subject("incident", "incident", commands=[
+        command("list", "list", columns=fields("id", "opened_at", "ended_at", "conclusion")),
+        command("show", "get", run=_show),
+        command("timeline", "get timeline", run=_timeline),
+        command("report", "get report", run=_report),
+        command("close", "close", says="Closed: incident {id}")]),
+)
+# fmt: on

@@ -1,0 +1,34 @@
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from bench.report import RESULTS
+from tests.fixtures.connected import access_to
+
+from .lab import running_lab
+
+
+@pytest.fixture
+def lab(new_path):
+    with running_lab(new_path("lab")) as running:
+        running.start_client()
+        yield running
+
+
+@pytest.fixture
+def servers(lab):
+    """One with agents on all hosts, and one that has only a read-only key."""
+    agents, key = lab.calamari(), lab.calamari("key", agents=False, port=8100)
+    access = access_to(lab.ceph, "read_only") | {"mon_host": lab.ceph.spec.mon_address(0)}
+    assert key.admin.post("connection", access).status_code == 201
+    key.server.wait_for_cluster(lab.ceph.fsid)
+    return {"agents": agents, "read_only_key": key}
+
+
+def keep(name: str, result: object) -> None:
+    """In `bench/results/incidents.json`."""
+    file = RESULTS / "incidents.json"
+    known = json.loads(file.read_text()) if file.exists() else {}
+    file.write_text(json.dumps(known | {name: result}, indent=1, sort_keys=True) + "\n")

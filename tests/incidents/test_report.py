@@ -1,0 +1,65 @@
+"""A report has no secrets, and on request no names."""
+
+from __future__ import annotations
+
+import pytest
+
+from calamari_api.resources.incident import SavedGraph, SavedSeries, TimelineEntry
+from cthulhu.base.clock import from_epoch, iso
+from cthulhu.incidents import damage, ranking
+from cthulhu.incidents.anonymous import Anonymizer
+from cthulhu.incidents.evidence import InconsistentObject, InconsistentPg, Op, OsdEvidence, Shard
+from cthulhu.incidents.record import Incident
+from cthulhu.incidents.report import Report
+
+from .cases import HOSTS, OPENED, case, option, probed, slow
+
+KEY = "AQBzZXJ2aWNlAAAAAAAAAAAAAAAAAAAAAAAAAA=="
+FSID = "11111111-2222-4333-8444-555555555555"
+ENTRIES = (
+    ("command", "ceph fs subvolume rm vol_name=a sub_name=payroll", "client.alice from 2001:db8::7"),
+    ("request", "Deleting the image invoices/merger", "bob"),
+    ("option", "osd.4:crush_location: changed from its default to room=basement", None),
+    ("map", "pool invoices: name changed from ledger to invoices", None),
+    ("event", "The quota of the bucket holiday is nearly used", None),
+    ("log", "evicting unresponsive client laptop:carol (4711)", "mds.files.bee.xyz"),
+    ("log", "osd.4 failed (root=default,host=bee)", "mon.ant"),
+    ("log", f"osd.4 has the key {KEY} | <b>", "mon.ant"),
+)
+NAMES = (
+    *(*HOSTS, FSID, "192.0.2", "2001:db8", "ACME", "SERIAL", "alice", "bob", "carol", "laptop"),
+    *("payroll", "merger", "basement", "ledger", "invoices", "holiday", "contract", "files"),
+)
+
+
+def report(anonymizer):
+    op = Op("osd_op(client.41.0:3 1.2 1:c56ad56c:::contract 7:head [write 0~9])", 3, 3, True, "disk")
+    objects = [InconsistentObject("contract 8", [], [Shard(7, None, ["read_error"])])]
+    found = case(
+        latency=slow(4),
+        osds={4: OsdEvidence(ops=[op])},
+        hosts=probed("cat"),
+        inconsistent={"1.2": InconsistentPg(1, objects)},
+        changes=[option("osd.4:crush_location", None, "room=basement")],
+    )
+    incident = Incident(OPENED, {"a": "SLOW_OPS: 3 slow ops"}, rounds=2)
+    incident.suspects, incident.damaged = ranking.analyse(found)[0], damage.damaged(found)
+    timeline = [TimelineEntry(iso(from_epoch(OPENED)), *it) for it in ENTRIES]
+    graphs = [SavedGraph("CPU usage", "percent", [SavedSeries("bee", [(OPENED, 93.0)])])]
+    return Report(f"Incident 1 of {FSID}", anonymizer).markdown(
+        incident.row(1), timeline, [found.now], graphs
+    )
+
+
+def test_a_report_has_the_evidence_as_plain_text_and_no_key():
+    text = report(None)
+    assert all(name in text for name in NAMES)
+    assert KEY not in text and r"\| \<b\>" in text
+
+
+@pytest.mark.parametrize("name", NAMES)
+def test_an_anonymous_report_has_no_name(name):
+    known = dict.fromkeys(HOSTS, "host") | {"invoices": "pool", "bob": "user"}
+    text = report(Anonymizer(known))
+    assert name not in text.replace("Operations", "").replace("indicat", "")
+    assert "osd.4 failed (root=default,host=host-1)" in text and "osd.4 on host-1" in text

@@ -1,0 +1,89 @@
+"""What the agent reads for an incident. The operations have the events that Ceph 20 records."""
+
+from __future__ import annotations
+
+import json
+import os
+import time
+
+import pytest
+
+from calamari_agent.evidence import kernel, osds, probes
+from calamari_agent.latency import LatencySampler
+
+BEGUN = (("initiated", 0), ("queued_for_pg", 0.001))
+SENT = (*BEGUN, ("reached_pg", 0.002), ("started", 0.002), ("waiting for subops from 3,8", 0.003))
+
+
+def op(description, seconds, *events):
+    stamps = [{"event": it, "time": f"2026-01-31T08:00:{at:09.6f}+0000"} for it, at in events]
+    facts = {"description": description, "age": seconds, "duration": seconds}
+    return facts | {"type_data": {"events": stamps}}
+
+
+def read(in_flight=(), ended=()):
+    replies = {"dump_ops_in_flight": {"ops": in_flight}, "dump_historic_ops": {"ops": ended}}
+    return osds.read(lambda prefix, **_: replies.get(prefix, {}))
+
+
+@pytest.mark.parametrize(
+    ("description", "events", "expected"),
+    [
+        ("osd_op(", (*SENT, ("op_commit", 0.01), ("sub_op_commit_rec", 0.02)), "replicas"),
+        ("osd_op(", (*SENT, ("sub_op_commit_rec", 0.01), ("sub_op_commit_rec", 0.02)), "disk"),
+        ("osd_op(", BEGUN, "queue"),
+        ("osd_op(", SENT[:-1], "other"),
+        ("osd_repop(", SENT[:-1], "disk"),
+    ],
+)
+def test_an_operation_in_flight_tells_what_it_waits_for(description, events, expected):
+    assert read([op(description, 5, *events)])["ops"][0]["waits_for"] == expected
+
+
+def test_an_operation_that_has_ended_tells_its_longest_wait_and_its_replicas():
+    events = (*SENT, ("op_commit", 0.01), ("sub_op_commit_rec", 8.9), ("commit_sent", 8.9))
+    (found,) = read(ended=[op("osd_op(", 8.9, *events)])["ops"]
+    assert (found["waits_for"], found["replicas"]) == ("replicas", [3, 8])
+
+
+def test_only_the_slowest_of_many_operations_are_sent():
+    found = read([op("osd_op(", it, *BEGUN) for it in range(1000)])
+    assert found["in_flight"] == 1000
+    assert [it["seconds"] for it in found["ops"]] == [*range(999, 979, -1)]
+
+
+def test_only_recent_messages_about_disks_and_links_are_read(tmp_path):
+    now = int(time.monotonic() * 1e6)
+    lines = ["I/O error, dev sdb, sector 8", "usb 1-1: new device", "eth0: NIC Link is Down"]
+    (log := tmp_path / "kmsg").write_text("".join(f"3,7,{now},-;{it}\n DEVICE=b\n" for it in lines))
+    found = kernel.messages(log)
+    assert [text for _, text in found] == [lines[0], lines[2]]
+    assert abs(found[0][0] - time.time()) < 60
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="A raw socket needs root")
+def test_small_and_large_pings_to_this_host_are_answered():
+    found = probes.probe("127.0.0.1")
+    assert (found["lost"], found["large_lost"]) == (0, 0)
+
+
+class Manager:
+    def __init__(self):
+        self.code, self.asked, self.now = 0, 0, 100.0
+
+    def raw(self, request, *_):
+        self.asked += 1
+        ages = {"osd_stats_sum": {"op_queue_age_hist": {"histogram": [0] * 9 + [1]}}}
+        infos = {"osdstats": {"osd_perf_infos": [{"id": 2, "perf_stats": {"commit_latency_ms": 7}}]}}
+        return self.code, json.dumps(ages | infos).encode(), ""
+
+
+def test_latency_is_sampled_only_while_clients_are_active_and_the_manager_answers():
+    manager, busy = Manager(), {"pgmap": {"write_op_per_sec": 5}}
+    sampler = LatencySampler(manager, lambda: manager.now)
+    assert sampler.sample({"pgmap": {}}) is None and not manager.asked
+    assert sampler.sample(busy) == {"oldest_ms": 256, "commit_ms": [0, 0, 7]}
+    manager.code, manager.asked = -110, 0
+    for manager.now in (105, 110, 160):
+        assert sampler.sample(busy) is None
+    assert manager.asked == 1

@@ -1,0 +1,85 @@
+import { useTranslation } from "react-i18next";
+import { PageLink, useFsid } from "@/app/links";
+import { CardButton } from "@/components/buttons";
+import { Card } from "@/components/Card";
+import { HostLink } from "@/components/ObjectLink";
+import { StateMark } from "@/components/StateMark";
+import { useCanWrite } from "@/components/useCan";
+import classes from "@/health/Health.module.css";
+import type { Incident, Step, Suspect } from "./incidentData";
+import { stepScope, takeStep } from "./incidentSheets";
+
+const TONES = { strong: "err", moderate: "warn", weak: "quiet" } as const;
+const MOST_OSDS = 12;
+
+function StepButton({ step, text, osds = [] }: { step: Step; text: string; osds?: number[] }) {
+  const { t } = useTranslation("incidents");
+  const { t: words } = useTranslation("orchestrator");
+  const fsid = useFsid();
+  if (!useCanWrite(stepScope(step))) return null;
+  return <CardButton run={(from) => takeStep(fsid, step, { text, osds }, [t, words], from)}>{step.summary}</CardButton>;
+}
+
+export function SuspectsCard({ suspects }: { suspects: Suspect[] }) {
+  const { t } = useTranslation("incidents");
+  return (
+    <Card title={t("suspects")}>
+      <ol className={classes.list} aria-label={t("suspects")}>
+        {suspects.map(({ id, name, confidence, reasons, advice, step, host, osds }) => (
+          <li key={id} className={classes.check}>
+            <div className={classes.head}>
+              <StateMark tone={TONES[confidence]} strong wrap>
+                {t(`confidence.${confidence}`, { name })}
+              </StateMark>
+              {step && <StepButton step={step} text={reasons[0] ?? ""} osds={osds} />}
+            </div>
+            <div className={classes.body}>
+              {reasons.map((reason) => (
+                <p key={reason}>{reason}</p>
+              ))}
+              <p>{advice}</p>
+              <p className={classes.code}>
+                {host && <HostLink name={host} />}
+                {osds.slice(0, MOST_OSDS).map((osd) => (
+                  <HostLink key={osd} name={`osd.${osd}`} />
+                ))}
+              </p>
+            </div>
+          </li>
+        ))}
+      </ol>
+    </Card>
+  );
+}
+
+export function DamagedCard({ pgs }: { pgs: Incident["damaged"] }) {
+  const { t } = useTranslation("incidents");
+  return (
+    <Card title={t("damaged")}>
+      <ul className={classes.list} aria-label={t("damaged")}>
+        {pgs.map(({ id, shards, repair_is_safe: isSafe, verdict, step }) => (
+          <li key={id} className={classes.check}>
+            <div className={classes.head}>
+              <StateMark tone={isSafe ? "ok" : isSafe === null ? "quiet" : "err"} strong wrap>
+                <PageLink page="pgs" id={id} />: {verdict}
+              </StateMark>
+              {step && <StepButton step={step} text={verdict} />}
+            </div>
+            <div className={classes.body}>
+              {shards.map(({ object, osd, shard, host, disk, errors }) => (
+                <p key={`${object} ${osd}`}>
+                  {t(shard === null ? "replica" : "shard", {
+                    object,
+                    shard,
+                    place: [`osd.${osd}`, host, disk].filter(Boolean).join(", "),
+                    errors: errors.join(", "),
+                  })}
+                </p>
+              ))}
+            </div>
+          </li>
+        ))}
+      </ul>
+    </Card>
+  );
+}
