@@ -217,6 +217,10 @@ def reply_to(call, calls):
         return ROW | {"state": "complete", "next": 0, "total": 0}
     if parts[0] == "connection":
         return ROW | {"profile": "manage", "problems": [{"message": "Skew", "fix": "Use NTP"}]}
+    if parts[0] == "incident":
+        lists = dict.fromkeys(("signs", "suspects", "damaged"), ())
+        texts = {"opened_at": "2030-01-31T02:00:00+00:00", "conclusion": "", "markdown": "a\n"}
+        return [] if parts[-1] == "timeline" else ROW | lists | texts | {"ended_at": None}
     if parts[0] == "finding":
         return ROW | {"fix": {"method": "PATCH", "path": "pool/1", "body": {"min_size": 2}}}
     if parts[0] == "disk":

@@ -27,6 +27,7 @@ NO_OBJECTS = {
     "blocked_io": "1",
     "device": "none",
     "disk": "node1:sdz",
+    "incident": "1",
     "key": "node1",
     "osd_removal": "0",
     "plugin": "none",

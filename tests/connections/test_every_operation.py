@@ -38,7 +38,7 @@ NEED_MORE = ("osd/{id}/counters", "pg/{id}/query", "mon/{id}/status", "cache_tie
 """For these, no profile is always enough."""
 HARMLESS = (
     *("async_command", "cli", "cephx_key", "s3_key", "preview", "request"),
-    *("service_plan", "movement_plan", "finding"),
+    *("service_plan", "movement_plan", "finding", "incident"),
 )
 """Writes below a cluster that a read-only key need not prevent."""
 ALONE = (

@@ -57,16 +57,19 @@ def test_the_incident_names_the_osd_and_who_changed_what_and_survives_a_crash(si
     site.kill("cthulhu")
     site.start("cthulhu")
     row, parts = saved(site, path)
-    assert row["suspects"][0]["id"] == SUSPECT and row["ended_at"] is None
+    assert row["suspects"][0]["id"] == SUSPECT
+    assert row["ended_at"] is None
     assert any("osd 'allow *'" in it for it in row["notes"]), "it says what it could not collect"
     assert parts["evidence"][0]["down"] == [1]
     entries = {it["text"]: it["who"] for it in parts["timeline"]}
     assert entries["ceph osd set key=noup"] == "client.admin from 127.0.0.1"
     assert "osd.1: marked down" in entries
     plain, anonymous = (
-        site.admin.get(f"{path}/report?anonymize={it}").json()["markdown"] for it in ("false", "true")
+        site.admin.get(f"{path}/report?anonymize={it}").json()["markdown"]
+        for it in ("false", "true")
     )
-    assert "node2" in plain and site.fsid in plain
+    assert "node2" in plain
+    assert site.fsid in plain
     assert not [it for it in ("node2", site.fsid, "127.0.0.1") if it in anonymous]
     assert [site.admin.post(f"{path}/close").status_code for _ in range(2)] == [204, 409]
 

@@ -124,21 +124,23 @@ def _find(lab: Lab, disk: str, wanted: bytes) -> int:
                 return start + found
 
 
-OPTIONS = (
-    {"osd_mclock_profile": "custom", "osd_mclock_scheduler_client_lim": "0.0001"},
-    {
-        "osd_debug_inject_dispatch_delay_probability": "0.5",
-        "osd_debug_inject_dispatch_delay_duration": "0.5",
-    },
-    {"osd_heartbeat_grace": "1"},
-)
-"""Calamari knows only the second as harmful. The last is set for the whole cluster."""
+LOW_LIMIT = {
+    "osd_mclock_profile": "custom",
+    "osd_mclock_scheduler_client_res": "0.00001",
+    "osd_mclock_scheduler_client_lim": "0.00001",
+}
+DELAYS = {
+    "osd_debug_inject_dispatch_delay_probability": "0.5",
+    "osd_debug_inject_dispatch_delay_duration": "0.5",
+}
+OPTIONS = ((LOW_LIMIT, False), (DELAYS, False), (LOW_LIMIT, True))
+"""With whether they are set for all OSDs. Calamari knows only DELAYS as harmful."""
 
 
 @contextmanager
 def harmful_option(lab: Lab, chance: random.Random) -> Iterator[Injected]:
-    options, osd = OPTIONS[lab.options_tried % len(OPTIONS)], chance.choice(OSDS)
-    who, osds = ("global", []) if options is OPTIONS[-1] else (f"osd.{osd}", [osd])
+    (options, for_all), osd = OPTIONS[lab.options_tried % len(OPTIONS)], chance.choice(OSDS)
+    who, osds = ("osd", []) if for_all else (f"osd.{osd}", [osd])
     for name, value in options.items():
         lab.ceph.command("config set", who=who, name=name, value=value)
     yield Injected(f"{who} {options}", {f"option:{who}:{name}" for name in options}, osds)

@@ -103,6 +103,8 @@ class Lab:
         extra["global"] = {"public_addr": Switch.address, "cluster_addr": Switch.address}
         # A host is stopped and cut off many times in a row
         extra["osd"] = {"osd_max_markdown_count": "1000"}
+        # Two labs would exceed the kernel's default of fs.aio-max-nr
+        extra["osd"]["bdev_aio_max_queue_depth"] = "128"
         for host in OSD_HOSTS:
             self._plug_in(host)
             extra |= self._add_disks(host)

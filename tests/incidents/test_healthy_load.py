@@ -36,7 +36,9 @@ def test_nothing_is_accused(mixed, servers, minutes):
     with mixed.ceph.commands() as command:
         for second in range(0, minutes * 60, 2):
             if second % 40 == 0 and second:
-                command("osd in" if out else "osd out", ids=(osds := out or [str(chance.choice(OSDS))]))
+                command(
+                    "osd in" if out else "osd out", ids=(osds := out or [str(chance.choice(OSDS))])
+                )
                 out = None if out else osds
             if second % 60 == 20:
                 command.mgr("osd pool deep-scrub", who=["load"])
@@ -46,11 +48,14 @@ def test_nothing_is_accused(mixed, servers, minutes):
             highest = max(highest, *(it["perf_stats"]["commit_latency_ms"] for it in infos))
             time.sleep(2)
     found = {name: it.admin.get(it.cluster_path("incident")).json() for name, it in servers.items()}
-    accused = {name: [each for it in rows for each in it["suspects"]] for name, rows in found.items()}
+    accused = {
+        name: [each for it in rows for each in it["suspects"]] for name, rows in found.items()
+    }
     result = {"samples": minutes * 30, "samples_with": states, "highest_commit_ms": highest}
     result["incidents"] = {name: [it["signs"] for it in rows] for name, rows in found.items()}
     print(result)
     if minutes == 30:
         keep("healthy_load", result | {"accused": accused})
-    assert states["backfilling"] and states["scrubbing"]
+    assert states["backfilling"]
+    assert states["scrubbing"]
     assert not any(accused.values()), accused

@@ -25,7 +25,9 @@ class Cluster:
 
 def test_one_slow_sample_is_no_jump_but_three_are():
     it = Cluster()
-    assert not it.runs(30) and not it.runs(1, osd4=900) and not it.runs(4)
+    assert not it.runs(30)
+    assert not it.runs(1, osd4=900)
+    assert not it.runs(4)
     assert "osd.4" in it.runs(3, osd4=900)["slow commits"]
 
 

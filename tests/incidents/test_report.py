@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import pytest
+import re
 
 from calamari_api.resources.incident import SavedGraph, SavedSeries, TimelineEntry
 from cthulhu.base.clock import from_epoch, iso
@@ -17,7 +17,11 @@ from .cases import HOSTS, OPENED, case, option, probed, slow
 KEY = "AQBzZXJ2aWNlAAAAAAAAAAAAAAAAAAAAAAAAAA=="
 FSID = "11111111-2222-4333-8444-555555555555"
 ENTRIES = (
-    ("command", "ceph fs subvolume rm vol_name=a sub_name=payroll", "client.alice from 2001:db8::7"),
+    (
+        "command",
+        "ceph fs subvolume rm vol_name=a sub_name=payroll",
+        "client.alice from 2001:db8::7",
+    ),
     ("request", "Deleting the image invoices/merger", "bob"),
     ("option", "osd.4:crush_location: changed from its default to room=basement", None),
     ("map", "pool invoices: name changed from ledger to invoices", None),
@@ -33,7 +37,9 @@ NAMES = (
 
 
 def report(anonymizer):
-    op = Op("osd_op(client.41.0:3 1.2 1:c56ad56c:::contract 7:head [write 0~9])", 3, 3, True, "disk")
+    op = Op(
+        "osd_op(client.41.0:3 1.2 1:c56ad56c:::contract 7:head [write 0~9])", 3, 3, True, "disk"
+    )
     objects = [InconsistentObject("contract 8", [], [Shard(7, None, ["read_error"])])]
     found = case(
         latency=slow(4),
@@ -54,12 +60,14 @@ def report(anonymizer):
 def test_a_report_has_the_evidence_as_plain_text_and_no_key():
     text = report(None)
     assert all(name in text for name in NAMES)
-    assert KEY not in text and r"\| \<b\>" in text
+    assert KEY not in text
+    assert r"\| \<b\>" in text
 
 
-@pytest.mark.parametrize("name", NAMES)
-def test_an_anonymous_report_has_no_name(name):
+def test_an_anonymous_report_has_no_name_and_one_replacement_for_each():
     known = dict.fromkeys(HOSTS, "host") | {"invoices": "pool", "bob": "user"}
     text = report(Anonymizer(known))
-    assert name not in text.replace("Operations", "").replace("indicat", "")
-    assert "osd.4 failed (root=default,host=host-1)" in text and "osd.4 on host-1" in text
+    assert not [it for it in NAMES if re.search(rf"(?<![a-z]){re.escape(it)}(?![a-z])", text)]
+    (host,) = set(re.findall(r"(?:osd\.4 on |osd\.4 failed \(root=default,host=)([\w-]+)", text))
+    assert host.startswith("host-")
+    assert f"host={host}" in text

@@ -60,5 +60,7 @@ def test_without_the_cap_the_cluster_log_names_the_shard():
         "2.35s0 shard 4(1) soid 2:af804844:team::a:head : candidate had an ec hash mismatch",
         "2.36 shard 1 soid 2:af804844:::other:head : candidate had a read error",
     ]
-    found = {it.name: (it.shards[0].osd, it.shards[0].shard) for it in damage.from_log("2.35", lines)}
+    found = {
+        it.name: (it.shards[0].osd, it.shards[0].shard) for it in damage.from_log("2.35", lines)
+    }
     assert found == {"victim one": (11, None), "team/a": (4, 1)}

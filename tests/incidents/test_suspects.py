@@ -41,7 +41,9 @@ def test_the_counters_tell_the_db_device_of_one_osd_from_its_disk():
 
 
 @pytest.mark.parametrize(("commits", "expected"), [(500, []), (50, ["disk:bee:sdb"])])
-def test_during_backfill_a_disk_is_accused_only_if_it_does_no_more_than_its_peers(commits, expected):
+def test_during_backfill_a_disk_is_accused_only_if_it_does_no_more_than_its_peers(
+    commits, expected
+):
     before = Round(OPENED, osds={it: counted(0) for it in range(12)})
     osds = {it: counted(commits if it == 4 else 100) for it in range(12)}
     assert [*suspects(latency=slow(4), working=[4], before=before, osds=osds)] == expected
@@ -60,7 +62,8 @@ def test_waits_are_followed_to_the_replica_that_they_share():
     osds = {0: waiting((7, 3), (7, 10)), 4: waiting((7, 9), (1, 7)), 11: waiting((2, 7))}
     (it,), _ = ranking.analyse(case(osds=osds))
     assert it.id == "osd:7"
-    assert "5 of 5 slow writes" in it.reasons[0] and "osd.0, osd.4 and osd.11" in it.reasons[0]
+    assert "5 of 5 slow writes" in it.reasons[0]
+    assert "osd.0, osd.4 and osd.11" in it.reasons[0]
 
 
 def test_waits_in_one_pg_do_not_tell_which_replica_is_slow():
@@ -81,6 +84,17 @@ def test_a_firewall_that_drops_all_pings_accuses_nothing():
 def test_a_wrong_mtu_outranks_the_host_whose_osds_it_takes_down():
     found = suspects(hosts=probed("cat", large_lost=4), changes=went_down(6, 7, 8), down=[6, 7, 8])
     assert [*found] == ["link:cat", "host:cat"]
+
+
+@pytest.mark.parametrize(("last", "expected"), [(0.4, ["link:cat"]), (0.001, [])])
+def test_slow_heartbeats_accuse_a_link_only_while_they_are_slow(last, expected):
+    def pings(osd):
+        crosses = {it: (osd // 3 == 2) != (it // 3 == 2) for it in range(12)}
+        return [
+            (it, "back", *((0.4, last) if yes else (0.001, 0.001))) for it, yes in crosses.items()
+        ]
+
+    assert [*suspects(osds={it: OsdEvidence(pings=pings(it)) for it in range(12)})] == expected
 
 
 def test_ceph_s_own_warning_about_heartbeats_is_enough_to_name_a_link():
@@ -109,7 +123,8 @@ def test_outages_are_grouped_by_host_and_rack(changes, expected):
 def test_an_osd_that_was_stopped_is_not_accused():
     stop = logged("log", "osd.4 marked itself down and dead", "mon.a")
     found, (note,) = ranking.analyse(case(changes=went_down(4), timeline=[stop]))
-    assert not found and "osd.4" in note
+    assert not found
+    assert "osd.4" in note
 
 
 def test_a_crash_and_the_kernel_say_why_an_osd_is_down():
@@ -117,7 +132,7 @@ def test_a_crash_and_the_kernel_say_why_an_osd_is_down():
     hosts = {"bee": HostEvidence(kernel=[(OPENED - 5, error), (OPENED - 5, "sdbb: I/O error")])}
     crashes = [Crash(OPENED, "osd.4", "see its crash report")]
     found = suspects(changes=went_down(4), hosts=hosts, crashes=crashes)
-    assert [*found] == ["disk:bee:sdb", "osd:4"]
+    assert [*found] == ["disk:bee:sdb"]
 
 
 def test_a_link_that_the_kernel_reports_down_is_accused_only_if_osds_suffer():
@@ -151,7 +166,9 @@ def test_options_that_cannot_be_the_cause_are_not_accused(changes):
 
 
 def test_weak_evidence_is_called_weak_and_offers_no_step():
-    found = case(checks={"SLOW_OPS": ["3 slow ops, oldest one blocked for 40 sec, osd.2 has slow ops"]})
+    found = case(
+        checks={"SLOW_OPS": ["3 slow ops, oldest one blocked for 40 sec, osd.2 has slow ops"]}
+    )
     (it,), _ = ranking.analyse(found)
     assert ranking.conclusion([it], True).startswith("The evidence is weak")
     assert steps.for_suspect(found, "f", it, ["ant"]) is None

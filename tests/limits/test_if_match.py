@@ -86,6 +86,8 @@ def test_every_write_refuses_a_stale_tag_and_takes_the_current_one(two: TwoClust
         ids[name] = get(two.admin, f"cluster/{OURS}/{name}")[0]["id"]
     ids["token"] = ApiToken.issue(User.objects.get(pk=ids["user"]))[0].token_key
     ids["key"] = f"{MARK}-new.sim"
+    ids["incident"] = two.open_incident(OURS)
+    two.fail_osd(OURS, 0, up=True)
     # A simulated cluster has no placement to plan with
     given = {"given": MovementCreate(kind="balance"), "user": "a", "started_at": now()}
     ids["movement"] = str(uuid4())

@@ -31,8 +31,10 @@ def test_a_healthy_cluster_has_none(two):
 def test_a_further_sign_joins_the_open_incident_until_that_is_old(two, path, monkeypatch):
     two.fail_osd(OURS, 1)
     assert len(get(two.admin, LIST)) == 1
+    two.fail_osd(OURS, 1, up=True)
     monkeypatch.setattr(incidents, "APART", 0)
-    two.fail_osd(OURS, 0, up=True), two.fail_osd(OURS, 1, up=True), two.fail_osd(OURS, 0)
+    two.ours.set_flag("pause", True)
+    two.report()
     wait_for(lambda: [bool(it["ended_at"]) for it in get(two.admin, LIST)] == [False, True])
 
 
@@ -49,7 +51,8 @@ def test_a_closed_incident_is_not_opened_again_by_the_same_sign(two, path):
     two.do("POST", f"{path}/close")
     two.manager.hooks.on_tick()
     (row,) = get(two.admin, LIST)
-    assert row["closed_by"] and call(two.admin, "POST", f"{path}/close").status_code == 409
+    assert row["closed_by"]
+    assert call(two.admin, "POST", f"{path}/close").status_code == 409
 
 
 def test_another_cluster_does_not_show_it(two, path):
@@ -58,8 +61,9 @@ def test_another_cluster_does_not_show_it(two, path):
 
 
 def test_a_role_sees_only_the_parts_that_it_may_read(two, path):
-    client = client_of(make_role("health", {Scope.HEALTH: [Permission.READ]}))
-    assert get(two.admin, f"{path}/timeline") and get(two.admin, f"{path}/evidence")
+    client = client_of(make_role("health", {Scope.HEALTH: frozenset({Permission.READ})}))
+    assert get(two.admin, f"{path}/timeline")
+    assert get(two.admin, f"{path}/evidence")
     assert get(client, f"{path}/timeline") == get(client, f"{path}/evidence") == []
     assert get(client, path)["suspects"] == []
     assert "own-1" not in get(client, f"{path}/report")["markdown"]
@@ -73,4 +77,5 @@ def test_the_evidence_is_deleted_with_an_old_incident_but_never_with_an_open_one
 
     assert prune()
     two.do("POST", f"{path}/close")
-    assert not prune() and get(two.admin, LIST) == []
+    assert not prune()
+    assert get(two.admin, LIST) == []

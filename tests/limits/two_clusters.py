@@ -119,6 +119,20 @@ class TwoClusters:
         assert reply.status_code < 300, (path, reply.content)
         return reply.json() if reply.content else None
 
+    def fail_osd(self, fsid: str, osd: int, up: bool = False) -> None:
+        cluster = self.ours if fsid == OURS else self.theirs
+        cluster.set_osds_running([osd], up)
+        self.report()
+        held = self.manager.cluster(fsid).view
+        wait_for(lambda: held.osd_map.osd_by_id[osd].up == up)
+
+    def open_incident(self, fsid: str) -> int:
+        """Its id, once it has evidence."""
+        self.fail_osd(fsid, 0)
+        path = f"cluster/{fsid}/incident"
+        wait_for(lambda: any(it["collected_at"] for it in get(self.admin, path)))
+        return int(get(self.admin, path)[0]["id"])
+
     def fill(self) -> None:
         """Give each cluster an object of every global resource."""
         for cluster in (self.ours, self.theirs):

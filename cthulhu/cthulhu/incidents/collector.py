@@ -169,7 +169,9 @@ class Collector:
         if remote:
             missing = "the kernel's messages and pings" if view.connection else "their evidence"
             hosts = listed(sorted(remote))
-            self._round.gaps.append(f"No agent is in contact on {hosts}, so Calamari lacks {missing}")
+            self._round.gaps.append(
+                f"No agent is in contact on {hosts}, so Calamari lacks {missing}"
+            )
         return calls
 
     def _ask(self, minion: str, host: str, osds: list[int], addresses: list[str]) -> None:

@@ -20,8 +20,8 @@ class Op(Struct):
 class OsdEvidence(Struct):
     in_flight: int = 0
     ops: list[Op] = []
-    pings: list[tuple[int, str, float]] = []
-    """The peer, `front` or `back`, and seconds."""
+    pings: list[tuple[int, str, float, float]] = []
+    """The peer, `front` or `back`, and in seconds the mean of a minute and the last time."""
     counters: dict[str, tuple[float, float]] = {}
     """Count and seconds since the OSD has started."""
     written: int = 0

@@ -145,8 +145,8 @@ class Incidents:
         state = cluster.view.state(_State)
         present = [*signs.of_health(cluster), *(Sign(*it) for it in state.latency.signs(moment))]
         if state.amounts is None:
-            state.checks = checks_of(cluster)
             state.amounts = {it.key: it.amount for it in present if _is_old(cluster, it)}
+            state.checks = {k: it for k, it in checks_of(cluster).items() if k in state.amounts}
         known = state.amounts
         new = [it for it in present if it.amount > known.get(it.key, 0)]
         state.amounts = {it.key: max(it.amount, known.get(it.key, 0)) for it in present}

@@ -19,6 +19,7 @@ MOST_REASONS = 6
 def analyse(case: Case) -> tuple[list[Suspect], list[str]]:
     """The suspects, the most likely first, and notes."""
     found = [it for each in (disks, network, outages, kernel, damage) for it in each.clues(case)]
+    found = _with_devices_first(found)
     found += waits.clues(case, _osds(_accused(found)))
     found += waits.support(case, _accused(found))
     found += settings.clues(case, _osds(_accused(found)))
@@ -28,6 +29,24 @@ def analyse(case: Case) -> tuple[list[Suspect], list[str]]:
             clues[it.subject][it.reason] = it.weight
     suspects = [_suspect(it, clues[it]) for it in _accused(found)]
     return _ranked(suspects), [it.text for it in found if isinstance(it, Note)]
+
+
+def _with_devices_first(found: list[Clue | Note]) -> list[Clue | Note]:
+    """A device with errors explains why its OSD has crashed or is down."""
+    devices = {
+        osd: it.subject
+        for it in found
+        if isinstance(it, Clue)
+        and it.subject.kind in ("disk", "db_device")
+        and it.weight >= MODERATE
+        for osd in it.subject.osds
+    }
+    return [
+        it._replace(subject=devices.get(it.subject.osds[0], it.subject))
+        if isinstance(it, Clue) and it.subject.kind == "osd"
+        else it
+        for it in found
+    ]
 
 
 def _accused(found: Sequence[Clue | Note]) -> set[Subject]:

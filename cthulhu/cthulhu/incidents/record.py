@@ -51,6 +51,7 @@ class Incident(msgspec.Struct):
             if SCOPE_OF_SUSPECT.get(it.kind, Scope.OSD) not in hidden
         ]
         damaged = [it if is_open else replace(it, step=None) for it in self.damaged]
+        notes = [*self.notes, *(f"{it.removesuffix('.')}." for it in self.gaps)]
         is_partial = len(suspects) < len(self.suspects)
         return IncidentRow(
             id=number,
@@ -63,7 +64,7 @@ class Incident(msgspec.Struct):
             else conclusion(suspects, self.rounds > 1 or not is_open),
             suspects=suspects,
             damaged=[] if Scope.PG in hidden else damaged,
-            notes=[*self.notes, *(f"{it.removesuffix('.')}." for it in self.gaps)],
+            notes=[] if Scope.OSD in hidden else notes,
             collected_at=_time(self.collected_at),
         )
 

@@ -101,7 +101,9 @@ class Report:
             return text_of(seconds) if seconds else ""
 
         ops = [(osd, op) for osd, it in found.osds.items() for op in it.ops]
-        pings = [(osd, *ping) for osd, it in found.osds.items() for ping in it.pings]
+        pings = [
+            (osd, *ping[:2], max(ping[2:])) for osd, it in found.osds.items() for ping in it.pings
+        ]
         checks = [f"{code}: {it[0]}" for code, it in found.checks.items()]
         return [
             *self._list(f"## Health at {_moment(from_epoch(found.when).isoformat())}", checks),

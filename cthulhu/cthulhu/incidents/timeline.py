@@ -29,7 +29,10 @@ BEFORE = 3600.0
 MOST = 150
 """Entries of one kind: before the incident, at its beginning, and at its end."""
 MOST_CHANGES = 5000
-_AUDIT = re.compile(r"from='\S+ ?(?P<address>[^']*)' entity='(?P<user>[^']*)' cmd='?(?P<cmd>.*)")
+_AUDIT = re.compile(
+    r"from='\S+ ?(?P<address>[^']*)' entity='(?P<user>[^']*)' ?(cmd='?)?(?P<cmd>.*)"
+)
+UNLOGGED = "ceph config set or config-key set (Ceph logs no arguments)"
 _REPEATED = (
     "Health check ",
     "Health detail",
@@ -156,13 +159,15 @@ def _of_log(rows: Iterable[LogEntryRow]) -> Iterator[TimelineEntry]:
             # Most commands are logged when they arrive, and again when they have finished
             is_again = (who, command) in last and (when - last[who, command]).total_seconds() < 10
             last[who, command] = when
-            if not is_again and not (who.startswith("mgr.") and "mgr/" in command):
+            is_routine = who.startswith("mgr.") and (command == UNLOGGED or "mgr/" in command)
+            if not is_again and not is_routine:
                 yield TimelineEntry(stamp, "command", command, who)
 
 
 def _command(logged: str) -> str:
     """`[{"prefix": "osd set", "key": "noout"}]': finished` as `ceph osd set key=noout`."""
-    text = logged.rpartition(":")[0].strip("[]' ")
+    if not (text := logged.rpartition(":")[0].strip("[]' ")):
+        return UNLOGGED
     try:
         given = msgspec.json.decode(text, type=dict[str, object])
     except msgspec.MsgspecError:

@@ -74,14 +74,17 @@ class Manager:
     def raw(self, request, *_):
         self.asked += 1
         ages = {"osd_stats_sum": {"op_queue_age_hist": {"histogram": [0] * 9 + [1]}}}
-        infos = {"osdstats": {"osd_perf_infos": [{"id": 2, "perf_stats": {"commit_latency_ms": 7}}]}}
+        infos = {
+            "osdstats": {"osd_perf_infos": [{"id": 2, "perf_stats": {"commit_latency_ms": 7}}]}
+        }
         return self.code, json.dumps(ages | infos).encode(), ""
 
 
 def test_latency_is_sampled_only_while_clients_are_active_and_the_manager_answers():
     manager, busy = Manager(), {"pgmap": {"write_op_per_sec": 5}}
     sampler = LatencySampler(manager, lambda: manager.now)
-    assert sampler.sample({"pgmap": {}}) is None and not manager.asked
+    assert sampler.sample({"pgmap": {}}) is None
+    assert not manager.asked
     assert sampler.sample(busy) == {"oldest_ms": 256, "commit_ms": [0, 0, 7]}
     manager.code, manager.asked = -110, 0
     for manager.now in (105, 110, 160):

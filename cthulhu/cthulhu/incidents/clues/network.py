@@ -43,15 +43,18 @@ def _common(pairs: Iterable[tuple[str, str]]) -> list[str]:
 
 def _heartbeats(case: Case) -> Iterator[Clue | Note]:
     host_of = case.layout.host_of
-    times = {
-        (osd, peer, network): seconds
+    pings = {
+        (osd, peer, network): (mean, last)
         for osd, evidence in case.now.osds.items()
-        for peer, network, seconds in evidence.pings
+        for peer, network, mean, last in evidence.pings
     }
-    typical = sorted(times.values())[len(times) // 4] if times else 0.0
-    for code in ("OSD_SLOW_PING_TIME_FRONT", "OSD_SLOW_PING_TIME_BACK"):
-        for it in filter(None, map(_IN_HEALTH.search, case.now.checks.get(code, []))):
-            times.setdefault((int(it[2]), int(it[3]), it[1]), float(it[4]) / 1000)
+    typical = sorted(map(max, pings.values()))[len(pings) // 4] if pings else 0.0
+    for code in {"OSD_SLOW_PING_TIME_FRONT", "OSD_SLOW_PING_TIME_BACK"} - case.first_checks.keys():
+        lines = (it for it in case.now.checks.get(code, []) if "improving" not in it)
+        for it in filter(None, map(_IN_HEALTH.search, lines)):
+            seconds = float(it[4]) / 1000
+            pings.setdefault((int(it[2]), int(it[3]), it[1]), (seconds, seconds))
+    times = {pair: max(it) for pair, it in pings.items()}
     limit = max(SLOW_PING, PING_FACTOR * typical)
     slow = {pair: it for pair, it in times.items() if it >= limit and all(map(host_of, pair[:2]))}
     across = [(host_of(a), host_of(b)) for a, b, _ in slow if host_of(a) != host_of(b)]
@@ -60,6 +63,8 @@ def _heartbeats(case: Case) -> Iterator[Clue | Note]:
     hosts = _common(across)
     for host in hosts:
         touching = [pair for pair in slow if host in map(host_of, pair[:2])]
+        if sum(pings[it][1] >= limit for it in touching) < 2:
+            continue  # the means still have a fault that has passed
         own = {osd for pair in touching for osd in pair[:2] if host_of(osd) == host}
         within = sum(host_of(a) == host_of(b) for a, b, _ in touching)
         seconds = median(slow[it] for it in touching)
@@ -69,12 +74,13 @@ def _heartbeats(case: Case) -> Iterator[Clue | Note]:
         subject = case.link(host)
         if len(own) == 1 and len(subject.osds) > 1:
             subject = case.osd(min(own))
+            text = text.replace(f"involve {host}.", f"involve osd.{min(own)}.")
         elif within >= 3:
             subject, text = case.host(host), f"{text}, even between its own OSDs"
         # A host that is merely busy delays heartbeats by some tens of milliseconds
         weight = 50 if seconds >= 0.1 and len(hosts) == 1 else 25
         yield Clue(subject, weight, text, accuses=seconds >= 0.1)
-    if not hosts and median(slow.values()) >= 0.2:
+    if not hosts and median(pings[it][1] for it in slow) >= 0.2:
         yield Note("Heartbeats are slow between many hosts. Check the switches that they share.")
 
 

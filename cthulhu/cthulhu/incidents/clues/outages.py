@@ -12,7 +12,7 @@ from ..case import LEAD, Case, Clue, Note, Subject, listed, names_of
 FLAPPING = 900.0
 """Seconds in which an earlier outage of the same OSD counts."""
 _STOPPED = re.compile(r"osd\.(\d+) marked itself down")
-_MON_DOWN = re.compile(r"(mon\.\S+) \(rank \d+\) .* is down")
+_MON_DOWN = re.compile(r"(mon\.\S+) .*is down")
 
 
 def clues(case: Case) -> Iterator[Clue | Note]:

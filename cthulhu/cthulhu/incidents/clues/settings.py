@@ -10,7 +10,8 @@ from ...monitoring.health.affected import affected
 from ...rados.configuration.harmful import harm_of
 from ...rados.configuration.options import option_of
 from ..case import Case, Clue, Subject
-from .outages import is_widespread
+from ..timeline import UNLOGGED
+from . import outages, waits
 
 BEFORE, JUST_BEFORE = 600.0, 150.0
 """Seconds before the incident."""
@@ -34,7 +35,7 @@ def clues(case: Case, troubled: set[int]) -> Iterator[Clue]:
             yield Clue(subject, 50, f"With this value, {harm.effect}")
         if reach is not None and troubled and troubled <= reach:
             yield Clue(subject, 50, "It applies to the very OSDs that are in trouble")
-        elif reach is None and is_widespread(case):
+        elif reach is None and (outages.is_widespread(case) or waits.is_widespread(case)):
             yield Clue(subject, 30, "It applies to all OSDs, and the trouble is on many hosts")
     yield from _blocked(case)
 
@@ -65,11 +66,18 @@ def _reach(case: Case, who: str) -> set[int] | None:
 
 
 def _by(case: Case, name: str, when: float) -> str:
-    for it in reversed(case.timeline):
-        is_near = abs(datetime.fromisoformat(it.when).timestamp() - when) < 90
-        if it.kind in ("request", "command") and it.who and is_near and name in it.text:
+    """Ceph 20 logs who has set an option, but not which."""
+    near = [
+        it
+        for it in reversed(case.timeline)
+        if it.kind in ("request", "command") and it.who
+        if -60 < datetime.fromisoformat(it.when).timestamp() - when < 10
+    ]
+    for it in near:
+        if name in it.text:
             return f", by {it.who}" + " through Calamari" * (it.kind == "request")
-    return ""
+    setters = {it.who for it in near if it.text == UNLOGGED}
+    return f", probably by {setters.pop()}" if len(setters) == 1 else ""
 
 
 def _blocked(case: Case) -> Iterator[Clue]:

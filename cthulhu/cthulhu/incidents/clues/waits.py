@@ -62,13 +62,12 @@ def clues(case: Case, explained: set[int]) -> Iterator[Clue | Note]:
     is_busy = osd in case.now.working
     if reason and second <= FAR_FEWER * count and osd not in explained and not is_busy:
         yield Clue(case.osd(osd), 55, reason)
-    for osd, evidence in case.now.osds.items():
-        queued = [it.seconds for it in evidence.ops if it.in_flight and it.waits_for == "queue"]
-        if sum(it >= 2 for it in queued) >= LEAST_OPS and osd not in {
-            *explained,
-            *case.now.working,
-        }:
-            text = f"Operations wait up to {text_of(max(queued))} in the queue of osd.{osd}"
+    queues = _queues(case)
+    if is_widespread(case):
+        yield Note("Operations wait in the queues of OSDs on many hosts.")
+    else:
+        for osd in queues.keys() - explained:
+            text = f"Operations wait up to {text_of(queues[osd])} in the queue of osd.{osd}"
             yield Clue(case.osd(osd), 45, text)
     named = affected("", case.now.checks.get("SLOW_OPS", []))
     osds = [int(it.id) for it in named if it.kind == "osd"]
@@ -77,3 +76,18 @@ def clues(case: Case, explained: set[int]) -> Iterator[Clue | Note]:
     silent = set(case.now.silent) & set(case.before.silent if case.before else ())
     for osd in silent - explained - set(case.now.down) if len(silent) <= 3 else ():
         yield Clue(case.osd(osd), 25, f"osd.{osd} is up, but has twice not answered Calamari")
+
+
+def _queues(case: Case) -> dict[int, float]:
+    """The longest wait of each OSD that is slow to begin operations, without background work."""
+    found = {}
+    for osd, evidence in case.now.osds.items():
+        ops = (it for it in evidence.ops if it.age - it.seconds <= RECENT)
+        queued = [it.seconds for it in ops if it.waits_for == "queue" and it.seconds >= 1]
+        if len(queued) >= LEAST_OPS and osd not in case.now.working:
+            found[osd] = max(queued)
+    return found
+
+
+def is_widespread(case: Case) -> bool:
+    return len({*map(case.layout.host_of, _queues(case))}) >= 3

@@ -103,9 +103,9 @@ def _seconds(stamp: str) -> float:
 
 
 def _pings(entries: list[dict[str, Any]]) -> list[list[Any]]:
-    """`[peer, network, seconds]`: the last time or the mean of a minute, whichever is higher."""
+    """`[peer, network, the mean of a minute, the last time]`, in seconds."""
     return [
-        [it["to osd"], it["interface"], max(it["last"], it["average"]["1min"]) / 1000]
+        [it["to osd"], it["interface"], it["average"]["1min"] / 1000, it["last"] / 1000]
         for it in sorted(entries, key=lambda it: it["to osd"])
         if not it.get("stale")
     ][: 2 * MOST_PEERS]

@@ -9,7 +9,11 @@ import type { DaemonRow } from "./data";
 type T = TFunction<"orchestrator">;
 type Verdict = { ok_to_stop: boolean; reason: string };
 
-export function daemonAdmission(fsid: string, { id, type, daemon_id: osd }: Pick<DaemonRow, "id" | "type" | "daemon_id">, t: T) {
+export function daemonAdmission(
+  fsid: string,
+  { id, type, daemon_id: osd }: Pick<DaemonRow, "id" | "type" | "daemon_id">,
+  t: T,
+) {
   return async (signal: AbortSignal) => {
     const { data } = await api.GET("/api/v2/cluster/{fsid}/daemon/{id}/ok_to_stop", {
       params: { path: { fsid, id } },

@@ -141,10 +141,25 @@ function Timeline({ row }: { row: Incident }) {
   };
   const kind = (entry: Entry) => t(`entry.${entry.kind}`);
   const columns: Column<Entry>[] = [
-    { key: "when", title: t("column.when"), sort: ({ when }) => when, cell: ({ when }) => <Moment time={when} className={classes.since} /> },
-    { key: "relative", title: t("column.relative"), cell: (entry) => <span className={classes.since}>{relative(entry)}</span>, optional: true },
+    {
+      key: "when",
+      title: t("column.when"),
+      sort: ({ when }) => when,
+      cell: ({ when }) => <Moment time={when} className={classes.since} />,
+    },
+    {
+      key: "relative",
+      title: t("column.relative"),
+      cell: (entry) => <span className={classes.since}>{relative(entry)}</span>,
+      optional: true,
+    },
     { key: "kind", title: t("column.kind"), sort: kind, cell: kind, optional: true },
-    { key: "text", title: t("column.text"), sort: ({ text }) => text, cell: ({ text }) => <span className="calamari-break">{text}</span> },
+    {
+      key: "text",
+      title: t("column.text"),
+      sort: ({ text }) => text,
+      cell: ({ text }) => <span className="calamari-break">{text}</span>,
+    },
     { key: "who", title: t("column.who"), sort: ({ who }) => who ?? "", cell: ({ who }) => who },
   ];
   return (

@@ -29,13 +29,26 @@ export function IncidentsTab() {
       cell: ({ ended_at: time }) =>
         time ? <Moment time={time} className={classes.since} /> : <StateMark tone="warn">{t("open")}</StateMark>,
     },
-    { key: "sign", title: t("column.sign"), sort: ({ signs }) => signs[0] ?? "", cell: ({ signs }) => signs[0], optional: true },
+    {
+      key: "sign",
+      title: t("column.sign"),
+      sort: ({ signs }) => signs[0] ?? "",
+      cell: ({ signs }) => signs[0],
+      optional: true,
+    },
     { key: "conclusion", title: t("conclusion"), sort: (row) => row.conclusion, cell: (row) => row.conclusion },
   ];
   return (
     <Card title={t("title")} titleHidden query={query} lines={5}>
       {(rows) => (
-        <DataTable main="incidents" caption={t("title")} columns={columns} rows={rows} rowKey={({ id }) => id} empty={t("none")} />
+        <DataTable
+          main="incidents"
+          caption={t("title")}
+          columns={columns}
+          rows={rows}
+          rowKey={({ id }) => id}
+          empty={t("none")}
+        />
       )}
     </Card>
   );

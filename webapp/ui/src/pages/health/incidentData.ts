@@ -19,7 +19,9 @@ export function partQuery<P extends "timeline" | "graphs">(fsid: string, id: str
 
 /** The graphs draw values at equal steps. Samples are only roughly so, and the highest of a step is shown. */
 export function graphData({ unit, series }: SavedGraph): GraphData {
-  const times = [...new Set(series.flatMap(({ points }) => points.map(([time]) => Number(time))))].sort((a, b) => a - b);
+  const times = [...new Set(series.flatMap(({ points }) => points.map(([time]) => Number(time))))].sort(
+    (a, b) => a - b,
+  );
   const gaps = times.slice(1).map((time, at) => time - times[at]!);
   const step = gaps.toSorted((a, b) => a - b)[Math.floor(gaps.length * 0.9)] ?? 60;
   const [start = 0, until = 0] = [times[0], times.at(-1)];
@@ -31,5 +33,13 @@ export function graphData({ unit, series }: SavedGraph): GraphData {
     }
     return { legend: name, start, step, values };
   });
-  return { unit, kind: "line", from: start, until: Math.max(until, start + step), state: "ok", message: "", series: lines };
+  return {
+    unit,
+    kind: "line",
+    from: start,
+    until: Math.max(until, start + step),
+    state: "ok",
+    message: "",
+    series: lines,
+  };
 }
