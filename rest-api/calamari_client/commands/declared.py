@@ -261,6 +261,9 @@ def upgrade(options: argparse.Namespace, calls: Calls) -> Any:
         print("No upgrade is in progress")
     else:
         progress = f"{row['done']} done, {len(row['left'])} left.{' Paused:' * row['paused']}"
+        if row.get("phase") == "keys":
+            progress = f"{row['keys_done']} keys rotated, {len(row['keys_left'])} left."
+            progress += " Paused:" * row["paused"]
         tell(f"To Ceph {row['version']}: {progress} {waited(row)}")
     return None if changes else {"upgrade": row}
 

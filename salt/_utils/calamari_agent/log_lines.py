@@ -13,6 +13,8 @@ from dataclasses import dataclass
 _COMMAND = re.compile(
     r"""cmd='?\[?\{.*?"prefix":\s*"(?P<json>[^"]+)"|cmd='?(?P<plain>[\w -]+?)'? args"""
 )
+_WITHOUT_COMMAND = re.compile(r"from='[^']*' entity='(?!mgr\.)[^']*' ?")
+"""All that is logged of `config set` and `config-key set`. Managers send the latter all the time."""
 _PGMAP = re.compile(r"^pgmap v\d+: (?P<states>[^;]*)")
 # Subcommands that only read, in every release since Nautilus.
 _READS = frozenset(
@@ -87,4 +89,4 @@ class LogReader:
             if not words or words[-1] in _READS or (len(words) > 1 and words[1] in _READS):
                 return None
             return "config" if words[0] in ("config", "injectargs") else "command"
-        return "change"
+        return "config" if _WITHOUT_COMMAND.fullmatch(message) else "change"

@@ -95,7 +95,7 @@ def _of_host(case: Case, host: str, count: int) -> Iterator[Clue]:
         if all(it.lost == it.sent for it in probes):
             yield Clue(case.host(host), 10, "It answers no ping, so it is off or cut off")
         elif not any(it.lost or it.large_lost for it in probes):
-            yield Clue(case.host(host), 10, "It answers pings, so its link works")
+            yield Clue(case.host(host), 5, "It answers small and large pings")
 
 
 def _bucket(case: Case, hosts: set[str]) -> Subject | None:

@@ -61,11 +61,12 @@ export function DamagedCard({ pgs }: { pgs: Incident["damaged"] }) {
           <li key={id} className={classes.check}>
             <div className={classes.head}>
               <StateMark tone={isSafe ? "ok" : isSafe === null ? "quiet" : "err"} strong wrap>
-                <PageLink page="pgs" id={id} />: {verdict}
+                {id}: {verdict}
               </StateMark>
               {step && <StepButton step={step} text={verdict} />}
             </div>
             <div className={classes.body}>
+              <PageLink page="pgs" id={id} />
               {shards.map(({ object, osd, shard, host, disk, errors }) => (
                 <p key={`${object} ${osd}`}>
                   {t(shard === null ? "replica" : "shard", {
