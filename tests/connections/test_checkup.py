@@ -19,7 +19,6 @@ from tests.fixtures.release import ceph_release
 pytestmark = [pytest.mark.slow, pytest.mark.extended, pytest.mark.timeout(600)]
 
 A_MINUTE = 60
-FOR_AN_OPTION = A_MINUTE + 20
 """Ceph does not log `config set`. The agent finds it by a reading each minute, at a heartbeat."""
 
 
@@ -70,7 +69,7 @@ def test_every_check_runs_or_names_the_cap_that_it_lacks(site):
 def test_changes_are_found_in_time_and_in_a_saved_report(site, risky, tmp_path, capsys):
     in_maps = {it for it in risky if it.startswith(("min_size", "flag"))}
     site.wait_for(lambda: in_maps <= rows(site, "finding").keys(), A_MINUTE, 2)
-    site.wait_for(lambda: risky <= rows(site, "finding").keys(), FOR_AN_OPTION, 2)
+    site.wait_for(lambda: risky <= rows(site, "finding").keys(), A_MINUTE, 2)
     with (tmp_path / "report").open("w") as file:
         words = ["ceph", "-c", site.cluster.conf, "report"]
         subprocess.run(words, stdout=file, stderr=file, check=True)
@@ -94,13 +93,11 @@ def test_the_state_before_a_change_outlasts_a_restart(site, request):
         lambda: site.admin.get(site.cluster_path(f"config_option?at={now()}")).status_code == 200
     )
     # What other tests have just changed is recorded within seconds
-    site.wait_for(lambda: state(f"?at={now()}") == state(), FOR_AN_OPTION, 2)
+    site.wait_for(lambda: state(f"?at={now()}") == state(), A_MINUTE, 2)
     before, then = now(), state()
     request.getfixturevalue("risky")
     changed = {"osd:1:flags", "config_option:mds:debug_mds", "config_option:osd:no_such_option"}
-    site.wait_for(
-        lambda: changed <= rows(site, f"difference?since={before}").keys(), FOR_AN_OPTION, 2
-    )
+    site.wait_for(lambda: changed <= rows(site, f"difference?since={before}").keys(), A_MINUTE, 2)
     site.restart("cthulhu")
     assert state(f"?at={before}") == then
 

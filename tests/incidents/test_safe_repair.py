@@ -64,3 +64,10 @@ def test_without_the_cap_the_cluster_log_names_the_shard():
         it.name: (it.shards[0].osd, it.shards[0].shard) for it in damage.from_log("2.35", lines)
     }
     assert found == {"victim one": (11, None), "team/a": (4, 1)}
+
+
+def test_the_damaged_shard_stays_on_record_after_the_repair_but_no_repair_is_offered():
+    first = damage.merged([], examined("1.0", good(0), good(3), bad(7)))
+    for later in (case(inconsistent={"1.0": InconsistentPg()}), case()):
+        (pg,) = damage.merged(first, later)
+        assert (pg.shards[0].osd, pg.repair_is_safe) == (7, None)

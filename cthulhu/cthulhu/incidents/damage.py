@@ -12,7 +12,7 @@ from ..cluster.osd_map import ERASURE, OsdMap
 from .case import Case, Clue
 from .evidence import InconsistentObject, InconsistentPg, Shard
 
-MOST_SHARDS = 20
+MOST_SHARDS = MOST_PGS = 20
 _OF_THE_DISK = {"read_error", "stat_error"}
 _IN_LOG = re.compile(
     r"(?P<pg>\d+\.[0-9a-f]+)(?:s\d+)? shard (?P<osd>\d+)(?:\((?P<shard>\d+)\))?:? (?:soid )?"
@@ -46,6 +46,17 @@ def damaged(case: Case) -> list[DamagedPg]:
         )
         for pgid, pg in case.now.inconsistent.items()
     ]
+
+
+def merged(former: Iterable[DamagedPg], case: Case) -> list[DamagedPg]:
+    """The shards stay on record when Ceph no longer lists them, but a verdict does not."""
+    is_well = "PG_DAMAGED" not in case.now.checks
+    verdict = "Ceph no longer reports it." if is_well else "It was not examined again."
+    found = {it.id: DamagedPg(it.id, it.shards, None, verdict) for it in former}
+    for it in damaged(case):
+        it.shards = it.shards or (found[it.id].shards if it.id in found else [])
+        found[it.id] = it
+    return [*found.values()][-MOST_PGS:]
 
 
 def clues(case: Case) -> Iterator[Clue]:

@@ -156,10 +156,9 @@ class Investigation:
         for it in incident.suspects:
             is_current = it.id in present and not self._cluster.stale
             it.step = steps.for_suspect(case, fsid, it, stoppable) if is_current else None
-        damaged = {it.id: msgspec.structs.replace(it, step=None) for it in incident.damaged}
-        for pg in damage.damaged(case):
-            damaged[pg.id] = msgspec.structs.replace(pg, step=steps.for_damage(fsid, pg))
-        incident.damaged = [*damaged.values()][-20:]
+        incident.damaged = damage.merged(incident.damaged, case)
+        for pg in incident.damaged:
+            pg.step = None if self._cluster.stale else steps.for_damage(fsid, pg)
         # Only the names in a note change from round to round
         kept = {it[-20:] if it.startswith("osd.") else it[:20]: it for it in incident.notes + notes}
         incident.notes = [*kept.values()][:MOST_NOTES]
