@@ -6,8 +6,7 @@ import shutil
 
 import pytest
 
-from tests.fixtures.connected import bare_server, connected
-from tests.fixtures.stack import SETTINGS
+from tests.fixtures.connected import WITH_INCIDENTS, bare_server, connected, osd_held_down
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
 
@@ -16,8 +15,10 @@ SUSPECT = "osd:1"
 
 @pytest.fixture(scope="module")
 def site(new_path, ceph):
-    settings = SETTINGS | {"cthulhu": SETTINGS["cthulhu"] | {"incidents": "true"}}
-    with bare_server(new_path("inc"), settings) as bare, connected(bare, ceph, "read_only") as it:
+    with (
+        bare_server(new_path("inc"), WITH_INCIDENTS) as bare,
+        connected(bare, ceph, "read_only") as it,
+    ):
         yield it
 
 
@@ -33,17 +34,9 @@ def path(site, ceph):
         events = site.admin.get(site.cluster_path("event")).json()["results"]
         return any("leading suspect is osd.1 on node2" in it["message"] for it in events)
 
-    site.ceph("osd", "set", "noout")
-    # A memstore keeps its data only in an orderly shutdown, so the OSD is marked down instead
-    site.ceph("osd", "set", "noup")
-    site.ceph("osd", "down", "1")
-    try:
+    with osd_held_down(ceph, 1):
         number = site.wait_for(found, 60)
         site.wait_for(is_notified, 60, 0.5)
-    finally:
-        site.ceph("osd", "unset", "noup")
-        site.ceph("osd", "unset", "noout")
-        ceph.wait_for_health()
     return site.cluster_path(f"incident/{number}")
 
 

@@ -165,6 +165,11 @@ def test_options_that_cannot_be_the_cause_are_not_accused(changes):
     assert [*suspects(latency=slow(4), changes=changes)] == ["disk:bee:sdb"]
 
 
+def test_that_an_option_has_just_been_changed_is_weak_evidence_by_itself():
+    found = suspects(changes=[option("osd:osd_max_backfills", None, "2"), *went_down(4)])
+    assert [*found.items()] == [("osd:4", "moderate"), ("option:osd:osd_max_backfills", "weak")]
+
+
 def test_weak_evidence_is_called_weak_and_offers_no_step():
     found = case(
         checks={"SLOW_OPS": ["3 slow ops, oldest one blocked for 40 sec, osd.2 has slow ops"]}

@@ -148,12 +148,12 @@ JOBS = (
     ),
     Job("movement", "paced-removal", _pytest("tests/hosts/test_disk_swap.py -k paced"), 8),
     Job("releases", "new-keys", _pytest("tests/long/test_upgrade_of_keys.py"), 25),
-    *(
-        Job("incidents", f"{name}-20", _on_ceph(20, _pytest(tests, "long and not soak")), minutes)
-        for name, tests, minutes in (
-            ("seeded-faults", "tests/incidents/test_seeded_faults.py", 25),
-            ("healthy-load", "tests/incidents/test_healthy_load.py", 7),
-        )
+    # One job, because each of its labs takes 9 GB of memory
+    Job(
+        "incidents",
+        "incidents-20",
+        _on_ceph(20, _pytest("tests/incidents", "long and not soak")),
+        30,
     ),
     Job("image", "image", _pytest(IMAGE, "long"), 25),
     Job("cephadm", "cephadm-20", _pytest("tests/systemd/test_cephadm.py"), 12),
