@@ -141,6 +141,9 @@ osd remove 1 --paced
 capacity
 checkup --all --fail-on error
 finding fix a:b
+incident show 1
+incident timeline 1
+incident report 1 --anonymize
 used-by pool a
 used-by rbd-image p/a --fresh
 """.splitlines()

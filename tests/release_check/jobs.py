@@ -115,8 +115,12 @@ def _guests(name: str, files: str, minutes: float) -> Job:
 EVERY_OPERATION = _connections(
     "every-operation", 20, "tests/connections/test_every_operation.py", 16
 )
-ALONE = MAKE_TEST, EVERY_OPERATION
-"""Each keeps two cores busy by itself. Beside other jobs, daemons miss the agent's time limits."""
+INCIDENTS = Job(
+    "incidents", "incidents-20", _on_ceph(20, _pytest("tests/incidents", "long and not soak")), 27
+)
+ALONE = MAKE_TEST, EVERY_OPERATION, INCIDENTS
+"""The first two keep two cores busy by themselves: beside other jobs, daemons miss the agent's time
+limits. The lab takes 9 GB of memory, and its partitions disturb ceph-volume on simulated hosts."""
 
 JOBS = (
     EVERY_OPERATION,
@@ -148,13 +152,7 @@ JOBS = (
     ),
     Job("movement", "paced-removal", _pytest("tests/hosts/test_disk_swap.py -k paced"), 8),
     Job("releases", "new-keys", _pytest("tests/long/test_upgrade_of_keys.py"), 25),
-    # One job, because each of its labs takes 9 GB of memory
-    Job(
-        "incidents",
-        "incidents-20",
-        _on_ceph(20, _pytest("tests/incidents", "long and not soak")),
-        30,
-    ),
+    INCIDENTS,
     Job("image", "image", _pytest(IMAGE, "long"), 25),
     Job("cephadm", "cephadm-20", _pytest("tests/systemd/test_cephadm.py"), 12),
     Job("cephadm", "cephadm-by-key-20", _pytest("tests/systemd/test_cephadm_by_key.py"), 34),
