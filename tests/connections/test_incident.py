@@ -55,7 +55,7 @@ def test_the_incident_names_the_osd_and_who_changed_what_and_survives_a_crash(si
     assert any("osd 'allow *'" in it for it in row["notes"]), "it says what it could not collect"
     assert parts["evidence"][0]["down"] == [1]
     entries = {it["text"]: it["who"] for it in parts["timeline"]}
-    assert entries["ceph osd set key=noup"] == "client.admin from 127.0.0.1"
+    assert entries["ceph osd set key=noup"].startswith("client.admin")
     assert "osd.1: marked down" in entries
     plain, anonymous = (
         site.admin.get(f"{path}/report?anonymize={it}").json()["markdown"]

@@ -156,9 +156,10 @@ def _of_log(rows: Iterable[LogEntryRow]) -> Iterator[TimelineEntry]:
         elif (it := _AUDIT.match(row.message)) and not it["user"].startswith(("osd.", "mon.")):
             command, address = _command(it["cmd"]), it["address"].rpartition(":")[0]
             who = it["user"] + f" from {address}" * bool(address)
-            # Most commands are logged when they arrive, and again when they have finished
-            is_again = (who, command) in last and (when - last[who, command]).total_seconds() < 10
-            last[who, command] = when
+            # A command is logged by each monitor that handles it, and the leader may lack the address
+            key = it["user"], command
+            is_again = key in last and (when - last[key]).total_seconds() < 10
+            last[key] = when
             is_routine = who.startswith("mgr.") and (command == UNLOGGED or "mgr/" in command)
             if not is_again and not is_routine:
                 yield TimelineEntry(stamp, "command", command, who)

@@ -76,7 +76,7 @@ def _by(case: Case, name: str, when: float) -> str:
     for it in near:
         if name in it.text:
             return f", by {it.who}" + " through Calamari" * (it.kind == "request")
-    setters = {it.who for it in near if it.text == UNLOGGED}
+    setters = {str(it.who).partition(" ")[0] for it in near if it.text == UNLOGGED}
     return f", probably by {setters.pop()}" if len(setters) == 1 else ""
 
 
