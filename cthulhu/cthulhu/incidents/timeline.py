@@ -32,7 +32,7 @@ MOST_CHANGES = 5000
 _AUDIT = re.compile(
     r"from='\S+ ?(?P<address>[^']*)' entity='(?P<user>[^']*)' ?(cmd='?)?(?P<cmd>.*)"
 )
-UNLOGGED = "ceph config set or config-key set (Ceph logs no arguments)"
+UNLOGGED = "An option or a stored value was set (Ceph does not log which)"
 _REPEATED = (
     "Health check ",
     "Health detail",
