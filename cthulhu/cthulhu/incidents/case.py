@@ -9,6 +9,7 @@ from typing import NamedTuple
 from calamari_api.resources.difference import DifferenceRow
 from calamari_api.resources.incident import TimelineEntry
 
+from ..monitoring.health.affected import affected
 from .evidence import Round
 from .layout import Layout
 
@@ -79,6 +80,11 @@ class Case:
 
     def link(self, host: str) -> Subject:
         return self.host(host)._replace(kind="link", name=f"the network link of {host}")
+
+
+def osds_in(lines: Iterable[str]) -> list[int]:
+    """The OSDs that these lines of health checks name."""
+    return [int(it.id) for it in affected("", lines) if it.kind == "osd"]
 
 
 def names_of(osds: Iterable[int]) -> str:

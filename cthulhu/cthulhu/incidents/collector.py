@@ -21,9 +21,8 @@ from ..cluster.command_output import typed
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.sync_objects import SyncType
 from ..errors import AgentFailed, CalamariError
-from ..monitoring.health.affected import affected
 from . import damage
-from .case import listed
+from .case import listed, osds_in
 from .evidence import Crash, HostEvidence, InconsistentPg, Latency, OsdEvidence, Round
 from .layout import Layout
 from .signs import LASTING, REMEMBERED
@@ -119,7 +118,7 @@ class Collector:
             if LASTING.fullmatch(code) or REMEMBERED.fullmatch(code)
             for line in each
         ]
-        named = [int(it.id) for it in affected("", lines) if it.kind == "osd"]
+        named = osds_in(lines)
         slowest = sorted(latency, key=lambda osd: (not latency[osd].is_slow, -latency[osd].recent))
         former = before.osds if before else {}
         awaited = [osd for it in former.values() for op in it.ops[:3] for osd in op.replicas]

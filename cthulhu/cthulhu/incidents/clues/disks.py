@@ -6,8 +6,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator
 from statistics import median
 
-from ...monitoring.health.affected import affected
-from ..case import Case, Clue, Note, Subject, names_of
+from ..case import Case, Clue, Note, Subject, names_of, osds_in
 from ..latency import text_of
 
 STALLED = 5.0
@@ -29,7 +28,7 @@ def clues(case: Case) -> Iterator[Clue | Note]:
     slow, busy = _slow(case), []
     by_host = defaultdict[str, set[int]](set)
     for osd in slow:
-        if _is_only_busy(case, osd):
+        if _is_only_busy(case, osd, slow[osd][0]):
             busy.append(osd)
         elif osd in case.layout.places:
             by_host[case.layout.host_of(osd)].add(osd)
@@ -65,7 +64,7 @@ def _slow(case: Case) -> dict[int, tuple[float, int, str]]:
     return found
 
 
-def _is_only_busy(case: Case, osd: int) -> bool:
+def _is_only_busy(case: Case, osd: int, seconds: float) -> bool:
     """A disk with background work is accused only if its peers do as much without being slow."""
     if osd not in case.now.working or osd not in case.layout.places:
         return False
@@ -79,7 +78,7 @@ def _is_only_busy(case: Case, osd: int) -> bool:
     ]
     if own and len(peers) >= 2:
         return any(own[n] > 1.2 * median(it[n] for it in peers) for n in (0, 1))
-    return _slow(case)[osd][0] < STALLED
+    return seconds < STALLED
 
 
 def _grown(case: Case, osd: int, counter: str) -> tuple[float, float]:
@@ -156,12 +155,9 @@ def _groups(case: Case, host: str, slow: set[int]) -> Iterator[Group]:
 
 def _alerts(case: Case, blamed: dict[int, Subject]) -> Iterator[Clue]:
     """Ceph keeps them for a day, so only those count that are new."""
-
-    def osds(lines: list[str]) -> set[int]:
-        return {int(it.id) for it in affected("", lines) if it.kind == "osd"}
-
     for code, (text, is_db) in ALERTS.items():
-        new = osds(case.now.checks.get(code, [])) - osds(case.first_checks.get(code, []))
+        known = osds_in(case.first_checks.get(code, []))
+        new = set(osds_in(case.now.checks.get(code, []))).difference(known)
         for osd in sorted(new & case.layout.places.keys()):
             has_db = is_db and case.layout.places[osd].db_device
             subject = blamed.get(osd) or (case.db_device(osd) if has_db else case.disk(osd))

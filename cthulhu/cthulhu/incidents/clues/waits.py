@@ -6,8 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from ...monitoring.health.affected import affected
-from ..case import LEAD, Case, Clue, Note, Subject, names_of
+from ..case import LEAD, Case, Clue, Note, Subject, names_of, osds_in
 from ..latency import text_of
 
 LEAST_OPS, NEARLY_ALL, FAR_FEWER = 5, 0.9, 0.7
@@ -69,8 +68,7 @@ def clues(case: Case, explained: set[int]) -> Iterator[Clue | Note]:
         for osd in queues.keys() - explained:
             text = f"Operations wait up to {text_of(queues[osd])} in the queue of osd.{osd}"
             yield Clue(case.osd(osd), 45, text)
-    named = affected("", case.now.checks.get("SLOW_OPS", []))
-    osds = [int(it.id) for it in named if it.kind == "osd"]
+    osds = osds_in(case.now.checks.get("SLOW_OPS", []))
     if len(osds) == 1 and osds[0] not in explained:
         yield Clue(case.osd(osds[0]), 20, f"Only osd.{osds[0]} reports slow operations")
     silent = set(case.now.silent) & set(case.before.silent if case.before else ())
