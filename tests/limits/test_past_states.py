@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
 from random import Random
 from urllib.parse import urlencode
 
@@ -100,7 +99,7 @@ def test_two_times_are_compared_field_by_field(two):
     [
         ("osd?at=yesterday", "at"),
         ("difference", "since"),
-        (f"difference?since={now() + timedelta(days=1):%Y-%m-%dT%H:%M:%SZ}", "since"),
+        ("difference?since=2999-01-01T00:00:00Z", "since"),
         ("difference?since=2020-01-01T00:00:00Z", "since"),
     ],
 )
