@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from unittest.mock import Mock
 
+from cthulhu.incidents.background_work import BackgroundWork
 from cthulhu.incidents.collector import MOST_HOSTS, MOST_OSDS, Collector
 from cthulhu.incidents.evidence import Latency
 from cthulhu.incidents.layout import Layout
@@ -16,7 +17,8 @@ def test_the_slow_osd_and_its_neighbours_are_among_the_few_that_are_asked():
     cluster.view.servers.get.return_value.late = False
     cluster.view.call.return_value = {}
     latency = {it: Latency(3.0 if it == 2500 else 0.002, is_slow=it == 2500) for it in range(3000)}
-    found = Collector(cluster, Layout(osd_map(3000)), latency, None, []).collect(0, [])
+    layout = Layout(osd_map(3000))
+    found = Collector(cluster, layout, latency, BackgroundWork(), None, []).collect(0, [])
     asked = [osd for it in cluster.view.call.call_args_list for osd in it.args[2]]
     assert {2499, 2500, 2501} <= set(asked)
     assert len(asked) <= MOST_OSDS

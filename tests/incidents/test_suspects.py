@@ -54,6 +54,19 @@ def test_without_counters_backfill_excuses_seconds_but_not_a_stall():
     assert suspects(latency=slow(4, seconds=8), working=[4])
 
 
+def test_a_disk_near_its_limit_is_not_accused_of_backfill_that_its_peers_still_keep_up_with():
+    before = Round(OPENED, osds={it: counted(0) for it in range(12)})
+    given = {"before": before, "osds": {it: counted(100) for it in range(12)}}
+    assert not suspects(latency=slow(4, seconds=0.08), working=[4], **given)
+    assert suspects(latency=slow(4, seconds=0.08), **given)
+
+
+@pytest.mark.parametrize(("apart", "expected"), [(0.1, []), (5, ["osd:4"])])
+def test_waits_in_a_queue_accuse_an_osd_only_if_they_go_on(apart, expected):
+    ops = [Op("osd_op()", 4, 4 + number * apart, False, "queue") for number in range(5)]
+    assert [*suspects(osds={4: OsdEvidence(ops=ops)})] == expected
+
+
 def waiting(*replicas):
     return OsdEvidence(ops=[Op("osd_op()", 3, 3, True, "replicas", [*it]) for it in replicas])
 
@@ -105,6 +118,14 @@ def test_ceph_s_own_warning_about_heartbeats_is_enough_to_name_a_link():
     assert suspects(checks={"OSD_SLOW_PING_TIME_BACK": lines}) == {"link:cat": "moderate"}
 
 
+def test_no_link_is_accused_if_heartbeats_within_other_hosts_are_as_slow():
+    pairs = (0, 6), (3, 7), (8, 9), (6, 10), (0, 1), (3, 4), (9, 10)
+    osds = {it: OsdEvidence(pings=[(11, "front", 0.001, 0.001)]) for it in range(11)}
+    for osd, peer in pairs:
+        osds[osd].pings.append((peer, "back", 0.5, 0.5))
+    assert not suspects(osds=osds)
+
+
 @pytest.mark.parametrize(
     ("changes", "expected"),
     [
@@ -122,9 +143,9 @@ def test_outages_are_grouped_by_host_and_rack(changes, expected):
 
 def test_an_osd_that_was_stopped_is_not_accused():
     stop = logged("log", "osd.4 marked itself down and dead", "mon.a")
-    found, (note,) = ranking.analyse(case(changes=went_down(4), timeline=[stop]))
+    found, notes = ranking.analyse(case(changes=went_down(4), timeline=[stop]))
     assert not found
-    assert "osd.4" in note
+    assert "osd.4" in notes["stopped"]
 
 
 def test_a_crash_and_the_kernel_say_why_an_osd_is_down():

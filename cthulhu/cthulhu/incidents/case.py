@@ -38,6 +38,7 @@ class Clue(NamedTuple):
 
 
 class Note(NamedTuple):
+    topic: str
     text: str
 
 

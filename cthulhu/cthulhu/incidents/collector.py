@@ -6,7 +6,7 @@ import re
 import time
 import zlib
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Sequence
 from datetime import UTC, datetime
 from functools import partial
 from itertools import chain
@@ -22,6 +22,7 @@ from ..cluster.monitor import ClusterMonitor
 from ..cluster.sync_objects import SyncType
 from ..errors import AgentFailed, CalamariError
 from . import damage
+from .background_work import BackgroundWork
 from .case import listed, osds_in
 from .evidence import Crash, HostEvidence, InconsistentPg, Latency, OsdEvidence, Round
 from .layout import Layout
@@ -33,7 +34,6 @@ MOST_PROBES = 6
 MOST_PGS = 5
 MOST_DETAILS = 30
 TIMEOUT = 12.0
-_WORKING = re.compile(r"backfilling|recovering|scrubbing|snaptrim\b")
 _INCONSISTENT = re.compile(r"pg (\d+\.[0-9a-f]+) is \S*inconsistent")
 
 
@@ -68,6 +68,7 @@ class Collector:
         cluster: ClusterMonitor,
         layout: Layout,
         latency: dict[int, Latency],
+        work: BackgroundWork,
         before: Round | None,
         suspected: Sequence[int],
     ) -> None:
@@ -80,7 +81,7 @@ class Collector:
         self._chosen = self._choose(latency, before, suspected)
         slow = [osd for osd, it in latency.items() if it.is_slow][:200]
         found.latency = {osd: latency[osd] for osd in (*self._chosen, *slow) if osd in latency}
-        found.working = self._working({*self._chosen, *slow})
+        found.working = work.among({*self._chosen, *slow}, found.when)
 
     def collect(self, since: float, timeline: Sequence[TimelineEntry]) -> Round:
         found = self._round
@@ -134,16 +135,6 @@ class Collector:
                 hosts.add(host)
                 chosen[osd] = None
         return [*chosen]
-
-    def _working(self, osds: Iterable[int]) -> list[int]:
-        """The summary counts a PG for its acting OSDs, which a target of backfill is not yet."""
-        if not self._cluster.sync_objects.peek(SyncType.PG_SUMMARY):
-            return []
-        summary = self._view.pg_summary
-        if any("backfill" in state for state in summary.all):
-            return sorted(osds)
-        states = {osd: " ".join(summary.by_osd.get(str(osd), ())) for osd in osds}
-        return sorted(osd for osd, it in states.items() if _WORKING.search(it))
 
     def _calls_to_osds(self) -> dict[str, Callable[[], None]]:
         view, layout, down = self._view, self._layout, set(self._round.down)

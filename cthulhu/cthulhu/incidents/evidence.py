@@ -88,7 +88,7 @@ class Round(Struct):
     """The pools, for each cause of blocked I/O."""
     down: list[int] = []
     working: list[int] = []
-    """The OSDs among `latency` and `osds` that recover, backfill or scrub."""
+    """The OSDs among `latency` and `osds` that have lately recovered, backfilled or scrubbed."""
     latency: dict[int, Latency] = {}
     osds: dict[int, OsdEvidence] = {}
     silent: list[int] = []

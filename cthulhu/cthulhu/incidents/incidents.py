@@ -34,6 +34,7 @@ from ..orchestrator.hosts import HostInventory
 from ..persistence import incidents as table
 from ..persistence.store import Store
 from . import signs
+from .background_work import BackgroundWork
 from .collector import checks_of
 from .investigation import Investigation, Parts
 from .latency import LatencyWatch, Sample
@@ -56,6 +57,7 @@ MOST_SIGNS = 12
 @dataclass
 class _State:
     latency: LatencyWatch = field(default_factory=LatencyWatch)
+    work: BackgroundWork = field(default_factory=BackgroundWork)
     amounts: dict[str, int] | None = None
     """The highest of each present sign. None: the cluster has not been looked at yet."""
     checks: dict[str, list[str]] = field(default_factory=dict)
@@ -117,8 +119,10 @@ class Incidents:
     ) -> None:
         if former := self._open.get(cluster.fsid):
             gevent.spawn(former.end, time.time())
-        latency = cluster.view.state(_State).latency
-        self._open[cluster.fsid] = Investigation(self._parts, cluster, latency, incident, number)
+        state = cluster.view.state(_State)
+        self._open[cluster.fsid] = Investigation(
+            self._parts, cluster, state.latency, state.work, incident, number
+        )
 
     def _on_report(self, fsid: str, minion_id: str, payload: dict[str, Any]) -> None:
         cluster = self._clusters.find(fsid)
@@ -143,6 +147,8 @@ class Incidents:
                 current.sign_at = moment
             return
         state = cluster.view.state(_State)
+        if cluster.sync_objects.peek(SyncType.PG_SUMMARY):
+            state.work.observe(moment, cluster.view.pg_summary)
         present = [*signs.of_health(cluster), *(Sign(*it) for it in state.latency.signs(moment))]
         if state.amounts is None:
             state.amounts = {it.key: it.amount for it in present if _is_old(cluster, it)}

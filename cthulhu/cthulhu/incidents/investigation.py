@@ -22,6 +22,7 @@ from ..persistence import incidents as table
 from ..persistence.store import Store
 from . import damage, graphs, ranking, steps
 from .anonymous import names_in
+from .background_work import BackgroundWork
 from .case import Case
 from .collector import Collector
 from .evidence import Round
@@ -37,7 +38,7 @@ PAUSES = (8, 8, 10, 10, 15, 15, 20, 20, 30, 30, 60, 120, 300)
 MANY = 40
 FIRST_KEPT, LAST_KEPT = 20, 4
 MOST_EVENTS = 3
-MOST_NOTES = 12
+MOST_GAPS = 12
 
 
 @dataclass(frozen=True)
@@ -56,10 +57,11 @@ class Investigation:
         parts: Parts,
         cluster: ClusterMonitor,
         latency: LatencyWatch,
+        work: BackgroundWork,
         incident: Incident,
         number: int | None = None,
     ) -> None:
-        self._parts, self._cluster, self._latency = parts, cluster, latency
+        self._parts, self._cluster, self._latency, self._work = parts, cluster, latency, work
         self.incident, self.number = incident, number
         self.sign_at = self.new_sign_at = time.time()
         """When a sign was last seen, and when the last one began."""
@@ -124,7 +126,7 @@ class Investigation:
         layout, latency = Layout(cluster.view.osd_map), self._latency.of_osds(time.time())
         suspected = [osd for it in incident.suspects for osd in it.osds[:4]]
         timeline.add_log(cluster)
-        found = Collector(cluster, layout, latency, self._before, suspected).collect(
+        found = Collector(cluster, layout, latency, self._work, self._before, suspected).collect(
             incident.opened_at - 900, timeline.entries
         )
         if cluster.stale:
@@ -159,10 +161,8 @@ class Investigation:
         incident.damaged = damage.merged(incident.damaged, case)
         for pg in incident.damaged:
             pg.step = None if self._cluster.stale else steps.for_damage(fsid, pg)
-        # Only the names in a note change from round to round
-        kept = {it[-20:] if it.startswith("osd.") else it[:20]: it for it in incident.notes + notes}
-        incident.notes = [*kept.values()][:MOST_NOTES]
-        incident.gaps = case.now.gaps[:MOST_NOTES]
+        incident.notes |= notes
+        incident.gaps = case.now.gaps[:MOST_GAPS]
 
     def _update_graphs(self, found: Round, latency_order: list[int]) -> None:
         incident, view, now = self.incident, self._cluster.view, int(found.when)

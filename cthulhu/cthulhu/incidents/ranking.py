@@ -16,8 +16,8 @@ MOST_SUSPECTS = 8
 MOST_REASONS = 6
 
 
-def analyse(case: Case) -> tuple[list[Suspect], list[str]]:
-    """The suspects, the most likely first, and notes."""
+def analyse(case: Case) -> tuple[list[Suspect], dict[str, str]]:
+    """The suspects, the most likely first, and notes by topic."""
     found = [it for each in (disks, network, outages, kernel, damage) for it in each.clues(case)]
     found = _with_devices_first(found)
     found += waits.clues(case, _osds(_accused(found)))
@@ -28,7 +28,7 @@ def analyse(case: Case) -> tuple[list[Suspect], list[str]]:
         if isinstance(it, Clue):
             clues[it.subject][it.reason] = it.weight
     suspects = [_suspect(it, clues[it]) for it in _accused(found)]
-    return _ranked(suspects), [it.text for it in found if isinstance(it, Note)]
+    return _ranked(suspects), {it.topic: it.text for it in found if isinstance(it, Note)}
 
 
 def _with_devices_first(found: list[Clue | Note]) -> list[Clue | Note]:

@@ -33,7 +33,8 @@ class Incident(msgspec.Struct):
     closed_by: str | None = None
     suspects: list[Suspect] = []
     damaged: list[DamagedPg] = []
-    notes: list[str] = []
+    notes: dict[str, str] = {}
+    """The latest of each topic."""
     gaps: list[str] = []
     rounds: int = 0
     collected_at: float | None = None
@@ -51,7 +52,7 @@ class Incident(msgspec.Struct):
             if SCOPE_OF_SUSPECT.get(it.kind, Scope.OSD) not in hidden
         ]
         damaged = [it if is_open else replace(it, step=None) for it in self.damaged]
-        notes = [*self.notes, *(f"{it.removesuffix('.')}." for it in self.gaps)]
+        notes = [*self.notes.values(), *(f"{it.removesuffix('.')}." for it in self.gaps)]
         is_partial = len(suspects) < len(self.suspects)
         return IncidentRow(
             id=number,

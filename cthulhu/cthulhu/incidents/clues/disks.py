@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Hashable, Iterable, Iterator
 from statistics import median
+from typing import NamedTuple
 
 from ..case import Case, Clue, Note, Subject, names_of, osds_in
 from ..latency import text_of
 
-STALLED = 5.0
-"""Seconds. No background work excuses a commit that takes so long."""
+BUSY, STALLED = 0.5, 5.0
+"""Seconds of a commit. Background work explains any below the first, and none from the second on
+unless the OSD does more of it than its peers."""
 MOST = 0.6
 """The share of a group's OSDs that must be slow to accuse what they have in common."""
 ALERTS = {
@@ -33,7 +35,8 @@ def clues(case: Case) -> Iterator[Clue | Note]:
         elif osd in case.layout.places:
             by_host[case.layout.host_of(osd)].add(osd)
     if busy:
-        yield Note(f"Recovery, backfill or scrubs explain the commit latency of {names_of(busy)}.")
+        text = f"Recovery, backfill or scrubs explain the commit latency of {names_of(busy)}."
+        yield Note("busy", text)
     blamed: dict[int, Subject] = {}
     for host, osds in by_host.items():
         for subject, members, found in _groups(case, host, osds):
@@ -68,6 +71,8 @@ def _is_only_busy(case: Case, osd: int, seconds: float) -> bool:
     """A disk with background work is accused only if its peers do as much without being slow."""
     if osd not in case.now.working or osd not in case.layout.places:
         return False
+    if seconds < BUSY:
+        return True  # near its limit, a healthy disk is slow while peers with as much work are not
     own, kind = _work(case, osd), case.layout.places[osd].device_class
     peers = [
         work
@@ -97,8 +102,13 @@ def _work(case: Case, osd: int) -> tuple[float, float] | None:
     return (count, written) if written >= 0 else None
 
 
-def _slow_part(case: Case, osd: int) -> tuple[str, str] | None:
-    """`db` or `data`, and the reason. None if the counters do not tell them apart."""
+class Part(NamedTuple):
+    is_db: bool
+    reason: str
+
+
+def _slow_part(case: Case, osd: int) -> Part | None:
+    """None if the counters do not tell the DB device and the disk apart."""
 
     def mean(counter: str) -> float:
         count, seconds = _grown(case, osd, counter)
@@ -108,49 +118,61 @@ def _slow_part(case: Case, osd: int) -> tuple[str, str] | None:
     if not case.layout.places[osd].db_device or max(db, data) < max(0.01, 4 * min(db, data)):
         return None
     text = f"osd.{osd} waits {text_of(db)} for its DB device, and {text_of(data)} for its disk"
-    return "db" if db > data else "data", text
+    return Part(db > data, text)
 
 
-Group = tuple[Subject, set[int], list[Clue]]
+class Group(NamedTuple):
+    subject: Subject
+    osds: set[int]
+    clues: list[Clue]
 
 
 def _groups(case: Case, host: str, slow: set[int]) -> Iterator[Group]:
-    """Each slow OSD of the host is in one group."""
-    places, parts = case.layout.places, {osd: _slow_part(case, osd) for osd in slow}
-    up = {osd for osd in case.layout.osds_of[host] if osd not in case.now.down}
-
-    def part_of(osd: int) -> str:
-        return (parts[osd] or ("",))[0]
-
-    def counters(subject: Subject, osds: set[int]) -> list[Clue]:
-        return [Clue(subject, 15, it[1]) for it in map(parts.get, sorted(osds)) if it][:1]
-
-    def by(key: Callable[[int], object], osds: set[int]) -> list[set[int]]:
-        return [{it for it in osds if key(it) == each} for each in {*map(key, osds)}]
-
+    """Slow OSDs are put down to a DB device, or else to the host, or else to their disks."""
+    up = set(case.layout.osds_of[host]).difference(case.now.down)
     left = set(slow)
-    on_db = {osd for osd in slow if places[osd].db_device and part_of(osd) != "data"}
-    for members in by(lambda osd: places[osd].db_device, on_db):
-        subject = case.db_device(min(members))
-        sharing, found = up & {*subject.osds}, counters(subject, members)
-        if len(members) >= max(2, MOST * len(sharing)) and (found or not slow - sharing):
-            text = f"{len(members)} of the {len(sharing)} OSDs that share it are slow"
-            others = f", and none of the {len(up - sharing)} other OSDs of the host"
-            text += others if up - sharing and not slow - sharing else ""
-            found.append(Clue(subject, 15, text))
-            if sharing == up and len(found) == 1:
-                yield case.host(host), set(members), []
-        if found:
-            left -= members
-            yield subject, members, found
-    disks = by(lambda osd: places[osd].disk or osd, left)
+    for group in _by_db_device(case, host, slow, up):
+        left -= group.osds
+        yield group
+    disks = _split(left, lambda osd: case.layout.places[osd].disk or osd)
     if len(disks) >= 2 and len(left) >= MOST * len(up):
         text = f"{len(left)} of its {len(up)} OSDs are slow, on {len(disks)} different disks"
-        yield case.host(host), left, [Clue(case.host(host), 15, text)]
+        yield Group(case.host(host), left, [Clue(case.host(host), 15, text)])
         return
-    for members in disks:
-        subject = case.disk(min(members))
-        yield subject, members, counters(subject, members)
+    for osds in disks:
+        subject = case.disk(min(osds))
+        yield Group(subject, osds, _from_counters(case, subject, osds))
+
+
+def _by_db_device(case: Case, host: str, slow: set[int], up: set[int]) -> Iterator[Group]:
+    places = case.layout.places
+    on_disk = {osd for osd in slow if (part := _slow_part(case, osd)) and not part.is_db}
+    candidates = (osd for osd in slow - on_disk if places[osd].db_device)
+    for osds in _split(candidates, lambda osd: places[osd].db_device):
+        subject = case.db_device(min(osds))
+        sharing, found = up & {*subject.osds}, _from_counters(case, subject, osds)
+        others_are_well = slow <= sharing
+        if len(osds) >= max(2, MOST * len(sharing)) and (found or others_are_well):
+            if sharing == up and not found:
+                yield Group(case.host(host), osds, [])  # nothing tells it from the device
+            text = f"{len(osds)} of the {len(sharing)} OSDs that share it are slow"
+            if others_are_well and sharing != up:
+                text += f", and none of the {len(up - sharing)} other OSDs of the host"
+            found.append(Clue(subject, 15, text))
+        if found:
+            yield Group(subject, osds, found)
+
+
+def _from_counters(case: Case, subject: Subject, osds: set[int]) -> list[Clue]:
+    parts = (_slow_part(case, osd) for osd in sorted(osds))
+    return [Clue(subject, 15, it.reason) for it in parts if it][:1]
+
+
+def _split(osds: Iterable[int], key: Callable[[int], Hashable]) -> list[set[int]]:
+    found = defaultdict[Hashable, set[int]](set)
+    for osd in osds:
+        found[key(osd)].add(osd)
+    return [*found.values()]
 
 
 def _alerts(case: Case, blamed: dict[int, Subject]) -> Iterator[Clue]:

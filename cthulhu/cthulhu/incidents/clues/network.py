@@ -57,10 +57,10 @@ def _heartbeats(case: Case) -> Iterator[Clue | Note]:
     times = {pair: max(it) for pair, it in pings.items()}
     limit = max(SLOW_PING, PING_FACTOR * typical)
     slow = {pair: it for pair, it in times.items() if it >= limit and all(map(host_of, pair[:2]))}
-    across = [(host_of(a), host_of(b)) for a, b, _ in slow if host_of(a) != host_of(b)]
-    if len(across) < 4:
+    if sum(host_of(a) != host_of(b) for a, b, _ in slow) < 4:
         return
-    hosts = _common(across)
+    # Those within another host count too: no single link explains them
+    hosts = _common((host_of(a), host_of(b)) for a, b, _ in slow)
     for host in hosts:
         touching = [pair for pair in slow if host in map(host_of, pair[:2])]
         if sum(pings[it][1] >= limit for it in touching) < 2:
@@ -81,7 +81,8 @@ def _heartbeats(case: Case) -> Iterator[Clue | Note]:
         weight = 50 if seconds >= 0.1 and len(hosts) == 1 else 25
         yield Clue(subject, weight, text, accuses=seconds >= 0.1)
     if not hosts and median(pings[it][1] for it in slow) >= 0.2:
-        yield Note("Heartbeats are slow between many hosts. Check the switches that they share.")
+        text = "Heartbeats are slow between many hosts. Check the switches that they share."
+        yield Note("heartbeats", text)
 
 
 def _paths(case: Case, found: Round) -> list[Path]:

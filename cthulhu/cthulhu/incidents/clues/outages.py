@@ -18,7 +18,7 @@ _MON_DOWN = re.compile(r"(mon\.\S+) .*is down")
 def clues(case: Case) -> Iterator[Clue | Note]:
     failures, stopped = _failures(case)
     if stopped:
-        yield Note(f"{names_of(stopped)}: stopped in an orderly way, which is no fault.")
+        yield Note("stopped", f"{names_of(stopped)}: stopped in an orderly way, which is no fault.")
     by_host = defaultdict[str, set[int]](set)
     for osd in failures:
         by_host[case.layout.host_of(osd)].add(osd)
@@ -31,7 +31,8 @@ def clues(case: Case) -> Iterator[Clue | Note]:
     if bucket := _bucket(case, whole):
         yield Clue(bucket, 75, f"The OSDs of all its {len(whole)} hosts have gone down")
     elif is_widespread(case):
-        yield Note(f"OSDs on {len(by_host)} hosts have gone down, so no single host explains it.")
+        text = f"OSDs on {len(by_host)} hosts have gone down, so no single host explains it."
+        yield Note("outages", text)
     else:
         for host, failed in by_host.items():
             if host in whole and len(failed) > 1:

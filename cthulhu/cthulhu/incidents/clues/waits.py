@@ -12,6 +12,8 @@ from ..latency import text_of
 LEAST_OPS, NEARLY_ALL, FAR_FEWER = 5, 0.9, 0.7
 RECENT = 30.0
 """Seconds since the end of an operation."""
+SUSTAINED = 15.0
+"""Seconds that the waits in a queue must span. Peering, or a pause of the host, gives one burst."""
 
 
 class Wait(NamedTuple):
@@ -63,7 +65,7 @@ def clues(case: Case, explained: set[int]) -> Iterator[Clue | Note]:
         yield Clue(case.osd(osd), 55, reason)
     queues = _queues(case)
     if is_widespread(case):
-        yield Note("Operations wait in the queues of OSDs on many hosts.")
+        yield Note("queues", "Operations wait in the queues of OSDs on many hosts.")
     else:
         for osd in queues.keys() - explained:
             text = f"Operations wait up to {text_of(queues[osd])} in the queue of osd.{osd}"
@@ -81,9 +83,11 @@ def _queues(case: Case) -> dict[int, float]:
     found = {}
     for osd, evidence in case.now.osds.items():
         ops = (it for it in evidence.ops if it.age - it.seconds <= RECENT)
-        queued = [it.seconds for it in ops if it.waits_for == "queue" and it.seconds >= 1]
-        if len(queued) >= LEAST_OPS and osd not in case.now.working:
-            found[osd] = max(queued)
+        queued = [it for it in ops if it.waits_for == "queue" and it.seconds >= 1]
+        if len(queued) < LEAST_OPS or osd in case.now.working:
+            continue
+        if max(it.age for it in queued) - min(it.age - it.seconds for it in queued) >= SUSTAINED:
+            found[osd] = max(it.seconds for it in queued)
     return found
 
 
