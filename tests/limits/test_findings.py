@@ -96,10 +96,14 @@ def test_a_finding_alerts_unless_it_is_accepted(risky):
     )
 
 
-def test_a_role_sees_only_the_findings_about_what_it_may_read(risky):
-    client = client_of(make_role("health", {Scope.HEALTH: frozenset({Permission.READ})}))
+def test_a_role_sees_and_accepts_only_the_findings_about_what_it_may_read(risky):
+    grants = {Scope.HEALTH: frozenset({Permission.READ, Permission.UPDATE})}
+    client = client_of(make_role("health", grants))
     assert LOW not in findings(risky, client)
     assert call(client, "GET", f"{FINDINGS}/{LOW}").status_code == 404
+    acceptance = {"reason": "Unseen", "until": TOMORROW.isoformat()}
+    assert call(client, "POST", f"{FINDINGS}/{LOW}/accept", acceptance).status_code == 404
+    assert not findings(risky)[LOW]["accepted"]
 
 
 def test_a_check_that_cannot_run_says_so_and_a_plugin_adds_its_own(two, tmp_path):
