@@ -87,7 +87,8 @@ _EXPLANATIONS: dict[str, tuple[str, str]] = {
     ),
     "AUTH_INSECURE_SERVICE_TICKETS": (
         "Service tickets are still encrypted with the old cipher (aes).",
-        "Switch them over once all clients and daemons are new enough.",
+        "An upgrade by Calamari switches them over at its end, even one to the running version."
+        " Otherwise, switch them over once all daemons are new enough.",
     ),
     "AUTH_EMERGENCY_CIPHERS_SET": (
         "Emergency ciphers are allowed, which weakens authentication.",
@@ -100,8 +101,8 @@ _EXPLANATIONS: dict[str, tuple[str, str]] = {
     ),
     "AUTH_INSECURE_SERVICE_KEY_TYPE": (
         "Some daemons have cephx keys of the old, weaker type.",
-        "Upgrade whatever uses the keys that the details name, then replace them with keys of the"
-        " type aes256k. Older clients cannot read those.",
+        "An upgrade by Calamari rotates them, even one to the running version. Otherwise, upgrade"
+        " the daemons that the details name, and then give them keys of the type aes256k.",
     ),
     "AUTH_INSECURE_ROTATING_SERVICE_KEY_TYPE": (
         "The rotating service keys are still of the old, weaker type.",
