@@ -5,6 +5,7 @@ from __future__ import annotations
 import signal
 import stat
 import time
+from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
@@ -110,6 +111,37 @@ def test_a_connection_works_after_a_takeover_and_only_the_active_server_has_its_
         assert kept == [False, True]
     finally:
         assert lab.admin.delete(path).status_code == 204
+
+
+def test_an_open_incident_and_the_past_are_kept_when_the_active_server_is_lost(both):
+    servers, lab = both
+    old, new = servers.wait_until_both_are_ready()
+
+    def explained():
+        rows = lab.get("incident")
+        return [it for it in rows if "flag:pause" in [each["id"] for each in it["suspects"]]]
+
+    since = f"{datetime.now(UTC):%Y-%m-%dT%H:%M:%S.%fZ}"
+    lab.says("osd set pause")
+    try:
+        lab.until(explained)
+        (before,) = explained()
+        path = f"incident/{before['id']}"
+        evidence, timeline = lab.get(f"{path}/evidence"), lab.get(f"{path}/timeline")
+        old.power_off()
+        try:
+            servers.managed.wait_for(lambda: servers.states().get(new.name) == "active", 90, 0.5)
+            lab.until(lambda: lab.admin.get(lab.path(path)).status_code == 200)
+        finally:
+            old.power_on()
+        lab.until(lambda: len(lab.get(f"{path}/evidence")) >= len(evidence) + 2)
+        assert [(it["id"], it["ended_at"]) for it in explained()] == [(before["id"], None)]
+        assert lab.get(f"{path}/evidence")[: len(evidence)] == evidence
+        assert {it["text"] for it in timeline} <= {it["text"] for it in lab.get(f"{path}/timeline")}
+        assert any("pause" in (it["after"] or "") for it in lab.get(f"difference?since={since}"))
+    finally:
+        lab.says("osd unset pause")
+    assert servers.wait_until_both_are_ready() == (new, old)
 
 
 def test_the_client_makes_a_change_while_the_active_server_is_lost(both):

@@ -164,8 +164,10 @@ JOBS = (
     Job(
         "crashes",
         "standby",
-        _pytest("tests/long/test_standby.py -k 'replaced or not_ready or a_connection'"),
-        5,
+        _pytest(
+            "tests/long/test_standby.py -k 'replaced or not_ready or a_connection or incident'"
+        ),
+        7,
     ),
     Job("crashes", "restarts", _pytest("tests/long/test_restart_after_each_step.py"), 6),
     Job(

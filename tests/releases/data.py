@@ -17,7 +17,7 @@ from typing import Any
 from calamari_demo import ports
 from calamari_demo.ceph_cluster import CephCluster
 
-from . import database_text, used_accounts, used_checkup, used_storage
+from . import database_text, used_accounts, used_checkup, used_incident, used_storage
 from .opened_server import HOME, OpenedServer
 from .released import json_of, write_lines
 from .replies import Replies, all_replies, common
@@ -43,6 +43,7 @@ STEPS: tuple[Callable[[UsedServer], None], ...] = (
     used_storage.schedule_and_sample,
     UsedServer.use,
     used_checkup.accept_and_change,
+    used_incident.pause_and_close,
     used_accounts.sign_on,
 )
 
@@ -64,7 +65,8 @@ def write_data(tree: Path, target: Path) -> None:
 
 def data_replies(server: OpenedServer, facts: dict[str, Any], tree: Path) -> Replies:
     susan = server.login("susan", PASSWORD)
-    return all_replies(susan, facts["fsid"]) | used_checkup.replies(susan, facts)
+    found = all_replies(susan, facts["fsid"]) | used_checkup.replies(susan, facts)
+    return found | used_incident.replies(susan, facts)
 
 
 def _keep(used: UsedServer, target: Path) -> None:

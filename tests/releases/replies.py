@@ -11,7 +11,7 @@ PREFIX = "/api/v2/"
 NOT_KEPT = (
     *("stream", "auth/login", "auth/logout", "info", "docs", "schema", "audit"),
     *("event_count", "metrics/forecast", "metrics/latest", "metrics/batch"),
-    *("management_server", "load", "rbd_load", "quota_sampling", "checkup", "finding"),
+    *("management_server", "load", "rbd_load", "quota_sampling", "checkup", "finding", "incident"),
 )
 """Endless, about this machine, longer with each call, or about the present hour."""
 PAGED = ("event", "request", "health_history")
