@@ -132,7 +132,7 @@ class SupervisedUnits(Units):
                     return
             if started is None or started.poll() is not None:  # slow to start on a busy host
                 started = subprocess.Popen(
-                    [python(), "-I", "-S", str(program), str(self._home)],
+                    [python(), "-I", "-S", str(program), str(self._home), "--detach"],
                     stdin=subprocess.DEVNULL,
                     stdout=subprocess.DEVNULL,
                     stderr=subprocess.DEVNULL,

@@ -8,6 +8,8 @@ import threading
 import time
 from collections.abc import Callable
 
+import psutil
+
 from calamari_agent.managing.host import Host
 from calamari_agent.managing.units import Unit, Units, UnitState
 
@@ -87,6 +89,13 @@ def test_daemons_survive_the_supervisor_and_are_looked_after_again(host: Host) -
     assert state(units) == before
     units.stop(NAME)
     assert state(units).state == "stopped"
+
+
+def test_daemons_are_no_descendants_of_the_minion_which_salt_would_terminate(host: Host) -> None:
+    units = put(host, "sleep", "100")
+    units.start(NAME)
+    daemon = psutil.Process(state(units).pid)
+    wait_for(lambda: psutil.Process() not in daemon.parents())
 
 
 def test_a_stop_completes_if_the_supervisor_dies_after_it_was_signalled(host: Host) -> None:

@@ -1,6 +1,6 @@
 """Keeps a host's Ceph daemons running where there is no systemd: one process for all of them.
 
-    supervisor.py HOME
+    supervisor.py HOME [--detach]
 
 `HOME/units/<name>.json` is the desired state: `{"argv", "environment", "sockets", "crashes",
 "run"}`. A daemon runs while `run` is a string, and is restarted when that changes. `sockets` is a
@@ -201,7 +201,8 @@ def _describe_exit(status: int) -> str:
     return f"It exited with status {os.WEXITSTATUS(status)}"
 
 
-def main(home: str) -> None:
+def main(home: str, detach: bool) -> None:
+    """It must not stay a descendant of the minion: Salt terminates all of those when it exits."""
     signal.pthread_sigmask(signal.SIG_BLOCK, SIGNALS)
     with open(os.path.join(home, "supervisor.pid"), "a+") as lock:
         try:
@@ -209,6 +210,8 @@ def main(home: str) -> None:
         except OSError:
             return  # another supervisor is running
         lock.truncate(0)
+        if detach and os.fork():
+            os._exit(0)  # the child inherits the lock
         lock.write(f"{os.getpid()}\n")
         lock.flush()
         keep_running(home)
@@ -230,8 +233,8 @@ def keep_running(home: str) -> None:
                     os.unlink(daemon.place)
         found = signal.sigtimedwait(SIGNALS, again)
         if found is not None and found.si_signo == signal.SIGUSR1:
-            os.execv(sys.executable, [sys.executable, "-I", "-S", *sys.argv])
+            os.execv(sys.executable, [sys.executable, "-I", "-S", sys.argv[0], home])
 
 
 if __name__ == "__main__":
-    main(sys.argv[1])
+    main(sys.argv[1], "--detach" in sys.argv[2:])
