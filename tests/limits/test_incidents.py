@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from datetime import timedelta
 
+import gevent
 import pytest
 
 from calamari_api.scopes import Permission, Scope
 from cthulhu.base.clock import now
 from cthulhu.incidents import incidents
+from cthulhu.incidents.case import Clue
+from cthulhu.incidents.clues import kernel
 from cthulhu.persistence import incidents as table
 from cthulhu.persistence.models import EvidenceRecord
 from tests.api.conftest import client_of, make_role
@@ -53,6 +56,33 @@ def test_a_closed_incident_is_not_opened_again_by_the_same_sign(two, path):
     (row,) = get(two.admin, LIST)
     assert row["closed_by"]
     assert call(two.admin, "POST", f"{path}/close").status_code == 409
+
+
+@pytest.mark.parametrize(
+    ("subject", "verb"),
+    [(lambda case: case.disk(1), "stop"), (lambda case: case.link("own-2"), "enter_maintenance")],
+)
+def test_the_step_on_a_managed_host_goes_through_the_admission_check(
+    two, monkeypatch, subject, verb
+):
+    """The clue is made up. Another host's OSD is down, so a second outage is not safe."""
+    two.do("POST", "cluster_spec/own/adopt", {"fsid": OURS})
+    two.do("PATCH", f"orchestrator/{OURS}", {"paused": True})
+    monkeypatch.setattr(kernel, "clues", lambda case: [Clue(subject(case), 99, "It has failed")])
+    step = get(two.admin, f"{LIST}/{two.open_incident(OURS)}")["suspects"][0]["step"]
+    assert step["path"].endswith(verb)
+    reply = call(two.admin, step["method"], step["path"], step["body"])
+    assert reply.status_code == 409
+    assert "Without osd.1, I/O could stop" in reply.json()["force"][0]
+
+
+def test_of_two_calls_at_once_one_closes_it(two, path):
+    calls = [
+        gevent.spawn(two.manager.incidents.close, OURS, int(path.split("/")[-1]), it) for it in "ab"
+    ]
+    gevent.joinall(calls)
+    assert [it.successful() for it in calls] == [True, False]
+    assert get(two.admin, path)["closed_by"] == "a"
 
 
 def test_another_cluster_does_not_show_it(two, path):
