@@ -5,9 +5,11 @@ import json
 import pytest
 
 from bench.report import RESULTS
+from calamari_agent.protocol.caps import READ_ONLY
 from tests.fixtures.connected import access_to
+from tests.fixtures.stack import Calamari
 
-from .lab import running_lab
+from .lab import Lab, running_lab
 
 
 @pytest.fixture
@@ -20,11 +22,17 @@ def lab(new_path):
 @pytest.fixture
 def servers(lab):
     """One with agents on all hosts, and one that has only a read-only key."""
-    agents, key = lab.calamari(), lab.calamari("key", agents=False, port=8100)
+    return {"agents": lab.calamari(), "read_only_key": by_key(lab)}
+
+
+def by_key(lab: Lab, **more_caps: str) -> Calamari:
+    calamari = lab.calamari("key", agents=False, port=8100)
     access = access_to(lab.ceph, "read_only") | {"mon_host": lab.ceph.spec.mon_address(0)}
-    assert key.admin.post("connection", access).status_code == 201
-    key.server.wait_for_cluster(lab.ceph.fsid)
-    return {"agents": agents, "read_only_key": key}
+    caps = [word for pair in (READ_ONLY | more_caps).items() for word in pair]
+    lab.ceph.command("auth caps", entity=access["user"], caps=caps)
+    assert calamari.admin.post("connection", access).status_code == 201
+    calamari.server.wait_for_cluster(lab.ceph.fsid)
+    return calamari
 
 
 def keep(name: str, result: object) -> None:

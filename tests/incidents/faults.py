@@ -42,8 +42,8 @@ def slow_db_device(lab: Lab, chance: random.Random) -> Iterator[Injected]:
 
 
 @contextmanager
-def lossy_link(lab: Lab, chance: random.Random, percent: int = 0) -> Iterator[Injected]:
-    host, percent = chance.choice(OSD_HOSTS), percent or chance.choice((5, 10, 15))
+def lossy_link(lab: Lab, chance: random.Random) -> Iterator[Injected]:
+    host, percent = chance.choice(OSD_HOSTS), chance.choice(lab.losses)
     drop = f"numgen random mod 100 < {percent} drop"
     chains = [
         f"chain {hook} {{ type filter hook {hook} priority 0; {way} {host} {drop}; }}"
@@ -98,7 +98,7 @@ def damaged_shard(lab: Lab, chance: random.Random) -> Iterator[Injected]:
     with rados.Rados(conffile=str(lab.ceph.conf)) as cluster, cluster.open_ioctx("load") as pool:
         pool.write_full(name, content)
     place = lab.ceph.command("osd map", pool="load", object=name)
-    osd = chance.choice(place["acting"])
+    osd = place["acting"][0] if lab.erasure else chance.choice(place["acting"])  # the first bytes
     disk = lab.data_disk[osd]
     with open(f"/dev/{disk}", "r+b", buffering=0) as device:
         assert processes.wait_until(lambda: _find(lab, disk, content[:4096]), 10)

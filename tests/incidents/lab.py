@@ -20,7 +20,7 @@ import pytest
 
 from calamari_demo import ceph_bootstrap, processes
 from calamari_demo.ceph_cluster import CephCluster
-from calamari_demo.cluster_spec import ClusterSpec, PoolSpec
+from calamari_demo.cluster_spec import ClusterSpec
 from calamari_demo.rack import disks, unmet_prerequisite
 from calamari_demo.rack.switch import BRIDGE, NETWORK, Switch
 from calamari_demo.salt_cluster import SaltCluster, minion_name
@@ -81,12 +81,16 @@ class _Salt(SaltCluster):
 
 
 class Lab:
-    def __init__(self, directory: Path, switch: Switch, throttle: Throttle) -> None:
+    def __init__(self, directory: Path, switch: Switch, throttle: Throttle, erasure: bool) -> None:
+        self.erasure = erasure
+        """Whether the client's pool is erasure-coded, with k=2 and m=2."""
         self.directory, self.switch, self.throttle = directory, switch, throttle
         self.data_disk: dict[int, str] = {}
         self.db_disk: dict[str, str] = {}
         """Names such as `loop7`, by OSD and by host."""
         self.options_tried = 0
+        self.losses = (5, 10, 15)
+        """Percentages, of which a lossy link gets one."""
         self.ceph: CephCluster
 
     def inside(self, host: str) -> list[str]:
@@ -120,8 +124,11 @@ class Lab:
             ceph_bootstrap.create_osd_store(ceph.directory, osd, identity)
             self.start_osd(osd)
         with ceph.commands() as command:
-            for pool in (PoolSpec("load", 64, "demo"),):
-                ceph._create_pool(command, pool.name, pool.pg_num, pool.application)
+            kind = "erasure" if self.erasure else "replicated"
+            command("osd pool create", pool="load", pg_num=64, pgp_num=64, pool_type=kind)
+            command("osd pool application enable", pool="load", app="demo")
+            if self.erasure:
+                command("osd pool set", pool="load", var="allow_ec_overwrites", val="true")
         ceph.wait_for_health()
 
     def _plug_in(self, host: str) -> None:
@@ -199,7 +206,7 @@ def _entered(namespace: str) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def running_lab(directory: Path) -> Iterator[Lab]:
+def running_lab(directory: Path, erasure: bool = False) -> Iterator[Lab]:
     if reason := unmet_prerequisite() or Throttle.unmet_prerequisite():
         pytest.skip(reason)
     directory.mkdir(parents=True)
@@ -207,7 +214,7 @@ def running_lab(directory: Path) -> Iterator[Lab]:
     try:
         switch.start()
         with _entered(switch.namespace):
-            lab = Lab(directory, switch, throttle)
+            lab = Lab(directory, switch, throttle, erasure)
             lab.build()
             yield lab
     finally:

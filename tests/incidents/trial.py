@@ -2,17 +2,22 @@
 
 from __future__ import annotations
 
+import os
 import random
 import time
 from collections import Counter
+from collections.abc import Iterable
 from typing import Any
 
 from calamari_demo import processes
 
 from ..fixtures.stack import Calamari
-from .faults import Fault
+from .faults import KINDS, Fault
 from .lab import OSDS, Lab
 
+SEED = int(os.environ.get("CALAMARI_SEED", "0"))
+LEARNING = 75
+"""Seconds in which the servers see what is usual."""
 LIMIT = 120
 STABLE = 25
 """Seconds for which the right suspect must lead, for the trial to end before the limit."""
@@ -25,6 +30,18 @@ def open_incident(calamari: Calamari) -> dict[str, Any] | None:
 
 def first_suspect(calamari: Calamari) -> dict[str, Any]:
     return next(iter((open_incident(calamari) or {}).get("suspects", [])), {})
+
+
+def trials(lab: Lab, servers: dict[str, Calamari], numbers: Iterable[int]) -> list[dict[str, Any]]:
+    """A number gives the kind of fault, and with the seed its place and severity."""
+    time.sleep(LEARNING)
+    results = []
+    for number in numbers:
+        lab.options_tried = number // len(KINDS)
+        chance = random.Random(f"{SEED} {number}")
+        results.append(trial(lab, servers, KINDS[number % len(KINDS)], chance))
+        print(results[-1], flush=True)
+    return results
 
 
 def trial(
