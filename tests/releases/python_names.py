@@ -7,7 +7,7 @@ It is run by the interpreter of the release that is looked at, so it imports not
 
 from __future__ import annotations
 
-import importlib.util
+import importlib
 import inspect
 import pkgutil
 import re
@@ -72,9 +72,17 @@ def _names(tree: Path) -> Iterator[str]:
         yield from (f"{name}.{key}" for key in getattr(module, "__all__", own) if key[0] != "_")
     for page in tree.glob("docs/**/*.md"):
         for module, names in _IMPORT.findall(page.read_text()):
-            # A tutorial also imports what its reader is to write
-            if module.startswith(OURS) and importlib.util.find_spec(module):
-                yield from (f"{module}.{name}" for name in names.split(", "))
+            imported = (f"{module}.{it.partition(' as ')[0]}" for it in names.split(", "))
+            yield from (it for it in imported if it.startswith(OURS) and _exists(it))
+
+
+def _exists(name: str) -> bool:
+    """A tutorial also imports what its reader is to write."""
+    try:
+        pkgutil.resolve_name(name)
+    except (ImportError, AttributeError):
+        return False
+    return True
 
 
 def _members(kind: type, documented: list[Any]) -> Iterator[str]:

@@ -11,12 +11,14 @@ from collections.abc import Iterator
 from operator import itemgetter
 from pathlib import Path
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 
 from calamari_demo import ports, processes
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import ClusterSpec
+from cthulhu.persistence import encryption
 from tests.fixtures.ceph import NewPath
 
 from .database_text import rows_of
@@ -46,8 +48,10 @@ def ceph(new_path: NewPath) -> Iterator[CephCluster]:
 def stored_commands(release: Path) -> Iterator[str]:
     """Of each request that has succeeded, as JSON."""
     rows = rows_of((release / "data/rows.jsonl").read_text(), "cthulhu_user_request")
+    key = (release / "data/secret.key").read_text().strip()
     for row in sorted(rows, key=itemgetter("requested_at")):
-        commands = json.dumps(json.loads(row["params"]).get("commands"))
+        with patch.object(encryption, "_key", return_value=key):
+            commands = json.dumps(encryption.decrypted(json.loads(row["params"])).get("commands"))
         if row["state"] == "complete" and OF_STORAGE.search(commands):
             yield commands
 
