@@ -117,28 +117,38 @@ def test_an_open_incident_and_the_past_are_kept_when_the_active_server_is_lost(b
     servers, lab = both
     old, new = servers.wait_until_both_are_ready()
 
+    def get(path):
+        """On a new connection, because one to the lost server would be reset."""
+
+        def answered():
+            reply = servers.call("GET", lab.path(path))
+            return [reply.json()] if reply and reply.status_code == 200 else None
+
+        return servers.managed.wait_for(answered, 60, 0.5)[0]
+
     def explained():
-        rows = lab.get("incident")
+        rows = get("incident")
         return [it for it in rows if "flag:pause" in [each["id"] for each in it["suspects"]]]
 
     since = f"{datetime.now(UTC):%Y-%m-%dT%H:%M:%S.%fZ}"
+    lab.says("osd pool create blocked 1")  # without a pool, the flag blocks nothing
     lab.says("osd set pause")
     try:
         lab.until(explained)
         (before,) = explained()
         path = f"incident/{before['id']}"
-        evidence, timeline = lab.get(f"{path}/evidence"), lab.get(f"{path}/timeline")
+        evidence, timeline = get(f"{path}/evidence"), get(f"{path}/timeline")
         old.power_off()
         try:
             servers.managed.wait_for(lambda: servers.states().get(new.name) == "active", 90, 0.5)
-            lab.until(lambda: lab.admin.get(lab.path(path)).status_code == 200)
+            rounds = len(get(f"{path}/evidence"))
+            lab.until(lambda: len(get(f"{path}/evidence")) > rounds)
         finally:
             old.power_on()
-        lab.until(lambda: len(lab.get(f"{path}/evidence")) >= len(evidence) + 2)
         assert [(it["id"], it["ended_at"]) for it in explained()] == [(before["id"], None)]
-        assert lab.get(f"{path}/evidence")[: len(evidence)] == evidence
-        assert {it["text"] for it in timeline} <= {it["text"] for it in lab.get(f"{path}/timeline")}
-        assert any("pause" in (it["after"] or "") for it in lab.get(f"difference?since={since}"))
+        assert get(f"{path}/evidence")[: len(evidence)] == evidence
+        assert {it["text"] for it in timeline} <= {it["text"] for it in get(f"{path}/timeline")}
+        assert any("pause" in (it["after"] or "") for it in get(f"difference?since={since}"))
     finally:
         lab.says("osd unset pause")
     assert servers.wait_until_both_are_ready() == (new, old)
