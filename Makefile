@@ -26,7 +26,7 @@ help:
 	@echo "make test       install what is missing, lint, run one real test of each feature and all quick ones (25 minutes)"
 	@echo "make test-fast  only the tests that need no daemons"
 	@echo "make sim        300 simulated hosts with mock clusters, and a Calamari server, until Ctrl-C"
-	@echo "make release-check  make test, then Ceph 18 and 20, cephadm, Python 3.9, packages and crashes (about 150 minutes)"
+	@echo "make release-check  make test, then Ceph 18 and 20, cephadm, Python 3.9, packages and crashes (over three hours)"
 	@echo "make test-long  the long tests: scenarios, crashes, hundreds of hosts, thousands of generated calls (hours)"
 	@echo "make test-soak  the same crashes and takeovers many times over (hours)"
 	@echo "make release-set NAME=2.1.0  record a release's interfaces and data for the compatibility tests"
