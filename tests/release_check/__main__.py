@@ -38,7 +38,8 @@ def main() -> int:
     if check.record["uncommitted_changes"]:
         print("There are uncommitted changes, so this check cannot pass for a commit.")
     try:
-        check.run([job for job in jobs if job in ALONE], 1)
+        for job in (job for job in ALONE if job in jobs):  # in this order: `make test` is first
+            check.run([job], 1)
         check.run([job for job in jobs if job not in ALONE], options.at_once)
     except KeyboardInterrupt:
         return 130
