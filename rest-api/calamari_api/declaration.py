@@ -85,6 +85,8 @@ class ResourceBase:
     combines: tuple[Scope, ...] = ()
     """Further scopes whose data it has. The backend is told which of them the caller may not read
     (`wire.HIDDEN_SCOPES`), and leaves those out."""
+    hides_objects: bool = False
+    """It leaves out whole objects of those scopes, so a command on one of them is refused too."""
     row: Any
     """The type of an object."""
     listed: Any = None

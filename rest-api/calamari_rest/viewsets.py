@@ -163,8 +163,8 @@ class ResourceViewSet(CalamariView, ViewSet):
     ) -> HttpResponseBase:
         serializer = self.endpoint.arguments.get(command)
         body = self.validated(request, serializer) if serializer else None
-        if self._hidden_scopes(request):
-            self._get(request, id, fsid, None)  # what the role cannot see does not exist for it
+        if self.endpoint.hides_objects and self._hidden_scopes(request):
+            self._get(request, id, fsid, None)  # raises 404 if the role cannot see it
         reply = rpc().apply(self.endpoint.name, id, command, body, **self._options(request, fsid))
         return self.passed(request, reply)
 

@@ -77,6 +77,7 @@ RESOURCE = Resource(
     name="finding",
     scope=Scope.HEALTH,
     combines=SCOPES,
+    hides_objects=True,
     help="Risks that Ceph's health does not show, the most severe first. `checkup` tells which "
     "checks could not be run.",
     row=FindingRow,
