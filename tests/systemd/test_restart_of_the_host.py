@@ -47,7 +47,10 @@ def server(new_path: NewPath) -> Iterator[Server]:
 
 
 def is_disk(node: Path) -> bool:
-    return stat.S_ISBLK(node.lstat().st_mode)
+    try:
+        return stat.S_ISBLK(node.lstat().st_mode)
+    except FileNotFoundError:  # Salt's semaphores come and go in /dev/shm
+        return False
 
 
 def not_ready(server: Server) -> str | None:
