@@ -106,6 +106,13 @@ def test_a_role_sees_and_accepts_only_the_findings_about_what_it_may_read(risky)
     assert not findings(risky)[LOW]["accepted"]
 
 
+def test_a_checkup_ends_quietly_if_its_cluster_has_been_forgotten(two):
+    cluster, checkups = two.manager.cluster(OURS), two.manager.checkups
+    two.manager.forget_cluster(OURS)
+    checkups._run(cluster)  # as a read of its sources does at its end
+    assert call(two.admin, "GET", FINDINGS).status_code == 404
+
+
 def test_a_check_that_cannot_run_says_so_and_a_plugin_adds_its_own(two, tmp_path):
     for name, text in {"site": PLUGIN, "typo": "import nothing_like_this"}.items():
         (tmp_path / name).mkdir()

@@ -190,6 +190,8 @@ class Checkups:
     def _run(self, cluster: ClusterMonitor) -> None:
         state = cluster.view.state(_State)
         with state.running:
+            if cluster not in self._clusters():
+                return  # it was forgotten while its sources were read
             state.ran_at, was_run = time.monotonic(), bool(state.checkup.outcomes)
             intended = IntendedFlags(frozenset(self._intended_flags(cluster.fsid)))
             if state.checkup.run(cluster.view, self._checks, intended) and was_run:
