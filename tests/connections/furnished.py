@@ -170,6 +170,8 @@ class Furnished:
     def new_movement(self) -> str:
         """A cluster has one at a time, so all calls share it. It is paused, and moves nothing."""
         path = self.site.cluster_path("movement")
+        if any(row["stage"] == "restoring" for row in self.api.rows(path)):
+            self.end_movement()  # a read-only key could cancel it, but not restore the settings
         if all(row["ended_at"] for row in self.api.rows(path)):
             made = self._create(path, kind="balance", continuous=True)
             self._create(f"{path}/{made['id']}/pause")
