@@ -145,8 +145,8 @@ def _of_changes(found: list[tuple[float, DifferenceRow]]) -> Iterator[TimelineEn
 def _of_log(rows: Iterable[LogEntryRow]) -> Iterator[TimelineEntry]:
     last: dict[tuple[str, str], datetime] = {}
     for row in rows:
-        if not row.stamp:
-            continue
+        if not row.stamp or (row.channel == "audit" and row.message.endswith("access denied")):
+            continue  # a denied command has changed nothing
         # Each source of a line has another precision
         when = datetime.fromisoformat(row.stamp)
         stamp = iso(when.replace(microsecond=when.microsecond // 10_000 * 10_000))
