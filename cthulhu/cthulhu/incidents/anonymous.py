@@ -40,8 +40,7 @@ def names_in(cluster: ClusterMonitor, case: Case) -> dict[str, str]:
             yield from ((name, "host") for name in (server.fqdn, server.hostname))
         yield from ((it.who or "", "user") for it in case.timeline if it.kind == "request")
         for osd in {*case.now.latency, *case.now.osds} & case.layout.places.keys():
-            pairs = osd_map.metadata_by_id[osd].device_ids.split(",")
-            yield from ((it.partition("=")[2], "device") for it in pairs)
+            yield from ((it, "device") for it in case.layout.identities_of(osd).values())
 
     usual = ("", "ceph", "default", "admin", "Calamari", ".mgr", "replicated_rule")
     return {name: kind for name, kind in found() if name not in usual}

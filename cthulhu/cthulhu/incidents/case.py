@@ -65,7 +65,8 @@ class Case:
 
     def _device(self, kind: str, word: str, osd: int, device: str) -> Subject:
         host = self.layout.host_of(osd)
-        osds, identity = self.layout.users_of(host, device), self.layout.identity_of(osd, device)
+        osds = self.layout.users_of(host, device)
+        identity = self.layout.identities_of(osd).get(device)
         label = f"{device} ({identity})" if identity else device
         name = f"the {word} {label} of {names_of(osds)} on {host}"
         return Subject(kind, f"{host}:{device}", name, host, tuple(osds))

@@ -49,7 +49,7 @@ class Layout:
         places = ((osd, self.places[osd]) for osd in self.osds_of[host])
         return [osd for osd, it in places if device in (it.disk, it.db_device)]
 
-    def identity_of(self, osd: int, device: str) -> str:
-        """Vendor, model and serial number; empty if they are not known."""
+    def identities_of(self, osd: int) -> dict[str, str]:
+        """Vendor, model and serial number, by the name of each device for which they are known."""
         pairs = (it.partition("=") for it in self.osd_map.metadata_by_id[osd].device_ids.split(","))
-        return next((identity for name, _, identity in pairs if name == device), "")
+        return {name: identity for name, _, identity in pairs}
