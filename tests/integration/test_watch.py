@@ -45,6 +45,14 @@ def unpacked(item: dict[str, Any]) -> Any:
     return json.loads(zlib.decompress(item["data"]))
 
 
+def shows_osd_0(epoch: int, is_in: bool) -> Any:
+    """The next map need not be the one of the command: peering makes maps, too."""
+    return lambda data: (
+        carries(epoch)(data)
+        and unpacked(data["data"]["objects"]["osd_map"])["osds"][0]["in"] == is_in
+    )
+
+
 def test_an_osd_that_is_taken_out_is_on_the_bus_within_a_second(
     ceph: CephCluster, watching: GatewayClient
 ) -> None:
@@ -56,11 +64,9 @@ def test_an_osd_that_is_taken_out_is_on_the_bus_within_a_second(
             epoch = command("status")["osdmap"]["epoch"]
             began = time.time()
             command(f"osd {word}", ids=["0"])
-            data = watching.wait_event(tag, carries(epoch), since=began)
+            data = watching.wait_event(tag, shows_osd_0(epoch, word == "in"), since=began)
             took.append(time.time() - began)
         assert data["id"] == ceph.host_of("mon.a").fqdn or data["data"]["leader"]
-        osds = unpacked(data["data"]["objects"]["osd_map"])["osds"]
-        assert osds[0]["in"] == (0 if word == "out" else 1)
         time.sleep(0.5)
     assert statistics.median(took) <= SOON, took
     ceph.wait_for_health()
@@ -170,6 +176,7 @@ def all_mons(ceph: CephCluster) -> Iterator[list[str]]:
     ceph.wait_for_health()
 
 
+@pytest.mark.extended
 def test_a_lost_quorum_is_told_and_the_watch_comes_back_with_it(
     ceph: CephCluster, watching: GatewayClient, all_mons: list[str]
 ) -> None:
