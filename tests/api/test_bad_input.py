@@ -97,16 +97,15 @@ def check(reply: Any) -> None:
         assert problem["detail"]
 
 
+@pytest.mark.parametrize("kind", ["values", pytest.param("malformed", marks=pytest.mark.extended)])
 @pytest.mark.parametrize(("method", "url", "template"), WRITES)
 def test_no_body_makes_a_write_fail_inside(
-    admin: Client, cthulhu: FakeCthulhu, method: str, url: str, template: str
+    admin: Client, cthulhu: FakeCthulhu, method: str, url: str, template: str, kind: str
 ) -> None:
     """With the operation's own fields, or it would stop at the first one that it does not know."""
     fields = fields_of(method, template) or FIELDS
-    bodies = NASTY_BODIES + [
-        json.dumps(dict.fromkeys(fields, value)).encode() for value in NASTY_VALUES
-    ]
-    for body in bodies:
+    with_values = [json.dumps(dict.fromkeys(fields, value)).encode() for value in NASTY_VALUES]
+    for body in NASTY_BODIES if kind == "malformed" else with_values:
         check(admin.generic(method, url, body, content_type="application/json"))
 
 

@@ -123,6 +123,7 @@ def theirs(
 
 
 @pytest.mark.parametrize("what", QUERIES)
+@pytest.mark.extended
 def test_our_answers_are_graphite_web_s(
     reader: Client, graphite: EngineSettings, theirs: dict[str, tuple[int, str, bytes]], what: str
 ) -> None:

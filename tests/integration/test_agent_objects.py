@@ -145,6 +145,7 @@ def no_containers(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(containers, "of_process", lambda _: containers.OF_HOST)
 
 
+@pytest.mark.extended
 def test_without_the_bindings_the_ceph_program_serves_and_says_so(
     ceph: CephCluster, load_agent: LoadAgent, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -104,6 +104,7 @@ def test_a_command_that_fails_fails_with_its_last_words(calamari: Calamari) -> N
     assert output(calamari, row["id"])["exit_status"] == 22
 
 
+@pytest.mark.extended
 def test_it_is_ended_when_its_time_is_over(calamari: Calamari, image: str) -> None:
     words = ["rbd", "bench", "--io-type", "write", "--io-size", "512", "--io-total", "100G", image]
     row = calamari.wait_for_request(start(calamari, *words, timeout=3))

@@ -92,6 +92,7 @@ def test_a_text_that_does_not_compile_is_refused_in_crushtools_words(calamari: C
     assert post(calamari, text, "?prior_version=x").status_code == 400
 
 
+@pytest.mark.extended
 def test_tunables_are_set_by_value_and_by_profile(calamari: Calamari) -> None:
     path = calamari.cluster_path("crush_tunables")
     before = weights(calamari)

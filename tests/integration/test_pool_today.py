@@ -108,6 +108,7 @@ def create_status(calamari: Calamari, body: dict[str, object]) -> int:
     return 0 if "crush_rule" in reply.json() else int(reply.status_code)
 
 
+@pytest.mark.extended
 def test_where_pools_cannot_be_deleted_nothing_happens_and_the_reason_is_told(
     calamari: Calamari, pool_name: str
 ) -> None:

@@ -35,6 +35,7 @@ def remote(calamari, tmp_path, monkeypatch):
     run("logout")
 
 
+@pytest.mark.extended
 def test_an_image_is_created_once_however_often_the_call_is_repeated(calamari, images, remote):
     api, path = Client(), calamari.cluster_path("rbd_image")
     body = {"pool": images.pool, "name": "ä b", "size": 2**20}

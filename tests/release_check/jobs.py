@@ -71,6 +71,7 @@ CAPS = """
 NOT_ABOUT_CEPH = "accessible or ten_thousand or role_that_may_not"
 """Tests of pages whose result no release of Ceph changes. `make test-long` runs them."""
 ONLY_ON_THE_NEWEST = "command_line or calamari_ctl or bad_input or bad_name or declared_pools"
+ALL_BUT_PAGES = "tests --ignore=tests/ui"
 EVERY_STATE = "state]"
 """Leaves axe's checks of pages in `[every state]` to `make test-long`."""
 SKIPS = {
@@ -133,7 +134,13 @@ JOBS = (
     _storage("several-kinds", 20, SEVERAL_KINDS_OF_STORAGE + CAPS, 22),
     _storage("pages", 20, PAGES, 19, without=NOT_ABOUT_CEPH),
     _storage("pages", 18, ONE_TEST_OF_EACH_PAGE, 6),
-    Job("extended", "extended-20", _on_ceph(20, _pytest("tests", "extended", EVERY_STATE)), 18),
+    Job("extended", "extended-20", _on_ceph(20, _pytest(ALL_BUT_PAGES, "extended")), 18),
+    Job(
+        "extended",
+        "extended-pages-20",
+        _on_ceph(20, _pytest("tests/ui", "extended", EVERY_STATE)),
+        20,
+    ),
     Job("extended", "command-line-20", _on_ceph(20, _pytest(COMMAND_LINE)), 12),
     _connections("connections", 20, CONNECTIONS, 9),
     _connections("connections", 18, "tests/connections/test_connected_cluster.py", 3),

@@ -165,6 +165,7 @@ def who_may_only_read_sees_it_and_no_controls(browser: Browser, calamari: Calama
 
 
 @pytest.mark.usefixtures("flagged")
+@pytest.mark.extended
 def test_the_page_is_accessible(states: States) -> None:
     states.check(
         "",

@@ -64,6 +64,7 @@ def test_a_user_is_created_changed_disabled_and_deleted(ui: Ui, calamari: Calama
     assert told() is None
 
 
+@pytest.mark.extended
 def test_a_password_that_is_too_weak_is_refused_at_its_field(ui: Ui) -> None:
     ui.open("/administration")
     ui.button("Create user").click()

@@ -104,6 +104,7 @@ def test_an_option_shows_its_description_and_impact(ui: Ui) -> None:
     assert "wpq" in ui.field("Value").locator("option").all_inner_texts()
 
 
+@pytest.mark.extended
 def test_a_daemon_shows_its_values_and_their_sources(ui: Ui) -> None:
     ui.open("configuration?show=daemon&daemon=osd.1&find=osd_objectstore")
     row = ui.page.get_by_role("row").filter(has_text="osd_objectstore").last

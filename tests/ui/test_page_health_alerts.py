@@ -80,6 +80,7 @@ def test_the_page_is_accessible(states: States, calamari: Calamari, tidy: None) 
     )
 
 
+@pytest.mark.extended
 def test_what_fires_is_shown_with_how_old_its_value_is(ui: Ui, calamari: Calamari) -> None:
     """The reply is ours: the real cluster's OSDs are not full."""
     row = {

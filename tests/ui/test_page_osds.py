@@ -80,6 +80,7 @@ def test_the_legend_filters_the_table(ui: Ui) -> None:
     expect(ui.row("osd.0")).to_be_visible()
 
 
+@pytest.mark.extended
 def test_what_the_map_lacks_is_said_with_its_reason(ui: Ui) -> None:
     ui.page.route("**/osd_df", lambda route: route.fulfill(status=503, json=PROBLEM))
     ui.open("osds?by=fill")
@@ -173,6 +174,7 @@ def test_an_osd_has_a_page_with_its_placement_groups_and_actions(ui: Ui) -> None
     ui.done("scrub osd.0")
 
 
+@pytest.mark.extended
 def test_an_osd_shows_its_perf_counters(ui: Ui) -> None:
     ui.open("osds/0?tab=counters")
     ui.page.get_by_label("Filter counters").fill("osd.numpg", timeout=PATIENCE)

@@ -172,6 +172,7 @@ def test_ec_optimizations_are_enabled_or_the_release_is_named(
         ceph.command("osd erasure-code-profile rm", name=pool_name)
 
 
+@pytest.mark.extended
 def test_what_is_wrong_is_said_at_the_field(ui: Ui) -> None:
     ui.open("pools")
     ui.button("Create pool").click()
@@ -213,6 +214,7 @@ def test_the_page_can_be_used_by_the_keyboard_alone(ui: Ui) -> None:
     expect(ui.card("Operations")).to_be_visible(timeout=PATIENCE)
 
 
+@pytest.mark.extended
 def test_the_page_is_accessible(states: States) -> None:
     states.check("pools", resource="pool", loaded="rbd", dialog=lambda ui: ui.menu("rbd", "Delete"))
 

@@ -25,10 +25,11 @@ def model() -> Model:
 
 
 @pytest.mark.thorough
-def test_a_hundred_bootstraps_with_crashes_converge_on_the_same_cluster(
-    model: Model,
-) -> None:
-    for seed in range(100):
+@pytest.mark.parametrize(
+    "seeds", [range(20), pytest.param(range(20, 100), marks=pytest.mark.soak)], ids=str
+)
+def test_bootstraps_with_crashes_converge_on_the_same_cluster(model: Model, seeds: range) -> None:
+    for seed in seeds:
         chance, shaken = random.Random(seed), declared_model(TEXT)
         while steps := decide(shaken.snapshot())[0]:
             step, noted, death = chance.choice(steps), shaken.cluster.annotations, chance.random()
