@@ -112,18 +112,16 @@ def test_points_that_only_carbon_s_memory_has_are_shown(carbon: Carbons, get: Ge
     path.write_text(re.sub(r"(?m)^(MAX_UPDATES_PER_SECOND) = .*$", r"\1 = 1", path.read_text()))
     carbon.start()
     carbon.send([(name, 1000 + number) for number, name in enumerate(SERIES)])
-    in_memory: set[str] = set()
-    assert processes.wait_until(
-        lambda: bool(in_memory.update(carbon.in_memory("a", SERIES)) or len(in_memory) > 5), 20, 0.1
-    )
-    name = sorted(carbon.in_memory("a", SERIES))[-1]
-    reply = get("/graphite/render", target=name, format="json", **{"from": "-10min"})
-    assert known(reply)[-1] == 1000 + SERIES.index(name)
-    # All in one question
-    reply = get("/graphite/render", target="servers.*.loadavg.01", format="json")
-    assert {value for value in known(reply) if value >= 1000} == {
-        1000.0 + number for number in range(60)
-    }
+    assert processes.wait_until(lambda: len(carbon.in_memory("a", SERIES)) > 50, 20, 0.1)
+    by_name = get("/graphite/render", target=SERIES, format="json", **{"from": "-10min"})
+    by_pattern = get("/graphite/render", target="servers.*.loadavg.01", format="json")
+    unwritten = {1000 + SERIES.index(name) for name in carbon.in_memory("a", SERIES)}
+    assert len(unwritten) > 5
+    for reply in (by_name, by_pattern):
+        shown = {value for value in known(reply) if value >= 1000}
+        assert unwritten <= shown
+        # While carbon waits for its rate limit, one series is neither in its cache nor on the disk
+        assert len(shown) >= len(SERIES) - 1
 
 
 def test_a_carbon_cache_that_is_gone_hides_nothing_of_what_is_on_disk(
