@@ -61,6 +61,7 @@ def _exports(calamari, cephfs):
         for way in WAYS:
             for shape, rules in SHAPES.items():
                 ForeignExport(calamari, f"/{way}-{shape}").apply(rules)
+        ForeignExport(calamari, "/shown").apply(CUSTOM, sectype=["krb5", "sys"])
         ForeignExport(calamari, "/nobody").apply(NOBODY, sectype=None)
         store_old_export(calamari)
         switch(calamari, "enable", "test_orchestrator")
@@ -86,7 +87,7 @@ def dry_run(export, **body):
 
 
 def test_rules_and_kerberos_are_shown_as_they_are(calamari):
-    row = ForeignExport(calamari, "/shown").apply(CUSTOM, sectype=["krb5", "sys"]).row()
+    row = ForeignExport(calamari, "/shown").row()
     assert row["rules"] == [
         {"clients": ["192.0.2.0/24"], "access": "rw", "squash": "none"},
         {"clients": ["198.51.100.9"], "access": "none", "squash": "all"},
@@ -106,7 +107,6 @@ def test_the_checkup_finds_the_exports_that_everybody_may_mount(calamari):
         rows = calamari.admin.rows(calamari.cluster_path("nfs_export"))
         return {it["pseudo_path"]: found[it["id"]]["severity"] for it in rows if it["id"] in found}
 
-    ForeignExport(calamari, "/shown").apply(CUSTOM, sectype=["krb5", "sys"])
     # /old may be changed as root. The other open ones need Kerberos
     calamari.wait_for(lambda: severities() == {"/shown": "WARNING", "/old": "ERROR"}, 90, 2)
 
