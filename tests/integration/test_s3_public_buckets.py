@@ -36,6 +36,7 @@ def call(s3: S3, method: str, path: str, headers: Any = ()) -> HTTPResponse:
 
 
 def test_lists_mark_the_buckets_that_anybody_can_read(s3: S3, ann: Any) -> None:
+    s3.calamari.findings("public_bucket")  # so the checkup asks before Calamari has its RGW user
     ann.create_bucket(Bucket="private")
     for number, block in enumerate((None, *BLOCKS)):
         names = by_acl, by_policy = f"acl-{number}", f"policy-{number}"

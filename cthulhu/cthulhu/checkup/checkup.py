@@ -16,7 +16,7 @@ from ..cluster.maps import MdsMap, MonMap
 from ..cluster.osd_map import OsdMap
 from ..cluster.sync_objects import SyncType
 from ..cluster.view import ClusterView
-from ..errors import CalamariError, NotReady
+from ..errors import CalamariError, MissingCap, NotReady
 from .check import Check, Outcome, Unknown
 from .facts import IntendedFlags, Managers, Today
 from .sources import SOURCES, Source
@@ -42,7 +42,8 @@ class _Reading:
 
 
 class Checkup:
-    """A fact that cannot be read again keeps its last value, with the time of that."""
+    """A fact that cannot be read again keeps its last value, with the time of that. A missing cap
+    makes it unknown instead, because that value would stay for ever."""
 
     def __init__(self) -> None:
         self.outcomes: dict[Check, Outcome] = {}
@@ -78,8 +79,10 @@ class Checkup:
             log.info("Checking %s: %s", view.name, error)
             # Asking again soon does not help against a missing cap
             reading.failed = error.status == 503
-            if reading.when is None:
+            if isinstance(error, MissingCap) or isinstance(reading.value, Unknown):
                 reading.value = Unknown(error.detail)
+        if isinstance(reading.value, Unknown):
+            reading.when = None
 
     def run(self, view: ClusterView, checks: Sequence[Check], intended: IntendedFlags) -> bool:
         """Runs the checks whose facts have changed. Returns whether any outcome has."""

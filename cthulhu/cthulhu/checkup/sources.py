@@ -23,9 +23,10 @@ from ..storage.cephx import sessions
 from ..storage.nfs import exposure
 from ..storage.nfs import inventory as nfs
 from ..storage.s3 import buckets
-from ..storage.s3.gateways import has_gateway, is_in_use
+from ..storage.s3.gateways import has_gateway, is_in_use, use_version
 from ..storage.usage.presence import S3_NOT_IN_USE
 from . import facts
+from .check import Unknown
 
 MINUTE, HOUR = 60.0, 3600.0
 DISKS_AT_ONCE = 50
@@ -192,11 +193,11 @@ def _admin_clients(view: ClusterView) -> facts.AdminClients:
     return facts.AdminClients(sorted(hosts), gap * bool(found.silent))
 
 
-def _buckets(view: ClusterView) -> facts.PublicBuckets:
+def _buckets(view: ClusterView) -> facts.PublicBuckets | Unknown:
     if not has_gateway(view):
         return facts.PublicBuckets({})
     if not is_in_use(view):
-        raise NotReady(S3_NOT_IN_USE)
+        return Unknown(S3_NOT_IN_USE)
     rows = buckets.inventory(view).current()
     unknown = sum(it.public is None for it in rows)
     gap = f"It is not known for {unknown} of {len(rows)} buckets" * bool(unknown)
@@ -218,6 +219,10 @@ def _changes(view: ClusterView) -> Hashable:
     return view.changes
 
 
+def _object_storage(view: ClusterView) -> Hashable:
+    return view.changes, use_version(view)
+
+
 def _configuration(view: ClusterView) -> Hashable:
     return view.version(SyncType.CONFIG), any(it.up for it in view.osd_map.osds)
 
@@ -230,6 +235,6 @@ SOURCES = (
     Source(facts.Scrubs, _scrubs, HOUR, needs_manager=True),
     Source(facts.Disks, _disks, 10 * MINUTE, needs_manager=True),
     Source(facts.AdminClients, _admin_clients, 10 * MINUTE, for_readers=True),
-    Source(facts.PublicBuckets, _buckets, 5 * MINUTE, _changes, for_readers=True),
+    Source(facts.PublicBuckets, _buckets, 5 * MINUTE, _object_storage, for_readers=True),
     Source(facts.OpenExports, _exports, 5 * MINUTE, _changes, for_readers=True),
 )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import errno
+from dataclasses import dataclass
 from typing import Any
 
 from ...cluster import agent_commands
@@ -37,12 +38,23 @@ def require_gateway(view: ClusterView) -> None:
         raise NoGateway(f"{view.name} has no S3 gateway: deploy a service of the type rgw first")
 
 
+@dataclass
+class _LastUse:
+    pools: list[int] | None = None
+    """The gateway's own, when a query last worked with the agent's RGW user."""
+
+
+def use_version(view: ClusterView) -> str:
+    """Changes when the agent's RGW user is first used, and when it is deleted with its pools."""
+    return f"{_own_pools(view)} {view.state(_LastUse).pools}"
+
+
 def is_in_use(view: ClusterView) -> bool:
     """Whether the agent's RGW user exists. Unlike every other query, this does not create it."""
     if not has_gateway(view):
         return False
-    # The user is deleted with these pools, and an outdated "yes" would create it again
-    cache = view.cache("s3 in use", lambda: _own_pools(view))
+    # An outdated "yes" would create the user again, and an outdated "no" would hide buckets
+    cache = view.cache("s3 in use", lambda: use_version(view))
     return bool(cache.get(None, lambda: ask(view, "in-use"), IN_USE_MAX_AGE).value)
 
 
@@ -50,7 +62,7 @@ def ask(view: ClusterView, words: str, timeout: float = QUERY_TIMEOUT, **argumen
     """Raises S3Unavailable, MissingCap, and what `view.ask` raises."""
     try:
         # Not resumed: an earlier job may have read before the change that the caller has just made
-        return agent_commands.ask(view, f"calamari s3 {words}", timeout, **arguments)
+        answer = agent_commands.ask(view, f"calamari s3 {words}", timeout, **arguments)
     except CommandRefused as error:
         if error.errno == errno.EINVAL and words.endswith(" ls"):
             raise AgentFailed(
@@ -60,3 +72,6 @@ def ask(view: ClusterView, words: str, timeout: float = QUERY_TIMEOUT, **argumen
         if error.status == 503:
             raise S3Unavailable(error.detail) from error
         raise
+    if words != "in-use":
+        view.state(_LastUse).pools = _own_pools(view)
+    return answer
