@@ -24,7 +24,7 @@ def main() -> int:
         help=f"these stages or jobs alone; {RECORD.name} then stays as it is",
     )
     parser.add_argument("--at-once", type=int, default=4, choices=range(1, 17), metavar="N")
-    text = "continue an interrupted check of the same code"
+    text = "continue a check that was interrupted, or whose failed tests have been corrected"
     parser.add_argument("--resume", action="store_true", help=text)
     text = "also repeat the storage tests on Ceph 18, as a release requires"
     parser.add_argument("--all", action="store_true", help=text)

@@ -54,7 +54,7 @@ class Check:
         self._passed_before = {
             name for name, job in earlier["jobs"].items() if job["result"] == "passed"
         }
-        commit = self._git("rev-parse", "HEAD")
+        self._commit = commit = self._git("rev-parse", "HEAD")
         self._code = "--", ".", ":!bench/results", f":!*{record.name}"
         changed = self._git("status", "--porcelain", *self._code)
         self.record = {
@@ -73,16 +73,27 @@ class Check:
         self._save()
 
     def _resume(self, earlier: dict) -> None:
-        """Keeps the results of the jobs that have ended, whether they passed or not."""
-        if earlier.get("uncommitted_changes", True) or self._git(
-            "diff", "--name-only", earlier["commit"], *self._code
+        """Keeps the results of the jobs that have ended. A failed job runs again only if tests have
+        changed since, and its failure stays in the record."""
+        if (
+            self.record["uncommitted_changes"]
+            or earlier.get("uncommitted_changes", True)
+            or not all(map(_keeps_results, self._changed_since(earlier["commit"])))
         ):
             raise SystemExit("The record is not that of this code, so the check cannot be resumed.")
         self._began -= 60 * earlier["minutes"]
         self.record |= {name: earlier[name] for name in ("commit", "seed", "started")}
-        self.record["jobs"] |= {
-            name: it for name, it in earlier["jobs"].items() if it["result"] in ENDED
-        }
+        jobs = self.record["jobs"]
+        for name, job in earlier["jobs"].items():
+            commit, failures = job.get("commit", earlier["commit"]), job.get("earlier_failures", {})
+            if name in jobs and job["result"] == "failed" and self._changed_since(commit):
+                jobs[name]["earlier_failures"] = failures | {commit: job["problems"]}
+            elif job["result"] in ENDED or failures:
+                jobs[name] = job
+
+    def _changed_since(self, commit: str) -> list[str]:
+        words = "diff", "--name-only", "--no-renames", commit, *self._code, ":!*.md"
+        return self._git(*words).splitlines()
 
     def run(self, jobs: Sequence[Job], at_once: int) -> None:
         """Jobs that did not pass last time come first, so that their failures are known early. Then
@@ -140,7 +151,7 @@ class Check:
         if self._interrupted:
             found["result"] = "interrupted"
         with self._lock:
-            self.record["jobs"][job.name].update(minutes=minutes, **found)
+            self.record["jobs"][job.name].update(commit=self._commit, minutes=minutes, **found)
             self._save()
             headline = f"{job.name}: {found['result']} after {minutes} minutes"
             print(headline, *found["problems"], sep="\n  ", flush=True)
@@ -151,6 +162,12 @@ class Check:
 
     def _git(self, *words: str) -> str:
         return subprocess.check_output(["git", *words], cwd=self._tree, text=True).strip()
+
+
+def _keeps_results(changed: str) -> bool:
+    """A corrected test leaves the product as it has passed. The two exceptions say what it must pass."""
+    requirements = "tests/release_check/jobs.py", "tests/releases/"
+    return changed.startswith("tests/") and not changed.startswith(requirements)
 
 
 def _end(process: subprocess.Popen) -> None:

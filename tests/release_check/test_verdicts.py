@@ -22,20 +22,29 @@ SAMPLES = {
     "skips-a-file": "pytest.skip('no Ceph', allow_module_level=True)",
     "empty": "",
 }
+PASSED = {"test": "a", "when": "call", "outcome": "passed", "seconds": 1, "reason": ""}
+PASS = f"echo '{json.dumps(PASSED)}' >${{REPORT#*=}}"
 
 
 @pytest.fixture
 def tree(tmp_path, monkeypatch):
     monkeypatch.delenv("CALAMARI_SEED", raising=False)
     place = tmp_path / "tree"
-    git = ["git", "-C", place, "-c", "user.name=test", "-c", "user.email=test@example.com"]
     subprocess.run(["git", "init", "-q", place], check=True)
-    subprocess.run([*git, "commit", "-q", "--allow-empty", "-m", "first"], check=True)
+    commit_file(place, "first")
     return place
 
 
-def check_of(tree, jobs):
-    return Check(jobs, tree, tree.parent / "logs", tree.parent / "record.json")
+def commit_file(tree, name):
+    (tree / name).parent.mkdir(parents=True, exist_ok=True)
+    (tree / name).touch()
+    git = ["git", "-C", tree, "-c", "user.name=test", "-c", "user.email=test@example.com"]
+    subprocess.run([*git, "add", name], check=True)
+    subprocess.run([*git, "commit", "-q", "-m", name], check=True)
+
+
+def check_of(tree, jobs, resume=False):
+    return Check(jobs, tree, tree.parent / "logs", tree.parent / "record.json", resume)
 
 
 def recorded(tree):
@@ -83,10 +92,7 @@ def test_a_job_that_hangs_is_ended_and_fails(tree, monkeypatch):
 def test_only_committed_code_passes(tree, changed):
     if changed:
         (tree / "new.py").touch()
-    line = json.dumps(
-        {"test": "a", "when": "call", "outcome": "passed", "seconds": 1, "reason": ""}
-    )
-    jobs = [Job("samples", "passes", f"echo '{line}' >${{REPORT#*=}}", 1)]
+    jobs = [Job("samples", "passes", PASS, 1)]
     check = check_of(tree, jobs)
     check.run(jobs, 1)
     assert check.finish() != changed
@@ -117,11 +123,38 @@ def test_an_interrupted_check_is_resumed_only_on_the_same_code(tree):
     ran = tree.parent / "ran"
     jobs = [Job("samples", name, f"echo {name} >>{ran}", 1) for name in ("first", "second")]
     check_of(tree, jobs).run(jobs[:1], 1)
-    files = tree, tree.parent / "logs", tree.parent / "record.json"
-    Check(jobs, *files, resume=True).run(jobs, 1)
+    check_of(tree, jobs, resume=True).run(jobs, 1)
     assert ran.read_text().split() == ["first", "second"]
     assert recorded(tree)["jobs"]["first"]["result"] == "failed"
     (tree / "code.py").touch()
-    subprocess.run(["git", "-C", tree, "add", "code.py"], check=True)
     with pytest.raises(SystemExit, match="not that of this code"):
-        Check(jobs, *files, resume=True)
+        check_of(tree, jobs, resume=True)
+
+
+@pytest.mark.parametrize("file", ["code.py", "tests/release_check/jobs.py", "tests/releases/a.txt"])
+def test_a_change_of_the_product_or_of_what_it_must_pass_needs_a_new_check(tree, file):
+    check_of(tree, [])
+    commit_file(tree, file)
+    with pytest.raises(SystemExit, match="not that of this code"):
+        check_of(tree, [], resume=True)
+
+
+def test_a_failed_job_runs_again_after_a_test_is_corrected_and_its_failure_stays_on_record(tree):
+    def finished(resume):
+        check = check_of(tree, jobs, resume)
+        check.run(jobs, 1)
+        return check.finish()
+
+    ran = tree.parent / "ran"
+    ends = {"good": "true", "bad": "test -e tests/test_it.py"}
+    jobs = [Job("samples", it, f"echo {it} >>{ran}; {PASS}; {end}", 1) for it, end in ends.items()]
+    assert not finished(resume=False)
+    commit_file(tree, "tests/README.md")
+    assert not finished(resume=True)
+    commit_file(tree, "tests/test_it.py")
+    check_of(tree, jobs, resume=True)  # and is interrupted
+    assert finished(resume=True)
+    assert ran.read_text().split() == ["good", "bad", "bad"]
+    first, (good, bad) = recorded(tree)["commit"], recorded(tree)["jobs"].values()
+    assert good["commit"] == first != bad["commit"]
+    assert bad["earlier_failures"] == {first: ["It exited with status 1"]}
