@@ -55,7 +55,7 @@ def until(site, movement, condition, timeout=900):
 
 def completed(site, movement):
     row = until(site, movement, lambda _: False)
-    assert (row["stage"], row["holds"]) == ("complete", []), row
+    assert (row["stage"], row["holds"]) == ("complete", []), row["status"]
     return row
 
 
@@ -188,10 +188,15 @@ def test_an_osd_that_another_tool_creates_gets_no_data_until_it_is_added(site, c
     movement = call(site, "movement", {"kind": "change", "new_osds": 1, "backfills_per_osd": 16})
     until(site, movement, lambda row: row["stage"] == "awaiting_osds")
     call(site, f"movement/{movement['id']}/pause", {})
-    new = cluster.ceph.add_osd()
-    until(site, movement, lambda row: "1 of 1 are up" in row["status"])
-    assert cluster.weights()[new] == 0
-    call(site, f"movement/{movement['id']}/resume", {})
+    site.ceph("tell", "mgr", "config", "set", "mgr_tick_period", "20")  # so its size comes late
+    try:
+        new = cluster.ceph.add_osd()
+        until(site, movement, lambda row: "1 of 1 are up" in row["status"])
+        assert cluster.weights()[new] == 0
+        call(site, f"movement/{movement['id']}/resume", {})
+        until(site, movement, lambda row: "1 of 1 are up" not in row["status"])
+    finally:
+        site.ceph("tell", "mgr", "config", "set", "mgr_tick_period", "1")
     completed(site, movement)
     assert any(new in it["acting"] for it in cluster.pgs())
     assert cluster.settings() == before

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import zlib
+
 import msgspec
 
 from calamari_api.resources.capacity import CapacityRow
@@ -42,6 +44,10 @@ class Reading(msgspec.Struct):
     is_balancer_on: bool = False
     old_clients: list[OldClient] = []
     when: str = ""
+
+    def osds_with_size(self) -> set[int]:
+        nodes = msgspec.json.decode(zlib.decompress(self.usage))["nodes"]
+        return {it["id"] for it in nodes if it["kb"]}
 
 
 class Surveyed(msgspec.Struct):

@@ -146,10 +146,16 @@ class Movement:
         if len(new) < count or record.paused:
             self._wait(f"Waiting for new OSDs: {len(new)} of {count} are up", 1.0)
             return
+        # The manager learns the size of an OSD only some seconds after it is up
+        reading = calculator.read(view)
+        if unknown := {it for it in new if osd_map.osd_by_id[it].in_} - reading.osds_with_size():
+            self._wait(f"Waiting for osd.{min(unknown)} to report its size", RETRY)
+            return
         goal = plan_input(record.given)
         goal.add = [*goal.add, *(f"osd.{it}" for it in new if not nodes[it].crush_weight)]
+        task = Task(messages.Evaluate(goal), reading, self._parts.ledger_of(record.fsid))
         try:
-            adopt(record, self._calculate(messages.Evaluate(goal), Evaluation), osd_map)
+            adopt(record, calculator.run(task, Evaluation), osd_map)
         except (Conflict, Invalid) as error:
             self._end(Stage.FAILED, f"The new OSDs keep the weight 0: {error}")
             return
