@@ -119,7 +119,9 @@ def test_points_that_only_carbon_s_memory_has_are_shown(carbon: Carbons, get: Ge
     assert len(unwritten) > 5
     for reply in (by_name, by_pattern):
         shown = {value for value in known(reply) if value >= 1000}
-        assert unwritten <= shown
+        last = {[it for it, _ in each["datapoints"] if it is not None][-1] for each in reply.json()}
+        assert unwritten <= last
+        assert shown <= {1000 + number for number in range(len(SERIES))}
         # While carbon waits for its rate limit, one series is neither in its cache nor on the disk
         assert len(shown) >= len(SERIES) - 1
 
