@@ -64,6 +64,10 @@ def dispatches(calamari: Calamari, prefix: str, *words: str) -> set[str]:
 
     Each execution is a connection of its own.
     """
+    # A command returns before its line is written. The lines are in order, so wait for a later one.
+    marker = uuid4().hex
+    calamari.ceph("config-key", "rm", marker)
+    calamari.wait_for(lambda: any(marker in line for line in audit_lines(calamari)), 30)
     found: set[str] = set()
     for line in audit_lines(calamari):
         mine = f'"prefix": "{prefix}"' in line and all(word in line for word in words)
@@ -147,6 +151,7 @@ def test_a_move_whose_minion_died_over_it_is_found_done(calamari: Calamari, buck
     calamari.ceph("osd", "crush", "move", "osd.0", f"host={bucket}")
     calamari.ceph("config", "set", "osd.0", "crush_location", f"root=default host={bucket}")
     before = dispatches(calamari, "osd crush move", "osd.0", bucket)
+    assert before
     watch = Stopwatch(SALT_IN_TIME)
     calamari.salt.start_minion(host_of(calamari, fqdn))
     ended_well(calamari, request_id, watch.left)
@@ -163,6 +168,7 @@ def test_a_device_class_whose_minion_died_over_it_is_found_gone(
         fqdn = minion_killed_over(calamari, request_id)
     calamari.ceph("osd", "crush", "class", "rm", device_class)
     before = dispatches(calamari, "osd crush class rm", device_class)
+    assert before
     watch = Stopwatch(SALT_IN_TIME)
     calamari.salt.start_minion(host_of(calamari, fqdn))
     ended_well(calamari, request_id, watch.left)
