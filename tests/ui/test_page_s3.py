@@ -131,6 +131,8 @@ def test_keys_subusers_and_limits_of_a_tenant_s_user_are_changed(ui: Ui, radosgw
     ui.menu("viewer", "Delete")
     type_and_delete(ui, "viewer")
     ui.done("Delete the subuser viewer")
+    # The message precedes the refresh, and a dialog that is opened between them refuses to submit.
+    expect(ui.button("Actions for viewer")).to_have_count(0, timeout=PATIENCE)
 
     (first,) = (key["access_key"] for key in in_ceph()["keys"])
     ui.button("Create key").click()
@@ -139,6 +141,7 @@ def test_keys_subusers_and_limits_of_a_tenant_s_user_are_changed(ui: Ui, radosgw
     ui.menu(first, "Delete")
     type_and_delete(ui, first)
     ui.done(f"Delete the key {first}")
+    expect(ui.button(f"Actions for {first}")).to_have_count(0, timeout=PATIENCE)
     assert len(second.list_buckets()["Buckets"]) == len(in_ceph()["keys"]) == 1
 
     ui.button("Edit").click()
