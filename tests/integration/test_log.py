@@ -112,6 +112,24 @@ def test_after_a_restart_the_log_reaches_back_further_than_a_monitor_remembers(
     assert [message for message in messages if message in words] == words
 
 
+@pytest.mark.extended
+def test_debug_lines_do_not_hide_the_log_if_no_file_can_be_read(calamari: Calamari) -> None:
+    """From Ceph 17 on, `log last 2` is empty after two debug lines."""
+    files = [host.log_dir / "ceph/ceph.log" for host in calamari.cluster.hosts]
+    hidden = [file.rename(file.with_suffix(".hidden")) for file in files if file.exists()]
+    try:
+        calamari.restart("cthulhu")
+        last = calamari.cluster_path("log?lines=1&level=debug")
+        calamari.wait_for(lambda: calamari.admin.get(last).status_code == 200, 60)
+        with calamari.cluster.commands() as command:
+            for number in range(10):
+                command("log", logtext=[f"report {number}"], level="debug")
+        assert len(entries(calamari, "?lines=5")) == 5
+    finally:
+        for file in hidden:
+            file.rename(file.with_suffix(".log"))
+
+
 @pytest.mark.parametrize(
     "query", ["lines=many", "lines=-1", "channel=gossip", "level=loud", "since=soon"]
 )

@@ -77,6 +77,8 @@ class ClusterLog:
         """Lines read from a mon's log file, by channel."""
         self._read_again: dict[str, float] = {}
         """By channel: when to read the file again, in monotonic seconds."""
+        self.without_file: set[str] = set()
+        """Channels for which no file had lines, until the mons' store has been read instead."""
 
     def on_lines(self, minion_id: str, payload: dict[str, Any]) -> None:
         """A `ceph/log/<fsid>` event. Lines already forwarded by another host are skipped."""
@@ -114,8 +116,8 @@ class ClusterLog:
 
     def due_files(self, channel: str) -> list[str]:
         """The channels matching `channel` whose files are due to be read."""
-        channels = FILE_CHANNELS if channel == "*" else (channel,)
-        return [name for name in channels if self._read_again.get(name, 0) <= time.monotonic()]
+        now = time.monotonic()
+        return [name for name in file_channels(channel) if self._read_again.get(name, 0) <= now]
 
     def cache_file(self, channel: str, rows: list[LogEntryRow]) -> None:
         """Cache the last lines of a file, and separately the last above level debug, which debug
@@ -125,6 +127,10 @@ class ClusterLog:
         above_debug = [row for row in rows if row.level != "debug"][-RING_SIZE:]
         kept = {row.id: row for row in (*above_debug, *rows[-RING_SIZE:])}
         self._from_files[channel] = list(kept.values())
+
+
+def file_channels(channel: str) -> tuple[str, ...]:
+    return FILE_CHANNELS if channel == "*" else (channel,)
 
 
 def merged(rows: list[LogEntryRow], level: str) -> list[LogEntryRow]:

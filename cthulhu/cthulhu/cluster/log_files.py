@@ -8,7 +8,7 @@ import re
 from calamari_api.resources.log_entry import LogEntryRow
 
 from ..base.yielding import yielding
-from ..errors import AgentFailed, CalamariError, GatewayUnavailable, NoReply
+from ..errors import AgentFailed, GatewayUnavailable, NoReply
 from .cluster_log import level_of, row_of, rows_of_reply
 from .deployment_tool import CEPHADM, deployment_tool
 from .view import ClusterView
@@ -47,18 +47,14 @@ def read_files(view: ClusterView, channel: str) -> list[LogEntryRow]:
                     return [row for row in rows if row.channel == channel]
         except (NoReply, AgentFailed, GatewayUnavailable) as error:
             log.info("Cannot read the log file of %s on %s: %s", view.name, minion_id, error)
-    return _read_store(view, channel) if view.connection else []
+    return []
 
 
-def _read_store(view: ClusterView, channel: str) -> list[LogEntryRow]:
+def read_store(view: ClusterView, channel: str) -> list[LogEntryRow]:
     """From Ceph 17 on, the monitors keep as many lines, but `log last` applies the level only to
-    the last `num`, which are mostly the manager's reports."""
+    the last `num`, which are mostly the manager's reports. Raises what `view.ask` raises."""
     given = {"num": MAX_LINES, "channel": channel, "level": "info"}
-    try:
-        return rows_of_reply(view.ask([("log last", given)], TIMEOUT)[0])
-    except CalamariError as error:
-        log.info("Cannot read the log of %s: %s", view.name, error)
-        return []
+    return rows_of_reply(view.ask([("log last", given)], TIMEOUT)[0])
 
 
 def rows_of_text(text: str) -> list[LogEntryRow]:

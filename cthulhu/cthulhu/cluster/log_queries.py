@@ -5,8 +5,8 @@ from __future__ import annotations
 from calamari_api.resources.log_entry import LogEntryRow
 
 from ..errors import CalamariError, Invalid
-from .cluster_log import LEVELS, ClusterLog, merged, rows_of_reply
-from .log_files import read_files
+from .cluster_log import LEVELS, ClusterLog, file_channels, merged, rows_of_reply
+from .log_files import read_files, read_store
 from .single_flight import is_unavailable
 from .view import ClusterView
 
@@ -44,8 +44,8 @@ def last_lines(
     if there are none.
 
     Ceph 16 keeps only 50 lines per channel, and debug lines soon fill the audit channel. So `log
-    last` is merged with the forwarded lines and, if those are too few, with a mon's log file. The
-    result is cached for `MAX_AGE` seconds or until a new line arrives.
+    last` is merged with the forwarded lines and, if those are too few, with a mon's log file or
+    store. The result is cached for `MAX_AGE` seconds or until a new line arrives.
     """
     if count < 1:
         return [], True
@@ -65,11 +65,31 @@ def last_lines(
             raise
         failure = error
     lines = merged([*log.latest(count, channel, level), *rows], level)[-count:]
-    for name in log.due_files(channel) if len(lines) < count else ():
-        log.cache_file(name, read_files(view, name))
+    if len(lines) < count:
+        _cache_files(view, log, channel)
+        failure = failure or _cache_store(view, log, channel)
         lines = merged([*log.latest(count, channel, level), *rows], level)[-count:]
     if failure is None:
         log.cache(query, generation, lines)
     elif not lines:
         raise failure
     return lines, failure is None
+
+
+def _cache_files(view: ClusterView, log: ClusterLog, channel: str) -> None:
+    for name in log.due_files(channel):
+        rows = read_files(view, name)
+        log.cache_file(name, rows)
+        if not rows:
+            log.without_file.add(name)
+
+
+def _cache_store(view: ClusterView, log: ClusterLog, channel: str) -> CalamariError | None:
+    """Returns the error, after which the next query tries again."""
+    for name in log.without_file.intersection(file_channels(channel)):
+        try:
+            log.cache_file(name, read_store(view, name))
+        except CalamariError as error:
+            return error
+        log.without_file.discard(name)
+    return None

@@ -6,10 +6,10 @@ from datetime import datetime
 
 from calamari_api.resources.log_entry import LogEntryRow
 
-from ..errors import Invalid
+from ..errors import CalamariError, Invalid
 from ..persistence.listing import moment
-from .cluster_log import FILE_CHANNELS, ClusterLog, merged
-from .log_files import read_files
+from .cluster_log import ClusterLog, file_channels, merged
+from .log_files import read_files, read_store
 from .log_queries import MAX_LINES, last_lines, log_query
 from .view import ClusterView
 
@@ -20,7 +20,7 @@ def query_lines(
     """The last lines that match a query, and whether a mon confirmed them.
 
     `since` is inclusive, `until` exclusive. If the last lines do not reach back far enough, a mon's
-    log file is read. Raises Invalid, and what `last_lines` raises.
+    log file or store is read. Raises Invalid, and what `last_lines` raises.
     """
     count, channel, level = log_query(query)
     since, until = _moment(query, "since"), _moment(query, "until")
@@ -28,9 +28,11 @@ def query_lines(
         return last_lines(view, log, count, channel, level)
     rows, confirmed = last_lines(view, log, MAX_LINES, channel, level)
     if len(rows) >= MAX_LINES and _begins_after(rows, since):
-        channels = FILE_CHANNELS if channel == "*" else (channel,)
-        written = [row for name in channels for row in read_files(view, name)]
-        rows = merged([*written, *rows], level)
+        for name in file_channels(channel):
+            try:
+                rows = merged([*(read_files(view, name) or read_store(view, name)), *rows], level)
+            except CalamariError:
+                confirmed = False
     found = [row for row in rows if _within(row, since, until)]
     return found[-count:] if count else [], confirmed
 

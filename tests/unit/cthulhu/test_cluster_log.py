@@ -8,6 +8,7 @@ from typing import Any, cast
 import msgspec
 import pytest
 
+from cthulhu.cluster import log_files
 from cthulhu.cluster.cluster_log import ClusterLog, log_line, rows_of_reply
 from cthulhu.cluster.heartbeat import ServiceKey
 from cthulhu.cluster.log_queries import last_lines
@@ -40,13 +41,14 @@ class Monitor:
     """What is used here of a ClusterView; counts what it is asked."""
 
     name, conf_name, fsid, servers = "ceph", "ceph", FSID, Host()
-    connection: object = None
 
     def __init__(self) -> None:
         self.asked = 0
         self.files: dict[str, str] = {}
         self.read: list[str] = []
         self.error: Exception | None = None
+        self.store: list[Any] | Exception = []
+        self.ends_with_debug_lines = False
 
     def call(self, function: str, path: str, lines: int, **words: Any) -> Any:
         assert (function, words["minion_id"]) == ("log_tail.tail", "node1")
@@ -54,6 +56,12 @@ class Monitor:
         return {"lines": self.files[path]} if path in self.files else None
 
     def ask(self, commands: Any, timeout: float) -> list[Any]:
+        if commands[0][1]["num"] == log_files.MAX_LINES:
+            if isinstance(self.store, Exception):
+                raise self.store
+            return [self.store]
+        if self.ends_with_debug_lines:
+            return [[]]
         self.asked += 1
         if self.error is not None:
             raise self.error
@@ -66,10 +74,28 @@ def lines(monitor: Monitor, told: ClusterLog, count: int = 40, channel: str = "c
     return [row.id for row in rows]
 
 
-def test_without_a_file_a_connection_asks_the_monitors_for_older_lines() -> None:
-    monitor = Monitor()
-    monitor.connection = object()
-    assert len(lines(monitor, ClusterLog(FSID, Stream()))) == monitor.asked == 2
+OLDER = {"stamp": "2026-11-21T10:00:00.000000+0000", "priority": "[INF]", "message": "older"}
+
+
+def test_without_a_file_the_monitors_are_asked_for_older_lines_once() -> None:
+    monitor, told = Monitor(), ClusterLog(FSID, Stream())
+    monitor.store = [OLDER]
+    assert len(lines(monitor, told)) == 2
+    monitor.store = AssertionError("asked again")
+    assert len(lines(monitor, told, count=3)) == 2
+
+
+def test_a_timeout_of_the_older_lines_is_not_shown_as_an_empty_log() -> None:
+    monitor, told = Monitor(), ClusterLog(FSID, Stream())
+    monitor.store = CommandRefused(errno.ETIMEDOUT, "busy")
+    rows, confirmed = last_lines(monitor, told, 40, "cluster", "info")
+    assert (len(rows), confirmed) == (1, False)
+    monitor.ends_with_debug_lines = True
+    with pytest.raises(CommandRefused):
+        lines(monitor, told)
+    monitor.store = [OLDER]
+    rows, confirmed = last_lines(monitor, told, 40, "cluster", "info")
+    assert ([row.message for row in rows], confirmed) == (["older"], True)
 
 
 def test_a_repeated_query_is_cached() -> None:
