@@ -26,7 +26,7 @@ pytestmark = [
     pytest.mark.skipif(bool(KEPT), reason="it needs a server of the last release"),
 ]
 
-RELEASE = "75c3266"
+RELEASE = "8dff717b"
 OWN_FILES = "sha256sum /etc/calamari/calamari.conf /etc/salt/pki/master/master.pem"
 DAEMONS = "ps -o pid=,comm= -C ceph-mon,ceph-mgr"
 SERIES = "/graphite/render?format=json&from=-1h&target=servers.ceph1_example_com.memory.MemTotal"
