@@ -191,4 +191,4 @@ REPEATED_ON_18 = (
     _storage("block", 18, BLOCK + SEVERAL_KINDS_OF_STORAGE, 40, without=ONLY_ON_THE_NEWEST),
     _storage("file-and-object", 18, FILE + OBJECT, 44, without=ONLY_ON_THE_NEWEST),
 )
-"""Tests that `JOBS` already runs on Ceph 20. Only `--all` adds them, as they take 20 minutes more."""
+"""Tests that `JOBS` already runs on Ceph 20. Only `--all` adds them, as they take 36 minutes more."""
