@@ -91,7 +91,7 @@ test-soak: install-test
 	@$(PYTHON) -m pytest -m soak $(ARGS)
 
 test-long: install-test
-	@$(PYTHON) -m pytest -m "long and not soak" --ignore=tests/long --ignore=tests/guests --ignore=tests/systemd/test_cephadm.py \
+	@$(PYTHON) -m pytest -m "long and not soak" --ignore=tests/long --ignore=tests/guests --ignore=tests/cephadm/test_cephadm.py \
 	  --ignore=tests/container -n $(WORKERS) --dist loadfile $(ARGS)
 	@$(PYTHON) -m pytest -m "long and not soak" tests/long $(ARGS)
 	@$(MAKE) --no-print-directory test-newer-ceph
@@ -127,7 +127,7 @@ test-image: install-test
 
 .PHONY: test-guests
 test-guests: install-test
-	@DEBIANS='$(DEBIANS)' $(PYTHON) -m pytest -m long tests/guests tests/systemd/test_cephadm.py $(ARGS)
+	@DEBIANS='$(DEBIANS)' $(PYTHON) -m pytest -m long tests/guests tests/cephadm/test_cephadm.py $(ARGS)
 
 .PHONY: wheel
 wheel: install

@@ -15,7 +15,7 @@ import pytest
 from xdist.remote import Producer
 from xdist.scheduler import LoadFileScheduling
 
-HOSTS = "tests/hosts/"
+HOSTS = "/test_rack_"
 
 # The same cases in each run, and none fails because the machine is busy
 hypothesis.settings.load_profile("ci")
@@ -36,6 +36,13 @@ pytest_plugins = [
     "tests.fixtures.declared",
     "tests.fixtures.secret_search",
     "tests.fixtures.s3",
+    "tests.fixtures.agent_settings",
+    "tests.fixtures.managed_host",
+    "tests.fixtures.shared_rack",
+    "tests.fixtures.service.in_process",
+    "tests.fixtures.web.in_process",
+    "tests.fixtures.web.limited",
+    "tests.fixtures.ui.pages",
 ]
 
 
@@ -72,7 +79,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     on_stack = {item.path for item in items if "ceph" in item.fixturenames}
     # The rack has the longest way. A worker's stack computes even when nobody asks it anything, so
     # it starts when all is done that can do without it.
-    items.sort(key=lambda item: (not item.nodeid.startswith(HOSTS), item.path in on_stack))
+    items.sort(key=lambda item: (HOSTS not in item.nodeid, item.path in on_stack))
     for item in items:
         if item.get_closest_marker("slow"):
             item.add_marker(pytest.mark.flaky(reruns=1))
@@ -88,7 +95,7 @@ class HostsTogether(LoadFileScheduling):
     """The rack is the most expensive fixture: one worker starts it."""
 
     def _split_scope(self, nodeid: str) -> str:
-        return HOSTS if nodeid.startswith(HOSTS) else super()._split_scope(nodeid)
+        return HOSTS if HOSTS in nodeid else super()._split_scope(nodeid)
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)

@@ -89,10 +89,10 @@ fetch_ceph_18() {
   fi
 }
 
-# For tests/systemd. Where this fails, their fixture says why: it tries again, or skips them.
+# For tests/fixtures/systemd. Where this fails, their fixture says why: it tries again, or skips them.
 build_guest_image() {
   [ "$(id -u)" = 0 ] && unshare --mount true 2>/dev/null || return 0
-  tests/systemd/image.sh >/dev/null || say "The image for tests/systemd could not be built"
+  tests/fixtures/systemd/image.sh >/dev/null || say "The image for tests/fixtures/systemd could not be built"
 }
 
 # -- the virtual environment ----------------------------------------------------------------------

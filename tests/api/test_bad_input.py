@@ -10,13 +10,13 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from calamari_rest.roles import Role
+from tests.fixtures.web.fake_cthulhu import FakeCthulhu
+from tests.fixtures.web.in_process import CLUSTER, PASSWORD, client_of
+from tests.fixtures.web.routes import api_routes
 
-from .conftest import CLUSTER, PASSWORD, client_of
-from .fake_cthulhu import FakeCthulhu
 from .input_fields import fields_of
-from .routes import api_routes
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 NASTY_VALUES: list[Any] = [
     None,

@@ -10,12 +10,11 @@ from typing import Any
 
 import pytest
 
-from tests.limits.conftest import two, two_stores  # noqa: F401
-from tests.limits.two_clusters import OURS, TwoClusters, call
+from tests.fixtures.web.two_clusters import OURS, TwoClusters, call
 
 from .input_fields import fields_of
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 VALID: dict[str, dict[str, Any]] = {
     "rbd_image": {"pool": "own-pool", "name": "disk", "size": 1 << 20},
@@ -32,7 +31,7 @@ WRONG: list[Any] = [None, "", "a/\x00", 2**63, [[]], {"a": []}]
 NO_FIELD_TAKES = [[]]
 
 
-def test_a_bad_field_is_named_and_breaks_nothing(two: TwoClusters) -> None:  # noqa: F811
+def test_a_bad_field_is_named_and_breaks_nothing(two: TwoClusters) -> None:
     for resource, valid in VALID.items():
         fields = fields_of("POST", f"/api/v2/cluster/{{fsid}}/{resource}")
         assert valid.keys() <= set(fields)

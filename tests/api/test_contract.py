@@ -6,9 +6,10 @@ import pytest
 from django.test import Client
 
 from calamari_rest.roles import Role
+from tests.fixtures.web.fake_cthulhu import FSID, FakeCthulhu
+from tests.fixtures.web.in_process import CLUSTER, PASSWORD, client_of, make_user
 
-from .conftest import CLUSTER, PASSWORD, client_of, make_user
-from .fake_cthulhu import FSID, FakeCthulhu
+pytestmark = pytest.mark.usefixtures("web_in_process")
 
 KEY = {"id": "node_1.example.com", "status": "pre", "fingerprint": "aa", "agent": None}
 

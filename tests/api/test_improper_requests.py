@@ -13,6 +13,8 @@ from gunicorn.http import errors
 from calamari_rest.problems import JSON_TYPE
 from calamari_web.worker import Worker
 
+pytestmark = pytest.mark.usefixtures("web_in_process")
+
 
 def answer_to(error: Exception) -> tuple[int, dict[str, str], dict[str, object]]:
     """Status, headers and body of what a client gets."""

@@ -7,8 +7,10 @@ from typing import Any
 import pytest
 from django.test import Client
 
-from .conftest import CLUSTER
-from .fake_cthulhu import FSID, FakeCthulhu
+from tests.fixtures.web.fake_cthulhu import FSID, FakeCthulhu
+from tests.fixtures.web.in_process import CLUSTER
+
+pytestmark = pytest.mark.usefixtures("web_in_process")
 
 OSDS = f"/v1/cluster/{FSID}/osd"
 JSON = {"content_type": "application/json"}

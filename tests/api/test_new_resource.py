@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.test_tutorial import files
+from .test_resource_tutorial import files
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 ROOT = Path(__file__).resolve().parents[2]
 HALVES = ("rest-api/calamari_api/resources", "cthulhu/cthulhu/resources")
@@ -51,10 +51,15 @@ def tree(tmp_path: Path) -> Path:
 @pytest.mark.long
 def test_the_tutorials_two_files_pass_the_tests_of_schema_roles_and_bad_input(tree: Path) -> None:
     (tree / "only_new.py").write_text(ONLY_NEW)
-    names = ("schema", "scopes", "role_matrix", "bad_input")
+    names = (
+        "api/test_schema",
+        "access/test_scopes",
+        "access/test_role_matrix",
+        "api/test_bad_input",
+    )
     command = [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "-p", "only_new"]
     run = subprocess.run(
-        [*command, *(f"tests/api/test_{name}.py" for name in names)],
+        [*command, *(f"tests/{name}.py" for name in names)],
         cwd=tree,
         env={**os.environ, "PYTHONPATH": str(tree)},
         capture_output=True,

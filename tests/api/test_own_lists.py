@@ -12,8 +12,9 @@ from django.utils import timezone
 
 from calamari_rest.models import ApiToken, AuditRecord
 from calamari_rest.roles import Role
+from tests.fixtures.web.in_process import make_user
 
-from .conftest import make_user
+pytestmark = pytest.mark.usefixtures("web_in_process")
 
 USERS, TOKENS, AUDIT = "/api/v2/user", "/api/v2/auth/token", "/api/v2/audit"
 

@@ -3,8 +3,10 @@ from __future__ import annotations
 import pytest
 from django.test import Client
 
-from .conftest import CLUSTER
-from .fake_cthulhu import FSID, REQUEST_ID, FakeCthulhu
+from tests.fixtures.web.fake_cthulhu import FSID, REQUEST_ID, FakeCthulhu
+from tests.fixtures.web.in_process import CLUSTER
+
+pytestmark = pytest.mark.usefixtures("web_in_process")
 
 ROWS = [{"id": 1}, {"id": 2}]
 

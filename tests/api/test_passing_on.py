@@ -11,9 +11,10 @@ import pytest
 from django.test import Client
 
 from calamari_rest import remote
+from tests.fixtures.web.fake_cthulhu import FSID, REQUEST_ID, FakeCthulhu
+from tests.fixtures.web.in_process import CLUSTER
 
-from .conftest import CLUSTER
-from .fake_cthulhu import FSID, REQUEST_ID, FakeCthulhu
+pytestmark = pytest.mark.usefixtures("web_in_process")
 
 OSDS = f"/v1/cluster/{FSID}/osd"
 ROWS = [{"id": number, "uuid": "x" * 36} for number in range(100)]

@@ -6,10 +6,9 @@ import pytest
 from django.test import Client
 
 from calamari_rest.views.schema import openapi_document
+from tests.fixtures.web.routes import api_routes, without_example
 
-from .routes import api_routes, without_example
-
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 
 @pytest.fixture(scope="module")

@@ -20,8 +20,7 @@ from calamari_ctl import main as ctl
 from calamari_rest.models import ApiToken
 from calamari_rest.roles import Role
 from cthulhu.rpc_server.server import _RawUriHandler
-from tests.api.conftest import _fake, _no_stream, _private_and_fast, make_user  # noqa: F401
-from tests.api.conftest import cthulhu as scripted_cthulhu  # noqa: F401
+from tests.fixtures.web.in_process import make_user
 
 from .scripted_server import scripted  # noqa: F401
 

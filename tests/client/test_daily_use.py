@@ -10,6 +10,8 @@ from calamari_ctl.failures import hidden
 
 from .scripted_server import request
 
+pytestmark = pytest.mark.usefixtures("web_in_process")
+
 A, B = "4448817f-0000-4000-8000-000000000000", "44489999-0000-4000-8000-000000000000"
 TWO = 200, [{"id": fsid, "name": "ceph", "display_name": "ceph"} for fsid in (A, B)]
 ONE, EMPTY = (200, TWO[1][:1]), (200, [])

@@ -21,9 +21,9 @@ from calamari_client.commands.command import Command
 from calamari_client.commands.subjects import all_commands
 from calamari_client.operations import resources
 from calamari_rest.roles import Role
-from tests.api.fake_cthulhu import FSID, REQUEST_ID, Scripted
+from tests.fixtures.web.fake_cthulhu import FSID, REQUEST_ID, Scripted
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 LINES = """\
 key list
@@ -293,10 +293,8 @@ def normal(call):
     return call.method, call.path, query, body
 
 
-def test_both_programs_send_and_print_the_same(
-    scripted_cthulhu, act_as, typed, monkeypatch, tmp_path
-):
-    cthulhu, config = scripted_cthulhu, tmp_path / "calamari.conf"
+def test_both_programs_send_and_print_the_same(cthulhu, act_as, typed, monkeypatch, tmp_path):
+    config = tmp_path / "calamari.conf"
     config.write_text(
         f"[calamari]\nstate_dir = {tmp_path}\n[cthulhu]\nrpc_socket = {cthulhu.socket_path}\n"
     )

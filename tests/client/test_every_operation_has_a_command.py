@@ -16,6 +16,8 @@ from calamari_client.operations import resources
 from calamari_rest.views.schema import openapi_document
 from tools.client_reference.commands import commands_of
 
+pytestmark = pytest.mark.usefixtures("web_in_process")
+
 WITHOUT_A_COMMAND = {
     r".* (.*/)?metrics(/.*)?": "graphs and boards are for the browser",
     r"(GET|POST) auth/log(in|out)|GET stream": "sessions and the stream are for the browser",

@@ -8,11 +8,13 @@ from calamari_client import BadSettings, Client
 from calamari_client.logins import SavedLogins, origin_of
 from calamari_rest.models import ApiToken
 from calamari_rest.roles import Role
-from tests.api.conftest import PASSWORD, make_user
+from tests.fixtures.web.in_process import PASSWORD, make_user
+
+pytestmark = pytest.mark.usefixtures("web_in_process")
 
 
 @pytest.mark.thorough
-def test_a_password_becomes_a_private_token_until_logout(served, scripted_cthulhu, typed):
+def test_a_password_becomes_a_private_token_until_logout(served, cthulhu, typed):
     make_user("ann", Role.READ_WRITE)
     assert "calamari login" in typed("calamari whoami").err
     login = f"calamari login {served}/pools --username ann"

@@ -7,15 +7,18 @@ import yaml
 
 from calamari_api.scopes import Permission, Scope
 from calamari_rest.roles import Role
-from tests.api.conftest import make_role
 from tests.client.test_every_command_both_ways import shared_commands, with_every_argument
-from tests.unit.cthulhu.conftest import there  # noqa: F401
-from tests.unit.cthulhu.fake_hosts import wait_for
-from tests.unit.cthulhu.lab import HEAD, LAB, MDS, versions
-from tests.unit.cthulhu.test_entry_points_agree import MISSPELT, N2, entries, stored  # noqa: F401
-from tests.unit.orchestrator.model import FSID
+from tests.fixtures.orchestrator.model import FSID
+from tests.fixtures.service.fake_hosts import wait_for
+from tests.fixtures.service.lab import HEAD, LAB, MDS, versions
+from tests.fixtures.web.in_process import make_role
+from tests.orchestrator.test_entry_points_agree import MISSPELT, N2, entries, stored  # noqa: F401
 
-pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("entries")]
+pytestmark = [
+    pytest.mark.thorough,
+    pytest.mark.usefixtures("entries"),
+    pytest.mark.usefixtures("web_in_process"),
+]
 
 MACHINE = "--format json --detailed-exitcode"
 
@@ -24,7 +27,7 @@ def role(*permissions):
     return make_role("-".join(permissions), {Scope.ORCHESTRATOR: frozenset(permissions)})
 
 
-def test_a_reviewed_plan_is_applied_and_then_there_is_nothing_to_do(there, act_as, typed):  # noqa: F811
+def test_a_reviewed_plan_is_applied_and_then_there_is_nothing_to_do(there, act_as, typed):
     document = yaml.safe_dump({"name": "lab", **HEAD, "services": [MDS]}).encode("utf-16")
     act_as(role(Permission.UPDATE))
     plan = typed(f"calamari plan -f - {MACHINE}", document)
@@ -44,7 +47,7 @@ def test_a_reviewed_plan_is_applied_and_then_there_is_nothing_to_do(there, act_a
     assert typed(f"calamari apply {MACHINE}").status == 2
 
 
-def test_both_programs_print_the_same_lists_and_refusals(there, act_as, typed):  # noqa: F811
+def test_both_programs_print_the_same_lists_and_refusals(there, act_as, typed):
     act_as()
     there.manager.orchestrator.reconciler(FSID).stop()
     before = stored(there)
@@ -82,7 +85,7 @@ def test_both_programs_print_the_same_lists_and_refusals(there, act_as, typed): 
         assert [(run.status, run.json["changed"]) for run in runs] == [(3, True), (0, False)]
 
 
-def test_a_file_of_specs_needs_both_permissions_and_hosts_of_ones_own(there, act_as, typed):  # noqa: F811
+def test_a_file_of_specs_needs_both_permissions_and_hosts_of_ones_own(there, act_as, typed):
     line = f"calamari service apply -f - --cluster {FSID}"
     act_as(role(Permission.READ, Permission.UPDATE))
     assert typed(line, yaml.safe_dump(MDS)).status == 1
@@ -95,7 +98,7 @@ def test_a_file_of_specs_needs_both_permissions_and_hosts_of_ones_own(there, act
     assert typed(line, yaml.safe_dump({**N2, "labels": ["x"]})).out == "host n2: updated\n"
 
 
-def test_both_programs_leave_the_limits_to_the_server(there, act_as, typed):  # noqa: F811
+def test_both_programs_leave_the_limits_to_the_server(there, act_as, typed):
     """So a number below its range gets the field and code that it gets from the REST API."""
     act_as(Role.SUPERUSER)
     tried = 0

@@ -12,6 +12,8 @@ from calamari_client import ApiError, BadSettings, Client, NotFound, RequestFail
 
 from .scripted_server import ScriptedServer, problem, request
 
+pytestmark = pytest.mark.usefixtures("web_in_process")
+
 ACCEPTED = 202, {"request_id": "r1"}
 CLUSTERS = 200, [{"id": "f", "name": "ceph"}]
 CREATE = "calamari rbd create p/a --size 1G --format json"

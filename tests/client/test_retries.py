@@ -8,6 +8,8 @@ from calamari_client import Client, Conflict, OutcomeUnknown, Unavailable, Unrea
 
 from .scripted_server import RESET, problem, request
 
+pytestmark = pytest.mark.usefixtures("web_in_process")
+
 ACCEPTED, UP = (202, {"request_id": "r1"}), (200, [])
 STANDBY = problem(503, "standby")
 IN_DOUBT = [RESET, (502, "<html>"), (504, "<html>"), problem(503, "service_unavailable")]

@@ -20,12 +20,11 @@ from cthulhu.declared.document import Document
 from cthulhu.declared.storage import spec
 from cthulhu.declared.storage.plan import SPEC_NAMES, plan_storage
 from cthulhu.errors import Invalid
-from tests.api.routes import example
 from tests.fixtures.declared_inputs import bad_values, operations, valid_body
-from tests.limits.conftest import two, two_stores  # noqa: F401
-from tests.limits.two_clusters import OURS, call
+from tests.fixtures.web.routes import example
+from tests.fixtures.web.two_clusters import OURS, call
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 IN_A_SPEC = {
     "pool": ("pools", {"name": "a"}),
@@ -51,7 +50,7 @@ def refusal(transport, made):
 
 
 @pytest.fixture
-def server(two, act_as, monkeypatch, tmp_path):  # noqa: F811
+def server(two, act_as, monkeypatch, tmp_path):
     monkeypatch.setenv("CALAMARI_CONFIG", str(tmp_path / "calamari.conf"))
     act_as(Role.SUPERUSER)
     return two

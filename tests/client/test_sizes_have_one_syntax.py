@@ -12,6 +12,8 @@ from calamari_client.commands import arguments
 from cthulhu.declared.document import Document
 from cthulhu.errors import Invalid
 
+pytestmark = pytest.mark.usefixtures("web_in_process")
+
 CASES = json.loads(Path(__file__).with_name("sizes.json").read_text())
 
 

@@ -20,6 +20,8 @@ from cthulhu.orchestrator.specs.record import named
 from cthulhu.storage.cephx import caps
 from cthulhu.storage.rbd.specs import parse_image, parse_snapshot
 
+pytestmark = pytest.mark.usefixtures("web_in_process")
+
 
 def test_its_constants_are_the_servers():
     assert calamari_client.__version__ == cthulhu.__version__

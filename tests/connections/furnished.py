@@ -22,12 +22,12 @@ from calamari_demo.cluster_spec import ClusterSpec
 from calamari_demo.errors import CommandFailed
 from tests.fixtures import nfs
 from tests.fixtures.cephfs import mounted, wait_until_served
+from tests.fixtures.changes import accepted, carried_out
 from tests.fixtures.connected import access_to, bare_server
 from tests.fixtures.receivers import WebServer, listening
 from tests.fixtures.stack import Calamari
 from tests.fixtures.storage import s3_client
-from tests.integration.changes import accepted, carried_out
-from tests.integration.test_crash import REPORT
+from tests.health.test_crash import REPORT
 
 FILESYSTEM, POOL = "shared", "rbd"
 PASSWORD = "a long phrase 7"

@@ -10,9 +10,9 @@ import time
 import pytest
 
 from calamari_agent.protocol.conf_files import parse
+from tests.fixtures.changes import carried_out, ceph_json, create_pool
 from tests.fixtures.connected import access_to, connected
 from tests.fixtures.secret_search import SecretSearch
-from tests.integration.changes import carried_out, ceph_json, create_pool
 
 pytestmark = pytest.mark.slow
 

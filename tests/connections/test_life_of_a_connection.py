@@ -18,9 +18,9 @@ from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import ClusterSpec, PoolSpec
 from calamari_demo.salt_cluster import SaltCluster
 from cthulhu.base.clock import iso, now
+from tests.fixtures.changes import carried_out
 from tests.fixtures.connected import access_to, connected
 from tests.fixtures.release import ceph_release
-from tests.integration.changes import carried_out
 
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(400)]
 

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from tests.fixtures.ceph import NewPath
-from tests.systemd.guest import Guest
+from tests.fixtures.systemd.guest import Guest
 
 from .podman import build, podman_host
 

@@ -12,7 +12,7 @@ from pathlib import Path
 from calamari_demo import processes
 from calamari_demo.salt_conf import REPOSITORY
 from tests.fixtures.packages import fetched
-from tests.systemd.guest import Guest, guest
+from tests.fixtures.systemd.guest import Guest, guest
 
 HERE = Path(__file__).parent
 CACHE = Path("/var/cache/calamari/container")

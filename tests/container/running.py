@@ -20,8 +20,8 @@ from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import ClusterSpec, PoolSpec
 from calamari_demo.rack.switch import Switch
 from calamari_demo.salt_conf import REPOSITORY
-from tests.systemd.guest import Guest
-from tests.systemd.server import Client
+from tests.fixtures.systemd.guest import Guest
+from tests.fixtures.systemd.server import Client
 
 SUITES = {18: "trixie", 20: "forky"}
 MON_HOST = f"{Switch.address}:3300"

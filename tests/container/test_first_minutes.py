@@ -7,7 +7,7 @@ import time
 import pytest
 
 from tests.fixtures.ceph import NewPath
-from tests.systemd.guest import Guest
+from tests.fixtures.systemd.guest import Guest
 
 from .running import MON_HOST, Container, cluster_beside
 from .shipped import commands

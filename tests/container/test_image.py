@@ -14,7 +14,7 @@ import pytest
 from calamari_agent.protocol.caps import STORAGE
 from calamari_demo import processes
 from tests.fixtures.ceph import NewPath
-from tests.systemd.guest import Guest
+from tests.fixtures.systemd.guest import Guest
 
 from .podman import IMAGE
 from .running import MON_HOST, Browser, Cluster, Container, cluster_beside

@@ -8,7 +8,7 @@ from rest_framework.permissions import AllowAny
 
 from calamari_rest.grants import all_permissions, scopes
 from calamari_rest.scopes import dump_grants
-from tests.api.routes import api_routes
+from tests.fixtures.web.routes import api_routes
 from tools.api_reference.schema import PREFIX
 
 READING = ("GET", "HEAD", "OPTIONS")
@@ -18,7 +18,7 @@ OWN_RULES: Mapping[tuple[str, str], str] = {
     ("PUT", "user/{id}"): "any: oneself",
     ("PATCH", "user/{id}"): "any: oneself",
 }
-"""Views whose permission depends on the object; tests/api/test_role_matrix.py proves them."""
+"""Views whose permission depends on the object; tests/access/test_role_matrix.py proves them."""
 
 
 def roles() -> dict[tuple[str, str], str]:

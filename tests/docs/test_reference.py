@@ -14,9 +14,9 @@ import pytest
 
 from tests.docs.roles import roles, scope_table
 from tests.fixtures.cephx import agent_managing_users
+from tests.fixtures.changes import wait_until_it_knows_enough
 from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
-from tests.integration.changes import wait_until_it_knows_enough
 from tools import reference_tables
 from tools.api_reference import pages
 from tools.api_reference.live import Explorer

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 from calamari_demo.rack import RackHost
-from tests.systemd.guest import Guest
+from tests.fixtures.systemd.guest import Guest
 
 from .released import HERE
 

@@ -12,7 +12,7 @@ import pytest
 
 from calamari_demo.api_client import ApiClient
 from tests.fixtures.ceph import WEB_OFFSET
-from tests.integration.private_postgres import PrivatePostgres
+from tests.fixtures.private_postgres import PrivatePostgres
 
 from .data import unpack
 from .database_text import load_into_postgresql, moved

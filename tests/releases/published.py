@@ -18,9 +18,9 @@ from cthulhu.metrics.sender import Sender
 from cthulhu.rpc_server.call_times import CallTimes
 from cthulhu.service.own_metrics import PREFIX, OwnMetrics
 from cthulhu.wire import HubStatus
-from tests.unit.cthulhu.rpc_calls import Service
-from tests.unit.cthulhu.three_osds import a_map
-from tests.unit.diamond.receiver import Receiver
+from tests.diamond.receiver import Receiver
+from tests.fixtures.service.rpc_calls import Service
+from tests.fixtures.service.three_osds import a_map
 
 RECORDING = Path(__file__).parents[1] / "fixtures/recorded/osd_16.2.15.json"
 FSID = "5c3aa5c4-d5d4-4d0a-b8a0-b2a6f3a5d001"

@@ -17,7 +17,7 @@ import pytest
 from calamari_demo import processes
 from calamari_demo.rack import Rack, RackHost, unmet_prerequisite
 from calamari_demo.rack.overlay import populate_upper
-from tests.systemd.guest import Guest, guest
+from tests.fixtures.systemd.guest import Guest, guest
 
 from . import host_files
 from .host_agent import HostAgent

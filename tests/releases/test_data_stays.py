@@ -19,7 +19,7 @@ from calamari_demo.api_client import ApiClient
 from calamari_demo.errors import DemoError
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.receivers import WebServer, listening
-from tests.unit.cthulhu.scripted_gateway import ScriptedGateway, wait_for
+from tests.fixtures.service.scripted_gateway import ScriptedGateway, wait_for
 
 from .opened_data import Opened, cases, running
 from .released import each_release_with, json_of, require_nothing_lost, uncorrected

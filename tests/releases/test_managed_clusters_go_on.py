@@ -15,7 +15,7 @@ import pytest
 
 from calamari_demo import processes
 from tests.fixtures.ceph import NewPath
-from tests.unit.cthulhu.scripted_gateway import ScriptedGateway
+from tests.fixtures.service.scripted_gateway import ScriptedGateway
 
 from .managed_data import MODULE, link_to
 from .opened_data import Opened, cases, running

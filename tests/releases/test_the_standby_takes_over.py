@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from tests.fixtures.ceph import NewPath
-from tests.unit.cthulhu.scripted_gateway import ScriptedGateway
+from tests.fixtures.service.scripted_gateway import ScriptedGateway
 
 from .database_text import rows_of
 from .opened_data import running

@@ -9,7 +9,7 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 from calamari_demo import ports
-from tests.integration.private_postgres import PrivatePostgres
+from tests.fixtures.private_postgres import PrivatePostgres
 
 from . import database_text
 from .opened_server import OpenedServer

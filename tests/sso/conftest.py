@@ -10,7 +10,6 @@ import pytest
 
 from calamari_demo import ports
 from calamari_demo.server import CalamariServer
-from tests.api.conftest import _no_stream, _private_and_fast  # noqa: F401
 from tests.fixtures.ceph import NewPath
 
 from .real_provider import RealProvider

@@ -17,13 +17,13 @@ from calamari_ctl.sso import check
 from calamari_rest.roles import Role
 from calamari_rest.sso.identity import Unavailable
 from calamari_rest.sso.options import OidcOptions
-from tests.api.conftest import make_user
+from tests.fixtures.web.in_process import make_user
 
 from .real_provider import RealProvider
 from .site import Site
 from .slapd import BASE, MANAGER_PASSWORD, READERS, Slapd
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("web_in_process")]
 Said = Callable[..., str]
 
 

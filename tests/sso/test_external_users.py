@@ -11,10 +11,12 @@ from django.test import Client
 from calamari_ctl import users
 from calamari_ctl.errors import CommandError
 from calamari_rest.roles import Role
-from tests.api.conftest import client_of
+from tests.fixtures.web.in_process import client_of
 
 from .scripted_provider import ScriptedProvider
 from .site import JSON, ME, Site, refusal_of, role_of
+
+pytestmark = pytest.mark.usefixtures("web_in_process")
 
 TOKENS = "/api/v2/auth/token"
 

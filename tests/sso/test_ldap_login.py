@@ -13,13 +13,13 @@ from calamari_rest.models import AuditRecord
 from calamari_rest.roles import Role
 from calamari_rest.sso.directory import ask
 from calamari_rest.sso.options import LdapOptions
-from tests.api import conftest as local
+from tests.fixtures.web import in_process as local
 
 from .daemon import make_certificate
 from .site import JSON, ME, Site, role_of
 from .slapd import AD, ADMINS, BASE, OPERATORS, PASSWORD, READERS, Slapd
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("web_in_process")]
 
 
 @pytest.fixture(autouse=True)

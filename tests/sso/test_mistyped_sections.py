@@ -15,6 +15,8 @@ from cthulhu.config import ConfigError
 from .scripted_provider import ScriptedProvider
 from .site import Site, role_of
 
+pytestmark = pytest.mark.usefixtures("web_in_process")
+
 FILE = """[oidc]  # see [ldap]
 roles =
 {}

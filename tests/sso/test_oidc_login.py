@@ -14,14 +14,14 @@ from joserfc.jwk import ECKey, OctKey
 
 from calamari_rest.models import AuditRecord, ExternalAccount
 from calamari_rest.roles import Role
-from tests.api.conftest import make_user
+from tests.fixtures.web.in_process import make_user
 
 from .daemon import make_certificate
 from .real_provider import ADMINS, RealProvider
 from .scripted_provider import ScriptedProvider
 from .site import ME, Site, refusal_of, role_of
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("web_in_process")]
 
 
 @pytest.fixture

@@ -13,13 +13,13 @@ from calamari_demo.api_client import ApiClient
 from calamari_demo.processes import wait_until
 from calamari_demo.server import CalamariServer
 from tests.fixtures.ceph import NewPath
-from tests.integration.private_postgres import PrivatePostgres
+from tests.fixtures.private_postgres import PrivatePostgres
 
 from .real_provider import RealProvider
 from .site import ME, role_of, web_server
 from .slapd import PASSWORD, READERS, Slapd
 
-pytestmark = [pytest.mark.slow, pytest.mark.long]
+pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.usefixtures("web_in_process")]
 SHORT = {"recheck_seconds": "0.5", "grace_seconds": "8", "timeout_seconds": "2"}
 
 

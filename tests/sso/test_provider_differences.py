@@ -18,13 +18,13 @@ from calamari_rest.models import AuditRecord, ExternalAccount
 from calamari_rest.roles import Role
 from calamari_rest.sso import oidc, options
 from calamari_rest.sso.identity import Unavailable
-from tests.api.conftest import make_user
+from tests.fixtures.web.in_process import make_user
 
 from .real_provider import RealProvider
 from .scripted_provider import ScriptedProvider
 from .site import ME, Site, refusal_of, role_of
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("web_in_process")]
 
 
 @pytest.fixture

@@ -13,7 +13,7 @@ from calamari_rest.sso.options import LdapOptions
 from .daemon import make_certificate
 from .site import Site
 
-pytestmark = pytest.mark.thorough
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 SEARCH_DONE, EXTENDED_RESPONSE = 0x65, 0x78
 
 

@@ -11,14 +11,14 @@ from playwright.sync_api import Browser, Page, expect
 from calamari_demo.api_client import ApiClient
 from calamari_demo.processes import wait_until
 from calamari_demo.server import ADMIN, CalamariServer
-from tests.ui.browser import PATIENCE, chromium, sign_in, violations
-from tests.ui.kit import Ui
+from tests.fixtures.ui.browser import PATIENCE, chromium, sign_in, violations
+from tests.fixtures.ui.kit import Ui
 
 from .real_provider import RealProvider
 from .site import ME
 from .slapd import ADMINS, PASSWORD, Slapd
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("web_in_process")]
 
 
 @pytest.fixture(scope="module")

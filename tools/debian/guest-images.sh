@@ -1,5 +1,5 @@
 #!/bin/bash
-# Make what the guests of tests/guests need, unless it is cached, and print the directory. Needs root.
+# Make what the guests of tests/fixtures/guests need, unless it is cached, and print the directory. Needs root.
 #
 #   guest-images.sh bookworm|trixie
 #

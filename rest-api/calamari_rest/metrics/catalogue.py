@@ -2,7 +2,7 @@
 
 graphs/ holds only data. A target is a Graphite expression template: `{fsid}` and the scope's name
 (`{pool}`, `{osd}`, `{host}`, `{mon}`, `{mds}`, `{rbd_image}`) stand for the object, as one
-component of a series name. tests/unit/rest/test_metrics_catalogue.py parses them all.
+component of a series name. tests/metrics/test_metrics_catalogue.py parses them all.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Evaluates the catalogue's expressions in this process, from whisper files and carbon-cache.
 
 It implements the five Graphite functions that the catalogue uses, with the same results as
-graphite-web (tests/api/test_metrics_both_ways.py).
+graphite-web (tests/metrics/test_metrics_both_ways.py).
 """
 
 from __future__ import annotations

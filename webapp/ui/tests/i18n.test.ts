@@ -27,7 +27,7 @@ function texts(node: object, prefix = ""): { key: string; text: string }[] {
   );
 }
 
-/** The server has their English (tests/unit/cthulhu/test_health_explanations.py). */
+/** The server has their English (tests/health/test_health_explanations.py). */
 const OF_THE_SERVER = new Set(["healthAdvice.json", "healthCodes.json"]);
 
 function catalogue(language: string): Text[] {

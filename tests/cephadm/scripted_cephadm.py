@@ -1,0 +1,229 @@
+"""A whole Manager with a connection to a cluster of cephadm, which is scripted.
+
+Recorded from the real cephadm 20.2.4 of `tests/fixtures/systemd/cephadm.py`, in cephadm_20.2.4.json: the replies
+to `ceph orch`, the maps and the live state of an idle cluster with two hosts, and the replies under
+"other replies". The agent's own code reads them. Scripted: how they change after a command, which
+follows cephadm's source, and the minion's journal.
+"""
+
+from __future__ import annotations
+
+import errno
+import json
+from collections.abc import Mapping
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from typing import Any
+
+import gevent
+
+from calamari_agent import orchestrator
+from calamari_agent.mon_client import MonClient, decoded
+from calamari_agent.protocol.checks import LIVE_STATE
+from calamari_agent.settings import Settings
+from cthulhu.cluster.connected import Connected, ReadOnly
+from tests.fixtures.service.fake_hosts import wait_for
+from tests.fixtures.service.rpc_calls import Service
+
+RECORDED = Path(__file__).parents[1] / "fixtures/recorded/orchestrator/cephadm_20.2.4.json"
+FSID = json.loads(RECORDED.read_text())["maps"]["osd_map"]["fsid"]
+MINION = "calamari-server-0123456789ab"
+
+
+class Cephadm(MonClient):
+    """It only schedules a daemon's action, as the real one does; `work` carries that out."""
+
+    def __init__(self, directory: Path) -> None:
+        recorded = json.loads(RECORDED.read_text())
+        self.replies, self.others = recorded["replies"], recorded["other replies"]
+        self.maps, self.live = recorded["maps"], recorded["live state"]
+        self.settings, self.conf = Settings(), None
+        self.sent: list[str] = []
+        """The command line of each change."""
+        self.scheduled: list[tuple[str, str]] = []
+        self.refreshes = True
+        """Whether it looks at a host again when it is asked to."""
+        self.on_refresh = lambda: None
+        self.minion = MINION
+        self.hangs = False
+        self.fails_with: int | None = None
+        """The errno with which a change returns, after it has been accepted."""
+        self.returns = True
+        self._journal: dict[str, Any] = {}
+        self._ticks = 0
+        self.service = Service(directory)
+        self.manager = self.service.manager
+        gateway: Any = self.manager.gateway
+        gateway._error, gateway.publish, gateway.job = None, self._publish, lambda _jid: {}
+        self.manager.cluster_table.add(FSID, "ceph")
+        self.connect()
+
+    def connect(self, read_only: ReadOnly | None = None) -> None:
+        self.manager.cluster(FSID).connect(Connected(MINION, "ceph", read_only, None))
+        self.changed()
+
+    def changed(self) -> None:
+        """Send the maps, and end the life of the cached lists."""
+        self.maps["osd_map"]["epoch"] += 1
+        self.service.cluster_says(self.minion, FSID, **self.maps)
+        self.manager.cluster(FSID).view.changes += 1
+
+    # What the tests read and change
+
+    def listed(self, words: str, field: str, value: str) -> dict[str, Any]:
+        return next(it for it in self.replies[f"orch {words}"][1] if it[field] == value)
+
+    def daemon(self, name: str) -> dict[str, Any]:
+        return self.listed("ps", "daemon_name", name)
+
+    def host(self, name: str) -> dict[str, Any]:
+        return self.listed("host ls", "hostname", name)
+
+    def disk(self, number: int) -> dict[str, Any]:
+        """Of ceph2: those of osd.1 and osd.2, and an empty one."""
+        return self.listed("device ls", "name", "ceph2")["devices"][number]
+
+    def osd(self, number: int) -> dict[str, Any]:
+        return self.maps["osd_map"]["osds"][number]
+
+    def add_gateways(self, *hosts: str) -> None:
+        like = self.daemon("crash.ceph1") | {"daemon_type": "rgw", "service_name": "rgw.s3"}
+        for host in hosts:
+            own = {"daemon_id": host, "daemon_name": f"rgw.{host}", "hostname": host}
+            self.replies["orch ps"][1].append(like | own)
+
+    def set_running(self, name: str, runs: bool, joins: bool = True) -> None:
+        self.daemon(name).update(status=int(runs), started=self._now())
+        if name.startswith("osd.") and joins:
+            number, epoch = name.removeprefix("osd."), self.maps["osd_map"]["epoch"] + 1
+            self.osd(int(number)).update(up=int(runs), up_from=epoch)
+            self.live["up_from"].pop(number, None)
+            self.live["up_from"] |= {number: epoch} if runs else {}
+            for pg in self.live["pgs"]:
+                pg[2] = epoch
+        self.changed()
+
+    def work(self) -> None:
+        wait_for(lambda: bool(self.scheduled))
+        action, name = self.scheduled.pop(0)
+        self.set_running(name, action != "stop")
+
+    def get(self, path: str) -> Any:
+        return self.service.get(path, _fsid_of(path))
+
+    def send(self, method: str, path: str, **body: Any) -> Any:
+        answer = self.service.write(method, path, _fsid_of(path), **body)
+        return json.loads(answer.body) if answer.body else None
+
+    def act(self, path: str, command: str, **body: Any) -> Any:
+        """The id of the request, or the row."""
+        reply = self.send("POST", f"{path}/command/{command}", **body)
+        return reply.get("request_id", reply)
+
+    def request(self, identifier: str) -> Any:
+        return self.manager.requests.get(identifier)
+
+    def reaches(self, identifier: str, words: str) -> None:
+        """Until the request's phase or status has these words."""
+        wait_for(lambda: words in f"{(row := self.request(identifier)).phase} {row.status}")
+
+    def ended(self, identifier: str) -> Any:
+        wait_for(lambda: self.request(identifier).state == "complete")
+        return self.request(identifier)
+
+    def kill(self) -> None:
+        """The requests lose all that is not in the database."""
+        requests = self.manager.requests
+        gevent.killall([active.greenlet for active in requests._active.values()])
+        requests._active.clear()
+
+    # The minion
+
+    def _publish(
+        self, _minion: str, function: str, arguments: list[Any], jid: str, keywords: Any = None
+    ) -> None:
+        gevent.spawn(self._run, function, arguments, jid, (keywords or {}).get("request_key"))
+
+    def _run(self, function: str, arguments: list[Any], jid: str, key: str | None) -> None:
+        if self.hangs:
+            return
+        if function == "ceph.request_outcome":
+            result = self._journal.get(arguments[0])
+            value = {"state": "finished" if result else "forbidden", "result": result}
+        elif function == "ceph.rados_commands":
+            value = self._execute(arguments[2])
+        elif function == "ceph.get_cluster_objects":
+            osd_map = self.maps["osd_map"]
+            wire = {"version": osd_map["epoch"], "data": osd_map}
+            value = {"fsid": FSID, "objects": {"osd_map": wire}}
+        else:
+            return
+        if key:
+            self._journal[key] = value
+        if self.returns or not key:
+            data = {"id": self.minion, "jid": jid, "return": value, "success": True, "retcode": 0}
+            self.manager.jobs.on_return(jid, data)
+
+    def _execute(self, commands: list[Any]) -> dict[str, Any]:
+        results = []
+        for prefix, given in commands:
+            if prefix == LIVE_STATE:
+                code, out, message = 0, json.dumps(self.live).encode(), ""
+            elif prefix == "mgr fail":
+                self.sent.append(f"ceph mgr fail {given['who']}")
+                self.live["mgrs"].reverse()
+                code, out, message = 0, b"", ""
+            else:
+                self.sent += [" ".join(given["__words__"])] if "__words__" in given else []
+                code, out, message = orchestrator.COMMANDS[prefix](self, given)
+            if code:
+                return {"error": True, "error_code": -code, "error_status": message}
+            results.append(decoded(out))
+        return {"error": False, "results": results}
+
+    # The manager
+
+    def raw(self, request: Mapping[str, Any], inbuf: bytes = b"", target: Any = None) -> Any:
+        prefix = request["prefix"]
+        if request.get("refresh") and self.refreshes:
+            gevent.spawn(self._refresh)
+        code, out, message = self.replies.get(prefix) or self._change(prefix, request)
+        return code, (out if isinstance(out, str) else json.dumps(out)).encode(), message
+
+    def _refresh(self) -> None:
+        self.on_refresh()
+        for daemon in self.replies["orch ps"][1]:
+            daemon["last_refresh"] = self._now()
+        for host in self.replies["orch device ls"][1]:
+            for disk in host["devices"]:
+                disk["created"] = self._now()
+
+    def _change(self, prefix: str, given: Mapping[str, Any]) -> tuple[int, str, str]:
+        match prefix.split()[1:]:
+            case ["daemon"] | ["daemon", "redeploy"]:
+                self.scheduled.append((given.get("action", "redeploy"), given["name"]))
+            case ["host", "maintenance", verb]:
+                self.host(given["hostname"])["status"] = "maintenance" * (verb == "enter")
+            case ["host", "drain"]:
+                self.host(given["hostname"])["labels"] = ["_no_schedule", "_no_conf_keyring"]
+            case ["host", "label", "rm"]:
+                self.host(given["hostname"])["labels"].remove(given["label"])
+            case ["osd", "rm"]:
+                self.replies["orch osd rm status"] = self.others["osd rm status"]
+            case ["osd", "rm", "stop"]:
+                self.replies["orch osd rm status"] = [0, [], ""]
+            case ["upgrade", "start"]:
+                self.replies["orch upgrade status"] = self.others["upgrade status"]
+            case ["daemon", "add", "osd"] | ["upgrade", _] | ["pause"]:
+                pass
+            case _:
+                return -errno.EINVAL, "", f"no handler for {prefix}"
+        return -(self.fails_with or 0), "", "timed out" if self.fails_with else ""
+
+    def _now(self) -> str:
+        self._ticks += 1
+        return (datetime(2027, 1, 1, tzinfo=UTC) + timedelta(seconds=self._ticks)).isoformat()
+
+
+def _fsid_of(path: str) -> str | None:
+    return None if path.startswith(("host", "orchestrator")) else FSID

@@ -1,0 +1,298 @@
+"""The real cephadm 20 on two hosts, operated by a server that has only the monitor's address and a key.
+
+The server has this machine's librados, which may be too old for aes256k, so the cluster allows `aes`
+keys. The OSDs are raw ones on loop devices. The tests build on each other.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from typing import Any
+
+import pytest
+
+from calamari_agent.protocol.caps import PROFILES
+from tests.fixtures.ceph import NewPath
+from tests.fixtures.connected import Bare, bare_server
+from tests.fixtures.systemd.cephadm import MARKS, cephadm_shell, two_cephadm_hosts
+from tests.fixtures.systemd.guest import Guest
+from tests.fixtures.systemd.server import enter_network
+
+pytestmark = MARKS
+PATIENCE = 900
+
+
+class Cluster:
+    """Paths are below the cluster, unless they begin with `/`."""
+
+    def __init__(self, server: Bare, first: Guest, second: Guest) -> None:
+        self.server, self.first, self.second = server, first, second
+        made = server.admin.post("connection", {"mon_host": first.address, **self.key("manage")})
+        assert made.status_code == 201, made
+        (self.fsid,) = [row["id"] for row in server.admin.get("connection").json()]
+        self.wait_for("/orchestrator", lambda rows: rows and rows[0]["hosts"] == 2)
+        self.wait_for("daemon", lambda rows: sum(it["state"] == "running" for it in rows) >= 8)
+
+    def key(self, profile: str) -> dict[str, str]:
+        user = f"client.{profile}"
+        caps = " ".join(f"{service} '{cap}'" for service, cap in PROFILES[profile].items())
+        script = f"""ceph mon set auth_allowed_ciphers aes,aes256k
+            ceph config set mon mon_auth_allow_insecure_key true
+            ceph auth get-or-create-key {user} {caps} --key-type aes"""
+        return {"user": user, "key": cephadm_shell(self.first, script).split()[-1]}
+
+    def send(self, method: str, path: str, **body: Any) -> Any:
+        path = path[1:] if path.startswith("/") else f"cluster/{self.fsid}/{path}"
+        call = getattr(self.server.admin, method)
+        return call(path, body) if method in ("post", "patch") else call(path)
+
+    def get(self, path: str) -> Any:
+        reply = self.send("get", path)
+        assert reply.status_code == 200, reply
+        return reply.json()
+
+    def change(self, method: str, path: str, **body: Any) -> Any:
+        reply = self.send(method, path, **body)
+        assert reply.status_code < 300, reply
+        return reply.json() if reply.text else None
+
+    def refusal(self, path: str, **body: Any) -> dict[str, Any]:
+        reply = self.send("post", path, **body)
+        assert reply.status_code == 409, reply
+        return reply.json()
+
+    def wait_for(self, path: str, holds: Callable[[Any], object] = bool, every: float = 1) -> Any:
+        last: list[Any] = []
+
+        def has_come() -> bool:
+            last[:] = [self.send("get", path)]
+            return last[0].status_code == 200 and bool(holds(last[0].json()))
+
+        try:
+            self.server.wait_for(has_come, PATIENCE, every, why=path)
+        except BaseException as error:
+            error.add_note(f"The last reply: {last and last[0].text:.3000}")
+            raise
+        return last[0].json()
+
+    def ended(self, request: str) -> dict[str, Any]:
+        return self.wait_for(f"/request/{request}", lambda row: row["completed_at"])
+
+    def finish(self, reply: dict[str, Any]) -> dict[str, Any]:
+        """The request of a 202 or of a row, which has to succeed."""
+        row = self.ended(reply.get("request_id") or reply["request"])
+        assert not row["error"], row
+        return row
+
+    def settle(self) -> None:
+        """Until no request is left, and all PGs are clean."""
+        self.wait_for(f"/orchestrator/{self.fsid}", lambda row: not row["working"])
+        self.wait_for("sync_object/pg_summary", lambda it: [*it["all"]] == ["active+clean"])
+        self.wait_for("daemon/osd.0/ok_to_stop", lambda it: it["ok_to_stop"])
+
+    def is_active(self, host: Guest, daemon: str) -> bool:
+        unit = f"ceph-{self.fsid}@{daemon}"
+        return not host.run("systemctl", "is-active", unit, check=False).returncode
+
+    def starts(self, host: Guest, daemon: str) -> int:
+        """How often systemd has started it."""
+        unit = f"UNIT=ceph-{self.fsid}@{daemon}.service"
+        lines = host.run("journalctl", "-o", "cat", unit).stdout.splitlines()
+        return sum(line.startswith("Started ") for line in lines)
+
+
+@contextmanager
+def in_network_of(host: Guest) -> Iterator[None]:
+    with open("/proc/thread-self/ns/net") as own, open(host.network) as other:
+        enter_network(other.fileno())
+        try:
+            yield
+        finally:
+            enter_network(own.fileno())
+
+
+@pytest.fixture(scope="module")
+def hosts(new_path: NewPath) -> Iterator[tuple[Guest, Guest]]:
+    with two_cephadm_hosts(new_path("hosts")) as both:
+        yield both
+
+
+@pytest.fixture(scope="module")
+def cluster(hosts: tuple[Guest, Guest], new_path: NewPath) -> Iterator[Cluster]:
+    with in_network_of(hosts[0]), bare_server(new_path("server")) as server:
+        yield Cluster(server, *hosts)
+
+
+def test_hosts_services_daemons_and_disks_are_listed(cluster: Cluster) -> None:
+    assert not any(server["managed"] for server in cluster.get("/server"))
+    assert cluster.get(f"/orchestrator/{cluster.fsid}")["backend"] == "cephadm"
+    hosts = {row["name"]: (row["status"], row["addr"]) for row in cluster.get("/host")}
+    assert hosts == {it.name: ("ok", it.address) for it in (cluster.first, cluster.second)}
+    running = {row["id"]: row["running"] for row in cluster.get("service")}
+    assert running == {"crash": 2, "mgr": 2, "mon": 1, "osd.default": 3}
+    osd = cluster.get("daemon/osd.1")
+    assert (osd["host"], osd["commands"]) == ("ceph2", ["restart", "stop", "redeploy"])
+    assert osd["checked_at"]
+    disks = cluster.wait_for("disk", lambda rows: sum(it["available"] for it in rows) == 1)
+    assert {row["identity"]: row["osd"] for row in disks} == {
+        "LOOP_ceph1-1": 0,
+        "LOOP_ceph2-1": 1,
+        "LOOP_ceph2-2": 2,
+        "LOOP_ceph2-3": None,
+    }
+
+
+def test_a_restart_ends_when_the_osd_is_back(cluster: Cluster) -> None:
+    cluster.settle()
+    before = cluster.starts(cluster.second, "osd.1")
+    done = cluster.finish(cluster.change("post", "daemon/osd.1/restart"))
+    assert done["commands"] == ["ceph orch daemon restart osd.1"]
+    assert cluster.get("osd/1")["up"]
+    assert cluster.starts(cluster.second, "osd.1") == before + 1
+
+
+def test_the_second_of_two_quick_stops_is_refused(cluster: Cluster) -> None:
+    cluster.settle()
+    first = cluster.change("post", "daemon/osd.0/stop")
+    second = cluster.refusal("daemon/osd.1/stop")
+    assert cluster.get("osd/0")["up"], "Ceph's own check would still allow the second stop"
+    assert "I/O could stop" in second["detail"]
+    assert "osd.0 (being stopped or restarted)" in second["detail"]
+    cluster.finish(first)
+    assert not cluster.is_active(cluster.first, "osd.0")
+    assert "I/O could stop" in cluster.refusal("daemon/osd.1/stop")["detail"]
+    cluster.finish(cluster.change("post", "daemon/osd.0/start"))
+    assert cluster.get("daemon/osd.0")["state"] == "running"
+
+
+@pytest.mark.parametrize("phase", ["submitted", "verifying"])
+def test_a_kill_of_cthulhu_repeats_no_restart(cluster: Cluster, phase: str) -> None:
+    cluster.settle()
+    before = cluster.starts(cluster.second, "osd.2")
+    accepted = cluster.change("post", "daemon/osd.2/restart")
+    path = f"/request/{accepted['request_id']}"
+    cluster.wait_for(path, lambda row: row["phase"] in (phase, "verifying"), every=0.02)
+    cluster.server.kill("cthulhu")
+    cluster.server.start("cthulhu")
+    cluster.finish(accepted)
+    cluster.settle()
+    assert cluster.starts(cluster.second, "osd.2") == before + 1
+
+
+def test_the_managers_are_redeployed_one_after_the_other(cluster: Cluster) -> None:
+    names = cluster.get("service/mgr")["daemons"]
+    managers = list(zip((cluster.first, cluster.second), names, strict=True))
+    before = [cluster.starts(*each) for each in managers]
+    first = cluster.finish(cluster.change("post", "service/mgr/redeploy"))
+    second = cluster.finish(cluster.get("service/mgr"))
+    assert [first["object_id"], second["object_id"]] == names
+    assert [cluster.starts(*each) for each in managers] == [count + 1 for count in before]
+    assert cluster.get("service/mgr")["request"] is None
+
+
+def test_a_host_goes_into_maintenance_and_comes_back(cluster: Cluster) -> None:
+    cluster.settle()
+    if not next(row for row in cluster.get("mgr") if row["active"])["name"].startswith("ceph2"):
+        cephadm_shell(cluster.first, "ceph mgr fail")
+        cluster.settle()
+    assert "would lose quorum" in cluster.refusal("/host/ceph1/enter_maintenance")["detail"]
+    cluster.finish(cluster.change("post", "/host/ceph2/enter_maintenance"))
+    assert cluster.get("/host/ceph2")["status"] == "maintenance"
+    assert not any(cluster.is_active(cluster.second, name) for name in ("osd.1", "osd.2"))
+    assert "ceph2 is in maintenance" in cluster.refusal("daemon/osd.0/restart")["detail"]
+    assert "ceph2: ok" in cluster.server.server.ctl("host", "exit-maintenance", "ceph2").stdout
+    assert [osd["up"] for osd in cluster.get("osd")] == [True] * 3
+
+
+def test_an_osd_is_replaced_on_another_disk(cluster: Cluster) -> None:
+    cluster.settle()
+    old, (old_disk, _, new_disk) = cluster.get("osd/1")["uuid"], cluster.second.disks
+    assert "set zap to true" in cluster.refusal("osd_removal", osd=1, replace=True)["detail"]
+    cluster.finish(cluster.change("post", "osd_removal", osd=1, replace=True, zap=True))
+    row = cluster.wait_for("osd_removal/1", lambda it: old_disk in it["new_disks"])
+    assert (row["phase"], row["host"]) == ("waiting_for_disk", "ceph2")
+    done = cluster.finish(cluster.change("patch", "osd_removal/1", new_disk=new_disk))
+    assert "it is osd.1" in done["status"]
+    osd = cluster.get("osd/1")
+    assert osd["up"]
+    assert osd["uuid"] != old
+    assert cluster.get("osd_removal") == []
+
+
+def test_an_osd_is_added_and_removed(cluster: Cluster) -> None:
+    disk = f"disk/ceph2:{cluster.second.disks[0].removeprefix('/dev/')}"
+    assert cluster.refusal(f"{disk}/make_osd", identity="LOOP_other")["field"] == "identity"
+    accepted = cluster.change("post", f"{disk}/make_osd", identity="LOOP_ceph2-1")
+    assert "it is osd.3" in cluster.finish(accepted)["status"]
+    cluster.settle()
+    cluster.finish(cluster.change("post", "osd_removal", osd=3, zap=True))
+    assert [osd["id"] for osd in cluster.get("osd")] == [0, 1, 2]
+
+
+def test_a_removal_is_cancelled(cluster: Cluster) -> None:
+    """It could never end: the host has no other OSD."""
+    cluster.settle()
+    removal = cluster.change("post", "osd_removal", osd=0)["request"]
+    cluster.wait_for(f"/request/{removal}", lambda row: row["phase"] == "verifying")
+    cluster.change("delete", "osd_removal/0")
+    assert "has been stopped" in cluster.ended(removal)["error_message"]
+    assert cluster.get("osd/0")["up"]
+
+
+def test_nothing_is_scheduled_while_cephadm_is_paused(cluster: Cluster) -> None:
+    path = f"/orchestrator/{cluster.fsid}"
+    cluster.change("patch", path, paused=True)
+    cluster.wait_for(path, lambda row: row["paused"] and not row["working"])
+    assert "cephadm is paused" in cluster.refusal("daemon/crash.ceph2/stop")["detail"]
+    cluster.change("patch", path, paused=False)
+    cluster.wait_for(path, lambda row: not (row["paused"] or row["working"]))
+
+
+def test_a_drain_is_begun_and_stopped(cluster: Cluster) -> None:
+    """It could never end: the second copies have no other host. One of the two OSDs may go, if its PGs
+    reach the other one before cephadm drains that too."""
+
+    def types(host: dict[str, Any]) -> set[str]:
+        return {name.partition(".")[0] for name in host["daemons"]}
+
+    cluster.settle()
+    drain = cluster.change("post", "/host/ceph2/drain")["request"]
+    assert cluster.wait_for("/host/ceph2", lambda it: types(it) == {"osd"})["status"] == "draining"
+    assert {row["host"] for row in cluster.get("osd_removal")} == {"ceph2"}
+    cluster.change("post", "/host/ceph2/stop_draining")
+    assert "has been stopped" in cluster.ended(drain)["error_message"]
+    host = cluster.wait_for("/host/ceph2", lambda it: types(it) == {"crash", "mgr", "osd"})
+    assert (host["status"], cluster.get("osd_removal")) == ("ok", [])
+
+
+def test_an_upgrade_is_paused_and_resumed_and_shows_its_progress(cluster: Cluster) -> None:
+    """Of one manager, to a local image with the same Ceph."""
+    image, path = "localhost/ceph:next", f"/orchestrator/{cluster.fsid}"
+    cluster.first.shell(f"podman commit -q $(podman create localhost/ceph:debian true) {image}")
+    cluster.settle()
+    cluster.wait_for("service/mgr", lambda it: it["running"] == 2)
+    version = cluster.get(f"{path}/versions")["running"][0]
+    chosen = {"types": ["mgr"], "hosts": ["ceph1"]}
+    cluster.change("post", f"{path}/start_upgrade", version=version, image=image, **chosen)
+    upgrade = cluster.wait_for(path, lambda row: row["upgrade"] and not row["working"])["upgrade"]
+    assert (upgrade["image"], upgrade["left"][0][:9]) == (image, "mgr.ceph1")
+    cluster.change("post", f"{path}/pause_upgrade")
+    cluster.wait_for(path, lambda row: row["upgrade"]["paused"] and not row["working"])
+    cluster.change("post", f"{path}/resume_upgrade")
+    cluster.wait_for(path, lambda row: not (row["upgrade"] or row["working"] or row["unknown"]))
+    containers = json.loads(cluster.first.shell("podman ps --format json"))
+    assert [it["Image"] for it in containers if "-mgr-" in it["Names"][0]] == [image]
+
+
+def test_a_read_only_key_gives_the_lists_and_no_changes(cluster: Cluster) -> None:
+    cluster.change("patch", f"/connection/{cluster.fsid}", **cluster.key("read_only"))
+    row = cluster.wait_for(f"/orchestrator/{cluster.fsid}", lambda it: len(it["unknown"]) == 2)
+    assert (row["hosts"], row["commands"]) == (2, [])
+    for path in ("/host", "daemon", "service", "disk"):
+        assert {(*it["commands"], bool(it["why_no_commands"])) for it in cluster.get(path)} == {
+            (True,)
+        }
+    for path in ("daemon/osd.1/restart", "/host/ceph2/enter_maintenance"):
+        assert cluster.refusal(path)["code"] == "missing_cap"

@@ -1,0 +1,85 @@
+"""With a plan's id, exactly that plan is applied or nothing."""
+
+from __future__ import annotations
+
+import gevent
+import pytest
+
+from calamari_api.resources.cluster_spec import CallerRights
+from cthulhu.declared.plan import PlanChanged
+from cthulhu.resource import Caller
+from tests.fixtures.service.lab import (
+    ALL_DISKS,
+    HEAD,
+    LAB,
+    declare,
+    insert_disk,
+    plan,
+    post,
+    put,
+    versions,
+)
+
+pytestmark = pytest.mark.thorough
+
+NEW = {"hosts": ["n1", "n2", "n3"]}
+
+
+def test_another_spec_or_disk_has_another_id(there):
+    insert_disk(there, "/dev/sdc", "serial-1")
+    first = plan(there, ALL_DISKS)["plan_id"]
+    assert plan(there, ALL_DISKS)["plan_id"] == first
+    with pytest.raises(PlanChanged):
+        put(there, ALL_DISKS | {"drift": "report"}, plan_id=first)
+    for path in ("/dev/sdc", "/dev/sdd"):  # a swapped one, and one more
+        planned = plan(there, ALL_DISKS)["plan_id"]
+        insert_disk(there, path, "serial-2")
+        with pytest.raises(PlanChanged) as caught:
+            put(there, ALL_DISKS, plan_id=planned)
+    problem = caught.value.problem()
+    assert (problem.status, problem.code, problem.field) == (409, "plan_changed", "plan_id")
+    assert versions(there) == {}
+    assert not there.manager.orchestrator.services(LAB["fsid"])
+    assert put(there, ALL_DISKS, plan_id=plan(there, ALL_DISKS)["plan_id"]) == 201
+
+
+def test_a_disk_that_appears_while_the_call_is_validated_is_noticed(there):
+    registry = there.manager.declared
+    draft = registry.draft("lab", ALL_DISKS, Caller("admin"))
+    insert_disk(there, "/dev/sdd")
+    with pytest.raises(PlanChanged):
+        registry.declare(draft, draft.plan.id, CallerRights())
+
+
+def test_of_two_calls_at_once_one_is_applied(there):
+    ids = [(spec, plan(there, spec)["plan_id"]) for spec in (LAB, HEAD)]
+
+    def apply(spec, plan_id):
+        try:
+            return put(there, spec, plan_id=plan_id)
+        except PlanChanged:
+            return 409
+
+    calls = [gevent.spawn(apply, *each) for each in ids]
+    assert [call.get() for call in calls] == [201, 409]
+    assert versions(there) == {"lab": 1}
+
+
+def test_a_new_cluster_keeps_its_id_until_another_is_declared_on_its_hosts(there):
+    one, two = (plan(there, NEW, name)["plan_id"] for name in ("one", "two"))
+    assert put(there, NEW, "one", plan_id=one) == 201
+    try:
+        with pytest.raises(PlanChanged):
+            put(there, NEW, "two", plan_id=two)
+    finally:
+        there.manager.orchestrator.forget_cluster(there.manager.declared.fsids()["one"])
+
+
+def test_a_reversion_has_a_plan_and_an_id(there):
+    declare(there, HEAD)
+    declare(there, HEAD | {"mgr": {"count": 2}})
+    draft = post(there, "plan_revert", version=1)
+    assert [step["risks"] for step in draft["plan"]] == [["reduces_redundancy"]]
+    with pytest.raises(PlanChanged):
+        post(there, "revert", version=2, plan_id=draft["plan_id"])
+    assert post(there, "revert", version=1, plan_id=draft["plan_id"])["version"] == 3

@@ -1,0 +1,56 @@
+"""The pages show the schedule of a mirrored image, and how old its copy is."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime, timedelta
+
+import pytest
+
+from tests.fixtures.images import Images
+from tests.fixtures.ui.kit import Ui
+from tests.rbd.test_page_images import changed_replies, checks, shows, type_name
+
+pytestmark = [pytest.mark.slow, pytest.mark.long]
+
+
+def test_a_schedule_is_added_and_a_forced_promotion_tells_its_loss(ui: Ui, images: Images) -> None:
+    images.rbd("mirror", "pool", "enable", images.pool, "image")
+    image = images.create("disk")
+    images.rbd("mirror", "image", "enable", image, "snapshot")
+    images.shown(image, timeout=30)
+    ui.open(f"images/{image}")
+    shows(ui.card("Mirroring"), "No mirror schedule · age of the copy unknown")
+    ui.menu(image, "Set mirror schedule")
+    ui.field("Minutes between mirror snapshots").fill("5")
+    ui.confirm("Set mirror schedule")
+    ui.done(f"schedule mirror snapshots of {image}")
+    # While the manager is slow, a reply has the schedule that was read before
+    images.calamari.wait_for(lambda: images.get("rbd_image", image)["mirroring"]["interval"] == 300)
+
+    # This cluster has no peer, so the time of a copy is put into the replies
+    images.done(images.command("rbd_image", image, "demote"))
+    copied = (datetime.now(UTC) - timedelta(minutes=125)).isoformat()
+
+    def with_a_copy(body) -> None:
+        if isinstance(body, dict) and "message" in body:
+            body.update(copy_time=copied, seconds=125 * 60)
+        elif isinstance(body, dict) and body.get("mirroring"):
+            body["mirroring"]["copy_time"] = copied
+
+    with changed_replies(ui, "rbd_image/[^?]+", with_a_copy):
+        ui.open(f"images/{image}")
+        shows(ui.card("Mirroring"), "copy up to 3 hr old")
+    with changed_replies(ui, "rbd_image/[^?]+/mirror_loss", with_a_copy):
+        ui.menu(image, "Promote")
+        ui.dialog.get_by_role("switch").check()
+        ui.confirm_into("Promote", f"Promote {image}?")
+        shows(checks(ui), "may be lost (up to 3 hr)")
+    type_name(ui, "disk")
+    ui.confirm("Promote")
+    shows(ui.card("Mirroring"), "No mirror peer")
+
+    ui.button("Move to the trash").click()
+    shows(checks(ui), "the other cluster deletes its copy")
+    type_name(ui, "disk")
+    ui.confirm("Move to the trash")
+    images.calamari.wait_for(lambda: images.rows("rbd_trash"), 60, 1)

@@ -1,0 +1,115 @@
+"""Deleting a pool needs `force` if it damages something outside of the pool."""
+
+from __future__ import annotations
+
+import shlex
+
+import pytest
+
+from tests.fixtures import load
+from tests.fixtures.changes import carried_out, ceph_pools, pool_named
+from tests.fixtures.erasure import erasure as erasure
+
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+
+
+def made_by_ceph(calamari, name, application="rbd", **more):
+    """Its URL."""
+    calamari.cluster.command("osd pool create", pool=name, pg_num=1, **more)
+    if application:
+        calamari.cluster.command("osd pool application enable", pool=name, app=application)
+
+    def known():
+        row = pool_named(calamari, name)
+        return row and bool(row["applications"]) == bool(application) and row
+
+    return calamari.cluster_path(f"pool/{calamari.wait_for(known, 60)['id']}")
+
+
+def refusal(reply):
+    problem = reply.json()
+    assert (reply.status_code, problem.get("code"), problem.get("field")) == (
+        409,
+        "in_use",
+        "force",
+    )
+    return problem["detail"]
+
+
+def clone(images, parent, child):
+    images.rbd("snap", "create", f"{parent}@s")
+    images.rbd("clone", "--rbd-default-clone-format=2", f"{parent}@s", child)
+
+
+def test_a_clone_in_another_pool_and_an_open_image_keep_a_pool(calamari, images, pool_name):
+    api, url = calamari.admin, made_by_ceph(calamari, pool_name)
+    number, base, child = int(url.rpartition("/")[2]), f"{pool_name}/base", f"{images.pool}/vm"
+    images.rbd("create", "--size=4M", base)
+    assert not images.get("used_by/pool", str(number))["in_use"]  # which is now in the cache
+    clone(images, base, child)
+    assert f"image {child}" in refusal(api.delete(url))
+    assert child in refusal(api.post(f"{url}/command/remove", {}))
+    found = api.get(f"{url}/deletion").json()["dependents"]
+    assert [(it["id"], it["relation"], it["damaged"]) for it in found] == [
+        (child, "clone", True),
+        (base, "inside", False),
+    ]
+    images.rbd("rm", child)
+    with type(images)(calamari, images.ceph, pool_name).opened("base"):
+        assert f"({base})" in refusal(api.delete(url))
+    carried_out(calamari, api.delete(url))
+    assert pool_name not in ceph_pools(calamari)
+
+
+@pytest.mark.long
+def test_a_data_pool_is_kept_by_every_entry_point_until_forced(
+    calamari, images, erasure, pool_name
+):
+    api, url = calamari.admin, made_by_ceph(calamari, pool_name, None, **erasure)
+    number = url.rpartition("/")[2]
+    calamari.cluster.command("osd pool set", pool=pool_name, var="allow_ec_overwrites", val="true")
+    split = images.create("split", f"--data-pool={pool_name}")
+    clone(images, split, f"{split}-child")
+    images.rbd("trash", "mv", f"{split}-child")
+    assert f"image {split}, image {split}-child" in refusal(api.delete(url))
+    assert (
+        "in_use" in api.request("DELETE", calamari.cluster_path("pool"), [{"id": int(number)}]).text
+    )
+    for words in ((), ("--force",), ("--confirm", pool_name)):
+        done = calamari.server.ctl("pool", "remove", pool_name, *words, check=False)
+        assert done.returncode
+        assert split in done.stdout, done
+    images.shown(split, timeout=60)
+    (child,) = images.get("used_by/rbd_image", split, "?fresh=true")["dependents"]
+    assert images.shown(child["id"], child["resource"], 60)["name"] == "split-child"
+
+    with load.role_client(calamari, "cluster", "pool") as client:
+        for path in (f"{url}/deletion", images.path("used_by/pool", number)):
+            reply = client.get(path)
+            assert reply.json()["in_use"]
+            assert "rbd_image" in reply.json()["hidden"]
+            assert "split" not in reply.text
+        assert client.get(images.path("used_by/rbd_image", split)).status_code == 403
+
+    advice = calamari.server.ctl("pool", "remove", pool_name, check=False).stderr
+    calamari.server.ctl("pool", "remove", pool_name, *shlex.split(advice.rpartition(", add ")[2]))
+    assert pool_name not in ceph_pools(calamari)
+
+
+@pytest.mark.long
+def test_images_are_found_in_a_pool_without_an_application(calamari, images, pool_name):
+    url = made_by_ceph(calamari, pool_name, None)
+    images.rbd("create", "--size=4M", f"{pool_name}/base")
+    clone(images, f"{pool_name}/base", f"{images.pool}/untagged")
+    assert "untagged" in refusal(calamari.admin.delete(url))
+
+
+@pytest.mark.long
+def test_a_pool_whose_images_cannot_be_read_needs_force(calamari, pool_name):
+    ceph, url = calamari.cluster, made_by_ceph(calamari, pool_name)
+    ceph.command("osd pause")
+    try:
+        assert "not known" in refusal(calamari.admin.delete(url))
+        carried_out(calamari, calamari.admin.post(f"{url}/command/remove", {"force": True}))
+    finally:
+        ceph.command("osd unpause")
