@@ -131,7 +131,7 @@ test-guests: install-test
 
 .PHONY: wheel
 wheel: install
-	@$(PYTHON) -m pip wheel --disable-pip-version-check --no-deps --wheel-dir build . ./rest-api
+	@$(PYTHON) -m pip wheel --disable-pip-version-check --no-deps --wheel-dir build . ./client
 
 # Starts the tests' stack, and rewrites the pages that differ from the API
 .PHONY: docs

@@ -20,7 +20,7 @@ import pack_diamond
 
 REPOSITORY = Path(__file__).resolve().parent.parent
 DIST_PACKAGES = Path("/usr/lib/python3/dist-packages")
-PACKAGE_ROOTS = ("rest-api", "webapp", "cthulhu", "minion", "demo")
+PACKAGE_ROOTS = ("api", "client", "rest-api", "webapp", "cthulhu", "minion", "demo")
 
 LAUNCHER = """\
 #!{python}

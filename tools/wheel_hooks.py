@@ -20,8 +20,10 @@ from hatchling.metadata.plugin.interface import MetadataHookInterface
 
 ROOT = Path(__file__).resolve().parents[1]
 HOME = "calamari_home"
-ROOTS = ("rest-api", "webapp", "cthulhu", "minion", "demo", "as-is")
+ROOTS = ("api", "client", "rest-api", "webapp", "cthulhu", "minion", "demo", "as-is")
 COPIED = (
+    "api",
+    "client",
     "rest-api",
     "webapp/calamari_web",
     "webapp/calamari_ctl",

@@ -88,14 +88,14 @@ def old(python: Path, ceph: CephCluster, new_path: NewPath) -> Iterator[Calamari
         yield made
 
 
-@pytest.mark.parametrize("package", ["salt/_utils/calamari_agent", "rest-api/calamari_client"])
+@pytest.mark.parametrize("package", ["salt/_utils/calamari_agent", "client/calamari_client"])
 def test_every_module_imports(python: Path, package: str) -> None:
     top = REPOSITORY / package
     assert len(run(python, "-c", IMPORT_ALL, top, PYTHONPATH=str(top.parent)).split()) > 20
 
 
 def test_pip_would_install_the_client() -> None:
-    project = tomllib.loads((REPOSITORY / "rest-api/pyproject.toml").read_text())["project"]
+    project = tomllib.loads((REPOSITORY / "client/pyproject.toml").read_text())["project"]
     assert "3.9.2" in SpecifierSet(project["requires-python"])
 
 
@@ -144,7 +144,7 @@ def test_the_client_creates_lists_and_removes_an_image(python: Path, old: Calama
     login = {"CALAMARI_URL": old.url, "CALAMARI_TOKEN": token}
 
     def calamari(*words: str) -> str:
-        path = str(REPOSITORY / "rest-api")
+        path = str(REPOSITORY / "client")
         return run(python, "-m", "calamari_client", *words, PYTHONPATH=path, **login)
 
     calamari("rbd", "create", "rbd/old", "--size", "4M")

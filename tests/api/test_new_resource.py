@@ -15,8 +15,8 @@ from .test_resource_tutorial import files
 pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 ROOT = Path(__file__).resolve().parents[2]
-HALVES = ("rest-api/calamari_api/resources", "cthulhu/cthulhu/resources")
-COPIED = ("cthulhu", "rest-api", "tests", "setup.cfg")
+HALVES = ("api/calamari_api/resources", "cthulhu/cthulhu/resources")
+COPIED = ("api", "cthulhu", "rest-api", "tests", "setup.cfg")
 
 ONLY_NEW = """
 def pytest_collection_modifyitems(items):

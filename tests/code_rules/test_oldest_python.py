@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 
 REPOSITORY = Path(__file__).resolve().parents[2]
-PLACES = "salt", "minion/calamari_diamond", "minion/mgr", "rest-api/calamari_client"
+PLACES = "salt", "minion/calamari_diamond", "minion/mgr", "client/calamari_client"
 NEWER = re.compile(
     r"typing\.(Self|Unpack|TypeAlias|TypeGuard|ParamSpec|Concatenate|Never|(Not)?Required"
     r"|LiteralString|assert_never|override)|datetime\.UTC|enum\.StrEnum|itertools\.(pairwise|batched)"

@@ -34,7 +34,13 @@ def sentences(path: Path) -> list[str]:
     "pattern",
     [
         *("*.md", "docs/**/*.md", "webapp/ui/src/i18n/en/*.json", "webapp/calamari_*/**/*.py"),
-        *("cthulhu/**/*.py", "rest-api/**/*.py", "salt/**/*.py", "minion/**/*.py", "demo/**/*.py"),
+        "api/**/*.py",
+        "client/**/*.py",
+        "cthulhu/**/*.py",
+        "rest-api/**/*.py",
+        "salt/**/*.py",
+        "minion/**/*.py",
+        "demo/**/*.py",
     ],
 )
 def test_no_retired_word_is_used(pattern: str) -> None:

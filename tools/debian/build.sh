@@ -36,7 +36,7 @@ ln -s $agent/bin/salt-{minion,call} "$stage/usr/bin/"
 pack $agent
 
 begin calamari-server
-.venv/bin/python -m compileall -q --invalidation-mode checked-hash rest-api webapp cthulhu
+.venv/bin/python -m compileall -q --invalidation-mode checked-hash api client rest-api webapp cthulhu
 .venv/bin/uv pip uninstall --quiet --python .venv uv
 install -D -m 644 -t "$stage/etc/calamari" conf/calamari.conf
 install -D -m 644 -t "$stage/etc/salt/master.d" conf/salt/master.d/calamari.conf

@@ -16,7 +16,7 @@ from . import ROOT, explanations, require_same, table
 
 SOURCES = (
     "cthulhu/cthulhu",
-    "rest-api/calamari_api",
+    "api/calamari_api",
     "rest-api/calamari_rest",
     "webapp/calamari_web",
 )
