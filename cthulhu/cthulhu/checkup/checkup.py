@@ -11,6 +11,7 @@ from math import inf
 from typing import Any
 
 from ..base.clock import now
+from ..base.timers import scaled
 from ..base.yielding import Yielder
 from ..cluster.maps import MdsMap, MonMap
 from ..cluster.osd_map import OsdMap
@@ -26,7 +27,7 @@ log = logging.getLogger(__name__)
 SOONEST, SOONEST_WATCHED = 25.0, 4.0
 """Seconds between two readings of one source, however often its sign changes. It is less than the
 time between two runs, so that a change never waits for a second one."""
-FOR_READERS = 50.0
+FOR_READERS = scaled(50.0)
 RETRY = 120.0
 UNREAD = Unknown("It has not been read yet")
 MAPS = {OsdMap: SyncType.OSD_MAP, MonMap: SyncType.MON_MAP, MdsMap: SyncType.MDS_MAP}

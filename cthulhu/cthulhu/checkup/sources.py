@@ -11,6 +11,7 @@ from typing import Any
 import msgspec
 
 from ..base.clock import now
+from ..base.timers import scaled
 from ..cluster import agent_commands
 from ..cluster.command_output import typed
 from ..cluster.releases import version_in
@@ -29,6 +30,7 @@ from . import facts
 from .check import Unknown
 
 MINUTE, HOUR = 60.0, 3600.0
+LONG_SESSION = scaled(MINUTE)
 DISKS_AT_ONCE = 50
 SCRUBBED_OSDS = 4
 LOCAL = ("file", "cmdline", "env", "override")
@@ -182,15 +184,22 @@ class _AdminSessions:
 
 def _admin_clients(view: ClusterView) -> facts.AdminClients:
     """An operator's `ceph` command is a session too, but a short one."""
-    found, kept, moment = sessions.recent(view), view.state(_AdminSessions), time.monotonic()
+    found = sessions.recent(view)
     if found.silent and not found.known:
         raise found.lack.error() if found.lack else NotReady("No monitor has listed its sessions")
-    of_admin = (it for it in found.known if it.entity == "client.admin")
-    kept.since = {it: kept.since.get(it, moment) for it in of_admin}
-    lasting = (it for it, since in kept.since.items() if moment - since >= MINUTE)
-    hosts = {it.host or it.address.rpartition(":")[0] for it in lasting}
-    gap = f"These monitors have not listed their sessions: {', '.join(found.silent)}"
-    return facts.AdminClients(sorted(hosts), gap * bool(found.silent))
+    kept = view.state(_AdminSessions)
+    moment = time.monotonic()
+    of_admin = [session for session in found.known if session.entity == "client.admin"]
+    kept.since = {session: kept.since.get(session, moment) for session in of_admin}
+    hosts = {
+        session.host or session.address.rpartition(":")[0]
+        for session, since in kept.since.items()
+        if moment - since >= LONG_SESSION
+    }
+    gap = ""
+    if found.silent:
+        gap = f"These monitors have not listed their sessions: {', '.join(found.silent)}"
+    return facts.AdminClients(sorted(hosts), gap)
 
 
 def _buckets(view: ClusterView) -> facts.PublicBuckets | Unknown:

@@ -16,6 +16,7 @@ from calamari_api.resources.alert_rule import AlertRuleCreate, AlertRuleUpdate
 
 from ...base.clock import now
 from ...base.hooks import Hooks
+from ...base.timers import scaled
 from ...base.yielding import Yielder, yielding
 from ...cluster.monitor import ClusterMonitor
 from ...cluster.servers import ServerMonitor
@@ -36,7 +37,7 @@ from .mutes import Mutes, key_of
 
 log = logging.getLogger(__name__)
 
-INTERVAL = 60.0
+INTERVAL = scaled(60.0)
 WINDOW = 5
 """Metrics intervals to average over. More than one, because carbon writes some points late."""
 BATCH = 50

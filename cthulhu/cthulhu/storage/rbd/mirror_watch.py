@@ -12,6 +12,7 @@ import gevent
 import msgspec
 
 from ...base.hooks import Hooks
+from ...base.timers import scaled
 from ...cluster.monitor import ClusterMonitor
 from ...cluster.sync_objects import SyncType
 from ...cluster.view import ClusterView
@@ -25,7 +26,7 @@ from .specs import Spec
 
 log = logging.getLogger(__name__)
 
-EVERY, WHILE_NONE = 60.0, 600.0
+EVERY, WHILE_NONE = scaled(60.0), scaled(600.0)
 """Seconds between two readings; the second for a cluster without mirrored images."""
 STALE_AFTER = 300
 UNKNOWN_INTERVAL = 86400

@@ -14,6 +14,7 @@ from calamari_api.resources.quota import KINDS
 from calamari_api.resources.quota_sampling import QuotaSamplingRow
 
 from ...base.hooks import Hooks
+from ...base.timers import scaled
 from ...cluster.monitor import ClusterMonitor
 from ...cluster.view import ClusterView
 from ...errors import CalamariError
@@ -27,15 +28,15 @@ from .tracker import Tracker
 
 log = logging.getLogger(__name__)
 
-EVERY = 300.0
+EVERY = scaled(300.0)
 """Seconds between two rounds."""
-SOON = 60.0
+SOON = scaled(60.0)
 """Seconds between two rounds after our start, and while some objects have not been read."""
 WHILE_READ = 10.0
 """Seconds between two rounds while somebody reads the quotas."""
 WAIT = 2.0
 """Seconds that a reader waits for the first round, and for the first after a change."""
-SAVE_EVERY = 240.0
+SAVE_EVERY = scaled(240.0)
 RESOURCES = ("quota", "quota_sampling")
 
 _decode = msgspec.json.Decoder(dict[str, Sample]).decode
