@@ -9,7 +9,8 @@ CEPH_PORT ?= 16789
 SALT_PORT ?= 14505
 CARBON_PORT ?= 12003
 WORKERS ?= 3
-PYTEST = $(PYTHON) -m pytest -n $(WORKERS) --dist loadfile --no-loadscope-reorder
+PYTEST = $(PYTHON) -m pytest -n $(WORKERS) --dist loadfile --no-loadscope-reorder --second-try
+RUNNER = exec $(PYTHON) -m tests.suites
 DEMO = $(PYTHON) -m calamari_demo
 OPTIONS = --dir $(VAR) --port $(PORT) --ceph-port $(CEPH_PORT) --salt-port $(SALT_PORT) --carbon-port $(CARBON_PORT) $(ARGS)
 
@@ -23,14 +24,19 @@ help:
 	@echo "make run        install what is missing, run the demo until Ctrl-C"
 	@echo "make start      the same in the background; make stop, make status"
 	@echo "make hosts      simulated hosts on which Calamari deploys a real cluster, until Ctrl-C"
-	@echo "make test       install what is missing, lint, run one real test of each feature and all quick ones (25 minutes)"
-	@echo "make test-fast  only the tests that need no daemons"
 	@echo "make sim        300 simulated hosts with mock clusters, and a Calamari server, until Ctrl-C"
-	@echo "make release-check  make test, then Ceph 18 and 20, cephadm, Python 3.9, packages and crashes (over three hours)"
-	@echo "make test-long  the long tests: scenarios, crashes, hundreds of hosts, thousands of generated calls (hours)"
+	@echo "make test-fast  only the quick tests that need no daemons"
+	@echo "make check      lint, the quick tests, and the smoke tests of what has changed (SINCE=commit)"
+	@echo "make test       install what is missing, lint, all tests without daemons, and all smoke tests"
+	@echo "make test-suite NAME=rbd  the tests of these suites whose inputs have changed"
+	@echo "make test-due   rotating tests for 45 minutes, oldest result first"
+	@echo "make release-check  make test, and the blocking tests whose inputs have changed"
+	@echo "make test-status  the last result of each suite; make test-times: the most costly tests"
+	@echo "make test-cause ARGS=--help  record why a test has failed"
+	@echo "make test-long  all blocking and rotating tests (hours)"
 	@echo "make test-soak  the same crashes and takeovers many times over (hours)"
 	@echo "make release-set NAME=2.1.0  record a release's interfaces and data for the compatibility tests"
-	@echo "make test-newer-ceph  the tests on real daemons against Ceph 18 and 20"
+	@echo "make test-newer-ceph  the smoke tests against Ceph 18 and 20"
 	@echo "make test-guests  the packages on Debian 12 and 13, in guests with LVM and encryption (DEBIANS=trixie: one)"
 	@echo "make test-image  the container image with podman on Ceph 16, 18 and 20, and its manifests"
 	@echo "make wheel      build/*.whl: the server with the web UI and Graphite, and the client alone"
@@ -72,40 +78,43 @@ hosts:
 sim: install
 	@exec $(PYTHON) -m calamari_sim.stack --port $(PORT) $(ARGS)
 
-# The linters run while the daemons start
-test: install-test
-	@tools/lint.sh & $(PYTEST) $(ARGS); tests=$$?; \
+# tests/README.md describes the targets for tests. The linters run while the daemons start.
+test check: install-test
+	@tools/lint.sh & $(PYTEST) --report=build/tests/$@.jsonl $(SELECTION) $(ARGS); tests=$$?; \
 	  wait $$! || { echo "Linting failed: make lint"; exit 1; }; exit $$tests
 
+.PHONY: check release-check test-due test-suite test-status test-times test-cause test-soak
+SINCE ?= $(shell git merge-base HEAD '@{upstream}' 2>/dev/null || git merge-base HEAD main 2>/dev/null || echo HEAD)
+check: SELECTION = --changed-since=$(SINCE)
+
 test-fast: install-test
-	@$(PYTHON) -m pytest -n auto -m "not slow and not thorough and not long" $(ARGS)
+	@$(PYTHON) -m pytest -n auto -m "not slow and not thorough and not long" --report=build/tests/$@.jsonl $(ARGS)
 
-# Writes tests/release-check.json. ARGS='--only storage' runs one stage, and leaves that file alone.
-.PHONY: release-check
 release-check: install-test
-	@for suite in trixie forky; do tools/newer-ceph.sh $$suite /var/cache/calamari/$$suite || true; done
-	@exec $(PYTHON) -m tests.release_check $(ARGS)
+	@$(RUNNER) release-check $(ARGS)
 
-.PHONY: test-soak
+test-due: install-test
+	@$(RUNNER) run --tier rotating --minutes 45 $(ARGS)
+
+test-suite: install-test
+	@$(RUNNER) run $(or $(NAME),$(error Name a suite: make test-suite NAME=rbd)) $(ARGS)
+
+test-long: install-test
+	@$(RUNNER) run --tier blocking --tier rotating --again $(ARGS)
+
+test-status test-times test-cause: install-test
+	@$(RUNNER) $(@:test-%=%) $(NAME) $(ARGS)
+
 test-soak: install-test
 	@$(PYTHON) -m pytest -m soak $(ARGS)
 
-test-long: install-test
-	@$(PYTHON) -m pytest -m "long and not soak" --ignore=tests/long --ignore=tests/guests --ignore=tests/cephadm/test_cephadm.py \
-	  --ignore=tests/container -n $(WORKERS) --dist loadfile $(ARGS)
-	@$(PYTHON) -m pytest -m "long and not soak" tests/long $(ARGS)
-	@$(MAKE) --no-print-directory test-newer-ceph
-	@$(MAKE) --no-print-directory test-guests
-	@$(MAKE) --no-print-directory test-image
-
-# What `make test` runs on real daemons, against Ceph 18 (trixie) and 20 (forky). The hosts of
-# tests/hosts take Ceph from the machine's packages.
+# The hosts of the shared rack take Ceph from the machine's packages
 SUITES ?= trixie forky
 .PHONY: test-newer-ceph
 test-newer-ceph: install-test
 	@for suite in $(SUITES); do \
 	  tools/newer-ceph.sh $$suite /var/cache/calamari/$$suite && PATH=/var/cache/calamari/$$suite/bin:$$PATH \
-	  $(PYTEST) -m "slow and not long" --ignore=tests/hosts $(ARGS) || exit; \
+	  $(PYTEST) -m smoke --ignore-glob='*/test_rack_*' $(ARGS) || exit; \
 	done
 
 DEBIANS ?= bookworm trixie
@@ -127,7 +136,8 @@ test-image: install-test
 
 .PHONY: test-guests
 test-guests: install-test
-	@DEBIANS='$(DEBIANS)' $(PYTHON) -m pytest -m long tests/guests tests/cephadm/test_cephadm.py $(ARGS)
+	@$(PYTHON) -m pytest -m long $$(grep -l tests.fixtures.guests tests/*/test_*.py) tests/cephadm/test_cephadm.py \
+	  -k 'test_ $(foreach other,$(filter-out $(DEBIANS),bookworm trixie),and not $(other))' $(ARGS)
 
 .PHONY: wheel
 wheel: install

@@ -15,7 +15,7 @@ import pytest
 from xdist.remote import Producer
 from xdist.scheduler import LoadFileScheduling
 
-HOSTS = "/test_rack_"
+ON_THE_RACK = "/test_rack_"
 
 # The same cases in each run, and none fails because the machine is busy
 hypothesis.settings.load_profile("ci")
@@ -24,6 +24,8 @@ if Path(sys.prefix, "bin/node").exists():  # the machine has none that is new en
     os.environ["PATH"] = f"{sys.prefix}/bin:{os.environ['PATH']}"
 
 pytest_plugins = [
+    "tests.suites.selection",
+    "tests.suites.measuring",
     "tests.fixtures.ceph",
     "tests.fixtures.salt",
     "tests.fixtures.stack",
@@ -63,39 +65,38 @@ def _no_log_handler_outlives_its_stream() -> Iterator[None]:
             handler.stream = sys.stderr
 
 
-def pytest_itemcollected(item: pytest.Item) -> None:
-    if item.get_closest_marker("extended") or item.get_closest_marker("soak"):
-        item.add_marker(pytest.mark.long)
-
-
 def pytest_collection_finish() -> None:
     """Each full garbage collection would otherwise visit all modules and collected tests again."""
     gc.freeze()
 
 
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """What runs on real daemons has a second try: they share two cores with all the others, and
-    one late answer among thousands should be looked into, but should not fail the whole run."""
+def pytest_addoption(parser: pytest.Parser) -> None:
+    text = "repeat a slow test that fails, and report its first failure without failing the run"
+    parser.addoption("--second-try", action="store_true", help=text)
+
+
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     on_stack = {item.path for item in items if "ceph" in item.fixturenames}
-    # The rack has the longest way. A worker's stack computes even when nobody asks it anything, so
-    # it starts when all is done that can do without it.
-    items.sort(key=lambda item: (HOSTS not in item.nodeid, item.path in on_stack))
-    for item in items:
-        if item.get_closest_marker("slow"):
-            item.add_marker(pytest.mark.flaky(reruns=1))
+    # The rack takes longest. A worker's stack uses CPU even when it is idle, so it starts after all
+    # tests that can do without it.
+    items.sort(key=lambda item: (ON_THE_RACK not in item.nodeid, item.path in on_stack))
+    if config.getoption("second_try"):
+        for item in items:
+            if item.get_closest_marker("slow"):
+                item.add_marker(pytest.mark.flaky(reruns=1))
 
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_xdist_make_scheduler(config: pytest.Config, log: Producer) -> LoadFileScheduling | None:
-    """`--dist loadfile` gives whole files to the workers, and here all of tests/hosts as one."""
-    return HostsTogether(config, log) if config.getoption("dist") == "loadfile" else None
+    """`--dist loadfile` gives whole files to the workers, and here all files of the rack as one."""
+    return RackTogether(config, log) if config.getoption("dist") == "loadfile" else None
 
 
-class HostsTogether(LoadFileScheduling):
+class RackTogether(LoadFileScheduling):
     """The rack is the most expensive fixture: one worker starts it."""
 
     def _split_scope(self, nodeid: str) -> str:
-        return HOSTS if HOSTS in nodeid else super()._split_scope(nodeid)
+        return ON_THE_RACK if ON_THE_RACK in nodeid else super()._split_scope(nodeid)
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)

@@ -63,7 +63,6 @@ def test_a_user_is_created_changed_disabled_and_deleted(ui: Ui, calamari: Calama
     assert told() is None
 
 
-@pytest.mark.extended
 def test_a_password_that_is_too_weak_is_refused_at_its_field(ui: Ui) -> None:
     ui.open("/administration")
     ui.button("Create user").click()
@@ -113,7 +112,6 @@ def test_the_server_says_what_it_is(ui: Ui, calamari: Calamari) -> None:
     expect(ui.card("About")).to_contain_text(info["version"], timeout=PATIENCE)
 
 
-@pytest.mark.long
 def test_a_single_server_is_shown_active_and_without_a_standby(ui: Ui) -> None:
     ui.open("/administration?tab=servers")
     expect(ui.page.get_by_role("row").filter(has_text="active").last).to_be_visible(
@@ -122,7 +120,6 @@ def test_a_single_server_is_shown_active_and_without_a_standby(ui: Ui) -> None:
     expect(ui.page.get_by_text("There is no standby")).to_be_visible()
 
 
-@pytest.mark.extended
 def test_the_page_is_accessible(states: States) -> None:
     states.check(
         "/administration",

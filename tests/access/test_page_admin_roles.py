@@ -69,7 +69,6 @@ def test_a_role_is_made_copied_given_and_deleted(ui: Ui, calamari: Calamari) -> 
 
 
 @pytest.mark.usefixtures("nothing_left")
-@pytest.mark.long
 def test_pages_tell_a_role_what_it_may_not_read_and_show_the_rest(
     browser: Browser, calamari: Calamari
 ) -> None:
@@ -104,7 +103,6 @@ def test_pages_tell_a_role_what_it_may_not_read_and_show_the_rest(
         context.close()
 
 
-@pytest.mark.extended
 def test_the_roles_are_accessible(states: States) -> None:
     states.check(
         "/administration?tab=roles",

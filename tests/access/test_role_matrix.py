@@ -69,7 +69,7 @@ def test_a_role_may_do_exactly_what_the_contract_says(
 
 
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role or "anonymous")
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_method_that_a_route_has_not_is_405_for_whoever_may_ask(
     role: Role | None, db: None, cthulhu: FakeCthulhu
 ) -> None:

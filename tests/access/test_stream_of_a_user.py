@@ -58,7 +58,6 @@ def test_it_ends_with_the_role(
     assert ends_within(stream, SECONDS)
 
 
-@pytest.mark.long
 def test_it_goes_on_while_others_change(calamari: Calamari, listener: ApiClient) -> None:
     stream = opened(listener)
     calamari.server.admin()  # signs in anew

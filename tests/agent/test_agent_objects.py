@@ -145,7 +145,6 @@ def no_containers(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(containers, "of_process", lambda _: containers.OF_HOST)
 
 
-@pytest.mark.extended
 def test_without_the_bindings_the_ceph_program_serves_and_says_so(
     ceph: CephCluster, load_agent: LoadAgent, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -163,7 +162,6 @@ def test_without_the_bindings_the_ceph_program_serves_and_says_so(
     assert answer["error_code"] == 22
 
 
-@pytest.mark.long
 def test_without_the_bindings_every_kind_of_change_is_carried_out(
     ceph: CephCluster, load_agent: LoadAgent, monkeypatch: pytest.MonkeyPatch
 ) -> None:

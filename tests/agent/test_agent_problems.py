@@ -170,7 +170,6 @@ def test_a_host_without_any_client_does_not_claim_to_have_reached_the_monitors(
     assert "monitor's host" in checks["monitors"]["fix"]
 
 
-@pytest.mark.long
 def test_the_ceph_program_tells_a_wrong_key_which_the_fix_replaces(
     ceph: CephCluster, load_agent: LoadAgent, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

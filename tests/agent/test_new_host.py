@@ -18,7 +18,6 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.stack import Calamari
 
 pytestmark = [
-    pytest.mark.long,
     pytest.mark.slow,
     pytest.mark.timeout(600),
 ]  # pip builds Salt for it

@@ -106,7 +106,6 @@ def test_objects_come_from_the_leader_s_host_only(
     assert all(item["leader"] for item in told if item["objects"])
 
 
-@pytest.mark.extended
 def test_a_quiet_cluster_is_confirmed_by_pulses_and_hardly_asked(
     ceph: CephCluster, watching: GatewayClient
 ) -> None:
@@ -176,7 +175,6 @@ def all_mons(ceph: CephCluster) -> Iterator[list[str]]:
     ceph.wait_for_health()
 
 
-@pytest.mark.extended
 def test_a_lost_quorum_is_told_and_the_watch_comes_back_with_it(
     ceph: CephCluster, watching: GatewayClient, all_mons: list[str]
 ) -> None:
@@ -208,7 +206,6 @@ def test_a_lost_quorum_is_told_and_the_watch_comes_back_with_it(
     watching.wait_event(f"ceph/cluster/{ceph.fsid}", newer_than(epoch), timeout=15, since=back)
 
 
-@pytest.mark.long
 def test_the_loss_of_the_leader_moves_the_reports_to_the_next_one(
     ceph: CephCluster, watching: GatewayClient, all_mons: list[str]
 ) -> None:
@@ -225,7 +222,6 @@ def test_the_loss_of_the_leader_moves_the_reports_to_the_next_one(
     assert data["id"] != old.fqdn
 
 
-@pytest.mark.long
 def test_a_keyring_that_is_lost_and_found_again(ceph: CephCluster, watching: GatewayClient) -> None:
     host = ceph.hosts[1]
     keyring = host.etc_dir / "ceph.client.calamari.keyring"

@@ -96,7 +96,6 @@ def test_it_waits_for_a_ceph_conf(ceph: CephCluster, load_agent: LoadAgent, tmp_
         assert wait_until(lambda: bool(clusters(sent)), 10)
 
 
-@pytest.mark.extended
 def test_a_manager_that_does_not_answer_hides_nothing_that_the_monitors_know(
     ceph: CephCluster, load_agent: LoadAgent
 ) -> None:
@@ -118,7 +117,6 @@ def test_a_manager_that_does_not_answer_hides_nothing_that_the_monitors_know(
     ceph.wait_for_health()
 
 
-@pytest.mark.extended
 def test_a_failing_watch_costs_next_to_nothing(load_agent: LoadAgent, tmp_path: Path) -> None:
     with supervised(load_agent, keyring=str(tmp_path / "nothing")):
         time.sleep(1)

@@ -25,7 +25,6 @@ def no_target(calamari: Calamari) -> Iterator[None]:
 
 
 @pytest.mark.usefixtures("no_target")
-@pytest.mark.long
 def test_a_webhook_is_added_tested_changed_disabled_and_deleted(ui: Ui) -> None:
     ui.open("/administration?tab=notifications")
     with listening(WebServer()) as web:

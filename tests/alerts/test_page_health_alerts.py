@@ -65,7 +65,6 @@ def test_a_rule_is_made_changed_muted_switched_off_and_deleted(
     expect(ui.row(NAME)).to_have_count(0, timeout=PATIENCE)
 
 
-@pytest.mark.extended
 def test_the_page_is_accessible(states: States, calamari: Calamari, tidy: None) -> None:
     attributes = {"name": NAME, "scope": "osd", "measure": "fill", "threshold": 0.97}
     made = calamari.admin.post("alert_rule", attributes).json()
@@ -79,7 +78,6 @@ def test_the_page_is_accessible(states: States, calamari: Calamari, tidy: None) 
     )
 
 
-@pytest.mark.extended
 def test_what_fires_is_shown_with_how_old_its_value_is(ui: Ui, calamari: Calamari) -> None:
     """The reply is ours: the real cluster's OSDs are not full."""
     row = {

@@ -70,7 +70,6 @@ def test_what_is_done_on_the_pages_is_recorded_as_a_script(ui: Ui, calamari: Cal
         calamari.ceph(*DISABLE)
 
 
-@pytest.mark.extended
 def test_the_page_is_accessible(states: States) -> None:
     states.check(
         "/explorer",

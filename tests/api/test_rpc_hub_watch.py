@@ -58,7 +58,7 @@ def test_what_held_up_the_others_is_logged_but_not_again_and_again(
     (record,) = [
         record for record in caplog.records if record.name == "cthulhu.rpc_server.hub_watch"
     ]
-    assert "of CPU time, in cthulhu/test_rpc_hub_watch.py" in record.message
+    assert "of CPU time, in api/test_rpc_hub_watch.py" in record.message
 
 
 def test_waiting_is_no_computing() -> None:

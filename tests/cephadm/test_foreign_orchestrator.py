@@ -321,6 +321,16 @@ def test_a_restart_is_sent_once_wherever_cthulhu_is_killed(cephadm, monkeypatch,
     assert cephadm.sent == ["ceph orch daemon restart osd.0"]
 
 
+def test_a_restart_is_sent_once_if_the_return_of_its_agent_is_lost(cephadm, monkeypatch):
+    monkeypatch.setattr(driver, "RETURN_TIMEOUT", 0.05)
+    cephadm.returns = False
+    request = cephadm.act("daemon/osd.0", "restart")
+    cephadm.reaches(request, "verifying")
+    cephadm.work()
+    assert not cephadm.ended(request).error
+    assert cephadm.sent == ["ceph orch daemon restart osd.0"]
+
+
 def test_a_service_restarts_one_daemon_at_a_time_and_waits_for_the_check(cephadm):
     cephadm.act("service/osd.default", "restart")
     with pytest.raises(Conflict, match="is in progress"):

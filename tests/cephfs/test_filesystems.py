@@ -24,7 +24,6 @@ from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
-long = pytest.mark.long
 
 
 @pytest.fixture
@@ -71,7 +70,6 @@ def test_a_file_system_is_listed_changed_and_kept_while_its_content_is_unknown(
         assert get(calamari, f"fs_directory/{shared}")["path"] == "/"
 
 
-@long
 def test_an_empty_file_system_is_created_and_deleted_with_its_pools(
     calamari: Calamari, shared: str
 ) -> None:
@@ -93,7 +91,6 @@ def test_an_empty_file_system_is_created_and_deleted_with_its_pools(
     assert ceph_pools(calamari).keys() == before
 
 
-@long
 def test_data_and_clients_need_a_confirmation_and_a_pool_that_was_brought_along_stays(
     calamari: Calamari, shared: str, pool_name: str, tmp_path: Path
 ) -> None:
@@ -138,7 +135,6 @@ def test_data_and_clients_need_a_confirmation_and_a_pool_that_was_brought_along_
     ceph.command("osd pool delete", pool=meta, pool2=meta, yes_i_really_really_mean_it=True)
 
 
-@long
 @pytest.mark.parametrize(
     ("body", "status", "field"),
     [
@@ -155,7 +151,6 @@ def test_a_bad_name_or_pool_is_refused(
     assert refusal(create(calamari, **body))[::2] == (status, field)
 
 
-@long
 def test_directories_show_sizes_and_a_quota_stops_a_client(
     calamari: Calamari, shared: str, tmp_path: Path
 ) -> None:
@@ -192,7 +187,6 @@ def test_directories_show_sizes_and_a_quota_stops_a_client(
             (mount / "home" / odd / "big").write_bytes(b"x" * 2**21)
 
 
-@long
 def test_a_huge_directory_is_cut_off(calamari: Calamari, shared: str, tmp_path: Path) -> None:
     ceph = calamari.cluster
     with agent_with_mds_cap(ceph, "allow r"), mounted(ceph, shared, tmp_path / "mnt") as mount:
@@ -202,7 +196,6 @@ def test_a_huge_directory_is_cut_off(calamari: Calamari, shared: str, tmp_path: 
         assert get(calamari, f"fs_directory/{shared}/many")["subdirectories"] == 1010
 
 
-@long
 def test_a_client_is_shown_with_its_subvolume_and_evicted(
     calamari: Calamari, shared: str, tmp_path: Path
 ) -> None:
@@ -230,7 +223,6 @@ def test_a_client_is_shown_with_its_subvolume_and_evicted(
     ceph.command("osd blocklist", blocklistop="rm", addr=client["address"])
 
 
-@long
 def test_a_second_rank_and_standby_replay_use_the_standby(calamari: Calamari, shared: str) -> None:
     path = calamari.cluster_path(f"filesystem/{shared}")
 
@@ -250,7 +242,6 @@ def test_a_second_rank_and_standby_replay_use_the_standby(calamari: Calamari, sh
     becomes(("active", False))
 
 
-@long
 def test_the_command_line_does_the_same(calamari: Calamari, shared: str) -> None:
     def ctl(*words: str, status: int = 0) -> str:
         done = calamari.server.ctl("fs", *words, "--cluster", calamari.fsid, check=False)
@@ -269,7 +260,6 @@ def test_the_command_line_does_the_same(calamari: Calamari, shared: str) -> None
         assert ctl("dir", "list", shared).startswith("PATH")
 
 
-@long
 def test_an_mds_that_hangs_or_is_down_holds_up_no_page(calamari: Calamari, shared: str) -> None:
     ceph = calamari.cluster
     pid = ceph.pids()[f"mds.{get(calamari, f'filesystem/{shared}')['ranks'][0]['daemon']}"]

@@ -21,7 +21,7 @@ from tests.fixtures.changes import carried_out
 from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(500)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(500)]
 DAILY = {"every": 1, "unit": "days"}
 
 

@@ -56,7 +56,6 @@ def test_a_subvolume_is_created_resized_shared_and_deleted(it: Subvolumes) -> No
     assert (it.name in it.names(), user_in_ceph(it.calamari.cluster, it.user)) == (False, None)
 
 
-@pytest.mark.long
 @pytest.mark.usefixtures("reading_caps")
 def test_a_client_mounts_it_and_hits_the_quota_and_its_data_needs_a_confirmation(
     it: Subvolumes, secret_search: SecretSearch, tmp_path: Path
@@ -108,7 +107,6 @@ def test_a_client_mounts_it_and_hits_the_quota_and_its_data_needs_a_confirmation
     assert it.name not in it.names()
 
 
-@pytest.mark.long
 def test_a_pending_clone_keeps_its_snapshot_until_it_is_canceled(it: Subvolumes) -> None:
     ceph, copy = it.calamari.cluster, f"{it.id}-copy"
     snapshot = it.url(it.id, "s", resource="subvolume_snapshot")
@@ -142,7 +140,6 @@ def test_a_pending_clone_keeps_its_snapshot_until_it_is_canceled(it: Subvolumes)
     it.calamari.wait_for(lambda: not {it.name, f"{it.name}-copy"} & set(it.names()), 60, 1)
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("may_read_caps", [False, True])
 def test_only_its_own_users_are_changed(
     it: Subvolumes, request: pytest.FixtureRequest, may_read_caps: bool
@@ -182,7 +179,6 @@ def test_only_its_own_users_are_changed(
     assert user_in_ceph(ceph, f"{it.user}-cli") is not None
 
 
-@pytest.mark.long
 def test_of_simultaneous_creations_one_sets_the_quota(it: Subvolumes) -> None:
     with ThreadPoolExecutor(4) as pool:
         replies = list(pool.map(lambda size: it.create(quota_bytes=size * MIB), range(1, 5)))
@@ -194,7 +190,6 @@ def test_of_simultaneous_creations_one_sets_the_quota(it: Subvolumes) -> None:
     assert [size * MIB for size in winners] == [it.ceph("info")["bytes_quota"]]
 
 
-@pytest.mark.long
 def test_groups_hold_subvolumes_and_the_list_tells_their_owners(it: Subvolumes) -> None:
     groups, group = it.url(resource="subvolume_group"), f"{it.filesystem}/{it.name}"
     uuid = "0b5e3f5c-7a51-4c0e-9d1b-3a2f8c6d4e10"
@@ -224,7 +219,6 @@ def test_groups_hold_subvolumes_and_the_list_tells_their_owners(it: Subvolumes) 
     assert it.api.get(f"{groups}/{group}").status_code == 404
 
 
-@pytest.mark.long
 def test_odd_names_work_or_are_refused(it: Subvolumes) -> None:
     for name in ("a b", "a/b", "..", "-a", "_a", "ä", "$a", "a'", "a" * 101):
         assert refusal(it.create(name=name)) == (400, "invalid", "name")
@@ -244,7 +238,6 @@ def test_odd_names_work_or_are_refused(it: Subvolumes) -> None:
     it.done(it.api.delete(it.url(odd)))
 
 
-@pytest.mark.long
 def test_the_command_line_does_the_same(it: Subvolumes) -> None:
     def ctl(*words: str, status: int = 0) -> str:
         done = it.calamari.server.ctl(
@@ -265,7 +258,6 @@ def test_the_command_line_does_the_same(it: Subvolumes) -> None:
     ctl("remove", it.id, "--confirm", confirm)
 
 
-@pytest.mark.long
 def test_a_file_system_that_is_down_gives_a_stale_list_and_clear_errors(it: Subvolumes) -> None:
     ceph = it.calamari.cluster
     it.done(it.create())

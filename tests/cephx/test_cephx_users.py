@@ -92,7 +92,6 @@ def test_a_user_is_created_used_changed_rotated_and_deleted_and_no_key_is_stored
     assert sum(row["path"].endswith("/cephx_key") for row in audited) == 2
 
 
-@pytest.mark.long
 def test_a_pending_key_leaves_the_old_one_valid(
     calamari: Calamari, cephx_user: str, secret_search: SecretSearch
 ) -> None:
@@ -117,7 +116,6 @@ def test_a_pending_key_leaves_the_old_one_valid(
     assert user_in_ceph(ceph, name) == {"entity": name, "key": new, "caps": {"mon": "allow r"}}
 
 
-@pytest.mark.long
 def test_an_agent_without_the_cap_gives_the_command_that_adds_it(
     calamari: Calamari, cephx_user: str
 ) -> None:
@@ -141,7 +139,6 @@ def test_an_agent_without_the_cap_gives_the_command_that_adds_it(
         assert refusal(showing) == (403, "protected")
 
 
-@pytest.mark.long
 def test_a_managed_host_uses_its_deploy_key(calamari: Calamari, load_agent: LoadAgent) -> None:
     ceph, host = calamari.cluster, calamari.cluster.hosts[0]
     name = f"client.calamari-host.{host.name}"
@@ -157,7 +154,6 @@ def test_a_managed_host_uses_its_deploy_key(calamari: Calamari, load_agent: Load
         ceph.command("auth rm", entity=name)
 
 
-@pytest.mark.long
 def test_the_monitors_accept_the_caps_of_every_template(
     calamari: Calamari, cephx_user: str
 ) -> None:
@@ -170,7 +166,6 @@ def test_the_monitors_accept_the_caps_of_every_template(
                 command("auth caps", entity=cephx_user, caps=words_of(caps))
 
 
-@pytest.mark.long
 def test_calamari_ctl_manages_a_user(
     calamari: Calamari, cephx_user: str, secret_search: SecretSearch, tmp_path: Path
 ) -> None:

@@ -6,7 +6,7 @@ from tests.fixtures.cephx import connected, user_in_ceph, words_of
 from tests.fixtures.changes import carried_out
 from tests.fixtures.one_field import changes_only
 
-pytestmark = [pytest.mark.slow, pytest.mark.long]
+pytestmark = pytest.mark.slow
 
 CAPS = {
     "mon": 'allow r network 127.0.0.0/8, allow command "osd blocklist"',
@@ -48,6 +48,7 @@ def test_ceph_csi_can_take_the_lock_of_an_encrypted_volume(calamari, cephfs, cep
         assert objects.remove_object("volume")
 
 
+@pytest.mark.usefixtures("quick_timers")
 def test_the_checkup_finds_a_client_that_stays_connected_as_admin(calamari):
     with connected(calamari.cluster.conf, "client.admin"):
         found = calamari.wait_for(lambda: calamari.findings("admin_key_in_use"), 150, 2)

@@ -15,7 +15,6 @@ from tests.fixtures.ui.kit import States, Ui
 pytestmark = pytest.mark.slow
 
 
-@pytest.mark.long
 def test_a_user_is_created_downloaded_changed_rotated_and_deleted(
     ui: Ui, calamari: Calamari, cephx_user: str
 ) -> None:
@@ -63,7 +62,6 @@ def test_a_user_is_created_downloaded_changed_rotated_and_deleted(
     expect(ui.row(name)).to_be_hidden(timeout=PATIENCE)
 
 
-@pytest.mark.long
 def test_the_page_gives_the_command_for_a_missing_cap(ui: Ui, calamari: Calamari) -> None:
     path = calamari.cluster_path("cephx_user")
     calamari.wait_for(lambda: calamari.admin.get(path).status_code == 409, interval=1)

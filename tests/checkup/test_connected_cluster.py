@@ -16,7 +16,7 @@ from tests.checkup.test_scrubs_and_disks import ata
 from tests.fixtures.connected import connected
 from tests.fixtures.release import ceph_release
 
-pytestmark = [pytest.mark.slow, pytest.mark.extended, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
 A_MINUTE = 60
 """Ceph does not log `config set`. The agent finds it by a reading each minute, at a heartbeat."""

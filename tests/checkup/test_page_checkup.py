@@ -47,7 +47,6 @@ def test_a_finding_is_accepted_and_fixed_and_its_cause_is_in_the_history(
     assert "noout" not in calamari.cluster.command("osd dump")["osds"][1]["state"]
 
 
-@pytest.mark.extended
 @pytest.mark.parametrize("page", ["health", "osds", "pools", "crush", "configuration"])
 def test_the_tabs_are_accessible(ui: Ui, before, page) -> None:
     ui.open("health?tab=checkup" if page == "health" else f"{page}?tab=past&at={before}")

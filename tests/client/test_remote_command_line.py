@@ -35,7 +35,6 @@ def remote(calamari, tmp_path, monkeypatch):
     run("logout")
 
 
-@pytest.mark.extended
 def test_an_image_is_created_once_however_often_the_call_is_repeated(calamari, images, remote):
     api, path = Client(), calamari.cluster_path("rbd_image")
     body = {"pool": images.pool, "name": "ä b", "size": 2**20}
@@ -52,7 +51,6 @@ def test_an_image_is_created_once_however_often_the_call_is_repeated(calamari, i
     assert len(list(api.rows("event", limit=2, message__contains=f"{images.pool}/ä b"))) > 2
 
 
-@pytest.mark.long
 def test_both_programs_print_the_same(calamari, images, remote, cephx_user):
     spec, cluster = images.create("a"), f"--cluster {calamari.fsid}"
     remote(f"cephx create {cephx_user} --template read_only {cluster}")
@@ -67,7 +65,6 @@ def test_both_programs_print_the_same(calamari, images, remote, cephx_user):
     assert len(json.loads(remote(f"api get 'cluster/{{fsid}}/mon?limit=1' --all {cluster}"))) == 3
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("victim", ["web", "cthulhu"])
 def test_a_change_outlasts_a_killed_server(calamari, remote, pool_name, victim):
     """It is killed before the call, and again while the client waits."""

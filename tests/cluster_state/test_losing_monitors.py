@@ -71,7 +71,6 @@ def assert_changed(calamari: Calamari, request_id: str, affinity: float) -> None
     assert shown == pytest.approx(affinity, abs=1e-4)
 
 
-@pytest.mark.long
 def test_a_request_survives_the_loss_of_the_leader_that_it_goes_to(calamari: Calamari) -> None:
     lost = leader(calamari)
     messages = events_after(calamari)
@@ -102,7 +101,6 @@ def test_a_request_survives_the_loss_of_the_leader_that_it_goes_to(calamari: Cal
     calamari.wait_for(lambda: calamari.admin.get(status).json()["name"] == lost, 60)
 
 
-@pytest.mark.long
 def test_without_a_quorum_a_request_waits_and_is_carried_out_when_it_is_back(
     calamari: Calamari,
 ) -> None:
@@ -165,7 +163,6 @@ def running(calamari: Calamari, daemon: str) -> bool | None:
     return found.get(daemon)
 
 
-@pytest.mark.long
 def test_another_manager_takes_over_in_the_middle_of_a_request(
     calamari: Calamari, second_mgr: str, pool_name: str
 ) -> None:

@@ -42,7 +42,6 @@ def test_monitors_tell_their_versions_and_how_far_their_clocks_are_apart(
     assert calamari.admin.get(calamari.cluster_path("mon_metadata/none")).status_code == 404
 
 
-@pytest.mark.long
 def test_a_manager_that_is_added_is_a_standby_on_its_host(calamari: Calamari) -> None:
     (active,) = (row for row in get(calamari, "mgr") if row["active"])
     assert active["name"] == ceph_json(calamari, "mgr", "dump")["active_name"]

@@ -40,7 +40,6 @@ def test_one_that_cannot_be_asked_says_so_and_leaves_the_others_alone(
     expect(near).to_contain_text("3 up", timeout=PATIENCE)
 
 
-@pytest.mark.long
 def test_a_cluster_that_is_not_declared_is_given_a_name(ui: Ui, calamari: Calamari) -> None:
     ui.open("/clusters")
     ui.menu("ceph", "Give it a name")
@@ -55,7 +54,6 @@ def test_a_cluster_that_is_not_declared_is_given_a_name(ui: Ui, calamari: Calama
     expect(ui.page).to_have_title("Overview · ceph · Calamari", timeout=PATIENCE)
 
 
-@pytest.mark.long
 def test_clusters_of_the_same_name_are_told_apart(ui: Ui, calamari: Calamari) -> None:
     (known,) = calamari.admin.get("cluster").json()
     twin = {**known, "id": "00000000-0000-4000-8000-000000000000"}
@@ -64,7 +62,6 @@ def test_clusters_of_the_same_name_are_told_apart(ui: Ui, calamari: Calamari) ->
     expect(ui.page).to_have_title(f"Pools · ceph ({calamari.fsid[:8]}) · Calamari")
 
 
-@pytest.mark.extended
 def test_the_page_is_accessible(states: States, calamari: Calamari) -> None:
     name = calamari.admin.get("cluster").json()[0]["name"]
     states.check(

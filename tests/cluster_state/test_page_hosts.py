@@ -74,7 +74,6 @@ def test_hosts_are_listed_and_one_shows_what_runs_on_it(
     expect(ui.card("Load average")).to_be_visible(timeout=PATIENCE)
 
 
-@pytest.mark.long
 def test_the_doctor_names_the_failed_check_and_sees_it_fixed(
     ui: Ui, calamari: Calamari, host: Host
 ) -> None:
@@ -128,7 +127,6 @@ def test_a_host_is_added_by_one_command(ui: Ui) -> None:
     expect(ui.card("Add a host")).to_contain_text("/bootstrap", timeout=PATIENCE)
 
 
-@pytest.mark.long
 def test_keys_are_accepted_by_their_fingerprints_rejected_and_deleted(
     ui: Ui, calamari: Calamari, strangers: str
 ) -> None:
@@ -200,7 +198,6 @@ def test_monitors_and_managers_are_shown_with_their_clocks_and_hosts(
     expect(ui.page.get_by_role("tab", name="Doctor")).to_be_visible(timeout=PATIENCE)
 
 
-@pytest.mark.extended
 def test_a_host_that_is_drained_says_so_and_is_taken_back(
     ui: Ui, calamari: Calamari, host: Host
 ) -> None:
@@ -223,7 +220,6 @@ def test_a_host_that_is_drained_says_so_and_is_taken_back(
         calamari.cluster.wait_for_health()
 
 
-@pytest.mark.extended
 def test_the_page_is_accessible(states: States, calamari: Calamari) -> None:
     fqdn = calamari.cluster.hosts[0].fqdn
     states.check(
@@ -234,7 +230,6 @@ def test_the_page_is_accessible(states: States, calamari: Calamari) -> None:
     )
 
 
-@pytest.mark.extended
 def test_the_page_of_a_host_is_accessible(states: States, calamari: Calamari) -> None:
     fqdn = calamari.cluster.hosts[0].fqdn
     states.check(

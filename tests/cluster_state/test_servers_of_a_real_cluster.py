@@ -95,7 +95,6 @@ def test_the_mons_are_in_quorum_on_their_hosts_and_one_leads(
     assert calls.get(f"mon/{leader}/status", fsid)["state"] == "leader"
 
 
-@pytest.mark.long
 def test_a_killed_mon_is_out_at_once_and_the_cluster_says_so_too(
     ceph: CephCluster, calls: Service, report: Report, load_agent: LoadAgent
 ) -> None:

@@ -29,7 +29,6 @@ def no_monitors(calamari: Calamari) -> Iterator[None]:
         wait_until_it_knows_enough(calamari)
 
 
-@pytest.mark.long
 def test_a_restart_without_monitors_serves_the_last_state_with_its_age(
     calamari: Calamari, no_monitors: None
 ) -> None:

@@ -69,7 +69,6 @@ def test_a_change_goes_to_the_cluster_that_it_is_for(
     carried_out(calamari, calamari.admin.patch(path, {"reweight": 1.0}))
 
 
-@pytest.mark.long
 def test_a_dead_cluster_goes_stale_and_slows_nothing(
     calamari: Calamari, second: CephCluster
 ) -> None:

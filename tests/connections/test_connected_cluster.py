@@ -118,14 +118,12 @@ def test_a_wrong_address_or_user_is_named_and_changes_nothing(site, change, fiel
     assert own(site) | {"checked_at": 0} == before | {"checked_at": 0}
 
 
-@pytest.mark.long
 def test_a_cluster_is_connected_only_once(site):
     reply = site.admin.post("connection", access_to(site.cluster, "manage"))
     site.cluster.command("auth del", entity="client.conn-manage")
     assert (reply.status_code, reply.json()["field"]) == (409, "mon_host")
 
 
-@pytest.mark.long
 def test_all_options_are_described_without_an_admin_socket(site):
     path = site.cluster_path("config_option?all=true&name=osd_max_backfills")
     # They take 2,000 commands. If that is too long for one call, the next gets the late reply
@@ -133,7 +131,6 @@ def test_all_options_are_described_without_an_admin_socket(site):
     assert [row["type"] for row in site.admin.get(path).json()] == ["uint"]
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("name", ["cthulhu", "calamari-minion"])
 def test_a_request_completes_although_a_process_is_killed(site, pool_name, name):
     make_writable(site)
@@ -143,7 +140,6 @@ def test_a_request_completes_although_a_process_is_killed(site, pool_name, name)
     site.wait_for(lambda: own(site)["state"] == "connected", 60)
 
 
-@pytest.mark.long
 def test_a_cluster_that_was_forgotten_comes_back(site):
     assert site.admin.delete(f"cluster/{site.fsid}").status_code == 204
     site.wait_for(lambda: site.admin.get(site.cluster_path("osd")).status_code == 200)

@@ -22,7 +22,7 @@ from tests.fixtures.changes import carried_out
 from tests.fixtures.connected import access_to, connected
 from tests.fixtures.release import ceph_release
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
 
 
 @pytest.fixture(scope="module")

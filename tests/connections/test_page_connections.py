@@ -93,7 +93,6 @@ def test_the_first_screen_has_the_command_and_names_a_bad_key_at_its_field(ui: U
     expect(ui.card("Hosts with agents")).to_contain_text("Install a Salt minion")
 
 
-@pytest.mark.long
 def test_a_user_who_is_no_superuser_is_told_who_can_connect(browser: Browser, bare: Bare) -> None:
     made = bare.admin.post("user", {"username": "op", "password": PASSWORD, "role": "read/write"})
     page = signed_in(browser, bare, "op", PASSWORD)
@@ -105,7 +104,6 @@ def test_a_user_who_is_no_superuser_is_told_who_can_connect(browser: Browser, ba
     bare.admin.delete(f"user/{made.json()['id']}")
 
 
-@pytest.mark.long
 def test_faults_are_shown_at_their_fields_and_then_the_overview_opens(
     operator: Ui, access: dict[str, str], closed_port: str
 ) -> None:
@@ -141,7 +139,6 @@ def test_faults_are_shown_at_their_fields_and_then_the_overview_opens(
     assert not has_kept(page, access["key"])
 
 
-@pytest.mark.long
 def test_a_connection_is_made_from_files_and_is_checked_changed_and_deleted(
     operator: Ui, bare: Bare, access: dict[str, str], closed_port: str, tmp_path: Path
 ) -> None:
@@ -244,7 +241,6 @@ def walk(ui: Ui) -> dict[str, str]:
     return texts
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("profile", ["read_only", "storage"])
 def test_every_page_works_or_says_what_it_needs(
     operator: Ui, bare: Bare, ceph: CephCluster, profile: str
@@ -262,7 +258,6 @@ def test_every_page_works_or_says_what_it_needs(
     assert ("cannot change this cluster" in texts["pools"]) == (profile == "read_only")
 
 
-@pytest.mark.long
 def test_a_read_only_key_disables_changes_until_its_caps_are_extended(
     operator: Ui, bare: Bare, ceph: CephCluster
 ) -> None:
@@ -305,7 +300,6 @@ def test_a_read_only_key_disables_changes_until_its_caps_are_extended(
         expect(page.get_by_test_id("read-only")).to_have_count(0)
 
 
-@pytest.mark.long
 def test_the_banner_of_a_stale_cluster_leads_to_its_lost_connection(
     operator: Ui, bare: Bare, ceph: CephCluster
 ) -> None:

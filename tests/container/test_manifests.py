@@ -21,7 +21,7 @@ from tests.fixtures.ceph import NewPath
 from .podman import CACHE, IMAGE
 from .shipped import SHIPPED, rook_object
 
-pytestmark = [pytest.mark.long, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
 
 PROGRAMS = ("kubernetes-server", "kubernetes-client", "etcd", "docker-compose")
 NAMESPACE = {

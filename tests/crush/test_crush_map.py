@@ -91,7 +91,6 @@ def test_a_text_that_does_not_compile_is_refused_in_crushtools_words(calamari: C
     assert post(calamari, text, "?prior_version=x").status_code == 400
 
 
-@pytest.mark.extended
 def test_tunables_are_set_by_value_and_by_profile(calamari: Calamari) -> None:
     path = calamari.cluster_path("crush_tunables")
     before = weights(calamari)
@@ -110,7 +109,6 @@ def test_tunables_are_set_by_value_and_by_profile(calamari: Calamari) -> None:
         assert (reply.status_code, reply.json()["field"]) == (400, "profile")
 
 
-@pytest.mark.long
 def test_a_device_class_lives_and_dies(calamari: Calamari) -> None:
     path = calamari.cluster_path("device_class")
     try:

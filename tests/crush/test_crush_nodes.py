@@ -73,7 +73,6 @@ def test_a_bucket_lives_and_dies(calamari: Calamari) -> None:
     assert weights(calamari) == before
 
 
-@pytest.mark.extended
 def test_a_subtree_is_weighted_and_an_osd_alone(calamari: Calamari) -> None:
     reweight = node_path(calamari, "default", "/command/reweight")
     carried_out(calamari, calamari.admin.post(reweight, {"weight": 0.25}))
@@ -85,7 +84,6 @@ def test_a_subtree_is_weighted_and_an_osd_alone(calamari: Calamari) -> None:
     assert osds(calamari)[1]["crush_weight"] == 0.25
 
 
-@pytest.mark.long
 def test_one_osd_is_moved_and_another_that_joins_meanwhile_stays(calamari: Calamari) -> None:
     before = osds(calamari)
     move = calamari.cluster_path("osd/2/command/move")
@@ -132,7 +130,6 @@ def test_what_cannot_be_is_said_at_once(calamari: Calamari) -> None:
     assert not [row for row in calamari.admin.get(path).json() if row["id"] in shadows]
 
 
-@pytest.mark.long
 def test_an_osd_stays_where_it_was_put_when_it_restarts(calamari: Calamari) -> None:
     """The demonstration's ceph.conf tells each OSD its place, which goes before all we can say; so
     this test takes that line away."""

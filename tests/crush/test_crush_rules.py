@@ -57,7 +57,6 @@ def a_rule(chance: random.Random) -> list[dict[str, Any]]:
     return steps
 
 
-@pytest.mark.long
 def test_any_steps_come_back_as_they_went_in(calamari: Calamari) -> None:
     """All at once: each is edited into the map that the others have left."""
     chance = random.Random(2026)
@@ -118,7 +117,6 @@ def test_a_rule_lives_and_dies(calamari: Calamari) -> None:
     assert calamari.admin.get(f"{path}/9").status_code == 404
 
 
-@pytest.mark.extended
 def test_a_rule_may_be_named_by_what_it_is_for(calamari: Calamari) -> None:
     path = calamari.cluster_path("crush_rule")
     carried_out(
@@ -170,7 +168,6 @@ def test_bad_steps_are_named_one_by_one(calamari: Calamari) -> None:
     assert reply.json()["steps"] == "Required during POST"
 
 
-@pytest.mark.long
 def test_a_rule_is_there_once_though_cthulhu_died_while_it_was_made(calamari: Calamari) -> None:
     path = calamari.cluster_path("crush_rule")
     body = {"name": "crash", "type": "replicated", "steps": [TAKE, LEAF, EMIT]}
@@ -182,8 +179,6 @@ def test_a_rule_is_there_once_though_cthulhu_died_while_it_was_made(calamari: Ca
     assert sorted(ceph_rules(calamari)) == ["crash", "replicated_rule"]
 
 
-@pytest.mark.long
-@pytest.mark.extended
 def test_a_rule_with_multi_step_retry_cannot_lock_older_clients_out(calamari: Calamari) -> None:
     path = calamari.cluster_path("crush_rule")
     steps = [TAKE | {"item": -1}, {"op": "choosemsr", "num": 3, "type": "osd"}, EMIT]

@@ -57,7 +57,6 @@ def test_the_tree_and_the_rules_are_shown(ui: Ui) -> None:
     expect(ui.row("replicated_rule")).to_contain_text("take default", timeout=PATIENCE)
 
 
-@pytest.mark.long
 def test_the_tree_folds_by_the_keyboard_and_stays_so(
     ui: Ui, calamari: Calamari, bucket: str
 ) -> None:
@@ -109,7 +108,6 @@ def test_a_bucket_is_made_moved_and_removed(ui: Ui, calamari: Calamari, bucket: 
     expect(ui.row(bucket)).to_have_count(0, timeout=DONE)
 
 
-@pytest.mark.long
 def test_a_rule_is_made_edited_and_deleted(ui: Ui, calamari: Calamari, rule: str) -> None:
     def steps() -> list[str]:
         (found,) = (
@@ -147,7 +145,6 @@ def test_a_rule_is_made_edited_and_deleted(ui: Ui, calamari: Calamari, rule: str
     expect(ui.dialog).to_contain_text("greater than or equal to 1", timeout=PATIENCE)
 
 
-@pytest.mark.long
 def test_a_single_osd_is_moved(ui: Ui, calamari: Calamari, spare: int) -> None:
     name = f"osd.{spare}"
     ui.open("crush")
@@ -167,7 +164,6 @@ def test_a_single_osd_is_moved(ui: Ui, calamari: Calamari, spare: int) -> None:
     assert len(nodes["default"]["children"]) == 4
 
 
-@pytest.mark.extended
 def test_the_page_is_accessible(states: States) -> None:
     states.check(
         "crush",

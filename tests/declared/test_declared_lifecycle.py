@@ -25,7 +25,7 @@ def model() -> Model:
 
 @pytest.mark.thorough
 @pytest.mark.parametrize(
-    "seeds", [range(20), pytest.param(range(20, 100), marks=pytest.mark.extended)], ids=str
+    "seeds", [range(20), pytest.param(range(20, 100), marks=pytest.mark.slow)], ids=str
 )
 def test_bootstraps_with_crashes_converge_on_the_same_cluster(model: Model, seeds: range) -> None:
     for seed in seeds:

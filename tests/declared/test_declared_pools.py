@@ -56,7 +56,6 @@ def test_they_are_created_once_changed_and_never_deleted(calamari, pool_name, ce
     assert user_in_ceph(calamari.cluster, cephx_user) == made
 
 
-@pytest.mark.long
 @pytest.mark.timeout(600)
 def test_drift_is_reported_across_a_restart_or_repaired(calamari, pool_name, declared):
     def quota():
@@ -80,7 +79,6 @@ def test_drift_is_reported_across_a_restart_or_repaired(calamari, pool_name, dec
     assert "repairing it" in calamari.admin.get(calamari.cluster_path("event")).text
 
 
-@pytest.mark.long
 def test_a_role_needs_the_scope_of_each_object(calamari, pool_name, declared):
     admin, password = calamari.admin, "a long enough passphrase"
     grants = {"orchestrator": ["read", "create", "update"], "pool": ["read", "create", "update"]}

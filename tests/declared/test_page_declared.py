@@ -52,7 +52,6 @@ def test_a_cluster_is_adopted_with_an_empty_plan_and_no_restart(ui: Ui, calamari
     assert calamari.cluster.pids() == pids
 
 
-@pytest.mark.long
 def test_existing_storage_is_declared_on_request(ui: Ui) -> None:
     ui.open("/declared")
     ui.button("Adopt a cluster").click()
@@ -64,7 +63,6 @@ def test_existing_storage_is_declared_on_request(ui: Ui) -> None:
     expect(ui.card("Conditions")).to_contain_text("Storage ready", timeout=PATIENCE)
 
 
-@pytest.mark.extended
 def test_the_page_of_an_external_cluster_is_accessible(states: States, calamari: Calamari) -> None:
     document = {"external": True, "fsid": calamari.fsid}
     assert calamari.admin.put("cluster_spec/old", {"document": document}).status_code == 201

@@ -55,7 +55,6 @@ def test_options_are_checked_against_cephs_list(deployed: Deployed) -> None:
         assert (reply.status_code, words in reply.json()["detail"]) == (400, True), reply.text
 
 
-@pytest.mark.long
 def test_a_terminal_is_asked_before_both_accidents(deployed: Deployed, tmp_path: Path) -> None:
     file, version = tmp_path / "lab.yaml", deployed.declared()["version"]
     file.write_text(CUT_OFF)

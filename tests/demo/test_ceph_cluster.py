@@ -104,7 +104,6 @@ def small_cluster(new_path: NewPath) -> Iterator[CephCluster]:
     band.release()
 
 
-@pytest.mark.long
 def test_a_stopped_cluster_starts_again_with_its_data(small_cluster: CephCluster) -> None:
     small_cluster.wait_for_health()
     with mon_commands.connect(small_cluster.conf) as command:
@@ -116,7 +115,6 @@ def test_a_stopped_cluster_starts_again_with_its_data(small_cluster: CephCluster
     assert get_object(small_cluster, "kept") == b"still here"
 
 
-@pytest.mark.long
 def test_leftovers_of_a_crash_do_not_block_the_next_start(small_cluster: CephCluster) -> None:
     small_cluster.wait_for_health()
     processes.sweep(small_cluster.directory)
@@ -131,7 +129,6 @@ def test_leftovers_of_a_crash_do_not_block_the_next_start(small_cluster: CephClu
     assert small_cluster.pids()["mon.a"] != os.getpid()
 
 
-@pytest.mark.long
 def test_an_added_osd_comes_up_on_the_next_host(small_cluster: CephCluster) -> None:
     small_cluster.wait_for_health()
     number = small_cluster.add_osd()
@@ -139,7 +136,6 @@ def test_an_added_osd_comes_up_on_the_next_host(small_cluster: CephCluster) -> N
     assert small_cluster.command("osd dump")["osds"][number]["up"] == 1
 
 
-@pytest.mark.long
 def test_an_interrupted_creation_is_cleared_away(new_path: NewPath) -> None:
     band = ports.claim_band(BAND)
     spec = ClusterSpec(base_port=band.start, mons=1, osds=0, hosts=1, pools=())

@@ -119,7 +119,6 @@ def test_the_agents_key_may_read_the_example_users(running: Demo) -> None:
     assert {"client.proxmox", "client.kubernetes", "client.backup"} <= names
 
 
-@pytest.mark.long
 def test_deleted_examples_do_not_come_back_after_a_restart(running: Demo) -> None:
     conf = running.described()["ceph_conf"][0]
     processes.run(["rbd", "-c", conf, "rm", "vm-103-disk-0"])
@@ -135,7 +134,6 @@ def test_deleted_examples_do_not_come_back_after_a_restart(running: Demo) -> Non
     ).returncode
 
 
-@pytest.mark.long
 def test_the_description_is_private_and_names_every_process(running: Demo) -> None:
     path = running.directory / "demo.json"
     assert path.stat().st_mode & 0o777 == 0o600
@@ -155,7 +153,6 @@ def test_the_description_is_private_and_names_every_process(running: Demo) -> No
     }
 
 
-@pytest.mark.long
 def test_a_second_start_says_that_it_runs_and_starts_nothing(running: Demo) -> None:
     before = running.described()["pids"]
     again = running("start")
@@ -164,7 +161,6 @@ def test_a_second_start_says_that_it_runs_and_starts_nothing(running: Demo) -> N
     assert running.described()["pids"] == before
 
 
-@pytest.mark.long
 def test_a_second_run_in_the_same_directory_is_refused(running: Demo) -> None:
     refused = running("run")
     assert refused.returncode == 1
@@ -172,7 +168,6 @@ def test_a_second_run_in_the_same_directory_is_refused(running: Demo) -> None:
     assert running("status").returncode == 0
 
 
-@pytest.mark.long
 def test_a_killed_cthulhu_is_started_again_and_that_is_said(running: Demo) -> None:
     killed = running.described()["pids"]["cthulhu"]
     os.kill(killed, signal.SIGKILL)
@@ -187,7 +182,6 @@ def test_a_killed_cthulhu_is_started_again_and_that_is_said(running: Demo) -> No
     )
 
 
-@pytest.mark.long
 def test_a_stopped_osd_stays_down_until_it_is_started(running: Demo) -> None:
     assert running("daemon", "kill", "osd.1").returncode == 0
     assert processes.wait_until(lambda: "osd.1 has exited" in running.log(), 10)
@@ -196,7 +190,6 @@ def test_a_stopped_osd_stays_down_until_it_is_started(running: Demo) -> None:
     assert re.search(r"osd\.1 +pid \d+", running("status").stdout)
 
 
-@pytest.mark.long
 def test_an_unknown_daemon_is_an_error_that_names_the_known_ones(running: Demo) -> None:
     refused = running("daemon", "stop", "osd.77")
     assert refused.returncode == 1
@@ -216,7 +209,6 @@ def test_stopping_what_does_not_run_is_no_error(demo: Demo) -> None:
     assert demo("stop").returncode == 0
 
 
-@pytest.mark.long
 def test_stop_also_ends_what_a_killed_supervisor_left(running: Demo) -> None:
     os.kill(running.described()["pids"]["demo"], signal.SIGKILL)
     time.sleep(0.5)
@@ -225,7 +217,6 @@ def test_stop_also_ends_what_a_killed_supervisor_left(running: Demo) -> None:
     assert running.processes() == []
 
 
-@pytest.mark.long
 def test_a_start_after_a_crash_of_everything_is_ready_in_forty_seconds(running: Demo) -> None:
     fsid = running.described()["fsids"]
     os.kill(running.described()["pids"]["demo"], signal.SIGKILL)
@@ -237,7 +228,6 @@ def test_a_start_after_a_crash_of_everything_is_ready_in_forty_seconds(running: 
     assert running.described()["fsids"] == fsid, "it is the same cluster"
 
 
-@pytest.mark.long
 def test_ready_after_a_restart_means_that_a_change_is_accepted(running: Demo) -> None:
     assert running("stop").returncode == 0
     done = running("start")
@@ -247,7 +237,6 @@ def test_ready_after_a_restart_means_that_a_change_is_accepted(running: Demo) ->
     assert reply.status_code == 202, reply.text
 
 
-@pytest.mark.long
 def test_it_starts_with_a_changed_password_and_does_not_print_the_old_one(running: Demo) -> None:
     known, new = running.described(), "another long password"
 
@@ -270,7 +259,6 @@ def test_it_starts_with_a_changed_password_and_does_not_print_the_old_one(runnin
         running("stop")
 
 
-@pytest.mark.long
 def test_a_start_over_a_crashs_leftovers_ends_them_first(running: Demo) -> None:
     old = running.described()["pids"]
     os.kill(old["demo"], signal.SIGKILL)
@@ -280,7 +268,6 @@ def test_a_start_over_a_crashs_leftovers_ends_them_first(running: Demo) -> None:
     assert not set(old.values()) & set(running.described()["pids"].values())
 
 
-@pytest.mark.long
 def test_ctrl_c_ends_everything_cleanly(demo: Demo) -> None:
     demo("stop")
     runner = subprocess.Popen(demo.words("run"), stdout=subprocess.PIPE, text=True)
@@ -295,7 +282,6 @@ def test_ctrl_c_ends_everything_cleanly(demo: Demo) -> None:
     assert demo.processes() == []
 
 
-@pytest.mark.long
 def test_ctrl_c_in_the_middle_of_the_start_leaves_nothing(demo: Demo) -> None:
     demo("stop")
     runner = subprocess.Popen(demo.words("run"), stdout=subprocess.PIPE, text=True)

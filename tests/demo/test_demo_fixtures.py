@@ -16,7 +16,6 @@ def test_the_stack_shows_the_cluster_of_the_ceph_fixture(calamari: Calamari) -> 
     assert calamari.client().get("cluster").status_code == 403
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("name", ["salt-gateway", "cthulhu", "web"])
 def test_each_process_can_be_killed_and_started_again(calamari: Calamari, name: str) -> None:
     before = calamari.server.pids()[name]

@@ -19,10 +19,9 @@ from tests.fixtures.guests.site import host, network, server, suite
 
 from . import traps
 
-# Not `slow`: a second try would find the disks as the first has left them
 __all__ = ["host", "network", "server", "suite"]
 
-pytestmark = [pytest.mark.long, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
 
 FSID = "0f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69"
 BY_HAND, ITS_DB, DATA, FAST, SPARE = range(9, 14)

@@ -14,10 +14,9 @@ from tests.fixtures.guests.site import host, network, server, suite
 
 from . import traps
 
-# Not `slow`: a second try would begin in the middle of the story
 __all__ = ["host", "network", "server", "suite"]
 
-pytestmark = [pytest.mark.long, pytest.mark.timeout(7200)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(7200)]
 
 ADOPTED = "0a0a0a0a-0000-4000-8000-000000000000"
 BY_HAND, ITS_DB, EMPTY, LATER = range(9, 13)

@@ -12,10 +12,9 @@ import pytest
 from tests.fixtures.guests.machine import wait_for
 from tests.fixtures.guests.site import host, network, server, suite
 
-# Not `slow`: a second try would begin in the middle of the story
 __all__ = ["host", "network", "server", "suite"]
 
-pytestmark = [pytest.mark.long, pytest.mark.timeout(7200)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(7200)]
 
 PLAIN, ENCRYPTED, SHARING, NEIGHBOUR, DB, WAL, HALVED = range(1, 8)
 NEW = 13

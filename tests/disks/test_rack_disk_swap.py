@@ -6,7 +6,7 @@ import pytest
 
 from tests.fixtures.deployed import Deployed
 
-pytestmark = [pytest.mark.slow, pytest.mark.long]
+pytestmark = pytest.mark.slow
 
 
 @pytest.mark.parametrize("paced", [False, True], ids=["at once", "paced"])

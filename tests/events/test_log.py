@@ -48,7 +48,6 @@ def test_a_line_of_the_log_is_shown_as_text_and_as_a_row(calamari: Calamari) -> 
     assert one.json() == row
 
 
-@pytest.mark.long
 def test_lines_arrive_once_and_also_while_the_minion_of_the_leader_is_down(calamari: Calamari):
     def arrivals(words: str) -> int:
         return sum(line["message"] == words for m in messages for line in m["data"]["lines"])
@@ -95,7 +94,6 @@ def test_lines_between_two_moments_are_chosen_by_the_server(calamari: Calamari) 
     assert [word in text.json()["lines"] for word in words] == [False, True, False]
 
 
-@pytest.mark.long
 def test_after_a_restart_the_log_reaches_back_further_than_a_monitor_remembers(
     calamari: Calamari,
 ) -> None:
@@ -111,7 +109,6 @@ def test_after_a_restart_the_log_reaches_back_further_than_a_monitor_remembers(
     assert [message for message in messages if message in words] == words
 
 
-@pytest.mark.extended
 def test_debug_lines_do_not_hide_the_log_if_no_file_can_be_read(calamari: Calamari) -> None:
     """From Ceph 17 on, `log last 2` is empty after two debug lines."""
     files = [host.log_dir / "ceph/ceph.log" for host in calamari.cluster.hosts]
@@ -160,7 +157,6 @@ def test_a_file_that_is_no_log_is_not_found(calamari: Calamari, path: str) -> No
     assert calamari.admin.get(f"server/{host.fqdn}/log/{path}").status_code == 404
 
 
-@pytest.mark.long
 def test_a_host_that_does_not_answer_is_503(calamari: Calamari) -> None:
     host = calamari.cluster.hosts[2]
     calamari.salt.stop_minion(host)

@@ -23,7 +23,6 @@ def log(ui: Ui) -> Locator:
     return ui.page.get_by_role("log")
 
 
-@pytest.mark.long
 def test_an_event_appears_automatically_and_is_found_again(ui: Ui, calamari: Calamari) -> None:
     page = ui.page
     ui.open("events?object=osd.2")
@@ -70,7 +69,6 @@ def test_an_event_appears_automatically_and_is_found_again(ui: Ui, calamari: Cal
     expect(page).to_have_url(re.compile(r"graphs\?from=\d+&until=\d+"))
 
 
-@pytest.mark.extended
 def test_a_stretch_of_the_timeline_is_marked_with_the_pointer(ui: Ui, calamari: Calamari) -> None:
     ui.open("events?from=-1h")
     timeline = ui.page.get_by_role("slider", name="Events over time")
@@ -130,7 +128,6 @@ def test_lines_of_the_log_come_as_they_are_written(ui: Ui, calamari: Calamari) -
     expect(log(ui).get_by_text("nodeep-scrub").first).to_be_visible(timeout=DONE)
 
 
-@pytest.mark.long
 def test_the_log_of_a_stretch_of_time_is_asked_for(ui: Ui, calamari: Calamari) -> None:
     words = f"just now {uuid.uuid4()}"
     calamari.ceph("log", words)
@@ -147,7 +144,6 @@ def test_the_log_of_a_stretch_of_time_is_asked_for(ui: Ui, calamari: Calamari) -
     expect(log(ui).get_by_text(words)).to_be_visible(timeout=PATIENCE)
 
 
-@pytest.mark.extended
 def test_the_page_is_accessible(states: States, calamari: Calamari) -> None:
     calamari.ceph("osd", "out", "2")
     path = calamari.cluster_path("event?service_id=2&limit=1")
@@ -161,7 +157,6 @@ def test_the_page_is_accessible(states: States, calamari: Calamari) -> None:
     )
 
 
-@pytest.mark.extended
 def test_the_log_is_accessible(states: States, calamari: Calamari) -> None:
     words = f"for everybody {uuid.uuid4()}"
     calamari.ceph("log", words)

@@ -133,7 +133,6 @@ def test_monitors_that_nobody_can_reach_are_not_waited_for_long(
     assert link(report, "authentication")["state"] == "skipped"
 
 
-@pytest.mark.long
 def test_a_silent_host_an_old_agent_and_a_key_that_waits(
     calamari: Calamari, host: Host, well: None, tmp_path: Path
 ) -> None:
@@ -189,7 +188,6 @@ def test_a_silent_host_an_old_agent_and_a_key_that_waits(
     assert "saltutil.sync_all" in link(outdated, "module")["fix"]
 
 
-@pytest.mark.long
 def test_a_host_that_never_became_a_server_has_a_doctor_too(calamari: Calamari) -> None:
     name = "never.calamari.demo"
     pki = calamari.salt.master_dir / "pki"

@@ -40,7 +40,6 @@ def test_the_pause_flag_is_the_first_thing_on_the_overview(ui: Ui, calamari: Cal
     expect(banner).to_have_count(0, timeout=PATIENCE)
 
 
-@pytest.mark.long
 @pytest.mark.usefixtures("whole_afterwards")
 def test_inactive_pgs_are_shown_with_their_pool(ui: Ui, calamari: Calamari) -> None:
     ui.open("")
@@ -59,7 +58,6 @@ def test_inactive_pgs_are_shown_with_their_pool(ui: Ui, calamari: Calamari) -> N
     expect(row).not_to_contain_text("I/O blocked", timeout=DONE)
 
 
-@pytest.mark.long
 @pytest.mark.usefixtures("whole_afterwards")
 def test_without_a_manager_the_pgs_are_marked_as_stale(ui: Ui, calamari: Calamari) -> None:
     calamari.admin.get(calamari.cluster_path("pg_states"))

@@ -82,7 +82,6 @@ def test_a_check_that_comes_is_explained_muted_and_unmuted(
     assert violations(ui.page) == []
 
 
-@pytest.mark.long
 def test_a_check_leads_to_what_it_is_about(ui: Ui, calamari: Calamari) -> None:
     calamari.cluster.stop_daemon("osd.1")
     try:
@@ -124,7 +123,6 @@ def test_what_keeps_calamari_from_knowing_is_said_with_its_remedy(
     expect(connection).to_contain_text("What to do: chmod it.")
 
 
-@pytest.mark.extended
 def test_the_page_is_accessible(states: States, calamari: Calamari, flags: None) -> None:
     calamari.ceph("osd", "set", "noout")
     path = calamari.cluster_path(f"health_check/{FLAGS}")

@@ -69,7 +69,6 @@ def with_plugins(
         salt.wait_for_minions()
 
 
-@pytest.mark.long
 def test_a_plugin_checks_each_host_and_says_what_it_makes_of_it(
     calamari: Calamari, with_plugins: CalamariServer, host: Host
 ) -> None:

@@ -6,7 +6,7 @@ import shutil
 
 import pytest
 
-from tests.fixtures.connected import WITH_INCIDENTS, bare_server, connected, osd_held_down
+from tests.fixtures.connected import bare_server, connected, osd_held_down
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
 
@@ -16,7 +16,7 @@ SUSPECT = "osd:1"
 @pytest.fixture(scope="module")
 def site(new_path, ceph):
     with (
-        bare_server(new_path("inc"), WITH_INCIDENTS) as bare,
+        bare_server(new_path("inc")) as bare,
         connected(bare, ceph, "read_only") as it,
     ):
         yield it
@@ -67,7 +67,6 @@ def test_the_incident_names_the_osd_and_who_changed_what_and_survives_a_crash(si
     assert [site.admin.post(f"{path}/close").status_code for _ in range(2)] == [204, 409]
 
 
-@pytest.mark.extended
 def test_a_backup_has_the_incident_and_its_evidence(site, path, new_path):
     site.admin.post(f"{path}/close")
     before, file, server = saved(site, path), new_path("backup"), site.server

@@ -16,7 +16,7 @@ from .conftest import by_key, keep
 from .lab import running_lab
 from .trial import trials
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.soak, pytest.mark.timeout(2700)]
+pytestmark = [pytest.mark.slow, pytest.mark.soak, pytest.mark.timeout(2700)]
 
 KINDS = faults.slow_disk, faults.slow_db_device, faults.damaged_shard
 ROUNDS = 50

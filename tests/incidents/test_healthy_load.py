@@ -11,7 +11,7 @@ import pytest
 from .conftest import keep
 from .lab import OSDS
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(2700)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(2700)]
 
 SLOW = [osd for osd in OSDS if osd % 3 == 2]
 IOPS = 100

@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import expect
 
-from tests.fixtures.connected import WITH_INCIDENTS, bare_server, connected, osd_held_down
+from tests.fixtures.connected import bare_server, connected, osd_held_down
 from tests.fixtures.ui.browser import admin_session
 from tests.fixtures.ui.kit import States, Ui
 
-pytestmark = [pytest.mark.slow, pytest.mark.extended, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
 OPTION = "osd_debug_inject_dispatch_delay_duration"
 
@@ -19,7 +19,7 @@ OPTION = "osd_debug_inject_dispatch_delay_duration"
 @pytest.fixture
 def site(new_path, ceph):
     with (
-        bare_server(new_path("inc"), WITH_INCIDENTS) as bare,
+        bare_server(new_path("inc")) as bare,
         connected(bare, ceph, "manage") as it,
     ):
         yield it

@@ -8,7 +8,7 @@ from .conftest import keep
 from .faults import KINDS
 from .trial import trials
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(5400)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(5400)]
 
 
 def wrong(results):

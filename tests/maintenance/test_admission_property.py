@@ -43,7 +43,7 @@ def run(seed: int, monkeypatch: pytest.MonkeyPatch) -> Lagging:
 
 
 @pytest.mark.parametrize(
-    "seeds", [range(40), pytest.param(range(40, 2000), marks=pytest.mark.long)], ids=str
+    "seeds", [range(40), pytest.param(range(40, 2000), marks=pytest.mark.slow)], ids=str
 )
 @pytest.mark.timeout(1200)
 def test_concurrent_calls_with_lagging_statistics_and_restarts_cause_no_outage(seeds, monkeypatch):

@@ -11,7 +11,7 @@ from tests.fixtures.seeds import SEED
 
 from .bursts import run_bursts
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.soak, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.soak, pytest.mark.timeout(3600)]
 
 
 @pytest.mark.parametrize("first", range(0, 100, 25))

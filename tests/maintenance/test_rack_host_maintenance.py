@@ -33,7 +33,6 @@ def test_its_daemons_stop_and_start_again(deployed: Deployed) -> None:
     assert {row["id"] for row in deployed.get("daemon") if row["host"] == "n4"} == before
 
 
-@pytest.mark.long
 def test_a_second_host_may_not_rest_when_data_would_be_missing(deployed: Deployed) -> None:
     rest(deployed, "n1")
     reply = deployed.admin.post("host/n2/enter_maintenance")

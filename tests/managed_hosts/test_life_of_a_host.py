@@ -14,10 +14,9 @@ from tests.fixtures.guests.network import Network
 from tests.fixtures.guests.server import Server
 from tests.fixtures.guests.site import network, server, suite
 
-# Not `slow`: a second try would begin in the middle of the story. Each wait has its own limit.
 __all__ = ["network", "server", "suite"]
 
-pytestmark = [pytest.mark.long, pytest.mark.timeout(7200)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(7200)]
 
 DOCUMENT = """\
 name: lab

@@ -15,10 +15,9 @@ from tests.fixtures.guests.guest import Guest
 from tests.fixtures.guests.machine import wait_for
 from tests.fixtures.guests.site import host, network, server, suite
 
-# Not `slow`: a second try would begin in the middle of the story
 __all__ = ["host", "network", "server", "suite"]
 
-pytestmark = [pytest.mark.long, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
 
 FSID = "0f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69"
 RAW, ENCRYPTED = (f"{digit}f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a60" for digit in "12")

@@ -28,7 +28,6 @@ def test_the_way_to_the_hosts_breaks_while_a_daemon_is_made(
     survive(deployed, more_and_fewer_managers, victim, seed=2)
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("seed", rounds(50, without_soak=len(CHANGES)))
 def test_fifty_changes_and_as_many_deaths(deployed: Deployed, seed: int) -> None:
     change = CHANGES[seed % len(CHANGES)]

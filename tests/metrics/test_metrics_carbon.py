@@ -71,7 +71,6 @@ def test_it_starts_after_a_kill_whose_pid_now_belongs_to_somebody_else(carbon: C
     assert set(carbon.on_disk(OSD)) == {5.0, 6.0}
 
 
-@pytest.mark.extended
 def test_an_orderly_end_writes_everything_it_holds(carbon: Carbons) -> None:
     carbon.start()
     names = [f"ceph.cluster.f.osd.{number}.osd.op_r" for number in range(500)]
@@ -144,7 +143,6 @@ def test_a_full_disk_stops_new_series_and_neither_old_ones_nor_the_process(carbo
     assert processes.wait_until(fresh.exists, 30), "there is room again"
 
 
-@pytest.mark.extended
 def test_series_are_resized_while_it_writes_to_them(carbon: Carbons) -> None:
     """As after a change of `interval`: no point that was sent is missing afterwards."""
     carbon.settings["interval"] = "1"

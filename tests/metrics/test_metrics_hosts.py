@@ -20,7 +20,7 @@ from tests.fixtures.ceph import NewPath
 
 from .metrics_store import MetricsStore
 
-pytestmark = [pytest.mark.long, pytest.mark.slow]
+pytestmark = pytest.mark.slow
 
 INTERVAL = 4
 POOL = "rbd"

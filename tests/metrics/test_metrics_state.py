@@ -72,7 +72,6 @@ def changed(outcomes: dict[str, dict[str, Any]]) -> set[str]:
     return {name for name, outcome in outcomes.items() if outcome["changes"]}
 
 
-@pytest.mark.long
 def test_the_state_brings_diamond_to_a_host_and_is_idempotent(
     salt_cluster: SaltCluster, short_path: Path
 ) -> None:

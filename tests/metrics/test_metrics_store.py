@@ -86,7 +86,6 @@ def test_carbon_cache_listens_on_its_three_ports_of_the_loopback(calamari: Calam
     assert addresses == {"0100007F"}
 
 
-@pytest.mark.long
 def test_a_kill_and_restart_of_carbon_cache_loses_no_more_than_one_interval(
     calamari: Calamari,
 ) -> None:
@@ -124,7 +123,6 @@ def impatient(
     server.stop()
 
 
-@pytest.mark.long
 def test_series_of_an_osd_and_a_pool_that_are_gone_are_archived_and_that_is_an_event(
     calamari: Calamari, impatient: CalamariServer
 ) -> None:

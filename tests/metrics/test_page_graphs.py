@@ -32,7 +32,6 @@ def test_a_board_shows_the_graphs_of_the_selected_object(ui: Ui) -> None:
     expect(ui.card("Latency: osd.2")).to_be_visible(timeout=PATIENCE)
 
 
-@pytest.mark.extended
 def test_the_range_is_in_the_address(ui: Ui) -> None:
     ui.open("graphs")
     ui.page.get_by_text("1 h", exact=True).click(timeout=PATIENCE)
@@ -42,7 +41,6 @@ def test_the_range_is_in_the_address(ui: Ui) -> None:
 
 
 @pytest.mark.usefixtures("no_board")
-@pytest.mark.long
 def test_a_board_is_saved_shown_as_it_was_changed_and_deleted(ui: Ui) -> None:
     page = ui.page
     ui.open("graphs?board=osd&osd=1&from=-7d&compare=1")
@@ -74,6 +72,5 @@ def test_a_board_is_saved_shown_as_it_was_changed_and_deleted(ui: Ui) -> None:
     expect(ui.card("Client throughput")).to_be_visible(timeout=PATIENCE)
 
 
-@pytest.mark.extended
 def test_the_page_is_accessible(states: States) -> None:
     states.check("graphs", resource="metrics", loaded="Client operations", empty=None)

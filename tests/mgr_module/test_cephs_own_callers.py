@@ -16,7 +16,7 @@ from tests.fixtures.packages import offer
 from tests.fixtures.rack import Managed, own_rack
 from tests.fixtures.ui.browser import ARGUMENTS, CHROMIUM
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
 
 PACKAGES = (
     "ceph-mgr-dashboard",

@@ -59,23 +59,18 @@ def test_a_service_follows_a_label_and_is_removed(orch: Deployed) -> None:
         ("orch host rm n1", "drain it first"),
         ("orch apply mgr 'n1 n7'", "n7 is not a host of this cluster"),
         ("orch device zap n2 {disk} --force", "remove that OSD first"),
-        *(
-            pytest.param(line, words, marks=pytest.mark.long)
-            for line, words in (
-                ("orch host label add n9 x", "no host called n9"),
-                ("orch host drain n9", "no host called n9"),
-                ("orch host maintenance enter n9", "no host called n9"),
-                ("orch device zap n2 /dev/sdz --force", "has no disk /dev/sdz"),
-                ("orch apply cephfs-mirror", "cannot run 'cephfs-mirror'"),
-                ("orch daemon add mgr n4", "change its placement"),
-                ("orch daemon add osd n2:{disk}", "No OSD can be created"),
-                ("orch daemon restart mds.none", "not found"),
-                ("orch daemon rm mds.none", "not found"),
-                ("orch daemon redeploy mon.a some/image", "image"),
-                ("orch osd rm 99 --replace", "no osd.99"),
-                ("orch stop mon", "would stop the cluster"),
-            )
-        ),
+        ("orch host label add n9 x", "no host called n9"),
+        ("orch host drain n9", "no host called n9"),
+        ("orch host maintenance enter n9", "no host called n9"),
+        ("orch device zap n2 /dev/sdz --force", "has no disk /dev/sdz"),
+        ("orch apply cephfs-mirror", "cannot run 'cephfs-mirror'"),
+        ("orch daemon add mgr n4", "change its placement"),
+        ("orch daemon add osd n2:{disk}", "No OSD can be created"),
+        ("orch daemon restart mds.none", "not found"),
+        ("orch daemon rm mds.none", "not found"),
+        ("orch daemon redeploy mon.a some/image", "image"),
+        ("orch osd rm 99 --replace", "no osd.99"),
+        ("orch stop mon", "would stop the cluster"),
     ],
 )
 def test_what_cannot_be_done_is_refused_with_the_reason(
@@ -96,7 +91,6 @@ def test_a_host_that_is_not_admitted_is_refused_with_the_command_that_admits_it(
         waiting.unlink()
 
 
-@pytest.mark.long
 def test_a_daemon_is_added_restarted_stopped_and_removed(orch: Deployed) -> None:
     def pid() -> str:
         return orch.hosts["n2"].run("pgrep", "-f", "ceph-crash", check=False).stdout
@@ -114,7 +108,6 @@ def test_a_daemon_is_added_restarted_stopped_and_removed(orch: Deployed) -> None
     orch.says("orch rm crash")
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("service", ["mon", "osd.all"])
 def test_a_service_restarts_daemon_by_daemon_though_cthulhu_dies(
     orch: Deployed, service: str
@@ -135,7 +128,6 @@ def test_a_service_restarts_daemon_by_daemon_though_cthulhu_dies(
         assert orch.headlines().count(headline) - earlier.count(headline) == 1
 
 
-@pytest.mark.long
 def test_host_maintenance(orch: Deployed) -> None:
     orch.wait_until_settled()
     # Its answer follows the statistics of placement groups, which lag behind the last restart
@@ -148,7 +140,6 @@ def test_host_maintenance(orch: Deployed) -> None:
     orch.wait_until_settled()
 
 
-@pytest.mark.long
 def test_an_osd_is_replaced_and_its_old_disk_wiped(orch: Deployed) -> None:
     (old,) = [row for row in orch.get("disk?host=n4") if row["osd"] is not None]
     orch.says(f"orch osd rm {old['osd']} --replace")
@@ -165,7 +156,6 @@ def test_an_osd_is_replaced_and_its_old_disk_wiped(orch: Deployed) -> None:
     orch.wait_until_settled()
 
 
-@pytest.mark.long
 def test_a_host_retires_and_comes_back(orch: Deployed) -> None:
     orch.says("orch host drain n4")
     orch.until(lambda: not orch.get("daemon?host=n4") and not orch.get("osd_removal"))
@@ -178,7 +168,6 @@ def test_a_host_retires_and_comes_back(orch: Deployed) -> None:
     orch.wait_until_settled()
 
 
-@pytest.mark.long
 def test_new_options_reach_the_daemons_that_run(orch: Deployed) -> None:
     gateway = "service_type: rgw\nservice_id: web\nplacement: {count: 1}\n"
     (name,) = orch.daemons("rgw")

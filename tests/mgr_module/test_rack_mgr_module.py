@@ -99,13 +99,11 @@ def test_both_ends_must_be_who_they_say(orch: Deployed, wrong: str, words: str) 
     assert "Available: Yes" in orch.says("orch status")
 
 
-@pytest.mark.long
 def test_the_status_can_be_watched(orch: Deployed) -> None:
     words = ("timeout", "-s", "INT", "5", "ceph", "calamari", "status", "watch", "--period", "1")
     assert orch.hosts["n1"].run(*words, check=False).stdout.count("Hosts:") > 1
 
 
-@pytest.mark.long
 def test_the_self_test_passes(orch: Deployed) -> None:
     orch.enable("selftest")
     assert (
@@ -114,7 +112,6 @@ def test_the_self_test_passes(orch: Deployed) -> None:
     )
 
 
-@pytest.mark.long
 def test_without_calamari_commands_say_so_within_two_seconds(orch: Deployed) -> None:
     orch.says("config set mgr mgr/calamari/warn_after 1")
     with standing_still(orch.managed.server.directory, "cthulhu"):
@@ -127,7 +124,6 @@ def test_without_calamari_commands_say_so_within_two_seconds(orch: Deployed) -> 
     orch.wait_until_settled()
 
 
-@pytest.mark.long
 def test_without_salt_commands_say_so_and_changes_still_arrive(orch: Deployed) -> None:
     with standing_still(orch.managed.rack.salt.directory, "salt-master"):
         seconds, words = timed(orch, "orch host ok-to-stop", hostname="n4")
@@ -143,7 +139,6 @@ def test_without_salt_commands_say_so_and_changes_still_arrive(orch: Deployed) -
     orch.wait_until_settled()
 
 
-@pytest.mark.long
 def test_a_standby_leads_to_the_active_manager_and_takes_over(orch: Deployed) -> None:
     managers = orch.ceph("mgr", "dump")
     active, standby = (
@@ -163,7 +158,6 @@ def test_a_standby_leads_to_the_active_manager_and_takes_over(orch: Deployed) ->
     orch.wait_until_settled()
 
 
-@pytest.mark.long
 def test_it_replaces_another_backend_on_request_and_leaves_all_as_it_was(orch: Deployed) -> None:
     ctl = orch.managed.server.ctl
     ctl("mgr-module", "remove")

@@ -15,7 +15,7 @@ from tests.fixtures.secret_search import SecretSearch
 
 from .disaster import Site, lose_the_primary
 
-pytestmark = [pytest.mark.long, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
 
 SMALL = {
     "mon": {"count": 1},

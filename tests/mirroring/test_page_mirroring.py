@@ -10,7 +10,7 @@ from tests.fixtures.images import Images
 from tests.fixtures.ui.kit import Ui
 from tests.rbd.test_page_images import changed_replies, checks, shows, type_name
 
-pytestmark = [pytest.mark.slow, pytest.mark.long]
+pytestmark = pytest.mark.slow
 
 
 def test_a_schedule_is_added_and_a_forced_promotion_tells_its_loss(ui: Ui, images: Images) -> None:

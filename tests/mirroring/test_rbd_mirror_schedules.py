@@ -43,7 +43,6 @@ def test_enabling_adds_a_schedule_and_no_copy_is_claimed(images):
     assert enable(images, spec).status_code == 304
 
 
-@pytest.mark.long
 def test_a_missing_schedule_is_shown_and_one_of_cephs_tools_is_kept_until_it_is_changed(images):
     spec = images.create("earlier")
     images.rbd("mirror", "image", "enable", spec, "snapshot")
@@ -58,7 +57,6 @@ def test_a_missing_schedule_is_shown_and_one_of_cephs_tools_is_kept_until_it_is_
     assert schedule_of(images, "earlier") == ["2h 02:30:00"]
 
 
-@pytest.mark.long
 def test_the_schedule_of_a_namespace_is_inherited(images):
     images.rbd("namespace", "create", f"{images.pool}/tenant")
     images.rbd("mirror", "pool", "enable", f"{images.pool}/tenant", "image")
@@ -70,7 +68,6 @@ def test_the_schedule_of_a_namespace_is_inherited(images):
     wait_until_shown(images, spec, 3 * 3600, "no_peer")
 
 
-@pytest.mark.long
 def test_a_forced_promotion_says_that_its_loss_is_unknown(images):
     spec = images.create("demoted")
     images.rbd("mirror", "image", "enable", spec, "snapshot")
@@ -86,7 +83,6 @@ def test_a_forced_promotion_says_that_its_loss_is_unknown(images):
     assert schedule_of(images, "demoted") == ["15m"]
 
 
-@pytest.mark.long
 def test_ceph_itself_does_not_mirror_a_restored_image(images):
     spec = images.create("by-hand")
     images.rbd("mirror", "image", "enable", spec, "snapshot")
@@ -96,7 +92,6 @@ def test_ceph_itself_does_not_mirror_a_restored_image(images):
     assert "mirroring" not in images.rbd("info", spec, "--format=json")
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("body", [{"mode": "snapshot", "interval": 300}, {"mode": "journal"}])
 def test_the_trash_needs_force_and_a_restored_image_is_mirrored_as_before(images, body):
     mode = body["mode"]
@@ -116,7 +111,6 @@ def test_the_trash_needs_force_and_a_restored_image_is_mirrored_as_before(images
     assert "calamari.mirrored" not in images.rbd("image-meta", "list", restored)
 
 
-@pytest.mark.long
 def test_turning_off_the_journal_of_a_mirrored_image_needs_force(images):
     images.rbd("namespace", "create", f"{images.pool}/whole")
     images.rbd("mirror", "pool", "enable", f"{images.pool}/whole", "pool")

@@ -57,7 +57,6 @@ def test_a_new_weight_waits_for_its_window_and_is_then_carried_out(
     assert {"Pinning", "Releasing"} <= {headline.split()[0] for headline in sent}
 
 
-@pytest.mark.extended
 def test_failures_are_shown_and_new_disks_are_tried(ui: Ui) -> None:
     ui.open("movement?tab=failures")
     expect(ui.row("node1")).to_contain_text("Cannot heal", timeout=CALCULATED)
@@ -72,7 +71,6 @@ def test_failures_are_shown_and_new_disks_are_tried(ui: Ui) -> None:
     expect(ui.dialog).to_contain_text("would lose a replica", timeout=CALCULATED)
 
 
-@pytest.mark.extended
 def test_the_page_is_accessible_in_every_state(states: States) -> None:
     states.check(
         "movement?tab=failures",

@@ -16,7 +16,7 @@ from tests.fixtures.seeds import seeded
 
 from .filled import SPARE, filled
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(1500)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(1500)]
 ENDS = ("complete", "failed", "cancelled")
 
 

@@ -20,7 +20,7 @@ from tests.fixtures.secret_search import SecretSearch
 from tests.fixtures.stack import Calamari
 from tests.fixtures.storage import s3_client
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
 OTHERS = ["192.0.2.0/24", "198.51.100.7", "2001:db8::/64", "2001:db8:1::5"]
 PATIENCE = 120

@@ -17,7 +17,7 @@ from tests.fixtures.ui.kit import States, Ui
 
 from .foreign_exports import CUSTOM, NAMED, ONE_RULE, ForeignExport
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
 
 def test_a_cluster_without_a_gateway_links_to_the_services(ui: Ui) -> None:

@@ -208,7 +208,6 @@ def test_a_limit_of_recovery_stays_or_is_refused_with_the_cure(calamari: Calamar
     assert dump(calamari)["osd", "osd_max_backfills"] == "5"
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(
     ("name", "expected"),
     [

@@ -47,7 +47,6 @@ def flag(calamari: Calamari) -> dict[str, Any]:
     return found
 
 
-@pytest.mark.long
 def test_an_option_is_found_set_undone_and_followed(
     ui: Ui, calamari: Calamari, no_option: None
 ) -> None:
@@ -103,7 +102,6 @@ def test_an_option_shows_its_description_and_impact(ui: Ui) -> None:
     assert "wpq" in ui.field("Value").locator("option").all_inner_texts()
 
 
-@pytest.mark.extended
 def test_a_daemon_shows_its_values_and_their_sources(ui: Ui) -> None:
     ui.open("configuration?show=daemon&daemon=osd.1&find=osd_objectstore")
     row = ui.page.get_by_role("row").filter(has_text="osd_objectstore").last
@@ -111,7 +109,6 @@ def test_a_daemon_shows_its_values_and_their_sources(ui: Ui) -> None:
     expect(row).to_contain_text("ceph.conf", timeout=PATIENCE)
 
 
-@pytest.mark.long
 def test_a_flag_is_set_for_a_reason_and_a_time_and_taken_back(
     ui: Ui, calamari: Calamari, no_flags: None
 ) -> None:
@@ -176,7 +173,6 @@ def no_iostat(calamari: Calamari) -> Iterator[None]:
     calamari.ceph("mgr", "module", "disable", "iostat")
 
 
-@pytest.mark.long
 def test_a_module_is_enabled_and_its_options_are_found(
     ui: Ui, calamari: Calamari, no_iostat: None
 ) -> None:
@@ -199,7 +195,6 @@ def test_a_module_is_enabled_and_its_options_are_found(
     expect(ui.page.get_by_role("button", name=name, exact=True)).to_be_visible(timeout=PATIENCE)
 
 
-@pytest.mark.extended
 def test_a_tab_has_its_own_order_and_filter(ui: Ui) -> None:
     page = ui.page
     ui.open("configuration?tab=flags")
@@ -216,7 +211,6 @@ def test_a_tab_has_its_own_order_and_filter(ui: Ui) -> None:
     expect(page.get_by_role("button", name=OPTION, exact=True)).to_be_visible(timeout=PATIENCE)
 
 
-@pytest.mark.extended
 def test_the_options_are_accessible(states: States) -> None:
     # The demonstration's database holds this one.
     name = "mgr/devicehealth/enable_monitoring"
@@ -229,7 +223,6 @@ def test_the_options_are_accessible(states: States) -> None:
     )
 
 
-@pytest.mark.extended
 def test_the_flags_are_accessible(states: States) -> None:
     states.check(
         "configuration?tab=flags",

@@ -73,7 +73,6 @@ def test_a_flag_is_set_with_a_reason_and_unset(calamari: Calamari) -> None:
     assert not [text for text in messages(calamari)[:5] if "by hand" in text]
 
 
-@pytest.mark.long
 def test_parts_of_the_cluster_have_flags_of_their_own(calamari: Calamari) -> None:
     carried_out(calamari, post(calamari, flag="noout", scope="host", target="node2"))
     fqdn = calamari.cluster.hosts[1].fqdn
@@ -125,7 +124,6 @@ def test_what_makes_no_sense_names_its_field(
     assert (reply.status_code, list(reply.json()["errors"])) == (400, [field])
 
 
-@pytest.mark.long
 def test_a_flag_that_expired_while_cthulhu_was_away_is_unset_at_once(calamari: Calamari) -> None:
     flag = {"flag": "norebalance", "reason": "night shift"}
     carried_out(calamari, post(calamari, **flag, expires_in=3600))
@@ -165,7 +163,6 @@ def test_a_flag_unset_by_hand_is_held_no_longer(calamari: Calamari) -> None:
     assert rows(calamari)["noout"]["set_by"] is None
 
 
-@pytest.mark.long
 def test_an_expiry_waits_for_a_cluster_that_cannot_be_reached(calamari: Calamari) -> None:
     request = accepted(post(calamari, flag="noout", reason="short", expires_in=4))
     calamari.wait_for_request(request)

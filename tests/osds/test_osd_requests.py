@@ -46,7 +46,6 @@ def test_an_osd_is_reweighted(calamari: Calamari) -> None:
     assert ceph_osd(calamari, 0)["weight"] == pytest.approx(0.3, abs=1e-4)
 
 
-@pytest.mark.extended
 def test_an_osd_that_is_marked_down_comes_up_by_itself(calamari: Calamari) -> None:
     before = ceph_osd(calamari, 0)["down_at"]
     change(calamari, up=False)

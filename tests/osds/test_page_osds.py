@@ -50,7 +50,6 @@ def destroyed(calamari: Calamari) -> Iterator[int]:
     calamari.ceph("osd", "purge", str(number), "--force")
 
 
-@pytest.mark.long
 def test_the_keyboard_goes_over_the_map_and_selects_in_the_table(ui: Ui) -> None:
     ui.open("osds")
     osd_map = ui.page.get_by_role("application", name="Map of 3 OSDs")
@@ -68,7 +67,6 @@ def test_the_keyboard_goes_over_the_map_and_selects_in_the_table(ui: Ui) -> None
     expect(ui.page.get_by_role("heading", name="osd.2", level=1)).to_be_visible(timeout=PATIENCE)
 
 
-@pytest.mark.long
 def test_the_legend_filters_the_table(ui: Ui) -> None:
     ui.open("osds")
     expect(ui.row("osd.0")).to_be_visible(timeout=PATIENCE)
@@ -79,7 +77,6 @@ def test_the_legend_filters_the_table(ui: Ui) -> None:
     expect(ui.row("osd.0")).to_be_visible()
 
 
-@pytest.mark.extended
 def test_what_the_map_lacks_is_said_with_its_reason(ui: Ui) -> None:
     ui.page.route("**/osd_df", lambda route: route.fulfill(status=503, json=PROBLEM))
     ui.open("osds?by=fill")
@@ -109,7 +106,6 @@ def test_an_osd_is_marked_out_and_in_and_the_map_follows(ui: Ui, calamari: Calam
         calamari.ceph("osd", "in", "1")
 
 
-@pytest.mark.extended
 def test_when_one_of_several_is_refused_the_others_are_followed_and_not_asked_again(ui: Ui) -> None:
     asked: list[str] = []
     ui.page.on("request", lambda sent: asked.append(sent.url) if sent.method == "POST" else None)
@@ -130,7 +126,6 @@ def test_when_one_of_several_is_refused_the_others_are_followed_and_not_asked_ag
     assert scrubs == [f"{osd}/command/scrub" for osd in (0, 1, 1, 2)]
 
 
-@pytest.mark.long
 def test_a_number_that_is_not_needed_any_more_is_purged(
     ui: Ui, calamari: Calamari, destroyed: int
 ) -> None:
@@ -146,7 +141,6 @@ def test_a_number_that_is_not_needed_any_more_is_purged(
     assert f"Purging ceph-{name}" in {row["headline"] for row in asked}  # not "by force"
 
 
-@pytest.mark.long
 def test_the_states_of_placement_groups_filter_map_and_table(ui: Ui) -> None:
     ui.open("osds")
     clean = ui.page.get_by_role("button", name="clean 3", exact=True)
@@ -173,7 +167,6 @@ def test_an_osd_has_a_page_with_its_placement_groups_and_actions(ui: Ui) -> None
     ui.done("scrub osd.0")
 
 
-@pytest.mark.extended
 def test_an_osd_shows_its_perf_counters(ui: Ui) -> None:
     ui.open("osds/0?tab=counters")
     ui.page.get_by_label("Filter counters").fill("osd.numpg", timeout=PATIENCE)
@@ -183,7 +176,6 @@ def test_an_osd_shows_its_perf_counters(ui: Ui) -> None:
     assert violations(ui.page) == []
 
 
-@pytest.mark.long
 def test_an_osd_shows_its_disk_or_why_there_is_none(ui: Ui) -> None:
     ui.open("osds/0?tab=devices")
     expect(ui.card("Disks")).to_contain_text("Ceph reports no disks here", timeout=PATIENCE)
@@ -204,7 +196,6 @@ def test_an_osd_shows_its_disk_or_why_there_is_none(ui: Ui) -> None:
     assert violations(ui.page) == []
 
 
-@pytest.mark.extended
 def test_the_page_is_accessible(states: States) -> None:
     states.check(
         "osds", resource="osd", loaded="osd.1", dialog=lambda ui: ui.menu("osd.1", "Mark out")

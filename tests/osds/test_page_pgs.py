@@ -68,7 +68,6 @@ def test_the_map_and_the_table_show_and_filter_the_same(ui: Ui, pool: int, pool_
     expect(ui.page.get_by_role("row")).to_have_count(9, timeout=PATIENCE)
 
 
-@pytest.mark.long
 def test_a_group_has_a_page_and_is_scrubbed_and_repaired_there(
     ui: Ui, pool: int, calamari: Calamari
 ) -> None:
@@ -120,7 +119,6 @@ def test_a_group_that_is_not_there_is_said_to_be_missing(ui: Ui) -> None:
     expect(ui.page.get_by_text("9999.0 not found")).to_be_visible(timeout=DONE)
 
 
-@pytest.mark.extended
 def test_the_page_is_accessible(states: States, pool: int) -> None:
     empty: dict[str, object] = {"count": 0, "next": None, "previous": None, "results": []}
     states.check(

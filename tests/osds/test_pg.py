@@ -50,7 +50,6 @@ def agrees(calamari: Calamari, path: str, pool: int | None = None) -> None:
     calamari.wait_for(lambda: get(calamari, path) == ceph_rows(calamari, pool), 30, why=path)
 
 
-@pytest.mark.extended
 def test_the_lists_are_those_of_the_ceph_tool(calamari: Calamari, pool_name: str) -> None:
     pool = create_pool(calamari, pool_name, pg_num=20)["id"]
     agrees(calamari, "pg")
@@ -80,7 +79,6 @@ def test_pages_are_walked_by_cursor_and_by_number(calamari: Calamari) -> None:
     assert [row["id"] for row in get(calamari, "pg?page=3&page_size=5")["results"]] == every[10:15]
 
 
-@pytest.mark.long
 def test_a_word_of_the_state_and_a_whole_state_filter(calamari: Calamari, pool_name: str) -> None:
     pool = create_pool(calamari, pool_name, pg_num=4)["id"]
     path = f"pool/{pool}/pg"

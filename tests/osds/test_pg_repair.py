@@ -59,7 +59,6 @@ def run(calamari: Calamari, group: str, command: str) -> dict[str, Any]:
     return carried_out(calamari, calamari.admin.post(path))
 
 
-@pytest.mark.long
 def test_an_inconsistent_group_is_found_and_repaired(
     calamari: Calamari, pool_name: str, tmp_path: Path
 ) -> None:

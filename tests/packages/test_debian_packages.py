@@ -16,7 +16,7 @@ from tests.fixtures.guests import debs
 
 from .debian import HOST, SERVER, URL, Debian, debian
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
 
 CEPH_20 = Path("/var/cache/calamari/forky")
 INSTALL = "apt-get -y install --no-install-recommends"

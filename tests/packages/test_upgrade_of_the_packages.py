@@ -17,17 +17,16 @@ from tests.fixtures.guests.server import install
 from tests.fixtures.guests.site import KEPT, network
 from tests.fixtures.guests.small_site import SERVICES, Site, master_command, site, troubled
 from tests.fixtures.systemd.server import PASSWORD
+from tests.suites.declarations import LAST_RELEASE
 
-# Not `slow`: a second try would begin in the middle of the story. Each wait has its own limit.
 __all__ = ["network"]
 
 pytestmark = [
-    pytest.mark.long,
+    pytest.mark.slow,
     pytest.mark.timeout(3600),
     pytest.mark.skipif(bool(KEPT), reason="it needs a server of the last release"),
 ]
 
-RELEASE = "8dff717b"
 OWN_FILES = "sha256sum /etc/calamari/calamari.conf /etc/salt/pki/master/master.pem"
 DAEMONS = "ps -o pid=,comm= -C ceph-mon,ceph-mgr"
 SERIES = "/graphite/render?format=json&from=-1h&target=servers.ceph1_example_com.memory.MemTotal"
@@ -40,7 +39,7 @@ def suite() -> str:
 
 @pytest.fixture(scope="module")
 def lab(suite: str, network: Network) -> Iterator[Site]:
-    with site(network, suite, debs.of_release(RELEASE, suite)) as made:
+    with site(network, suite, debs.of_release(LAST_RELEASE, suite)) as made:
         yield made
 
 

@@ -36,7 +36,6 @@ def running_flushes(calamari: Calamari, pool: str) -> list[int]:
     ]
 
 
-@pytest.mark.long
 def test_a_removal_shows_what_is_left_and_a_cancel_ends_the_flush(
     calamari: Calamari, pool_name: str, cache_name: str
 ) -> None:

@@ -46,7 +46,6 @@ def rados(calamari: Calamari, *words: str, given: bytes = b"") -> str:
     return done.stdout.decode()
 
 
-@pytest.mark.long
 def test_a_cache_tier_is_set_up_and_removed_without_losing_an_object(
     calamari: Calamari, pool_name: str, cache_name: str
 ) -> None:
@@ -109,7 +108,6 @@ def test_pools_that_are_unknown_or_unfit_are_refused(
         assert field in reply.json()["errors"], reply
 
 
-@pytest.mark.long
 def test_a_crash_in_the_middle_leaves_no_half_tier(
     calamari: Calamari, pool_name: str, cache_name: str
 ) -> None:

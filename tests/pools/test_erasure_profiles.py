@@ -116,7 +116,6 @@ def test_what_the_plugin_cannot_do_is_told_before_ceph_is_asked(calamari: Calama
         {"plugin": "isa", "k": 4, "m": 2, "technique": "cauchy"},
     ],
 )
-@pytest.mark.extended
 def test_what_passes_our_rules_passes_those_of_the_plugin(
     calamari: Calamari, pool_name: str, body: dict[str, object]
 ) -> None:

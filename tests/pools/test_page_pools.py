@@ -65,7 +65,6 @@ def test_a_pool_is_created_changed_and_deleted(ui: Ui, calamari: Calamari, pool_
     assert pool_name not in calamari.cluster.command("osd pool ls")
 
 
-@pytest.mark.long
 def test_a_quota_is_set_and_taken_away(ui: Ui, calamari: Calamari, pool_name: str) -> None:
     calamari.ceph("osd", "pool", "create", pool_name, "8")
     ui.open("pools")
@@ -107,7 +106,6 @@ def test_a_pool_that_holds_data_is_deleted_only_after_its_name_was_typed(
     expect(ui.row(pool_name)).to_have_count(0, timeout=DONE)
 
 
-@pytest.mark.long
 def test_a_pool_has_a_page_of_its_own_with_its_snapshots(
     ui: Ui, calamari: Calamari, pool_name: str
 ) -> None:
@@ -130,7 +128,6 @@ def test_a_pool_has_a_page_of_its_own_with_its_snapshots(
     expect(ui.row("before")).to_have_count(0, timeout=DONE)
 
 
-@pytest.mark.long
 def test_a_profile_is_created_and_deleted(ui: Ui, calamari: Calamari, profile: str) -> None:
     ui.open("pools?tab=profiles")
     ui.button("Create profile").click()
@@ -146,7 +143,6 @@ def test_a_profile_is_created_and_deleted(ui: Ui, calamari: Calamari, profile: s
     expect(ui.row(profile)).to_have_count(0, timeout=DONE)
 
 
-@pytest.mark.long
 def test_ec_optimizations_are_enabled_or_the_release_is_named(
     ui: Ui, calamari: Calamari, pool_name: str
 ) -> None:
@@ -171,7 +167,6 @@ def test_ec_optimizations_are_enabled_or_the_release_is_named(
         ceph.command("osd erasure-code-profile rm", name=pool_name)
 
 
-@pytest.mark.extended
 def test_what_is_wrong_is_said_at_the_field(ui: Ui) -> None:
     ui.open("pools")
     ui.button("Create pool").click()
@@ -190,7 +185,6 @@ def test_what_is_wrong_is_said_at_the_field(ui: Ui) -> None:
     expect(ui.field("Name")).to_have_attribute("aria-invalid", "true")
 
 
-@pytest.mark.extended
 def test_the_page_can_be_used_by_the_keyboard_alone(ui: Ui) -> None:
     ui.open("")
     page = ui.page
@@ -213,12 +207,10 @@ def test_the_page_can_be_used_by_the_keyboard_alone(ui: Ui) -> None:
     expect(ui.card("Operations")).to_be_visible(timeout=PATIENCE)
 
 
-@pytest.mark.extended
 def test_the_page_is_accessible(states: States) -> None:
     states.check("pools", resource="pool", loaded="rbd", dialog=lambda ui: ui.menu("rbd", "Delete"))
 
 
-@pytest.mark.extended
 def test_the_page_of_a_pool_is_accessible(states: States, calamari: Calamari) -> None:
     pools = calamari.cluster.command("osd pool ls", detail="detail")
     number = next(pool["pool_id"] for pool in pools if pool["pool_name"] == "rbd")

@@ -26,7 +26,6 @@ def _ready(calamari: Calamari) -> Iterator[None]:
     calamari.cluster.wait_for_health()
 
 
-@pytest.mark.long
 def test_a_pool_grows_from_32_to_512_placement_groups_in_rounds(
     calamari: Calamari, pool_name: str
 ) -> None:
@@ -67,7 +66,6 @@ def test_a_pool_shrinks_by_merging(calamari: Calamari, pool_name: str) -> None:
     assert (shown["pg_num"], shown["pgp_num"]) == (4, 4)
 
 
-@pytest.mark.long
 def test_an_explicit_pg_num_makes_the_autoscaler_an_adviser(
     calamari: Calamari, pool_name: str
 ) -> None:

@@ -25,7 +25,6 @@ def _ready(calamari: Calamari) -> Iterator[None]:
     calamari.cluster.wait_for_health()
 
 
-@pytest.mark.long
 def test_a_get_right_after_completion_agrees_every_time(calamari: Calamari) -> None:
     for number in range(5):
         name = f"coherent-{number}"
@@ -91,7 +90,6 @@ def test_a_size_that_ceph_refuses_leaves_no_pool(calamari: Calamari, pool_name: 
     assert pool_name not in ceph_pools(calamari)
 
 
-@pytest.mark.long
 def test_a_small_pool_is_created_on_a_rule_for_small_pools(
     calamari: Calamari, pool_name: str
 ) -> None:

@@ -74,7 +74,6 @@ def test_applications_compression_targets_and_flags_are_set_and_unset(
     assert calamari.admin.patch(path, undone).status_code == 304
 
 
-@pytest.mark.long
 def test_a_pool_is_moved_to_a_rule_by_its_name(calamari: Calamari, pool_name: str) -> None:
     rule = f"{pool_name}-hdd"
     calamari.ceph("osd", "crush", "rule", "create-replicated", rule, "default", "osd", "hdd")
@@ -107,7 +106,6 @@ def create_status(calamari: Calamari, body: dict[str, object]) -> int:
     return 0 if "crush_rule" in reply.json() else int(reply.status_code)
 
 
-@pytest.mark.extended
 def test_where_pools_cannot_be_deleted_nothing_happens_and_the_reason_is_told(
     calamari: Calamari, pool_name: str
 ) -> None:

@@ -84,7 +84,6 @@ def test_the_images_that_have_io_are_listed_with_their_rates(calamari: Calamari)
     assert WRITTEN_ID in printed
 
 
-@pytest.mark.long
 def test_the_queries_neither_wake_the_watch_nor_are_forwarded(calamari: Calamari) -> None:
     load(calamari)
 
@@ -97,7 +96,6 @@ def test_the_queries_neither_wake_the_watch_nor_are_forwarded(calamari: Calamari
         assert LogReader().read(line["message"]) is None
 
 
-@pytest.mark.long
 def test_a_lost_manager_is_reported_and_its_successor_measures_anew(calamari: Calamari) -> None:
     calamari.wait_for(lambda: load(calamari)["state"] == "idle", timeout=90, interval=1)
     name = calamari.cluster.command("mgr stat")["active_name"]
@@ -117,7 +115,6 @@ def test_a_lost_manager_is_reported_and_its_successor_measures_anew(calamari: Ca
     calamari.cluster.wait_for_health()
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("interval", [METRICS_INTERVAL, 120])
 def test_graphs_show_the_busiest_images(
     calamari: Calamari, new_path: NewPath, interval: int

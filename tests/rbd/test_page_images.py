@@ -87,7 +87,6 @@ def test_an_image_is_created_found_by_its_owner_and_survives_a_reload(
     expect(ui.page.locator("#content h1")).to_have_text(image)
 
 
-@pytest.mark.extended
 def test_the_list_is_accessible(states: States, images: Images) -> None:
     if f"{images.pool}/seen" not in images.rows():
         made(images, "seen")
@@ -100,7 +99,6 @@ def test_the_list_is_accessible(states: States, images: Images) -> None:
     )
 
 
-@pytest.mark.long
 def test_every_tab_is_accessible(ui: Ui, images: Images) -> None:
     image = made(images, "tabs")
     snapshot_of(images, image, "one")
@@ -115,7 +113,6 @@ def test_every_tab_is_accessible(ui: Ui, images: Images) -> None:
             assert violations(ui.page, without_frame=True) == [], tab.inner_text()
 
 
-@pytest.mark.long
 def test_the_server_filters_and_sorts(ui: Ui, images: Images) -> None:
     base = made(images, "filter-base")
     clone = f"{images.pool}/filter-clone"
@@ -143,7 +140,6 @@ def test_the_server_filters_and_sorts(ui: Ui, images: Images) -> None:
     expect(names).to_have_text([clone], timeout=PATIENCE)
 
 
-@pytest.mark.long
 def test_an_image_is_changed_and_its_page_follows_a_rename(ui: Ui, images: Images) -> None:
     image = made(images, "changed")
     ui.open(f"images/{image}")
@@ -185,7 +181,6 @@ def test_an_image_is_changed_and_its_page_follows_a_rename(ui: Ui, images: Image
     shows(ui.card("Image"), "32 MiB")
 
 
-@pytest.mark.long
 def test_force_is_sent_only_for_a_client_that_the_dialog_shows(ui: Ui, images: Images) -> None:
     image = made(images, "busy")
 
@@ -227,7 +222,6 @@ def test_force_is_sent_only_for_a_client_that_the_dialog_shows(ui: Ui, images: I
     ui.done(f"restore image {image}")
 
 
-@pytest.mark.long
 def test_a_dead_client_is_blocklisted(ui: Ui, images: Images) -> None:
     image = made(images, "held")
     images.rbd("lock", "add", image, "by-hand")
@@ -240,7 +234,6 @@ def test_a_dead_client_is_blocklisted(ui: Ui, images: Images) -> None:
     images.calamari.ceph("osd", "blocklist", "rm", address)
 
 
-@pytest.mark.long
 def test_a_snapshot_is_protected_rolled_back_to_and_deleted(ui: Ui, images: Images) -> None:
     image = made(images, "rolled")
     images.write("rolled", b"before")
@@ -284,7 +277,6 @@ def test_a_snapshot_is_protected_rolled_back_to_and_deleted(ui: Ui, images: Imag
     shows(ui.card("Snapshots"), "No snapshots")
 
 
-@pytest.mark.long
 def test_a_parent_in_the_trash_is_purged_once_its_clone_is_flattened(
     ui: Ui, images: Images
 ) -> None:
@@ -323,7 +315,6 @@ def test_a_parent_in_the_trash_is_purged_once_its_clone_is_flattened(
     assert images.read("child", 4) == b"data"
 
 
-@pytest.mark.long
 def test_a_namespace_is_created_and_deleted_and_an_image_mirrored(ui: Ui, images: Images) -> None:
     namespace, image = f"{images.pool}/tenant", made(images, "mirrored")
     ui.open("images?tab=namespaces")
@@ -362,7 +353,6 @@ def test_a_namespace_is_created_and_deleted_and_an_image_mirrored(ui: Ui, images
     shows(ui.card("Mirroring"), "is not mirrored")
 
 
-@pytest.mark.long
 def test_a_schedule_is_created_shortened_paused_and_deleted(ui: Ui, images: Images) -> None:
     image = made(images, "nightly")
     ui.open(f"images/{image}?tab=snapshots")
@@ -388,7 +378,6 @@ def test_a_schedule_is_created_shortened_paused_and_deleted(ui: Ui, images: Imag
     expect(ui.row(image)).to_have_count(0, timeout=PATIENCE)
 
 
-@pytest.mark.long
 def test_a_damaged_image_and_an_unfinished_rollback_stand_out(ui: Ui, images: Images) -> None:
     with images.ioctx() as ioctx:
         damaged, half = images.create("bad-header"), images.create("bad-rollback")
@@ -402,7 +391,6 @@ def test_a_damaged_image_and_an_unfinished_rollback_stand_out(ui: Ui, images: Im
     shows(ui.page.get_by_role("note"), "a mix of old and new data")
 
 
-@pytest.mark.long
 def test_missing_caps_come_with_their_command_and_stale_rows_with_their_age(
     ui: Ui, images: Images
 ) -> None:
@@ -423,7 +411,6 @@ def test_missing_caps_come_with_their_command_and_stale_rows_with_their_age(
         expect(ui.button("Create image")).to_have_count(0)
 
 
-@pytest.mark.long
 def test_an_image_that_is_written_is_among_the_busiest(ui: Ui, images: Images) -> None:
     image = made(images, "hot, busy")
     ui.open("images?tab=busiest")
@@ -441,7 +428,6 @@ def test_an_image_that_is_written_is_among_the_busiest(ui: Ui, images: Images) -
     expect(ui.button("Try again")).to_have_count(0)
 
 
-@pytest.mark.long
 def test_a_long_request_shows_its_progress_and_links_to_its_image(ui: Ui, images: Images) -> None:
     image = made(images, "slow")
     snapshot = snapshot_of(images, image, "one")
@@ -458,7 +444,6 @@ def test_a_long_request_shows_its_progress_and_links_to_its_image(ui: Ui, images
     shows(ui.card("Snapshots"), "one")
 
 
-@pytest.mark.long
 def test_ten_thousand_images_are_read_a_page_at_a_time(ui: Ui, images: Images) -> None:
     row, pages = images.shown(made(images, "many")), []
 
@@ -478,7 +463,6 @@ def test_ten_thousand_images_are_read_a_page_at_a_time(ui: Ui, images: Images) -
     assert table.get_by_role("row").count() < 60
 
 
-@pytest.mark.long
 def test_a_role_that_may_not_delete_is_not_offered_to(
     browser: Browser, calamari: Calamari, images: Images
 ) -> None:

@@ -40,7 +40,6 @@ def test_an_image_is_created_changed_and_renamed(images):
     assert not [name for name in images.rbd("ls", pool).split() if "calamari" in name]
 
 
-@pytest.mark.long
 def test_a_snapshot_is_cloned_copied_and_rolled_back_to(images):
     source = images.create("source")
     images.write("source", b"before")
@@ -109,7 +108,6 @@ def test_an_image_in_use_is_not_shrunk_rolled_back_or_deleted_without_force(imag
     assert images.get("rbd_image", spec)["size"] == MIB
 
 
-@pytest.mark.long
 def test_a_blocklisted_client_can_no_longer_write_and_has_lost_its_lock(images):
     spec = images.create("stuck")
     with contextlib.suppress(rbd.ConnectionShutdown), images.opened("stuck") as image:
@@ -129,7 +127,6 @@ def test_a_blocklisted_client_can_no_longer_write_and_has_lost_its_lock(images):
     assert images.read("stuck", 1) != b"y"
 
 
-@pytest.mark.long
 def test_a_namespace_is_deleted_only_when_it_is_empty(images):
     place = f"{images.pool}/team a"
     images.done(images.post("rbd_namespace", pool=images.pool, name="team a"))
@@ -143,7 +140,6 @@ def test_a_namespace_is_deleted_only_when_it_is_empty(images):
     assert images.rbd("namespace", "ls", images.pool, "--format=json") == []
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("mode", ["snapshot", "journal"])
 def test_mirroring_is_enabled_and_an_image_is_demoted_and_promoted(images, mode):
     spec = images.create(f"mirrored-{mode}")
@@ -166,7 +162,6 @@ def test_mirroring_is_enabled_and_an_image_is_demoted_and_promoted(images, mode)
     assert images.get("rbd_image", spec)["mirroring"] is None
 
 
-@pytest.mark.long
 def test_of_two_creations_at_once_one_succeeds_and_nothing_is_left(images):
     with ThreadPoolExecutor() as threads:
         sizes = (MIB, 2 * MIB)

@@ -29,7 +29,6 @@ def test_an_image_is_created_listed_and_not_shrunk_by_mistake(images, ctl):
     assert "add --allow-shrink" in ctl("resize", spec, "--size=4M", status=1)
 
 
-@pytest.mark.long
 def test_images_and_snapshots_are_changed(images, ctl):
     pool, spec = images.pool, images.create("a")
     images.create("b\x1b[2J", size="1G")
@@ -67,7 +66,6 @@ def test_images_and_snapshots_are_changed(images, ctl):
     assert [images.read(name, 6) for name in ("z", "clone", "copy")] == [b"before"] * 3
 
 
-@pytest.mark.long
 def test_an_image_of_a_namespace_goes_through_the_trash(images, ctl):
     place = f"{images.pool}/ns"
     ctl("namespace", "create", place)
@@ -84,7 +82,6 @@ def test_an_image_of_a_namespace_goes_through_the_trash(images, ctl):
     assert images.rbd("namespace", "ls", images.pool, "--format=json") == []
 
 
-@pytest.mark.long
 def test_mirroring_is_switched(images, ctl):
     spec = images.create("mirrored")
     ctl("namespace", "mirroring", images.pool, "image")
@@ -98,7 +95,6 @@ def test_mirroring_is_switched(images, ctl):
     ctl("mirror", "disable", spec)
 
 
-@pytest.mark.long
 def test_a_schedule_is_created_changed_and_removed(images, ctl):
     spec = images.create("scheduled")
     words = "schedule", "create", "--image", spec, "--keep=7", "--start=02:00", "--paused"

@@ -7,7 +7,7 @@ import pytest
 from tests.fixtures.images import MIB
 from tests.fixtures.one_field import changes_only
 
-pytestmark = [pytest.mark.slow, pytest.mark.long]
+pytestmark = pytest.mark.slow
 
 WRITABLE = "name", "size", "features", "qos", "metadata"
 DATA = b"inherited"

@@ -18,7 +18,7 @@ from tests.requests.test_preview_commands import told
 
 from .test_agent_rbd import Agent
 
-pytestmark = [pytest.mark.slow, pytest.mark.long]
+pytestmark = pytest.mark.slow
 
 
 def restricted(images, spec, code, resource="rbd_image"):

@@ -173,7 +173,6 @@ def test_an_image_that_nobody_has_opened_for_months_is_found(images, zoo):
     assert [row["name"] for row in unused] == ["forgotten"]
 
 
-@pytest.mark.long
 def test_a_removal_shows_within_10_s_and_a_resize_and_a_snapshot_within_60(images, zoo):
     stays, goes = images.create("stays"), images.create("goes")
     images.shown(goes)

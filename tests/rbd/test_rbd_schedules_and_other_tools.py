@@ -8,7 +8,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 import rados
 
-pytestmark = [pytest.mark.slow, pytest.mark.long]
+pytestmark = pytest.mark.slow
 
 PVC = "csi-vol-0b9c7a1e-6a55-4e0f-9d5e-3f1c2b7d8e90"
 

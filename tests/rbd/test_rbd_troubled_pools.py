@@ -8,7 +8,7 @@ import pytest
 
 from tests.fixtures.images import MIB, refused
 
-pytestmark = [pytest.mark.slow, pytest.mark.long]
+pytestmark = pytest.mark.slow
 
 
 def test_a_full_pool_takes_no_new_image_but_its_trash_can_be_purged(calamari, images):

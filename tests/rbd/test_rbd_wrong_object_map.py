@@ -21,7 +21,7 @@ def clone_with_one_write(images, name, *options):
     return spec
 
 
-@pytest.mark.parametrize("data_pool", [None, pytest.param("data", marks=pytest.mark.long)])
+@pytest.mark.parametrize("data_pool", [None, "data"])
 def test_an_object_that_only_the_object_map_has_is_copied_from_the_parent(images, data_pool):
     name = f"interrupted-{data_pool}"
     spec = clone_with_one_write(images, name, *([f"--data-pool={data_pool}"] if data_pool else []))
@@ -42,7 +42,6 @@ def test_an_object_that_only_the_object_map_has_is_copied_from_the_parent(images
     )
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("options", [(), ("--data-pool=data",)])
 def test_a_consistent_object_map_is_left_enabled(images, options):
     """Disabling it would invalidate the maps of the snapshots."""

@@ -84,15 +84,11 @@ class TokenClient(ApiClient):
 
 
 def cases(part: str) -> Iterator[Any]:
-    """`data/` or `managed/` of each release, in each database. `make test` takes the oldest release
-    that has it, since that passes all migrations, on SQLite. `moved`: from SQLite to PostgreSQL."""
-    for number, release in enumerate(releases_with(part)):
+    """`data/` or `managed/` of each release, in each database. `moved`: from SQLite to PostgreSQL."""
+    for release in releases_with(part):
         for database in ("sqlite", "postgresql", "moved"):
-            is_long = number > 0 or database != "sqlite"
-            marks = [pytest.mark.slow, *[pytest.mark.long] * is_long]
-            yield pytest.param(
-                (release / part, database), id=f"{release.name}-{database}", marks=marks
-            )
+            name = f"{release.name}-{database}"
+            yield pytest.param((release / part, database), id=name, marks=pytest.mark.slow)
 
 
 @contextmanager

@@ -20,11 +20,10 @@ from .restored_host import HOME, record_of, supervised, under_systemd
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
 
 PLACES = (HOME, "/var/lib/ceph", "/etc/systemd/system")
-OLDEST, *LATER = releases_with("managed")
 
 
 @pytest.fixture(
-    params=[OLDEST, *(pytest.param(each, marks=pytest.mark.long) for each in LATER)],
+    params=releases_with("managed"),
     ids=lambda path: path.name,
 )
 def release(request: pytest.FixtureRequest) -> Path:
@@ -36,7 +35,7 @@ def kept(release: Path) -> Any:
     return json_of(release / "managed/host.json")
 
 
-@pytest.fixture(params=[under_systemd, pytest.param(supervised, marks=pytest.mark.long)])
+@pytest.fixture(params=[under_systemd, supervised])
 def agent(request: pytest.FixtureRequest, kept: Any, new_path: NewPath) -> Iterator[HostAgent]:
     with request.param(kept, new_path("old-host")) as made:
         yield made

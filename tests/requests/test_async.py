@@ -103,7 +103,6 @@ def test_a_command_that_fails_fails_with_its_last_words(calamari: Calamari) -> N
     assert output(calamari, row["id"])["exit_status"] == 22
 
 
-@pytest.mark.extended
 def test_it_is_ended_when_its_time_is_over(calamari: Calamari, image: str) -> None:
     words = ["rbd", "bench", "--io-type", "write", "--io-size", "512", "--io-total", "100G", image]
     row = calamari.wait_for_request(start(calamari, *words, timeout=3))
@@ -158,7 +157,6 @@ def minion_processes(calamari: Calamari, fqdn: str) -> list[int]:
     return found
 
 
-@pytest.mark.long
 def test_the_minion_is_killed_and_the_program_goes_on(calamari: Calamari, image: str) -> None:
     request_id = bench(calamari, image)
     server = calamari.wait_for(lambda: request(calamari, request_id)["server"], 30)
@@ -180,7 +178,6 @@ def test_the_minion_is_killed_and_the_program_goes_on(calamari: Calamari, image:
     assert programs() == []
 
 
-@pytest.mark.extended
 def test_a_program_that_died_with_its_keeper_is_not_said_to_have_failed(
     calamari: Calamari, image: str
 ) -> None:

@@ -22,7 +22,6 @@ def cli(calamari: Calamari, command: Any, **more: Any) -> Any:
     return calamari.admin.post(calamari.cluster_path("cli"), {"command": command} | more)
 
 
-@pytest.mark.extended
 def test_a_text_and_a_list_of_words_do_the_same(calamari: Calamari) -> None:
     for command in ("osd stat -f json", "ceph osd stat -f json", ["osd", "stat", "-f", "json"]):
         reply = cli(calamari, command)

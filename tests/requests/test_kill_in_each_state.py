@@ -68,10 +68,7 @@ def holding(calamari: Calamari, phase: str) -> AbstractContextManager[None]:
 
 @pytest.mark.parametrize(
     "phase",
-    [
-        "submitted",
-        *(pytest.param(phase, marks=pytest.mark.long) for phase in ("new", "unknown", "verifying")),
-    ],
+    ["submitted", "new", "unknown", "verifying"],
 )
 def test_a_request_survives_a_kill_of_cthulhu(
     calamari: Calamari, pool_name: str, phase: str
@@ -91,7 +88,6 @@ def test_a_request_survives_a_kill_of_cthulhu(
     assert asked(calamari, "osd pool create", pool_name) == 1
 
 
-@pytest.mark.long
 def test_a_finished_request_is_the_same_after_a_kill(calamari: Calamari, pool_name: str) -> None:
     before = calamari.wait_for_request(post_pool(calamari, pool_name))
     calamari.kill("cthulhu")
@@ -100,7 +96,6 @@ def test_a_finished_request_is_the_same_after_a_kill(calamari: Calamari, pool_na
     assert asked(calamari, "osd pool create", pool_name) == 1
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("milliseconds", [0, 30, 80, 250])
 def test_a_kill_at_any_moment_after_the_202_loses_and_repeats_nothing(
     calamari: Calamari, pool_name: str, milliseconds: int

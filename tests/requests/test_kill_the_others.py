@@ -25,7 +25,6 @@ __all__ = ["_as_it_was"]
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(240)]
 
 
-@pytest.mark.long
 def test_a_request_survives_a_kill_of_the_gateway(calamari: Calamari, pool_name: str) -> None:
     with frozen(calamari, is_minion):
         request_id = post_pool(calamari, pool_name)
@@ -37,7 +36,6 @@ def test_a_request_survives_a_kill_of_the_gateway(calamari: Calamari, pool_name:
     assert_created_once(calamari, request_id, pool_name, watch.left)
 
 
-@pytest.mark.long
 def test_a_request_survives_a_kill_of_the_salt_master(calamari: Calamari, pool_name: str) -> None:
     salt = calamari.salt
     with frozen(calamari, is_minion):
@@ -50,7 +48,6 @@ def test_a_request_survives_a_kill_of_the_salt_master(calamari: Calamari, pool_n
     assert_created_once(calamari, request_id, pool_name, watch.left)
 
 
-@pytest.mark.long
 def test_a_request_survives_a_kill_of_its_minion_before_it_began(
     calamari: Calamari, pool_name: str
 ) -> None:

@@ -1,7 +1,7 @@
 """The agent that carries requests out dies in the middle of them: all kinds of requests at once.
 
 What is in flight is held up by freezing the monitors, so that the commands have been begun when the
-agent goes. Creating pools is in test_kill_the_others.py, programs are in integration/test_async.py.
+agent goes. Creating pools is in test_kill_the_others.py, programs are in test_async.py.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from tests.pools.test_cache_tiers import cache_name
 
 __all__ = ["cache_name"]
 
-pytestmark = [pytest.mark.long, pytest.mark.slow, pytest.mark.timeout(420)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(420)]
 
 STORAGE = {
     "cephfs",
@@ -43,7 +43,15 @@ STORAGE = {
     "s3_long",
     "subvolumes",
 }
-ELSEWHERE = {"pool_create", "async_command", "mds_map", "salt", "host", *STORAGE}
+ELSEWHERE = {
+    "pool_create",
+    "async_command",
+    "mds_map",
+    "salt",
+    "host",
+    "foreign_orchestrator",
+    *STORAGE,
+}
 MUTED = "OSDMAP_FLAGS"
 
 

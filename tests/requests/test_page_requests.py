@@ -48,7 +48,6 @@ def test_a_request_from_another_client_appears_automatically(ui: Ui, calamari: C
     expect(row).to_contain_text("done", timeout=DONE)
 
 
-@pytest.mark.extended
 def test_a_failed_request_is_retried_with_the_same_call(ui: Ui, calamari: Calamari) -> None:
     command = {"command": "rbd info rbd/is-not-there"}
     first = accepted(calamari.admin.post(calamari.cluster_path("async_command"), command))
@@ -75,7 +74,6 @@ def request_tray(ui: Ui, says: str) -> Locator:
     return ui.dialog
 
 
-@pytest.mark.long
 def test_a_command_streams_its_output_and_is_cancelled(
     ui: Ui, calamari: Calamari, pool_name: str
 ) -> None:
@@ -121,7 +119,6 @@ def test_a_command_streams_its_output_and_is_cancelled(
         calamari.wait_for_request(identifier)
 
 
-@pytest.mark.extended
 def test_requests_are_found_by_the_server(ui: Ui, headline: str) -> None:
     ui.open("tasks")
     ui.page.get_by_label("Filter requests").fill("no such headline")
@@ -131,7 +128,6 @@ def test_requests_are_found_by_the_server(ui: Ui, headline: str) -> None:
     expect(link).to_be_visible(timeout=PATIENCE)
 
 
-@pytest.mark.extended
 def test_the_page_is_accessible(states: States, headline: str) -> None:
     def details(ui: Ui) -> None:
         ui.page.get_by_role("table").get_by_role("button", name=headline, exact=True).first.click()

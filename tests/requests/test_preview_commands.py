@@ -19,7 +19,6 @@ def told(calamari: Calamari, method: str, path: str, body: Any = None) -> list[s
     return list(reply.json()["commands"])
 
 
-@pytest.mark.long
 def test_more_placement_groups_also_make_the_autoscaler_only_warn(
     calamari: Calamari, pool_name: str
 ) -> None:

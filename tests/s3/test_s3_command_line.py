@@ -8,7 +8,7 @@ import pytest
 
 from tests.fixtures.s3 import S3
 
-pytestmark = [pytest.mark.long, pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
 
 def test_a_user_and_its_bucket_are_created_changed_and_deleted(s3: S3, tmp_path: Path) -> None:

@@ -16,7 +16,7 @@ from tests.fixtures.one_field import changes_only
 from tests.fixtures.release import ceph_release
 from tests.fixtures.s3 import S3, foreign_user, refusal, restrictions
 
-pytestmark = [pytest.mark.long, pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
 TAGS = [{"Key": "a", "Value": "1"}, {"Key": "b", "Value": "2"}]
 RULE = {"ID": "plain", "Status": "Enabled", "Filter": {"Prefix": "a/"}, "Expiration": {"Days": 90}}

@@ -13,7 +13,7 @@ from calamari_demo.storage import Gateway
 from tests.fixtures.declared import DeclaredStorage
 from tests.fixtures.s3 import S3, foreign_user, refusal
 
-pytestmark = [pytest.mark.long, pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
 BLOCKS = ("BlockPublicAcls", "IgnorePublicAcls", "BlockPublicPolicy", "RestrictPublicBuckets")
 

@@ -70,7 +70,6 @@ def test_a_confirmation_does_not_shrink_another_image_of_that_name(ui: Ui, image
     assert images.rbd("info", image, "--format=json")["size"] == 8 * MIB
 
 
-@pytest.mark.long
 def test_a_row_that_is_older_than_its_dialog_is_noticed(ui: Ui, images: Images) -> None:
     image = images.create("old-row")
     first = images.shown(image, timeout=30)["image_id"]
@@ -89,7 +88,6 @@ def test_a_row_that_is_older_than_its_dialog_is_noticed(ui: Ui, images: Images) 
     held_back(ui, "Rename", "no longer exists")
 
 
-@pytest.mark.long
 def test_neither_a_form_nor_an_undo_overwrites_a_later_quota(
     ui: Ui, calamari: Calamari, pool_name: str
 ) -> None:
@@ -118,7 +116,6 @@ def test_neither_a_form_nor_an_undo_overwrites_a_later_quota(
     assert (quota["quota_max_bytes"], quota["quota_max_objects"]) == (7 * MIB, 900)
 
 
-@pytest.mark.long
 def test_saving_a_policy_keeps_a_deny_that_was_added_meanwhile(ui: Ui, s3: S3) -> None:
     def policy(*statements: Any) -> str:
         return json.dumps({"Version": "2012-10-17", "Statement": statements})
@@ -141,7 +138,6 @@ def test_saving_a_policy_keeps_a_deny_that_was_added_meanwhile(ui: Ui, s3: S3) -
     assert colleague.get_bucket_policy(Bucket="site")["Policy"] == policy(allow, deny)
 
 
-@pytest.mark.long
 class TestExports:
     @pytest.fixture(scope="class", autouse=True)
     @classmethod

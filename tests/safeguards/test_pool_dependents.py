@@ -61,7 +61,6 @@ def test_a_clone_in_another_pool_and_an_open_image_keep_a_pool(calamari, images,
     assert pool_name not in ceph_pools(calamari)
 
 
-@pytest.mark.long
 def test_a_data_pool_is_kept_by_every_entry_point_until_forced(
     calamari, images, erasure, pool_name
 ):
@@ -96,7 +95,6 @@ def test_a_data_pool_is_kept_by_every_entry_point_until_forced(
     assert pool_name not in ceph_pools(calamari)
 
 
-@pytest.mark.long
 def test_images_are_found_in_a_pool_without_an_application(calamari, images, pool_name):
     url = made_by_ceph(calamari, pool_name, None)
     images.rbd("create", "--size=4M", f"{pool_name}/base")
@@ -104,7 +102,6 @@ def test_images_are_found_in_a_pool_without_an_application(calamari, images, poo
     assert "untagged" in refusal(calamari.admin.delete(url))
 
 
-@pytest.mark.long
 def test_a_pool_whose_images_cannot_be_read_needs_force(calamari, pool_name):
     ceph, url = calamari.cluster, made_by_ceph(calamari, pool_name)
     ceph.command("osd pause")

@@ -265,7 +265,6 @@ def test_sigterm_ends_it_cleanly_and_a_killed_one_blocks_nobody(
     assert "Traceback" not in made.log()
 
 
-@pytest.mark.long
 def test_a_master_that_is_killed_and_started_again(
     ceph: CephCluster, salt_cluster: SaltCluster, gateway_client: GatewayClient
 ) -> None:

@@ -143,7 +143,6 @@ def test_malformed_requests_leave_all_workers_answering(lean: SaltCluster) -> No
             assert b"bad load" in client.recv()
 
 
-@pytest.mark.long
 def test_salts_own_batches_still_run(lean: SaltCluster) -> None:
     async def scenario(*minions: Minion) -> None:
         names = ",".join(minion.id for minion in minions)

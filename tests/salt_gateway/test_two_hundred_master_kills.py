@@ -20,7 +20,7 @@ from calamari_demo.salt_master import MASTER
 from tests.fixtures.agent import GatewayClient, GatewayProcess, new_jid
 from tests.fixtures.ceph import NewPath
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.soak, pytest.mark.timeout(6 * 3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.soak, pytest.mark.timeout(6 * 3600)]
 
 SEEDS = range(*map(int, os.environ.get("CALAMARI_KILL_SEEDS", "0:200").split(":")))
 RESTART_EVERY = 20

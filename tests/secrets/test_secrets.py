@@ -81,7 +81,6 @@ def test_a_password_reaches_ceph_and_only_those_who_may_see_it(calamari, mark):
         assert showing(reader, paths, mark) == {}
 
 
-@pytest.mark.long
 def test_a_secret_in_the_metadata_of_an_image_is_not_shown_with_its_command(calamari, images, mark):
     metadata = {"api_token": f"{mark}1", "backup": f"s3://me:{mark}2@example.com/a", "team": "web"}
     made = post(calamari, "rbd_image", pool=images.pool, name="a", size=1 << 20, metadata=metadata)
@@ -163,7 +162,6 @@ def every_readable_path(calamari):
             yield from (f"{logs}/{name}?lines=5000" for name in admin.get(logs).json())
 
 
-@pytest.mark.long
 @pytest.mark.usefixtures("agent_with_all_caps")
 def test_no_reply_message_or_file_has_a_secret(calamari, radosgw, mark, notified):
     admin = calamari.admin

@@ -95,7 +95,6 @@ def test_a_gateway_that_answers_while_a_thread_is_stuck_is_restarted(
     assert "in _answer" in log, "the asyncio task that waits for it"
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(
     ("name", "suspended"), [("salt-gateway", "run"), ("cthulhu", "_tick_forever")]
 )
@@ -110,7 +109,6 @@ def test_an_endless_loop_is_logged_with_the_suspended_tasks_and_without_values(
     assert "never-logged" not in log
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("name", NAMES)
 @pytest.mark.parametrize(
     ("number", "where"), [(signal.SIGUSR2, "call_that_holds_the_gil"), (signal.SIGSTOP, "_watch")]
@@ -123,7 +121,6 @@ def test_a_process_in_which_no_thread_runs_prints_its_stacks_and_is_restarted(
     assert f"in {where}\n" in supervised.log_after_restart(name, pid)
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("name", NAMES)
 def test_no_restart_while_salt_master_and_the_database_are_unavailable(
     supervised: Supervised, name: str
@@ -138,7 +135,6 @@ def test_no_restart_while_salt_master_and_the_database_are_unavailable(
     assert "cthulhu.base.watchdog" not in supervised.log(name)
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("name", NAMES)
 def test_no_restart_during_a_long_start(supervised: Supervised, name: str) -> None:
     supervised.server.config.unlink()

@@ -41,7 +41,6 @@ def server(salt_cluster: SaltCluster, new_path: NewPath) -> Iterator[CalamariSer
     band.release()
 
 
-@pytest.mark.long
 def test_it_starts_and_each_process_names_the_keys_that_have_no_effect(
     server: CalamariServer,
 ) -> None:

@@ -118,7 +118,6 @@ def test_a_former_holder_cannot_write_and_its_open_transaction_is_ended(first, p
     ]
 
 
-@pytest.mark.long
 def test_one_that_was_frozen_and_replaced_exits(first, new_server, postgres):
     start(first)
     pid = first.pids()["cthulhu"]
@@ -131,7 +130,6 @@ def test_one_that_was_frozen_and_replaced_exits(first, new_server, postgres):
     assert "another cthulhu has taken the lease" in (first.log_dir / "cthulhu.log").read_text()
 
 
-@pytest.mark.long
 def test_one_that_was_killed_does_not_wait_for_its_own_lease(first, postgres):
     start(first)
     first.kill("cthulhu")
@@ -143,7 +141,6 @@ def test_one_that_was_killed_does_not_wait_for_its_own_lease(first, postgres):
     )
 
 
-@pytest.mark.long
 def test_a_single_server_outlasts_a_long_outage_of_its_database(first, postgres):
     start(first)
     pid = first.pids()["cthulhu"]
@@ -155,7 +152,6 @@ def test_a_single_server_outlasts_a_long_outage_of_its_database(first, postgres)
     assert first.pids()["cthulhu"] == pid
 
 
-@pytest.mark.long
 def test_a_second_one_with_other_settings_is_kept_out_of_sqlite(new_server, tmp_path):
     url = f"sqlite:///{tmp_path}/shared.db"
     one = new_server(url)

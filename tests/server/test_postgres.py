@@ -69,7 +69,6 @@ def on_postgres(
         server.stop()
 
 
-@pytest.mark.long
 def test_requests_and_maps_are_kept_in_postgresql(
     on_postgres: Calamari, postgres: PrivatePostgres, pool_name: str
 ) -> None:
@@ -128,7 +127,6 @@ def test_what_postgresql_does_not_take_is_refused_in_words(
     assert reply.status_code in (400, 404), reply
 
 
-@pytest.mark.long
 def test_a_restart_of_postgresql_delays_a_request_and_loses_nothing(
     on_postgres: Calamari, postgres: PrivatePostgres, pool_name: str
 ) -> None:

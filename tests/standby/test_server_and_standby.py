@@ -21,11 +21,10 @@ from tests.fixtures.systemd import cgroups
 
 from .two_servers import inside
 
-# Not `slow`: a second try would begin in the middle of the story. Each wait has its own limit.
 __all__ = ["network"]
 
 pytestmark = [
-    pytest.mark.long,
+    pytest.mark.slow,
     pytest.mark.timeout(3600),
     pytest.mark.skipif(bool(KEPT), reason="it changes the server's addresses"),
 ]

@@ -10,7 +10,7 @@ from tests.fixtures.seeds import SEED
 
 from .takeovers import FAILURES, cluster_with_standby, fail_during_changes
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.soak, pytest.mark.timeout(5400)]
+pytestmark = [pytest.mark.slow, pytest.mark.soak, pytest.mark.timeout(5400)]
 
 
 def test_all_works_again_within_thirty_seconds_and_each_request_is_executed_once(new_path):

@@ -20,8 +20,7 @@ from tests.fixtures.rack import Managed, own_rack
 from tests.mgr_module import test_rack_ceph_orch as test_ceph_orch
 from tests.mgr_module import test_rack_mgr_module as test_mgr_module
 
-# Not `slow`: a second try would begin in the middle of the story
-pytestmark = [pytest.mark.long, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
 
 
 @pytest.fixture(scope="module")

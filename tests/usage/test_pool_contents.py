@@ -53,7 +53,6 @@ def test_an_image_lives_in_its_pool_and_its_data_pool(calamari: Calamari) -> Non
     assert calamari.admin.get(calamari.cluster_path("pool/9999/contents")).status_code == 404
 
 
-@pytest.mark.long
 def test_a_file_system_and_its_subvolumes(calamari: Calamari, cephfs: str) -> None:
     body = {"filesystem": cephfs, "name": "home"}
     path_of(calamari, "cephfs.shared.data")
@@ -68,7 +67,6 @@ def test_a_file_system_and_its_subvolumes(calamari: Calamari, cephfs: str) -> No
     assert "subvolume" in calamari.server.ctl("usage", "pool", "cephfs.shared.data").stdout
 
 
-@pytest.mark.long
 def test_buckets_are_unknown_until_s3_is_used(calamari: Calamari, radosgw: Gateway) -> None:
     client, target = load.s3_user(radosgw, "ann"), "default-placement"
     client.create_bucket(Bucket="photos")
@@ -91,7 +89,6 @@ def test_buckets_are_unknown_until_s3_is_used(calamari: Calamari, radosgw: Gatew
     )
 
 
-@pytest.mark.long
 def test_the_configuration_of_nfs(calamari: Calamari) -> None:
     with nfs.nfs_cluster(calamari):
         expect(calamari, ".nfs", ("nfs_export", nfs.CLUSTER, "configuration", 0, None, "known"))

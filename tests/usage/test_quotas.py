@@ -20,7 +20,7 @@ from tests.fixtures.changes import carried_out
 from tests.fixtures.stack import Calamari
 from tests.fixtures.storage import fuse_mount
 
-pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
 
 MIB = 2**20
 DAY = 86400
@@ -88,6 +88,7 @@ def test_reading_quotas_creates_no_rgw_user(calamari: Calamari, radosgw: Gateway
     assert json.loads(radosgw.admin("user", "list")) == []
 
 
+@pytest.mark.usefixtures("quick_timers")
 def test_quotas_are_listed_forecast_and_alerted_without_anybody_looking(
     calamari: Calamari, cephfs: str, radosgw: Gateway, new_path: NewPath
 ) -> None:

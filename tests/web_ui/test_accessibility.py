@@ -49,7 +49,6 @@ def test_all_of_the_overview_is_accessible_on_a_phone(context: BrowserContext) -
     assert violations(page) == []
 
 
-@pytest.mark.extended
 def test_menus_are_accessible(context: BrowserContext, calamari: Calamari) -> None:
     page = context.new_page()
     page.goto(f"/cluster/{calamari.fsid}/osds?view=table")
@@ -65,7 +64,6 @@ def test_the_first_stop_of_the_keyboard_skips_to_the_content(overview: Page) -> 
     expect(overview.locator("#content")).to_be_focused()
 
 
-@pytest.mark.extended
 def test_an_osd_can_be_acted_on_by_keyboard_alone_and_the_focus_comes_back(
     overview: Page, calamari: Calamari
 ) -> None:

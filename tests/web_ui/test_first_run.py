@@ -62,7 +62,6 @@ def stopped(salt: SaltCluster, name: str) -> Iterator[None]:
             processes.send(pid, signal.SIGCONT)
 
 
-@pytest.mark.long
 def test_a_new_operator_is_told_what_is_missing_and_accepts_the_first_host(
     browser: Browser, server: CalamariServer, salt: SaltCluster
 ) -> None:

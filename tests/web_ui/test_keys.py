@@ -34,7 +34,6 @@ def test_after_a_dialog(moving: Ui) -> None:
     go_to_pools_at_once(moving)
 
 
-@pytest.mark.extended
 def test_after_the_palette(moving: Ui) -> None:
     moving.page.keyboard.press("Control+k")
     expect(moving.page.get_by_role("combobox", name="Command palette")).to_be_focused(
@@ -43,14 +42,12 @@ def test_after_the_palette(moving: Ui) -> None:
     go_to_pools_at_once(moving)
 
 
-@pytest.mark.extended
 def test_after_a_menu(moving: Ui) -> None:
     moving.button("Appearance and language").click()
     wait_for_focus(moving.page.get_by_role("menu"))
     go_to_pools_at_once(moving)
 
 
-@pytest.mark.extended
 def test_a_filter_is_edited_in_its_middle_by_an_input_method_and_left(ui: Ui) -> None:
     keyboard = ui.page.keyboard
     ui.open("osds")

@@ -42,7 +42,6 @@ def test_what_is_typed_in_a_shell_is_on_the_screen_in_a_moment(
     expect(event).to_be_visible(timeout=PATIENCE)
 
 
-@pytest.mark.long
 def test_a_second_tab_goes_on_when_the_first_is_closed(
     browser: Browser, calamari: Calamari, admin_state: Any
 ) -> None:
@@ -60,7 +59,6 @@ def test_a_second_tab_goes_on_when_the_first_is_closed(
     context.close()
 
 
-@pytest.mark.long
 @pytest.mark.timeout(300)
 def test_an_idle_overview_asks_at_most_twice_a_minute(overview: Page, calamari: Calamari) -> None:
     calamari.cluster.wait_for_health()
@@ -100,7 +98,6 @@ def test_the_page_says_that_the_service_is_gone_and_that_it_is_back(
     expect(osds_tile(overview)).to_contain_text(f"{count} in", timeout=PATIENCE)
 
 
-@pytest.mark.extended
 def test_a_page_opened_without_the_service_says_why_in_each_card_and_recovers(
     overview: Page, calamari: Calamari
 ) -> None:

@@ -110,7 +110,6 @@ def test_what_metrics_say_is_drawn_and_each_card_fails_alone(
 
 
 @pytest.mark.usefixtures("flagged")
-@pytest.mark.long
 def test_a_check_is_explained_muted_for_a_while_and_unmuted(
     ui: Ui, calamari: Calamari, browser: Browser
 ) -> None:
@@ -164,7 +163,6 @@ def who_may_only_read_sees_it_and_no_controls(browser: Browser, calamari: Calama
 
 
 @pytest.mark.usefixtures("flagged")
-@pytest.mark.extended
 def test_the_page_is_accessible(states: States) -> None:
     states.check(
         "",
@@ -174,7 +172,6 @@ def test_the_page_is_accessible(states: States) -> None:
     )
 
 
-@pytest.mark.long
 def test_a_release_that_is_not_known_has_a_note(ui: Ui) -> None:
     """No such release exists, so the server's reply is changed on its way."""
 

@@ -1,7 +1,7 @@
 """One change on each page of file and object storage, checked with a real client or Ceph's tools.
 
-These tests share one file system and one gateway, which is what makes them short enough for
-`make test`. The tests of each page are in the files `test_page_*.py`, and are marked `long`.
+These tests share one file system and one gateway, and run on Ceph 18. Each feature's suite tests
+its page on Ceph 20.
 """
 
 from __future__ import annotations

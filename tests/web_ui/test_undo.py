@@ -37,7 +37,6 @@ def buckets(calamari: Calamari) -> Iterator[None]:
             calamari.ceph("osd", "crush", "rm", name)
 
 
-@pytest.mark.long
 def test_changes_of_an_osd_are_undone(ui: Ui, calamari: Calamari, as_it_was: None) -> None:
     ui.open("osds")
     ui.menu("osd.1", "Mark out")
@@ -54,7 +53,6 @@ def test_changes_of_an_osd_are_undone(ui: Ui, calamari: Calamari, as_it_was: Non
     assert calamari.cluster.command("osd dump")["osds"][1]["primary_affinity"] == 1
 
 
-@pytest.mark.long
 def test_changes_of_the_crush_tree_are_undone(ui: Ui, calamari: Calamari, buckets: None) -> None:
     def children(name: str) -> list[int]:
         nodes = calamari.cluster.command("osd tree")["nodes"]
@@ -76,7 +74,6 @@ def test_changes_of_the_crush_tree_are_undone(ui: Ui, calamari: Calamari, bucket
     expect(ui.row(RACK)).to_be_visible(timeout=DONE)
 
 
-@pytest.mark.long
 def test_what_was_done_to_a_host_is_undone(ui: Ui, calamari: Calamari, as_it_was: None) -> None:
     host = calamari.cluster.hosts[1]
     ui.open("hosts")
@@ -110,7 +107,6 @@ def test_flags_and_mutes_are_undone(ui: Ui, calamari: Calamari, as_it_was: None)
     expect(ui.button("Mute OSDMAP_FLAGS")).to_be_visible(timeout=DONE)
 
 
-@pytest.mark.long
 def test_changes_of_a_pool_are_undone(ui: Ui, calamari: Calamari, pool_name: str) -> None:
     def quota() -> int:
         return int(

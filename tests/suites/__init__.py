@@ -1,0 +1,1 @@
+"""Selects, runs and records the suites: tests/README.md."""
