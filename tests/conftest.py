@@ -5,6 +5,7 @@ from __future__ import annotations
 import gc
 import logging
 import os
+import re
 import sys
 import tempfile
 from collections.abc import Iterator
@@ -12,9 +13,12 @@ from pathlib import Path
 
 import hypothesis
 import pytest
+from django.db.models.signals import post_migrate
 from xdist.remote import Producer
 from xdist.scheduler import LoadFileScheduling
 
+FAST = "not slow and not thorough and not long"
+WHOLLY_SLOW = re.compile(r"^pytestmark = .*pytest\.mark\.(slow|thorough)\b", re.MULTILINE)
 ON_THE_RACK = "/test_rack_"
 
 # The same cases in each run, and none fails because the machine is busy
@@ -38,6 +42,8 @@ pytest_plugins = [
     "tests.fixtures.declared",
     "tests.fixtures.secret_search",
     "tests.fixtures.s3",
+    "tests.fixtures.command_line",
+    "tests.fixtures.failure_logs",
     "tests.fixtures.agent_settings",
     "tests.fixtures.managed_host",
     "tests.fixtures.shared_rack",
@@ -65,9 +71,31 @@ def _no_log_handler_outlives_its_stream() -> Iterator[None]:
             handler.stream = sys.stderr
 
 
-def pytest_collection_finish() -> None:
+def pytest_sessionstart() -> None:
+    """Django would fill these two tables again after each test with a transactional database.
+    Calamari reads neither."""
+    from django.contrib.contenttypes.management import create_contenttypes
+
+    post_migrate.disconnect(create_contenttypes)
+    post_migrate.disconnect(dispatch_uid="django.contrib.auth.management.create_permissions")
+
+
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """`make test-fast` does not import the files of which it would run nothing."""
+    if config.getoption("markexpr") == FAST and collection_path.match("test_*.py"):
+        return True if WHOLLY_SLOW.search(collection_path.read_text()) else None
+    return None
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_collection() -> Iterator[None]:
     """Each full garbage collection would otherwise visit all modules and collected tests again."""
-    gc.freeze()
+    gc.disable()
+    try:
+        return (yield)
+    finally:
+        gc.freeze()
+        gc.enable()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:

@@ -81,14 +81,6 @@ Run this as root, or install them: apt-get install --no-install-recommends ${mis
   when_apt_is_free without_services apt-get install -y -q --no-install-recommends -o Dpkg::Use-Pty=0 "${missing[@]}"
 }
 
-fetch_ceph_18() {
-  local place=/var/cache/calamari/trixie
-  if grep -qs '^12' /etc/debian_version && unshare --mount true 2>/dev/null; then
-    [ -d $place ] || say "Unpacking Ceph 18 in $place"
-    tools/newer-ceph.sh trixie $place >/dev/null
-  fi
-}
-
 # For tests/fixtures/systemd. Where this fails, their fixture says why: it tries again, or skips them.
 build_guest_image() {
   [ "$(id -u)" = 0 ] && unshare --mount true 2>/dev/null || return 0
@@ -205,11 +197,7 @@ install_packages "${for_python[@]}"
 ) &
 environment=$!
 install_packages "${packages[@]}"
-if [ "$kind" = test ]; then
-  (build_guest_image) &
-  fetch_ceph_18
-  wait $!
-fi
+[ "$kind" != test ] || build_guest_image
 wait $environment
 "$venv/bin/python" tools/link_packages.py "$kind"
 [ "$kind" != bench ] || install_node_tool bench/lighthouse

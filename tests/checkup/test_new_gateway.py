@@ -1,6 +1,6 @@
 """Buckets are checked as soon as Calamari can read them, and do not count as checked before.
 
-The agent is a fake, so that the order of events is fixed. `integration/test_s3_public_buckets.py`
+The agent is a fake, so that the order of events is fixed. `s3/test_s3_public_buckets.py`
 has a real gateway.
 """
 

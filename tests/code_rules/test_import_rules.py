@@ -31,9 +31,11 @@ def imported_by(source: Path) -> set[str]:
     return names
 
 
-@pytest.mark.parametrize("source", SOURCES, ids=lambda path: path.name)
-def test_cthulhu_never_imports_djangos_http_parts(source: Path) -> None:
-    assert not {name for name in imported_by(source) if name.startswith(HTTP_PARTS)}
+@pytest.mark.thorough
+def test_cthulhu_never_imports_djangos_http_parts() -> None:
+    imports = [(source, name) for source in SOURCES for name in imported_by(source)]
+    assert imports
+    assert [(source, name) for source, name in imports if name.startswith(HTTP_PARTS)] == []
 
 
 @pytest.mark.thorough

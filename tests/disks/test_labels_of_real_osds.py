@@ -1,4 +1,4 @@
-"""The labels that this Ceph writes are all read, and all wiped. `make test-newer-ceph` has their copies."""
+"""The labels that this Ceph writes are all read, and all wiped. Ceph 20 also writes copies."""
 
 from __future__ import annotations
 

@@ -21,6 +21,9 @@ def test_an_osd_comes_back_on_a_new_disk_with_its_id(deployed: Deployed, paced: 
     assert reply.status_code == (200 if paced else 201), reply.text
     if paced:
         movement = f"movement/{reply.json()['id']}"
+        # Two at a time take minutes for this OSD's PGs. tests/movement checks the pace.
+        faster = deployed.admin.patch(deployed.path(movement), {"backfills_per_osd": 16})
+        assert faster.status_code == 200, faster.text
         deployed.wait_until(
             lambda: deployed.get(movement)["ended_at"], lambda: deployed.get(movement)
         )

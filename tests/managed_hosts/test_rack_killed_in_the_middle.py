@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 import pytest
 
 from tests.fixtures.deployed import Deployed
@@ -15,6 +17,18 @@ from tests.fixtures.interrupted_changes import (
 from tests.fixtures.seeds import rounds
 
 pytestmark = pytest.mark.slow
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _as_many_daemons_as_before(deployed: Deployed) -> Iterator[None]:
+    """Later files on this rack count its monitors and managers."""
+    sizes = {kind: deployed.get(f"service/{kind}")["size"] for kind in ("mon", "mgr")}
+    yield
+    for kind, size in sizes.items():
+        spec = {"service_type": kind, "placement": {"count": size}}
+        reply = deployed.admin.put(deployed.path(f"service/{kind}"), {"spec": spec})
+        assert reply.status_code in (200, 304), reply.text
+    deployed.wait_until_settled()
 
 
 def test_cthulhu_dies_while_a_disk_is_replaced(deployed: Deployed) -> None:

@@ -1,8 +1,9 @@
-"""`calamari-ctl rbd` on real daemons."""
+"""`calamari rbd` on real daemons."""
 
 from __future__ import annotations
 
 import json
+from functools import partial
 
 import pytest
 
@@ -12,14 +13,8 @@ pytestmark = pytest.mark.slow
 
 
 @pytest.fixture
-def ctl(calamari):
-    def run(*words, status=0):
-        done = calamari.server.ctl("rbd", *words, "--cluster", calamari.fsid, check=False)
-        assert done.returncode == status, done.stderr
-        print(words, done.stdout, sep="\n")
-        return done.stderr if status else done.stdout
-
-    return run
+def ctl(command_line):
+    return partial(command_line, "rbd")
 
 
 def test_an_image_is_created_listed_and_not_shrunk_by_mistake(images, ctl):

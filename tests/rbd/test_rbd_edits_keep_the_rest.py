@@ -106,11 +106,11 @@ def test_a_row_is_sent_back_with_one_field_changed(images):
     assert it.has_its_data()
 
 
-def test_a_command_changes_one_field(images):
+def test_a_command_changes_one_field(images, command_line):
     it = Elaborate(images, "ctl")
 
     def ctl(*words):
-        images.calamari.server.ctl("rbd", *words, "--cluster", images.calamari.fsid)
+        command_line("rbd", *words)
 
     with it.changing("info.size", "info.objects", "info.parent.overlap"):
         ctl("resize", it.spec, "--size=8M", "--allow-shrink")

@@ -1,7 +1,8 @@
-"""`calamari-ctl s3` on a real gateway."""
+"""`calamari s3` on a real gateway."""
 
 from __future__ import annotations
 
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -11,12 +12,10 @@ from tests.fixtures.s3 import S3
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
 
-def test_a_user_and_its_bucket_are_created_changed_and_deleted(s3: S3, tmp_path: Path) -> None:
-    def ctl(*words: str, status: int = 0) -> str:
-        done = s3.calamari.server.ctl("s3", *words, "--cluster", s3.calamari.fsid, check=False)
-        assert done.returncode == status, done.stderr
-        return str(done.stderr if status else done.stdout)
-
+def test_a_user_and_its_bucket_are_created_changed_and_deleted(
+    s3: S3, command_line, tmp_path: Path
+) -> None:
+    ctl = partial(command_line, "s3")
     ctl("user", "create", "acme$ann", "--quota=1G")
     ctl("subuser", "add", "acme$ann", "app", "--access=full")
     assert "acme$ann no - 0 0B 1GiB" in " ".join(ctl("user", "list").split())

@@ -1,5 +1,5 @@
 """`If-Match` through the API and a whole cthulhu. The clusters are simulated; what needs Ceph is in
-`integration/test_if_match*.py`."""
+the other `test_if_match*.py`."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 """Every write on a real cluster honours `If-Match`, and accepts what a GET has shown.
 
-`limits/test_if_match.py` has the writes that need no Ceph.
+`test_if_match_api.py` has the writes that need no Ceph.
 """
 
 from __future__ import annotations

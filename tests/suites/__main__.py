@@ -163,9 +163,9 @@ def _parser() -> argparse.ArgumentParser:
     naming.add_argument("names", nargs="*", metavar="SUITE[/FILE]", help="all by default")
     naming.add_argument("--tier", action="append", choices=TIERS, help="all by default")
     running = argparse.ArgumentParser(add_help=False)
-    text = "the number of pytest processes, 4 by default"
+    text = "the number of pytest processes, 3 by default"
     running.add_argument(
-        "--at-once", type=int, default=4, choices=range(1, 17), metavar="N", help=text
+        "--at-once", type=int, default=3, choices=range(1, 17), metavar="N", help=text
     )
     running.add_argument("--minutes", type=positive, default=math.inf, help="stop after this time")
     running.add_argument("--no-repeat", action="store_true", help="leave failures to the next run")

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import os
+import threading
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -14,7 +15,7 @@ from pathlib import Path
 import psutil
 import pytest
 
-CPU_BEFORE = pytest.StashKey[float]()
+SAMPLE_SECONDS = 4
 SHARED_FIXTURES = ("rack", "ceph")
 
 
@@ -28,29 +29,64 @@ def pytest_configure(config: pytest.Config) -> None:
         config.pluginmanager.register(Writer(file))
 
 
-def _cpu_seconds(item: pytest.Item) -> float:
-    """Of this process and its ended children, and for a slow test of all running descendants.
-    A daemon that has detached itself from its parent is not counted."""
-    total = sum(os.times()[:4])
-    if item.get_closest_marker("slow"):
-        for child in psutil.Process().children(recursive=True):
-            with suppress(psutil.Error):
-                total += sum(child.cpu_times()[:4])
-    return total
+class CpuMeter:
+    """The CPU time of this process and its ended children, and optionally of all running descendants.
+
+    A process that ends takes its time with it unless its parent waits for it, so descendants are
+    sampled, and only increases count. A daemon that has detached itself is not counted.
+    """
+
+    def __init__(self, with_descendants: bool) -> None:
+        self._stopping = threading.Event()
+        self._sampler = None
+        if with_descendants:
+            self._sampler = threading.Thread(target=self._keep_sampling, daemon=True)
+        self._seconds = 0.0
+        self._last = self._total()
+        if self._sampler:
+            self._sampler.start()
+
+    def stop(self) -> float:
+        self._stopping.set()
+        if self._sampler:
+            self._sampler.join()
+        self._sample()
+        return self._seconds
+
+    def _keep_sampling(self) -> None:
+        while not self._stopping.wait(SAMPLE_SECONDS):
+            self._sample()
+
+    def _sample(self) -> None:
+        total = self._total()
+        self._seconds += max(0.0, total - self._last)
+        self._last = total
+
+    def _total(self) -> float:
+        total = sum(os.times()[:4])
+        if self._sampler:
+            for child in psutil.Process().children(recursive=True):
+                with suppress(psutil.Error):
+                    total += sum(child.cpu_times()[:4])
+        return total
+
+
+METER = pytest.StashKey[CpuMeter]()
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_runtest_setup(item: pytest.Item) -> Iterator[None]:
-    item.stash[CPU_BEFORE] = _cpu_seconds(item)
+    if item.config.getoption("report"):
+        item.stash[METER] = CpuMeter(with_descendants=bool(item.get_closest_marker("slow")))
     return (yield)
 
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport(item: pytest.Item) -> Iterator[None]:
     report = yield
-    if report.when == "teardown":
-        # The sum falls when a process is killed before it has waited for its children
-        report.cpu = max(0.0, _cpu_seconds(item) - item.stash[CPU_BEFORE])
+    if report.when == "teardown" and METER in item.stash:
+        report.cpu = item.stash[METER].stop()
+        del item.stash[METER]
     return report
 
 

@@ -30,6 +30,9 @@ class Recording:
         if changed_since(tree, "HEAD"):
             self._commit += "+"
 
+    def is_pending(self, unit: Unit) -> bool:
+        return unit in self._pending
+
     def save_ended(self, process: Process) -> None:
         """Saves each unit whose tests have all ended, so that an interruption does not lose it."""
         outcomes = process.outcomes()

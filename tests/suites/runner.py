@@ -22,7 +22,10 @@ POLL_SECONDS = 0.2
 
 
 class Runner:
-    """After `minutes` or `stop`, it interrupts what still runs. Those units keep their last result."""
+    """After `minutes` or `stop`, it interrupts what still runs. Those units keep their last result.
+
+    The time limit does not apply to the first unit, or one that takes longer would never get a result.
+    """
 
     def __init__(self, tree: Path, at_once: int, minutes: float = math.inf) -> None:
         self._tree = tree
@@ -57,15 +60,16 @@ class Runner:
         waiting = divide(units, self._shared_fixtures(units), status.suites, status.results)
         if self._deadline == math.inf:
             waiting.sort(key=lambda batch: (batch.alone, -batch.seconds))
-        first = waiting[0]  # it starts even if it seems too long, or it would never have its turn
+        first = waiting[0]
         running: dict[Process, tuple[Batch, Recording]] = {}
         sizes: dict[Process, int] = {}
         while waiting or running:
             left = self._seconds_left()
             if left <= 0:
                 waiting.clear()
-                for process in running:
-                    process.interrupt()
+                for process, (_, recording) in running.items():
+                    if self.stopped or not recording.is_pending(units[0]):
+                        process.interrupt()
             elif waiting and waiting[0] is not first and not _fits(waiting[0], left):
                 waiting.pop(0)
             elif waiting and self._has_room(waiting[0], [batch for batch, _ in running.values()]):

@@ -6,6 +6,7 @@ import pytest
 
 from .declarations import load
 from .inputs import Inputs
+from .runner import Runner
 
 pytestmark = pytest.mark.thorough
 
@@ -79,10 +80,15 @@ def test_a_test_that_is_interrupted_has_neither_passed_nor_failed(project):
     assert (project.ran(), record.results, record.failures) == (["test_it"], {}, [])
 
 
-def test_a_run_ends_at_its_time_limit(project):
-    project.add_suite("rbd", "rotating", "def test_it(): time.sleep(3600)")
-    assert project("run", "--tier=rotating", "--minutes=0.03") == 0
-    assert "1 of 1 results are due" in project.said
+def test_at_the_time_limit_only_the_most_urgent_file_may_finish(project, monkeypatch):
+    monkeypatch.setattr(Runner, "_seconds_left", lambda _: 0 if len(project.ran()) == 2 else 999)
+    waits = "def test_a():\n while not os.path.exists('../ended'): time.sleep(0.05)"
+    hangs = "import atexit\ndef test_b(): time.sleep(3600)\n"
+    hangs += "atexit.register(lambda: os.path.exists('../ran') and open('../ended', 'w'))"
+    project.add_suite("a", "rotating", waits)
+    project.add_suite("b", "rotating", hangs)
+    assert project("run", "--tier=rotating", "--minutes=45") == 0
+    assert (len(project.record("a").results), len(project.record("b").results)) == (1, 0)
 
 
 def test_the_cpu_time_of_a_test_includes_that_of_its_running_daemons(project):

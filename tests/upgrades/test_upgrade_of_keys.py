@@ -52,7 +52,6 @@ def on_ceph_18(managed: Managed) -> Deployed:
     hosts = [managed.rack.hosts[name] for name in NAMES]
     offer(hosts, *PACKAGES, suite="trixie")
     for host in hosts:
-        host.run("tee", "/etc/dpkg/dpkg.cfg.d/unsafe-io", stdin="force-unsafe-io\n")  # faster
         # Ceph's packages bring another python3, and the minion must still be able to start
         host.run("ln", "-sf", os.path.realpath(sys.executable), f"{sys.prefix}/bin/python3")
     for host in hosts[:2]:  # that of n3 is left with the slower `ceph` program when it restarts
