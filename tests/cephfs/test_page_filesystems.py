@@ -95,6 +95,7 @@ def test_a_directory_gets_a_quota_and_a_schedule_and_its_client_is_evicted(
     calamari.cluster.command("osd blocklist", blocklistop="rm", addr=client["address"])
 
 
+@pytest.mark.timeout(900)  # axe takes minutes for five pages in five states
 def test_the_pages_are_accessible_in_every_state(
     states: States, calamari: Calamari, tmp_path: Path
 ) -> None:

@@ -53,6 +53,7 @@ def test_a_report_is_read_as_people_save_it(checkup, data):
     ],
     ids=["missing", "empty", "cut off", "another command"],
 )
+@pytest.mark.thorough
 def test_another_file_is_refused_with_the_cause(checkup, data, why):
     status, out, error = checkup(data)
     assert (status, out, why in error) == (1, "", True)

@@ -81,12 +81,14 @@ def test_no_two_commands_or_options_have_the_same_name():
         assert len(words) == len({*words}), each.words
 
 
+@pytest.mark.thorough
 def test_every_command_prints_its_help():
     add_subjects(parser := Parser(prog="calamari"), SUBJECTS)
     for words, each in commands_of(parser):
         assert each.description in " ".join(each.format_help().split()).replace("- ", "-"), words
 
 
+@pytest.mark.thorough
 def test_a_new_field_verb_and_resource_need_no_edit(monkeypatch, typed, scripted):
     table = copy.deepcopy(resources())
     image = table["rbd_image"]["operations"]

@@ -72,6 +72,7 @@ def decode(raw: bytes) -> OsdMap:
     return msgspec.json.decode(raw, type=OsdMap, strict=False)
 
 
+@pytest.mark.thorough
 def test_the_rows_of_ten_thousand_osds_are_made_quickly(raw: bytes) -> None:
     maps = Maps()
     began = time.process_time()

@@ -20,6 +20,7 @@ def an_object(sync_type: SyncType, version: int | str) -> SyncObject:
 
 
 @given(st.lists(st.integers(min_value=0, max_value=50), min_size=1))
+@pytest.mark.thorough
 def test_of_a_counted_map_the_greatest_version_stays_in_whatever_order_they_come(
     versions: list[int],
 ) -> None:

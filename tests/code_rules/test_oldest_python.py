@@ -67,6 +67,7 @@ def too_new(source: str) -> list[int]:
     return [node.lineno for node in executed(tree) if is_too_new(node)]
 
 
+@pytest.mark.thorough
 def test_nothing_needs_a_newer_python() -> None:
     paths = [path for place in PLACES for path in (REPOSITORY / place).rglob("*.py")]
     paths.append(REPOSITORY / "minion/lean_salt_minion.py")

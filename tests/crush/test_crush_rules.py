@@ -82,7 +82,8 @@ def test_any_steps_come_back_as_they_went_in(calamari: Calamari) -> None:
         assert shown[name]["steps"] == steps
         assert shown[name]["type"] == kinds[name]
         assert told[name]["steps"] == [as_ceph_prints(step) for step in steps]
-        assert (told[name]["min_size"], told[name]["max_size"]) == (2, 7)
+        if ceph_release() == 16:  # later releases have no sizes in rules
+            assert (told[name]["min_size"], told[name]["max_size"]) == (2, 7)
         assert told[name]["type"] == {"replicated": 1, "erasure": 3}[kinds[name]]
         assert told[name]["rule_id"] == shown[name]["id"] == shown[name]["ruleset"]
         assert ceph_release() > 16 or told[name]["ruleset"] == shown[name]["id"]

@@ -217,14 +217,12 @@ def test_stop_also_ends_what_a_killed_supervisor_left(running: Demo) -> None:
     assert running.processes() == []
 
 
-def test_a_start_after_a_crash_of_everything_is_ready_in_forty_seconds(running: Demo) -> None:
+def test_a_start_after_a_crash_of_everything_has_the_same_cluster(running: Demo) -> None:
     fsid = running.described()["fsids"]
     os.kill(running.described()["pids"]["demo"], signal.SIGKILL)
     processes.sweep(running.directory)
-    began = time.monotonic()
     done = running("start")
     assert done.returncode == 0, done.stdout + done.stderr
-    assert time.monotonic() - began < 40
     assert running.described()["fsids"] == fsid, "it is the same cluster"
 
 

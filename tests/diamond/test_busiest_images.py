@@ -77,6 +77,7 @@ def test_a_slash_in_a_pool_s_name_is_not_taken_for_a_namespace() -> None:
     assert ids == ["a%2Fb/x%2Fy", "a/c/x%2Fy", "a%2Fb/c/x%2Fy"]
 
 
+@pytest.mark.thorough
 def test_every_image_has_a_series_name_of_its_own_that_tells_its_id() -> None:
     chance = random.Random(28)
     letters = ["a", "x", "2", "F", "_", "-", ".", " ", "/", "%", "@", "*", "\n", "é", "磁"]
@@ -94,6 +95,7 @@ def test_every_image_has_a_series_name_of_its_own_that_tells_its_id() -> None:
 
 
 @pytest.mark.parametrize("wanted", [True, False])
+@pytest.mark.thorough
 def test_the_operator_can_switch_the_collection_off(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, wanted: bool
 ) -> None:

@@ -132,6 +132,7 @@ def test_root_hands_it_over_with_an_empty_file_and_a_masked_unit_stays_masked(me
         ("not Salt's", '"not Salt\'s"'),
     ],
 )
+@pytest.mark.thorough
 def test_a_failed_installation_names_its_first_cause_and_is_tried_again(member, answer, reason):
     member.salt_answers(answer)
     problem = member.problem()

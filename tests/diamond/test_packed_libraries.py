@@ -7,6 +7,8 @@ import sys
 import zipfile
 from pathlib import Path
 
+import pytest
+
 REPOSITORY = Path(__file__).resolve().parents[2]
 LOAD = """
 import sys
@@ -18,6 +20,7 @@ print(config.stock_collectors(), len(runner.Runner(etc / "diamond.conf").lanes))
 """
 
 
+@pytest.mark.thorough
 def test_all_collectors_load_without_any_installed_package(tmp_path: Path) -> None:
     archives = [tmp_path / "one.zip", tmp_path / "two.zip"]
     for archive in archives:

@@ -10,6 +10,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 from calamari_client import operations
 from tools.client_reference import operations as table
 
@@ -26,6 +28,7 @@ def test_the_clients_table_has_the_declared_operations() -> None:
     require_current(Path(operations.PATH), table.text())
 
 
+@pytest.mark.thorough
 def test_the_page_of_commands_has_those_of_both_programs() -> None:
     """In a new process, because this one may have read the table before it was written again."""
     code = "from tools.client_reference.commands import page; print(page(), end='')"

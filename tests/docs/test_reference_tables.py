@@ -20,6 +20,7 @@ def generated(name: str, text: str) -> str:
     return text
 
 
+@pytest.mark.thorough
 def test_the_page_of_errors_has_every_declared_code_with_its_status() -> None:
     page = generated("errors.md", errors.page())
     # One for each way of declaring a code

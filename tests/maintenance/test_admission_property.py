@@ -43,9 +43,10 @@ def run(seed: int, monkeypatch: pytest.MonkeyPatch) -> Lagging:
 
 
 @pytest.mark.parametrize(
-    "seeds", [range(40), pytest.param(range(40, 2000), marks=pytest.mark.slow)], ids=str
+    "seeds", [range(40), pytest.param(range(40, 2000), marks=pytest.mark.soak)], ids=str
 )
 @pytest.mark.timeout(1200)
+@pytest.mark.thorough
 def test_concurrent_calls_with_lagging_statistics_and_restarts_cause_no_outage(seeds, monkeypatch):
     admitted = refused = 0
     for seed in seeds:

@@ -72,6 +72,7 @@ def apt(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Apt:
         (None, "", ["16.2.15", "18.2.7"]),
     ],
 )
+@pytest.mark.thorough
 def test_a_version_is_offered_when_each_package_of_the_host_can_have_it(
     host: Host, apt: Apt, installed: str | None, but: str, versions: list[str]
 ) -> None:
@@ -106,6 +107,7 @@ def test_dnf_is_asked_where_there_is_no_apt(
         ("16.2.15", ["16.2.11", "16.2.15"], "16.2.15"),
     ],
 )
+@pytest.mark.thorough
 def test_a_new_daemon_gets_the_monitors_version_or_the_next_of_their_release(
     host: Host, apt: Apt, installed: str | None, offered: list[str], taken: str
 ) -> None:
@@ -117,6 +119,7 @@ def test_a_new_daemon_gets_the_monitors_version_or_the_next_of_their_release(
 @pytest.mark.parametrize(
     ("installed", "offered"), [("16.2.11", "16.2.15"), (None, "18.2.7"), ("18.2.7", "18.2.7")]
 )
+@pytest.mark.thorough
 def test_another_release_or_other_packages_for_running_daemons_need_an_upgrade(
     host: Host, apt: Apt, installed: str | None, offered: str
 ) -> None:

@@ -39,6 +39,7 @@ def lines_for(resource, method, rest, body):
 
 
 @pytest.mark.parametrize(("resource", "method", "rest", "body", "line"), CALLS)
+@pytest.mark.thorough
 def test_an_api_call_becomes_a_command_that_calamari_ctl_accepts(
     resource, method, rest, body, line
 ):

@@ -65,6 +65,7 @@ def test_no_more_than_the_limit_is_moved(plan, saved, limit):
         lambda text: json.dumps(json.loads(text)["pg_map"], indent=4).encode(),
     ],
 )
+@pytest.mark.thorough
 def test_a_dump_is_read_as_shells_and_editors_save_it(plan, saved, as_saved):
     expected, file = plan("--commands"), saved / "pg_dump.json"
     file.write_bytes(as_saved(file.read_text()))

@@ -107,6 +107,7 @@ def test_removing_a_service_removes_its_daemons() -> None:
 
 
 @pytest.mark.parametrize("seed", range(40))
+@pytest.mark.thorough
 def test_random_failures_converge_on_the_same_cluster(seed: int) -> None:
     chance = random.Random(seed)
     model = with_specs(Model(hosts=chance.randint(4, 7), disks=chance.randint(1, 3)).bootstrapped())

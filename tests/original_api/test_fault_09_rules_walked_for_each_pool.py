@@ -32,6 +32,7 @@ def with_many_rules(osds: int) -> OsdMap:
     return msgspec.convert(raw, OsdMap)
 
 
+@pytest.mark.thorough
 def test_ten_thousand_osds_and_a_hundred_rules_are_matched_at_once() -> None:
     osd_map = with_many_rules(10_000)
     began = time.process_time()

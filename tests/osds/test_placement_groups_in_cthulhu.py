@@ -170,6 +170,7 @@ def test_what_is_kept_is_bounded(maps: Maps, agent: Agent, monkeypatch: pytest.M
     assert agent.asked == [[3], [4], [3]]
 
 
+@pytest.mark.thorough
 def test_sorting_reads_each_block_once(maps: Maps, monkeypatch: pytest.MonkeyPatch) -> None:
     groups = maps.view.placement_groups
     pools = sorted(maps.view.osd_map.pools, key=lambda pool: pool.id)
@@ -200,6 +201,7 @@ def test_a_search_is_cached_until_the_next_fetch(maps: Maps, agent: Agent) -> No
     assert len(maps.view.placement_groups.scans) == 1
 
 
+@pytest.mark.thorough
 def test_more_than_can_be_kept_is_searched_all_the_same(
     maps: Maps, monkeypatch: pytest.MonkeyPatch
 ) -> None:

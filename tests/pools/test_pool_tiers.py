@@ -132,6 +132,7 @@ def test_a_readonly_cache_is_not_flushed() -> None:
         {"pool": "base"},
     ],
 )
+@pytest.mark.thorough
 def test_a_change_that_cannot_be_names_the_field(attributes: dict[str, Any]) -> None:
     with pytest.raises(Invalid) as caught:
         factory_for(*TIERED).update(2, attributes)

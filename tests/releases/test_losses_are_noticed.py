@@ -159,6 +159,7 @@ def test_a_function_that_takes_more_is_no_loss(now: str) -> None:
     assert list(lost_functions(["f(a, b=..., *, c=...)"], [now])) == []
 
 
+@pytest.mark.thorough
 def test_a_documented_name_that_is_gone_or_takes_less_is_named(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

@@ -21,12 +21,14 @@ from .signatures import lost_functions, lost_imports
 
 
 @each_release_with("api.json")
+@pytest.mark.thorough
 def test_the_api_takes_and_answers_all_that_it_did(release: Path) -> None:
     now = shapes_of(openapi_document())
     require_nothing_lost(losses(json_of(release / "api.json"), now), release)
 
 
 @each_release_with("calamari-ctl.txt")
+@pytest.mark.thorough
 def test_calamari_ctl_takes_every_command_line(
     release: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -43,6 +45,7 @@ def test_calamari_ctl_takes_every_command_line(
 
 
 @each_release_with("calamari.txt")
+@pytest.mark.thorough
 def test_calamari_takes_every_command_line(
     release: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -89,5 +92,6 @@ def test_ceph_has_the_commands_options_and_methods_of_our_module(release: Path) 
 
 
 @each_release_with("imports.txt")
+@pytest.mark.thorough
 def test_what_the_manual_said_to_import_is_there_and_takes_what_it_did(release: Path) -> None:
     require_nothing_lost(lost_imports(lines_of(release / "imports.txt")), release)

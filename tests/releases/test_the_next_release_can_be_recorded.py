@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from calamari_client.main import make_parser
 
 from .interfaces import client_lines, command_lines
@@ -15,6 +17,7 @@ def test_each_function_for_managed_hosts_has_a_call_that_it_accepts() -> None:
     assert list(refused_host_calls(host_calls())) == []
 
 
+@pytest.mark.thorough
 def test_each_command_has_a_line() -> None:
     """A new type of argument may need a value in `interfaces.TYPED_VALUES`."""
     parser = make_parser()

@@ -59,6 +59,7 @@ def _one_of_many(settings: Settings, gate: Any, role: str, ran: Path, answers: A
 
 
 @pytest.mark.parametrize("forbidders", [0, 3])
+@pytest.mark.thorough
 def test_racing_processes_execute_at_most_once_and_agree(
     agent_settings: Settings, tmp_path: Path, forbidders: int
 ) -> None:

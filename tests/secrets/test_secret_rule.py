@@ -125,6 +125,7 @@ def test_the_server_can_compare_a_hidden_option():
 
 
 @pytest.mark.parametrize("part", ["a", "token=", 'token="', "://a:", "password: ", "pas", "s"])
+@pytest.mark.thorough
 def test_a_long_line_takes_no_quadratic_time(part):
     began = time.process_time()
     rule.hidden_text(part * (300_000 // len(part)))

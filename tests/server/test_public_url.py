@@ -54,6 +54,7 @@ def test_the_address_of_any_page_names_its_server(server: str) -> None:
     assert {origin_of(f"{server}/{page}") for page in pages} == {server}
 
 
+@pytest.mark.thorough
 def test_the_web_process_refuses_a_path_that_the_client_would_drop(tmp_path: Path) -> None:
     config = config_with(tmp_path, "https://a/ceph/dashboard")
     config.secret_key_path.write_text("key")

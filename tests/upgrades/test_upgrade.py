@@ -176,7 +176,11 @@ def test_a_failure_pauses_it_and_no_client_sees_an_error(deployed: Deployed) -> 
     deployed.until(
         lambda: ranks(deployed).count("up:active") == 1 and "up:stopping" not in ranks(deployed)
     )
-    deployed.change(services=services)
+    # Not on n4: later tests stop that host, which is refused if it has the only MDS
+    on_n2 = {"placement": {"hosts": ["n2"]}}
+    deployed.change(
+        services=[spec | on_n2 if spec["service_type"] == "mds" else spec for spec in services]
+    )
     deployed.wait_until_ready()
 
 
