@@ -278,7 +278,10 @@ def test_an_osds_restart_is_a_gap_and_no_spike(busy: MetricsStore) -> None:
     finally:
         busy.cluster.start_daemon("osd.1")
     restarted = time.time()
-    busy.wait_for("osd.1.osd.op_w", restarted, timeout=90)
+    # Only primaries count writes, and other OSDs stand in for this one until it has recovered
+    processes.wait_until(
+        lambda: any(busy.points("osd.1.osd.op_w", restarted, time.time()).values()), 200, 1
+    )
     sleep_intervals(2)
     until = time.time()
     values = [value for value in busy.points("osd.1.osd.op_w", since, until).values() if value]

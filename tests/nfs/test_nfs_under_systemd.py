@@ -48,6 +48,7 @@ def test_both_kinds_of_exports_are_served_after_the_agent_s_update(new_path: New
         conf = f"/var/lib/ceph/{FSID}/nfs.share.a/ganesha.conf"
         host.run("sed", "-i", "s/Versions = 0, /Versions = /", conf)  # as an older agent wrote it
         agent.evaluate("agent_upgrade.run(settings)")
+        assert "Minor_Versions = 0, " in host.path(conf).read_text()
         host.shell(CLUSTER + EXPORTS)
         agent.call("restart", name="nfs.share.a")
         for export in ("files", "buckets"):

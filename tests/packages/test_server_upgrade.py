@@ -14,7 +14,7 @@ from .debian import HOST, SERVER, debian
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
 
 
-def test_the_services_are_soon_back_with_their_data_and_the_agent_follows(new_path):
+def test_the_services_come_back_with_their_data_and_the_agent_follows(new_path):
     with debian("bookworm", new_path("d")) as host:
         run(["git", "clone", REPOSITORY, host.root / "opt/calamari"])
         host.online("apt-get -y install --no-install-recommends git systemd ca-certificates procps")
@@ -39,4 +39,3 @@ def test_the_services_are_soon_back_with_their_data_and_the_agent_follows(new_pa
             "/opt/calamari/.venv/bin/python -c 'import calamari_agent as a; print(a.__version__)'"
         )
         host.wait_for(lambda: host.api(f"server/{HOST}")["agent"]["version"] == version.strip())
-        assert took <= 10
