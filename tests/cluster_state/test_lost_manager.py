@@ -28,6 +28,8 @@ class Watch:
         self.calls = calls
         self.listed = self.answers = True
         self.time = 1000.0
+        self.dump_seconds = 0.0
+        self.dumps = 0
         monkeypatch.setattr(reporter, "time", SimpleNamespace(monotonic=lambda: self.time))
         monkeypatch.setattr(maps, "config", lambda *_: None)
         settings: Any = SimpleNamespace(pulse_period=5.0)
@@ -41,6 +43,8 @@ class Watch:
     def bytes(self, _prefix: str, **_: Any) -> Any:
         if not self.answers:
             raise CommandError(errno.ETIMEDOUT, "timed out")
+        self.time += self.dump_seconds
+        self.dumps += 1
         row = {"pgid": "1.0", "state": "active+clean", "acting": [0]}
         return json.dumps({"pg_stats": [row]}).encode()
 
@@ -121,3 +125,22 @@ def test_an_older_agent_is_understood_by_the_manager_map(watch: Watch) -> None:
     older = {name: value for name, value in watch.report().items() if name != "pg_summary_age"}
     watch.send("n1", {**older, "status": {"mgrmap": {"available": False}}})
     assert watch.cluster["pg_summary_stale"]
+
+
+def test_only_dumps_that_are_slow_again_and_again_become_rare(watch: Watch) -> None:
+    watch.dump_seconds = 5
+    for expected in (1, 2, 3, 3, 3, 4):
+        watch.report(after=35)
+        assert watch.dumps == expected
+
+
+def test_a_new_manager_is_asked_at_once_however_slow_the_last_one_was(watch: Watch) -> None:
+    watch.dump_seconds = 7
+    for _ in range(3):
+        watch.report(after=35)
+    watch.listed = False
+    watch.report(after=5)
+    assert watch.cluster["pg_summary_stale"]
+    watch.listed = True
+    watch.report(after=5)
+    assert not watch.cluster["pg_summary_stale"]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from collections import deque
 from collections.abc import Callable
 from typing import Any
 
@@ -17,6 +18,9 @@ from .splices import DeltaEncoder
 LARGEST_OBJECT = 256 * 1024
 PG_SUMMARY_PAUSE = 0.3  # least seconds between two placement group dumps
 PG_SUMMARY_SHARE = 20  # ... and this many times what one costs
+PG_SUMMARY_SAMPLES = 3
+"""The cost is that of the quickest of this many dumps. One that has waited for a busy or restarting
+manager would otherwise hold back the next for minutes."""
 PG_SUMMARY_AGE = 30.0  # a dump this old is refreshed at the next keepalive
 PG_CREATION = 5.0
 """Seconds after a new OSD map in which the mgr is polled for PGs that are being created: the
@@ -61,6 +65,7 @@ class Reporter:
         self._pg_key: Any = None
         self._pg_at = 0.0
         self._pg_earliest = 0.0
+        self._pg_costs = deque([0.0], maxlen=PG_SUMMARY_SAMPLES)
         self._manager_answers = True
         self._poll_pgs_until = 0.0
         self._config_at = 0.0
@@ -187,6 +192,7 @@ class Reporter:
         """The summary, when the placement groups changed and a dump is affordable now."""
         if not maps.manager_available(status):
             self._manager_answers, self._pg_key = False, None
+            self._pg_earliest = 0.0  # the next manager counts as lost until it has been asked
             return None
         placement = status.get("pgmap") or {}
         states = [(row["state_name"], row["count"]) for row in placement.get("pgs_by_state") or []]
@@ -203,7 +209,9 @@ class Reporter:
             self._manager_answers = fetched is not None
             if fetched is not None:
                 self._pg_key, self._pg_at = key, now
-                self._pg_earliest = now + max(PG_SUMMARY_PAUSE, PG_SUMMARY_SHARE * (ended - now))
+                self._pg_costs.append(ended - now)
+                pause = max(PG_SUMMARY_PAUSE, PG_SUMMARY_SHARE * min(self._pg_costs))
+                self._pg_earliest = now + pause
                 creating = b"unknown" in fetched.raw or b"creating" in fetched.raw
                 if creating and self._pg_earliest < self._poll_pgs_until:
                     self._pg_key, self.due = None, self._pg_earliest

@@ -1,0 +1,37 @@
+"""One slow answer of the manager does not delay the states of PGs afterwards."""
+
+from __future__ import annotations
+
+import signal
+import time
+
+import pytest
+
+from calamari_demo import processes
+from tests.fixtures.ceph import MGR
+from tests.fixtures.stack import Calamari
+
+pytestmark = pytest.mark.slow
+
+
+def test_new_pgs_are_shown_soon_after_the_manager_has_paused(calamari: Calamari, pool_name: str):
+    def active_pgs() -> int:
+        summary = calamari.admin.get(calamari.cluster_path("sync_object/pg_summary")).json()
+        return summary["all"].get("active+clean", 0)
+
+    ceph = calamari.cluster
+    ceph.wait_for_health()
+    before = sum(pool["pg_num"] for pool in ceph.command("osd dump")["pools"])
+    calamari.wait_for(lambda: active_pgs() == before)
+    manager = processes.pid_of(ceph.directory, MGR)
+    processes.send(manager, signal.SIGSTOP)
+    try:
+        # A new OSD map makes the agents ask for the PGs. Their time-out is 8 s.
+        ceph.command("osd set", key="noscrub")
+        time.sleep(5)
+    finally:
+        processes.send(manager, signal.SIGCONT)
+        ceph.command("osd unset", key="noscrub")
+    ceph.command("osd pool create", pool=pool_name, pg_num=4)
+    ceph.wait_for_health()
+    calamari.wait_for(lambda: active_pgs() == before + 4, 20, why="the new PGs are shown")
