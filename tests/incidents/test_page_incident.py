@@ -34,7 +34,12 @@ def test_an_option_that_was_changed_just_before_is_restored_from_the_page(browse
     expect(ui.page.get_by_text("There has been no incident.")).to_be_visible()
     ceph.command("config set", who="osd.1", name=OPTION, value="0.2")
     with osd_held_down(ceph, 1):
-        ui.page.get_by_role("link", name="Incident 1").click(timeout=60_000)
+        link = ui.page.get_by_role("link", name="Incident 1")
+        expect(link).to_be_visible(timeout=60_000)
+        ui.open("health")
+        expect(link).to_be_visible(timeout=60_000)
+        States.judge(ui.page, "health with an open incident")
+        link.click()
         expect(ui.card("Conclusion")).to_contain_text(f"the option {OPTION}", timeout=60_000)
         expect(ui.card("Suspects")).to_contain_text("probably by client.admin")
         expect(ui.card("Timeline")).to_contain_text("ceph osd set key=noup")

@@ -8,10 +8,10 @@ import { StateMark } from "@/components/StateMark";
 import classes from "@/health/Health.module.css";
 import { type Incident, incidentsQuery } from "./incidentData";
 
-function IncidentLink({ row }: { row: Incident }) {
+function IncidentLink({ row, inText = false }: { row: Incident; inText?: boolean }) {
   const { t } = useTranslation("incidents");
   return (
-    <PageLink page="health" id={`incident/${row.id}`}>
+    <PageLink page="health" id={`incident/${row.id}`} className={inText ? "calamari-inlink" : "calamari-link"}>
       {t("name", { id: row.id })}
     </PageLink>
   );
@@ -62,7 +62,7 @@ export function OpenIncidentCard() {
   return (
     <Card title={t("openTitle")}>
       <p className={classes.plain}>
-        <IncidentLink row={row} />: {row.conclusion}
+        <IncidentLink row={row} inText />: {row.conclusion}
       </p>
     </Card>
   );
