@@ -30,6 +30,15 @@ EXPORT { Export_Id = 2; Path = "/"; Pseudo = "/buckets"; Access_Type = RW; Squas
   FSAL { Name = RGW; User_Id = "anna"; Access_Key_Id = "key"; Secret_Access_Key = "secret"; } }
 END
 """
+# The real program crashes at its exit in a few of 100 runs
+CRASHING_GRACE = """
+program=$(command -v ganesha-rados-grace); mv $program $program.real
+install /dev/stdin $program <<'END'
+#!/bin/sh
+[ -e /crash-early ] || "$0.real" "$@"
+kill -SEGV $$
+END
+"""
 
 
 def test_both_kinds_of_exports_are_served_after_the_agent_s_update(new_path: NewPath) -> None:
@@ -44,7 +53,11 @@ def test_both_kinds_of_exports_are_served_after_the_agent_s_update(new_path: New
         agent.call("create_osd", uuid=UUID, data=disk, service="osd")
         host.shell(CLUSTER + POOLS)
         agent.call("create", type="mds", id="a", service="mds.home")
-        agent.call("create", type="nfs", id="share.a", service="nfs.share")
+        gateway = {"type": "nfs", "id": "share.a", "service": "nfs.share"}
+        host.shell(CRASHING_GRACE + "touch /crash-early")
+        assert agent.refusal("create", **gateway) == "program_failed"
+        host.run("rm", "/crash-early")
+        agent.call("create", **gateway)
         conf = f"/var/lib/ceph/{FSID}/nfs.share.a/ganesha.conf"
         host.run("sed", "-i", "s/Versions = 0, /Versions = /", conf)  # as an older agent wrote it
         agent.evaluate("agent_upgrade.run(settings)")
@@ -56,3 +69,5 @@ def test_both_kinds_of_exports_are_served_after_the_agent_s_update(new_path: New
             listed = host.run("nfs-ls", url, check=False, timeout=120)
             assert listed.returncode == 0, host.shell(f"cat /var/log/ceph/{FSID}/nfs.*.log")
         assert host.run("nfs-ls", "nfs://127.0.0.1/other?version=4", check=False).returncode
+        agent.call("remove", name="nfs.share.a")
+        assert host.shell(CLUSTER + "rados -p .nfs -N share listomapkeys grace") == ""

@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from ...protocol.problems import AgentError
 from .. import tools
 from ..daemon_type import DaemonType
 
@@ -97,8 +98,7 @@ class Nfs(DaemonType):
         namespace, exports = _namespace(site), f"conf-nfs.{_namespace(site)}"
         if exports not in self._rados(site, "ls"):
             self._rados(site, "create", exports)
-        is_added = (site.directory / "ganesha.conf").exists()
-        self._grace(site, "add", accepted=(1,) if is_added else ())
+        self._grace(site, "add")
         text = CONFIGURATION.format(
             port=self.ports(site.daemon.options)[0],
             conf=site.conf,
@@ -126,10 +126,20 @@ class Nfs(DaemonType):
             return  # `ceph nfs cluster rm` has deleted the database
         self._grace(site, "remove")
 
-    def _grace(self, site: Site, verb: str, accepted: tuple[int, ...] = ()) -> None:
+    def _grace(self, site: Site, verb: str) -> None:
+        """The program sometimes crashes while it exits, so after an error the database decides."""
         login = ["--cephconf", str(site.conf), "--userid", self._user(site)]
         args = [*login, "--pool", POOL, "--ns", _namespace(site), verb, site.daemon.id]
-        tools.run("ganesha-rados-grace", *args, more=self.environment(site), accepted=accepted)
+        try:
+            tools.run("ganesha-rados-grace", *args, more=self.environment(site))
+        except AgentError:
+            if self._is_in_grace_database(site) != (verb == "add"):
+                raise
+
+    def _is_in_grace_database(self, site: Site) -> bool:
+        if "grace" not in self._rados(site, "ls"):
+            return False
+        return site.daemon.id in self._rados(site, "listomapkeys", "grace")
 
     def _user(self, site: Site) -> str:
         return self.entity(site.daemon.id)[len("client.") :]
