@@ -148,6 +148,7 @@ def test_keys_subusers_and_limits_of_a_tenant_s_user_are_changed(ui: Ui, radosgw
     ui.confirm("Save")
     ui.done(f"Change the S3 user {ODD}")
     assert in_ceph()["user_quota"]["max_size"] == 2**31
+    expect(ui.page.locator("#content")).to_contain_text("2 GiB", timeout=PATIENCE)
     if ceph_release() == 16:
         expect(ui.card("Rate limits")).to_have_count(0)
     else:
