@@ -88,7 +88,7 @@ SINCE ?= $(shell git merge-base HEAD '@{upstream}' 2>/dev/null || git merge-base
 check: SELECTION = --changed-since=$(SINCE)
 
 test-fast: install-test
-	@$(PYTHON) -m pytest -n auto -m "not slow and not thorough and not long" --report=build/tests/$@.jsonl $(ARGS)
+	@$(PYTHON) -m pytest -n auto --dist worksteal -m "not slow and not thorough and not long" --report=build/tests/$@.jsonl $(ARGS)
 
 release-check: install-test
 	@$(RUNNER) release-check $(ARGS)

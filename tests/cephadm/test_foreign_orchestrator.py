@@ -23,6 +23,8 @@ from tests.fixtures.service.world import service
 
 from .scripted_cephadm import FSID, MINION, Cephadm
 
+pytestmark = pytest.mark.thorough
+
 ACTIVE_MGR, STANDBY_MGR = "mgr.ceph1.eityqr", "mgr.ceph2.pbbejx"
 STATUS = f"orchestrator/{FSID}"
 

@@ -15,7 +15,7 @@ from tests.fixtures.service.fake_hosts import wait_for
 from tests.fixtures.web.in_process import client_of, make_role
 from tests.fixtures.web.two_clusters import OURS, call, get
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.usefixtures("web_in_process"), pytest.mark.thorough]
 
 LISTS = "osd", "pool", "crush_node", "crush_rule"
 

@@ -14,6 +14,8 @@ import pytest
 from calamari_diamond.daemons import DaemonWatch
 from calamari_sim.perf_sockets import LATENCY, OPS, Daemon, PerfSocket
 
+pytestmark = pytest.mark.thorough
+
 RECORDED = Path(__file__).parents[1] / "fixtures/recorded"
 FSID = "00000000-0000-4000-8000-000000000001"
 

@@ -12,6 +12,8 @@ from cthulhu.errors import CommandNotValid, Conflict, NotFound
 from tests.fixtures.orchestrator.model import FSID
 from tests.fixtures.service.fake_hosts import wait_for
 
+pytestmark = pytest.mark.thorough
+
 
 def disks(there, host):
     return [row["id"] for row in there.service.get("disk", FSID) if row["host"] == host]

@@ -18,7 +18,7 @@ from tests.fixtures.service.fake_hosts import wait_for
 from tests.fixtures.web.in_process import client_of, make_role
 from tests.fixtures.web.two_clusters import OURS, THEIRS, call, get
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.usefixtures("web_in_process"), pytest.mark.thorough]
 
 LIST = f"cluster/{OURS}/incident"
 

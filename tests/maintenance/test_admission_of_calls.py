@@ -13,6 +13,8 @@ from cthulhu.resource import Caller
 from tests.fixtures.orchestrator.model import FSID
 from tests.fixtures.service.fake_hosts import FakeHosts, wait_for
 
+pytestmark = pytest.mark.thorough
+
 ADMIN = Caller("admin")
 
 

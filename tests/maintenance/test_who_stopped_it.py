@@ -15,6 +15,8 @@ from tests.fixtures.orchestrator.model import FSID
 from tests.fixtures.service.fake_hosts import FakeHosts, wait_for
 from tests.fixtures.service.rpc_calls import Service
 
+pytestmark = pytest.mark.thorough
+
 
 def at_rest(there: FakeHosts) -> None:
     wait_for(lambda: not there.manager.requests.under_way(FSID))

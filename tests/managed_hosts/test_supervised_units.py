@@ -14,6 +14,8 @@ import pytest
 from calamari_agent.managing.host import Host
 from calamari_agent.managing.units import Unit, Units, UnitState
 
+pytestmark = pytest.mark.thorough
+
 NAME = "calamari-1-osd.3"
 
 
@@ -124,7 +126,6 @@ def test_a_unit_that_is_removed_is_forgotten(host: Host) -> None:
     assert list(host.places.home.glob("*/*")) == []
 
 
-@pytest.mark.thorough
 def test_a_daemon_that_keeps_crashing_is_given_up_until_it_is_started(host: Host) -> None:
     units = host.units
     units.put(Unit(NAME, "A test", ("sh", "-c", "echo once; kill -KILL $$"), "/", crash_limit=2))

@@ -13,7 +13,7 @@ from calamari_rest.models import AuditRecord
 from tests.fixtures.web.fake_cthulhu import FakeCthulhu
 from tests.server.test_ctl import state
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.usefixtures("web_in_process"), pytest.mark.thorough]
 
 __all__ = ["state"]  # the fixture
 

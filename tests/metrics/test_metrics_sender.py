@@ -14,6 +14,8 @@ from cthulhu.metrics import sender as module
 from cthulhu.metrics.sender import Sender
 from cthulhu.rpc_server.call_times import CallTimes
 
+pytestmark = pytest.mark.thorough
+
 
 class Carbon:
     """Takes lines on a port, and can be away."""

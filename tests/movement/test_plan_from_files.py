@@ -12,6 +12,8 @@ from calamari_ctl.main import main
 from calamari_demo import saved_cluster
 from calamari_demo.osd_map import Shape
 
+pytestmark = pytest.mark.thorough
+
 SHAPE = Shape(24, osds_per_host=4)
 
 
@@ -65,7 +67,6 @@ def test_no_more_than_the_limit_is_moved(plan, saved, limit):
         lambda text: json.dumps(json.loads(text)["pg_map"], indent=4).encode(),
     ],
 )
-@pytest.mark.thorough
 def test_a_dump_is_read_as_shells_and_editors_save_it(plan, saved, as_saved):
     expected, file = plan("--commands"), saved / "pg_dump.json"
     file.write_bytes(as_saved(file.read_text()))

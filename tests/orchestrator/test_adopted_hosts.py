@@ -17,6 +17,8 @@ from tests.fixtures.orchestrator.model import FSID, ModelHost
 from tests.fixtures.service.fake_hosts import FakeHosts, wait_for
 from tests.fixtures.service.world import OTHER_FSID, service
 
+pytestmark = pytest.mark.thorough
+
 
 class AdoptedHosts(FakeHosts):
     """n1 has the monitor and a key; n2 has a metadata server and none. Neither has been added."""

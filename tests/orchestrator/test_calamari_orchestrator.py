@@ -18,6 +18,8 @@ from cthulhu.orchestrator.specs import (
 )
 from tests.fixtures.service.fake_hosts import FakeHosts
 
+pytestmark = pytest.mark.thorough
+
 
 def test_hosts(there: FakeHosts) -> None:
     api, result_of = there.orchestrator, there.result_of

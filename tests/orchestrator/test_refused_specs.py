@@ -9,6 +9,8 @@ import pytest
 from cthulhu.errors import CalamariError
 from tests.fixtures.orchestrator.model import FSID
 
+pytestmark = pytest.mark.thorough
+
 LAB = {"fsid": FSID, "hosts": ["n1", "n2", "n3"], "mon": {"count": 1}, "mgr": {"count": 1}}
 SNMP = {"service_type": "snmp-gateway", "snmp_version": "V2c"}
 PUBLIC = {**SNMP, "credentials": {"snmp_community": "public"}}

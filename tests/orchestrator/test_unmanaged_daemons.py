@@ -13,6 +13,8 @@ from tests.fixtures.service.world import service
 from .test_adopted_hosts import AdoptedHosts
 from .test_adopted_hosts import old as old
 
+pytestmark = pytest.mark.thorough
+
 
 def restart(old: AdoptedHosts) -> None:
     daemons.act(old.manager.orchestrator, FSID, "mds.x", "restart", old.orchestrator.caller, True)

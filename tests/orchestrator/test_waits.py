@@ -15,6 +15,8 @@ from tests.fixtures.orchestrator.model import FSID
 from tests.fixtures.service.fake_hosts import wait_for
 from tests.fixtures.service.rpc_calls import messages
 
+pytestmark = pytest.mark.thorough
+
 UNKNOWN = "1 pgs have unknown state; cannot draw any conclusions"
 
 

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 import whisper
 
+from calamari_agent.protocol.connections import is_servers_minion
 from calamari_client import Client
 from calamari_demo.api_client import ApiClient
 from calamari_demo.server import ADMIN
@@ -174,6 +175,10 @@ def test_an_accepted_key_moves_along_and_a_deleted_one_does_not_come_back(server
     def keys(machine):
         return machine.salt.master_dir / "pki"
 
+    def of_hosts(names):
+        """The servers' own minions have keys once an earlier test has made a connection."""
+        return {name for name in names if not is_servers_minion(name)}
+
     def pretend_pending(machine, name):
         text = (keys(machine) / "minions/n1.rack.demo").read_text()
         (keys(machine) / "minions_pre" / name).write_text(text)
@@ -187,11 +192,11 @@ def test_an_accepted_key_moves_along_and_a_deleted_one_does_not_come_back(server
     assert "by-api" in servers.postgres.query("SELECT id FROM cthulhu_minion_key")
     switch_over(servers)
     accepted = {"by-api", "by-salt-key", "n1.rack.demo"}
-    assert {row["id"] for row in admin.get("key?status=accepted").json()} == accepted
+    assert of_hosts(row["id"] for row in admin.get("key?status=accepted").json()) == accepted
     for name in ("by-api", "by-salt-key"):
         assert admin.delete(f"key/{name}").status_code == 204
     switch_over(servers)
-    assert [path.name for path in keys(active).glob("minions/*")] == ["n1.rack.demo"]
+    assert of_hosts(path.name for path in keys(active).glob("minions/*")) == {"n1.rack.demo"}
 
 
 def test_metrics_reach_both_and_a_server_that_was_down_catches_up(servers):

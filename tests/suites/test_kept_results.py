@@ -36,7 +36,7 @@ def test_a_change_alters_the_hashes_of_just_the_tests_that_it_can_affect(project
         "tests/fixtures/ui/browser.py": {"pages"},
         "tests/fixtures/ui/data/axe.js": {"pages"},
         "webapp/ui/style.css": {"pages"},
-        "docs/rbd.md": set(),
+        "docs/install.md": set(),
         "bench/results/rbd.json": set(),
     }.items():
         before = hashes()

@@ -18,6 +18,8 @@ from cthulhu.resources.orchestrator import RESOURCE
 from tests.fixtures.orchestrator.model import FSID
 from tests.fixtures.service.fake_hosts import FakeHosts
 
+pytestmark = pytest.mark.thorough
+
 
 @pytest.fixture
 def offering(there: FakeHosts) -> FakeHosts:
