@@ -10,8 +10,8 @@ from pathlib import Path
 from calamari_demo import processes
 
 ROOT = Path(__file__).resolve().parents[2]
-RECORDINGS = re.compile(r"tests/(fixtures/recorded|releases/[^/]+)/|bench/results/")
-"""They hold what earlier releases said."""
+RECORDINGS = re.compile(r"tests/(fixtures/recorded|results|releases/[^/]+)/|bench/results/")
+"""They hold what earlier releases and runs said."""
 CODE = re.compile(r"^ *```.*?^ *```", re.DOTALL | re.MULTILINE)
 LINK = re.compile(r'\]\(([^)\s]+)\)|\bsrc(?:set)?="([^"]+)"')
 MENTION = re.compile(r"(?<![\w-])docs/[\w/-]+\.md(?:#[\w-]+)?")

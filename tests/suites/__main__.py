@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import get_args
 
-from . import outcomes
+from . import earlier_names, outcomes
 from .declarations import BLOCKING, ROTATING, SMOKE, TIERS, SuiteError, Unit, matches
 from .inputs import changed_since, git
 from .results import Cause
@@ -21,21 +21,11 @@ from .status import State, Status
 
 TREE = Path(__file__).resolve().parents[2]
 INTERRUPTED = 130
-STAGES_OF_2_2 = {
-    "storage": "rbd cephfs nfs s3 cephx mirroring safeguards secrets usage declared",
-    "image": "container",
-    "python-3.9": "agent/test_python_3_9.py",
-    "crashes": "*/test_kill_* standby demo/test_restart_* api/test_generated_calls.py",
-    "extended": "*",
-}
-"""The stages of `--only` that have not become a suite of the same name."""
 
 
 def release_check(tree: Path, options: argparse.Namespace) -> int:
     if options.only:
-        stages = [STAGES_OF_2_2.get(name, name) for name in options.only]
-        options.names = " ".join(stages).split()
-        return run(tree, options)
+        return _only(tree, options)
     status = Status(tree)
     runner = _runner(tree, options)
     make_test_passed = runner.make_test(status.units([SMOKE]))
@@ -58,6 +48,18 @@ def release_check(tree: Path, options: argparse.Namespace) -> int:
         return 1
     print("This commit can be released.")
     return 0
+
+
+def _only(tree: Path, options: argparse.Namespace) -> int:
+    exit_status = 0
+    if "make-test" in options.only:
+        runner = _runner(tree, options)
+        exit_status = 0 if runner.make_test(Status(tree).units([SMOKE])) else 1
+        if runner.stopped:
+            return INTERRUPTED
+    others = [name for name in options.only if name != "make-test"]
+    options.names = [suite for name in others for suite in earlier_names.translated(name)]
+    return max(exit_status, run(tree, options)) if others else exit_status
 
 
 def run(tree: Path, options: argparse.Namespace) -> int:

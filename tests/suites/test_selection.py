@@ -7,8 +7,10 @@ import sys
 
 import pytest
 
+from .__main__ import main
 from .conftest import SAMPLE
 from .declarations import Suite
+from .earlier_names import SUCCESSORS
 
 pytestmark = pytest.mark.thorough
 
@@ -73,3 +75,11 @@ def test_a_mistyped_suite_gets_a_hint(project):
     project.add_suite("cephfs")
     assert project("run", "cepfs") == 2
     assert "Did you mean cephfs?" in project.said
+
+
+def test_the_names_of_earlier_jobs_select_their_successors(project):
+    for name in ("rbd", "cephx", "s3"):
+        project.add_suite(name)
+    assert project("release-check", "--only", "make-test", "block-20") == 0
+    assert sorted(project.ran()) == ["test_cephx", "test_rbd"]
+    assert main(["times", *" ".join(SUCCESSORS.values()).split()]) == 0
