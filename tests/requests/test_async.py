@@ -152,7 +152,8 @@ def minion_processes(calamari: Calamari, fqdn: str) -> list[int]:
     for process in processes.find(calamari.salt.directory):
         words = Path(f"/proc/{process.pid}/cmdline").read_bytes()
         is_ours = process.name == f"salt-minion.{host.name}"
-        if is_ours and b"async_programs" not in words and not words.startswith(b"rbd\0"):
+        # MARK is also in the command line of the wrapper that enters a container
+        if is_ours and b"async_programs" not in words and MARK.encode() not in words:
             found.append(process.pid)
     return found
 
