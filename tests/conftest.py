@@ -17,9 +17,13 @@ from django.db.models.signals import post_migrate
 from xdist.remote import Producer
 from xdist.scheduler import LoadFileScheduling
 
+from tests.suites.declarations import RACK_PREFIX
+
 FAST = "not slow and not thorough and not long"
 WHOLLY_SLOW = re.compile(r"^pytestmark = .*pytest\.mark\.(slow|thorough)\b", re.MULTILINE)
-ON_THE_RACK = "/test_rack_"
+ON_THE_RACK = f"/{RACK_PREFIX}"
+FIRST_ON_THE_STACK = "tests/docs/"
+"""The reference shows the replies of a server on which no other test has left anything."""
 
 # The same cases in each run, and none fails because the machine is busy
 hypothesis.settings.load_profile("ci")
@@ -105,9 +109,17 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     on_stack = {item.path for item in items if "ceph" in item.fixturenames}
-    # The rack takes longest. A worker's stack uses CPU even when it is idle, so it starts after all
-    # tests that can do without it.
-    items.sort(key=lambda item: (ON_THE_RACK not in item.nodeid, item.path in on_stack))
+
+    def position(item: pytest.Item) -> int:
+        """The rack takes longest. A worker's stack uses CPU even when it is idle, so it starts after
+        all tests that can do without it."""
+        if ON_THE_RACK in item.nodeid:
+            return 0
+        if item.path not in on_stack:
+            return 1
+        return 2 if item.nodeid.startswith(FIRST_ON_THE_STACK) else 3
+
+    items.sort(key=position)
     if config.getoption("second_try"):
         for item in items:
             if item.get_closest_marker("slow"):

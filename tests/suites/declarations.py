@@ -15,6 +15,8 @@ INSTALLED = "installed"
 DEBIAN_OF_CEPH = {"ceph18": "trixie", "ceph20": "forky"}
 CEPHS = (INSTALLED, *DEBIAN_OF_CEPH)
 ALL = "*"
+RACK_PREFIX = "test_rack_"
+"""The files that use the shared rack begin with it."""
 LAST_RELEASE = "8dff717b"
 """The packages are upgraded from this commit, and each rotating test must have passed after it."""
 

@@ -113,6 +113,12 @@ NEVER_CALLED = frozenset(
         "auth/login",
         "auth/logout",
         *(f"{CLUSTER}/movement{rest}" for rest in ("", "/{id}")),  # those of other tests
+        # A busy machine can open an incident at any time
+        *(f"{CLUSTER}/incident{rest}" for rest in ("", "/{id}")),
+        *(
+            f"{CLUSTER}/incident/{{id}}/{part}"
+            for part in ("evidence", "graphs", "report", "timeline")
+        ),
         # These would expose details of the machine that generates the pages
         "grains",
         "server/{id}/grains",
