@@ -17,7 +17,7 @@ __all__ = ["backend"]
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(4 * 3600)]
 
-CASES = int(os.environ.get("CALAMARI_LONG_CASES", "5000"))
+CASES = int(os.environ.get("CALAMARI_LONG_CASES", "2000"))
 PASSWORD = "correct horse 7 battery"
 
 

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from cthulhu.base import timers
 from tests.fixtures.deployed import declare
 from tests.fixtures.rack import own_rack
 from tests.fixtures.secret_search import SecretSearch
@@ -50,7 +51,8 @@ def use_release_of_path(host):
     return "/usr/local/bin/ceph-python"
 
 
-def test_the_promoted_image_has_everything_older_than_the_age_that_was_shown(new_path):
+def test_the_promoted_image_has_everything_older_than_the_age_that_was_shown(new_path, monkeypatch):
+    monkeypatch.setenv(timers.VARIABLE, "0.25")
     with own_rack(new_path("own"), hosts=2) as managed:
         first, second = managed.rack.hosts.values()
         for host in (first, second):
