@@ -9,7 +9,8 @@ CEPH_PORT ?= 16789
 SALT_PORT ?= 14505
 CARBON_PORT ?= 12003
 WORKERS ?= 3
-PYTEST = $(PYTHON) -m pytest -n $(WORKERS) --dist loadfile --no-loadscope-reorder --second-try
+IN_PARALLEL = -n $(WORKERS) --dist loadfile --no-loadscope-reorder
+PYTEST = $(PYTHON) -m pytest $(IN_PARALLEL) --second-try
 RUNNER = exec $(PYTHON) -m tests.suites
 DEMO = $(PYTHON) -m calamari_demo
 OPTIONS = --dir $(VAR) --port $(PORT) --ceph-port $(CEPH_PORT) --salt-port $(SALT_PORT) --carbon-port $(CARBON_PORT) $(ARGS)
@@ -99,8 +100,15 @@ test-due: install-test
 test-suite: install-test
 	@$(RUNNER) run $(or $(NAME),$(error Name a suite: make test-suite NAME=rbd)) $(ARGS)
 
+# The status 5 of pytest means that ARGS has selected no test. That is an error only if no run has one.
+LONG = (blocking or rotating)
 test-long: install-test
-	@$(RUNNER) run --tier blocking --tier rotating --again $(ARGS)
+	@result=5; \
+	long() { $(PYTHON) -m pytest "$$@" $(ON_DEBIANS) $(ARGS); case $$? in 0) result=0;; 5) ;; *) exit 1;; esac; }; \
+	for ceph in installed $(subst trixie,ceph18,$(subst forky,ceph20,$(SUITES))); do \
+	  long --ceph=$$ceph -m '$(LONG) and not alone' $(IN_PARALLEL); \
+	  long --ceph=$$ceph -m '$(LONG) and alone'; \
+	done; exit $$result
 
 test-status test-times test-cause: install-test
 	@$(RUNNER) $(@:test-%=%) $(NAME) $(ARGS)
@@ -118,6 +126,7 @@ test-newer-ceph: install-test
 	done
 
 DEBIANS ?= bookworm trixie
+ON_DEBIANS = -k 'test_ $(foreach other,$(filter-out $(DEBIANS),bookworm trixie),and not $(other))'
 .PHONY: packages
 packages: install
 	@tools/debian/packages.sh build $(DEBIANS)
@@ -137,7 +146,7 @@ test-image: install-test
 .PHONY: test-guests
 test-guests: install-test
 	@$(PYTHON) -m pytest -m long $$(grep -l tests.fixtures.guests tests/*/test_*.py) tests/cephadm/test_cephadm.py \
-	  -k 'test_ $(foreach other,$(filter-out $(DEBIANS),bookworm trixie),and not $(other))' $(ARGS)
+	  $(ON_DEBIANS) $(ARGS)
 
 .PHONY: wheel
 wheel: install

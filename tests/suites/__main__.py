@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import get_args
 
 from . import earlier_names, outcomes
-from .declarations import BLOCKING, ROTATING, SMOKE, TIERS, SuiteError, Unit, matches
+from .declarations import BLOCKING, CEPHS, ROTATING, SMOKE, TIERS, SuiteError, Unit, matches
 from .inputs import changed_since, git
 from .results import Cause
 from .runner import Runner
@@ -33,7 +33,7 @@ def release_check(tree: Path, options: argparse.Namespace) -> int:
     if options.all:
         rotating = status.due(status.units([ROTATING]))
         units += [unit for unit in rotating if status.state(unit) != State.CHANGED]
-    runner.run(units)
+    runner.run(status.to_run_in_full(units))
     if not options.no_repeat:
         runner.repeat_failures(status.units([SMOKE]) + units)
     if runner.stopped:
@@ -64,10 +64,10 @@ def _only(tree: Path, options: argparse.Namespace) -> int:
 
 def run(tree: Path, options: argparse.Namespace) -> int:
     status = Status(tree)
-    named = _named(status, options.names, options.tier)
+    named = _selected(status, options)
     units = named if options.again else status.due(named)
     runner = _runner(tree, options)
-    runner.run(units)
+    runner.run(units if options.again else status.to_run_in_full(units))
     if not options.no_repeat:
         runner.repeat_failures(units)
     status = Status(tree)
@@ -81,7 +81,7 @@ def run(tree: Path, options: argparse.Namespace) -> int:
 
 def show_status(tree: Path, options: argparse.Namespace) -> int:
     status = Status(tree)
-    units = _named(status, options.names, options.tier)
+    units = _selected(status, options)
     failures = status.failure_lines(units)
     print(status.table(units, by_file=bool(options.names)), *failures, sep="\n")
     states = {status.state(unit) for unit in units}
@@ -93,7 +93,7 @@ def record_cause(tree: Path, options: argparse.Namespace) -> int:
         raise SuiteError("Say what shows this cause.")
     status = Status(tree)
     name, _, pattern = options.test.removeprefix("tests/").partition("/")
-    _named(status, [name], None)
+    _named(status, [name])
     fixed_by = None
     if options.fixed_by:
         fixed_by = git(tree, "rev-parse", "--short=8", "--verify", f"{options.fixed_by}^{{commit}}")
@@ -116,7 +116,7 @@ def show_times(tree: Path, options: argparse.Namespace) -> int:
         rows = [(test, outcome.times) for test, outcome in outcomes.read(options.report).items()]
     else:
         status, rows = Status(tree), []
-        for unit in _named(status, options.names, options.tier):
+        for unit in _selected(status, options):
             if result := status.results.of(unit):
                 rows += [(f"{unit.suite}/{test}", times) for test, times in result.times.items()]
     rows.sort(key=lambda row: -row[1].cpu)
@@ -131,7 +131,13 @@ def show_times(tree: Path, options: argparse.Namespace) -> int:
     return 0
 
 
-def _named(status: Status, names: Sequence[str], tiers: Sequence[str] | None) -> list[Unit]:
+def _selected(status: Status, options: argparse.Namespace) -> list[Unit]:
+    tiers, cephs = options.tier or TIERS, options.ceph or CEPHS
+    named = _named(status, options.names)
+    return [unit for unit in named if unit.tier in tiers and unit.ceph in cephs]
+
+
+def _named(status: Status, names: Sequence[str]) -> list[Unit]:
     units = []
     for name in names or ["*"]:
         pattern = name.removeprefix("tests/").rstrip("/")
@@ -144,7 +150,7 @@ def _named(status: Status, names: Sequence[str], tiers: Sequence[str] | None) ->
             hint = f" Did you mean {similar[0]}?" if similar else ""
             raise SuiteError(f"{name} is no suite, and no file of a suite's longer tiers.{hint}")
         units += found
-    return [unit for unit in dict.fromkeys(units) if unit.tier in (tiers or TIERS)]
+    return list(dict.fromkeys(units))
 
 
 def _runner(tree: Path, options: argparse.Namespace) -> Runner:
@@ -164,6 +170,7 @@ def _parser() -> argparse.ArgumentParser:
     naming = argparse.ArgumentParser(add_help=False)
     naming.add_argument("names", nargs="*", metavar="SUITE[/FILE]", help="all by default")
     naming.add_argument("--tier", action="append", choices=TIERS, help="all by default")
+    naming.add_argument("--ceph", action="append", choices=CEPHS, help="all by default")
     running = argparse.ArgumentParser(add_help=False)
     text = "the number of pytest processes, 3 by default"
     running.add_argument(
@@ -175,7 +182,7 @@ def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="python -m tests.suites", description=__doc__)
     commands = parser.add_subparsers(required=True)
     release = commands.add_parser("release-check", parents=[running])
-    release.set_defaults(command=release_check, tier=None, again=True)
+    release.set_defaults(command=release_check, tier=None, ceph=None, again=True)
     release.add_argument("--all", action="store_true", help="also the missing rotating tests")
     release.add_argument("--only", nargs="+", metavar="SUITE", help="run these suites instead")
     release.add_argument("--resume", action="store_true", help="results are always kept")

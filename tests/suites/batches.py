@@ -11,7 +11,8 @@ from .results import Results
 BATCH_SECONDS = 900
 """Longer batches would leave cores idle at the end of a run."""
 GUESS_WITH_SHARED_FIXTURE = 90
-GUESS_WITH_OWN_FIXTURES = 420
+GUESS_WITH_OWN_FIXTURES = BATCH_SECONDS + 60
+"""Such a file may take very long, so it starts before the batches."""
 
 
 @dataclass

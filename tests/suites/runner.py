@@ -8,6 +8,7 @@ import os
 import sys
 import time
 from collections.abc import Sequence
+from dataclasses import dataclass
 from pathlib import Path
 
 from .batches import Batch, divide
@@ -19,6 +20,26 @@ from .status import Status
 
 PYTEST = (sys.executable, "-m", "pytest", "-v", "--report={report}")
 POLL_SECONDS = 0.2
+
+
+@dataclass
+class Job:
+    """A batch that has been started."""
+
+    batch: Batch
+    recording: Recording
+    process: Process
+    report_size: int = 0
+    has_ended: bool = False
+
+    def save_results(self) -> None:
+        size = self.process.report.stat().st_size
+        if self.process.poll() is not None:
+            self.recording.finish(self.process)
+            self.has_ended = True
+        elif size != self.report_size:
+            self.report_size = size
+            self.recording.save_ended(self.process)
 
 
 class Runner:
@@ -52,38 +73,25 @@ class Runner:
 
     def run(self, units: Sequence[Unit]) -> None:
         """With a time limit, in the given order. Otherwise the longest batches come first."""
-        status = Status(self._tree)
-        units = [unit for unit in units if not status.tests_to_repeat(unit)]
         if not units or self._seconds_left() <= 0:
             return
         print(f"{len(units)} files are to run, with their output in {self._logs}", flush=True)
-        waiting = divide(units, self._shared_fixtures(units), status.suites, status.results)
-        if self._deadline == math.inf:
-            waiting.sort(key=lambda batch: (batch.alone, -batch.seconds))
-        first = waiting[0]
-        running: dict[Process, tuple[Batch, Recording]] = {}
-        sizes: dict[Process, int] = {}
+        waiting = self._batches(units)
+        running = [self._start_batch(waiting.pop(0))]
         while waiting or running:
             left = self._seconds_left()
             if left <= 0:
                 waiting.clear()
-                for process, (_, recording) in running.items():
-                    if self.stopped or not recording.is_pending(units[0]):
-                        process.interrupt()
-            elif waiting and waiting[0] is not first and not _fits(waiting[0], left):
+                for job in running:
+                    if self.stopped or not job.recording.is_pending(units[0]):
+                        job.process.interrupt()
+            elif waiting and not _fits(waiting[0], left):
                 waiting.pop(0)
-            elif waiting and self._has_room(waiting[0], [batch for batch, _ in running.values()]):
-                batch = waiting.pop(0)
-                recording = Recording(self._tree, batch.units)
-                paths = [unit.path.removesuffix("*") for unit in batch.units]
-                running[self._pytest(batch.units[0], paths, self._seed)] = batch, recording
-            for process, (_, recording) in list(running.items()):
-                if process.poll() is not None:
-                    recording.finish(process)
-                    del running[process]
-                elif (size := process.report.stat().st_size) != sizes.get(process):
-                    sizes[process] = size
-                    recording.save_ended(process)
+            elif waiting and self._has_room(waiting[0], running):
+                running.append(self._start_batch(waiting.pop(0)))
+            for job in running:
+                job.save_results()
+            running = [job for job in running if not job.has_ended]
             time.sleep(POLL_SECONDS)
 
     def repeat_failures(self, units: Sequence[Unit]) -> None:
@@ -101,6 +109,13 @@ class Runner:
             self._wait(process)
             recording.save_repetition(process)
 
+    def _batches(self, units: Sequence[Unit]) -> list[Batch]:
+        status = Status(self._tree)
+        batches = divide(units, self._shared_fixtures(units), status.suites, status.results)
+        if self._deadline == math.inf:
+            batches.sort(key=lambda batch: (batch.alone, -batch.seconds))
+        return batches
+
     def _shared_fixtures(self, units: Sequence[Unit]) -> dict[str, str]:
         paths = sorted({unit.path for unit in units if unit.tier != SMOKE})
         if len(paths) < 2:
@@ -110,8 +125,13 @@ class Runner:
         outcomes = process.outcomes().items()
         return {file_of(test): outcome.shares for test, outcome in outcomes if outcome.shares}
 
-    def _has_room(self, batch: Batch, running: list[Batch]) -> bool:
-        if batch.alone or any(other.alone for other in running):
+    def _start_batch(self, batch: Batch) -> Job:
+        recording = Recording(self._tree, batch.units)
+        paths = [unit.path.removesuffix("*") for unit in batch.units]
+        return Job(batch, recording, self._pytest(batch.units[0], paths, self._seed))
+
+    def _has_room(self, batch: Batch, running: list[Job]) -> bool:
+        if batch.alone or any(job.batch.alone for job in running):
             return not running
         return len(running) < self._at_once
 

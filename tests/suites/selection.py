@@ -81,6 +81,8 @@ def pytest_itemcollected(item: pytest.Item) -> None:
             item.add_marker(tier)
         if SMOKE not in tiers:
             item.add_marker("long")
+        if item.path.name in _suite_of(item).alone:
+            item.add_marker("alone")
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:

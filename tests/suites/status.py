@@ -61,6 +61,10 @@ class Status:
             return []
         return result.failing if all("::" in test for test in result.failing) else []
 
+    def to_run_in_full(self, units: Sequence[Unit]) -> list[Unit]:
+        """Of the others, only the failing tests need to be repeated."""
+        return [unit for unit in units if not self.tests_to_repeat(unit)]
+
     def open_failures(self, units: Sequence[Unit]) -> list[tuple[str, Failure]]:
         """Those that block a release, with their node ids."""
         found = []

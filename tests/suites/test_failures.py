@@ -34,6 +34,14 @@ def test_no_cause_makes_a_test_pass_and_only_that_test_runs_again(project):
     assert project.ran() == ["test_good", "test_bad", "test_bad", "test_bad"]
 
 
+def test_again_runs_the_whole_of_a_file_that_has_failed(project):
+    project.add_suite("rbd", tests=INTERMITTENT)
+    for _ in range(2):
+        project("run", "--tier=blocking", "--ceph=installed", "--again", "--no-repeat")
+    project("run", "--ceph=ceph18", "--again")
+    assert project.ran() == ["test_good", "test_bad"] * 2
+
+
 def test_tests_that_build_on_each_other_are_repeated_together(project):
     project.add_suite("rbd", tests=INTERMITTENT, more='in_order = ["test_real.py"]')
     project("run", "--tier=blocking")
