@@ -20,7 +20,7 @@ log = logging.getLogger(__name__)
 
 ERROR, WARNING, INFO = SEVERITIES = "ERROR", "WARNING", "INFO"
 DOCS = "https://docs.ceph.com/en/latest/"
-MOST = 200
+MAX_FINDINGS = 200
 """Findings of one check."""
 
 
@@ -84,15 +84,17 @@ class Check:
             if is_required and isinstance(fact, Unknown):
                 return self._outcome("not_checked", [fact.reason], [])
         try:
-            results = self.function(*(None if isinstance(it, Unknown) else it for it in given))
-            yielded = list(islice(results, MOST + 1))
-            rows = {(row := self._row(it)).id: row for it in yielded[:MOST] if _is_found(it)}
+            arguments = [None if isinstance(fact, Unknown) else fact for fact in given]
+            yielded = list(islice(self.function(*arguments), MAX_FINDINGS + 1))
+            found = [self._row(result) for result in yielded[:MAX_FINDINGS] if _is_found(result)]
+            rows = {row.id: row for row in found}
         except Exception as error:
             log.exception("The check %s failed", self.name)
             return self._outcome("not_checked", [f"The check failed: {error!r}"], [])
-        gaps = [it.reason for it in yielded if isinstance(it, Unknown)]
-        gaps += [it.gap for it in given if getattr(it, "gap", "")]
-        gaps += [f"Only the first {MOST} findings are listed"] * (len(yielded) > MOST)
+        gaps = [result.reason for result in yielded if isinstance(result, Unknown)]
+        gaps += [fact.gap for fact in given if getattr(fact, "gap", "")]
+        if len(yielded) > MAX_FINDINGS:
+            gaps.append(f"Only the first {MAX_FINDINGS} findings are listed")
         state = "found" if rows else "partly_checked" if gaps else "passed"
         return self._outcome(state, gaps, [*rows.values()])
 

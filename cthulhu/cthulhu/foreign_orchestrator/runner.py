@@ -28,7 +28,7 @@ from ..requests.user_request import UserRequest
 from . import inventory, plans, state, steps
 from .cluster import ADMITTED, ForeignCluster
 from .state import named
-from .steps import KIND, DaemonAction, Sight, step_of
+from .steps import KIND, DaemonAction, Observation, step_of
 
 POLL, SLOWEST_POLL = 1.5, 30.0
 """Seconds between two looks at the cluster; they grow with the time that has been waited."""
@@ -111,7 +111,7 @@ class CephadmRunner(SeparateRunner):
             refusal = None if step.force else check.refusal(step.stopping())
             if refusal and not self._may_ignore(refusal):
                 raise NotNow(str(refusal))
-            before = step.baseline(Sight(self._cluster, check.state, self.request))
+            before = step.baseline(Observation(self._cluster, check.state, self.request))
             self._note({ADMITTED: True, "before": before})
         return not self._hand_over()
 
@@ -208,7 +208,7 @@ class CephadmRunner(SeparateRunner):
             found = state.read(self._cluster.view, refresh)
             self._cost = time.monotonic() - began
             found.require(*found.unread)
-            verdict = self._step.verdict(Sight(self._cluster, found, self.request))
+            verdict = self._step.verdict(Observation(self._cluster, found, self.request))
             if isinstance(verdict, Done):
                 when_done(found)
         except (CalamariError, NoAnswer, JobFailed) as error:

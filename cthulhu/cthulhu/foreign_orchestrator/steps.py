@@ -35,7 +35,7 @@ PAUSED = "cephadm is paused, and would do this whenever it is resumed: resume it
 
 
 @dataclass
-class Sight:
+class Observation:
     """One look at the cluster. Each property raises as `ClusterView.ask`."""
 
     monitor: ClusterMonitor
@@ -114,11 +114,11 @@ class Step(msgspec.Struct, kw_only=True):
     def require_disks(self, disks: Inventory) -> None:
         """In the same way, for the hosts of `to_scan`."""
 
-    def baseline(self, sight: Sight) -> dict[str, Any]:
+    def baseline(self, observed: Observation) -> dict[str, Any]:
         """What the verdict has to know about the moment before the step."""
         return {}
 
-    def verdict(self, sight: Sight) -> Verdict:
+    def verdict(self, observed: Observation) -> Verdict:
         raise NotImplementedError
 
     def _require_work(self, state: State) -> None:
@@ -149,25 +149,25 @@ class DaemonAction(Step, tag="daemon", kw_only=True):
         if why := why_no_actions(state, state.daemon(self.daemon)):
             raise Conflict(why)
 
-    def baseline(self, sight: Sight) -> dict[str, Any]:
-        daemon = sight.state.daemon(self.daemon)
-        return {"started": str(daemon.started), "joined": sight.joined_at(daemon) or -1}
+    def baseline(self, observed: Observation) -> dict[str, Any]:
+        daemon = observed.state.daemon(self.daemon)
+        return {"started": str(daemon.started), "joined": observed.joined_at(daemon) or -1}
 
-    def verdict(self, sight: Sight) -> Verdict:
-        daemon = sight.state.daemon_by_name.get(self.daemon)
+    def verdict(self, observed: Observation) -> Verdict:
+        daemon = observed.state.daemon_by_name.get(self.daemon)
         if daemon is None:
             return Failed(f"cephadm no longer has {self.daemon}")
-        state, error = sight.state.state_of(daemon), f" ({daemon.error})" * bool(daemon.error)
-        waiting = sight.waiting(f"cephadm to {self.verb} {self.daemon}{error}", self.host)
+        state, error = observed.state.state_of(daemon), f" ({daemon.error})" * bool(daemon.error)
+        waiting = observed.waiting(f"cephadm to {self.verb} {self.daemon}{error}", self.host)
         if self.verb == "stop":
-            return Done() if sight.has_stopped(daemon) else waiting
-        is_new = daemon.started is not None and str(daemon.started) != sight.before["started"]
+            return Done() if observed.has_stopped(daemon) else waiting
+        is_new = daemon.started is not None and str(daemon.started) != observed.before["started"]
         if state == "running" and (is_new or self.verb == "start"):
-            joined = sight.joined_at(daemon)
-            if joined is not None and (self.verb == "start" or joined > sight.before["joined"]):
+            joined = observed.joined_at(daemon)
+            if joined is not None and (self.verb == "start" or joined > observed.before["joined"]):
                 return Done()
             return Waiting(f"Waiting for {self.daemon} to join the cluster")
-        if state == "error" and sight.is_overdue:
+        if state == "error" and observed.is_overdue:
             return Failed(
                 f"{self.daemon} has failed{error}: see `cephadm logs --name {self.daemon}`"
             )
@@ -180,13 +180,13 @@ class EnterMaintenance(Step, tag="enter_maintenance"):
             raise Conflict(why)
         _require_no_others(state, self.host, self.interrupts)
 
-    def verdict(self, sight: Sight) -> Verdict:
-        host = sight.state.host_by_name.get(self.host)
+    def verdict(self, observed: Observation) -> Verdict:
+        host = observed.state.host_by_name.get(self.host)
         if host is None or not host.maintenance:
-            if sight.request.results:
+            if observed.request.results:
                 return Failed(f"{self.host} has been taken out of maintenance")
             return Waiting(f"Waiting for cephadm to stop the daemons of {self.host}")
-        left = [it.name for it in sight.state.on(self.host) if not sight.has_stopped(it)]
+        left = [it.name for it in observed.state.on(self.host) if not observed.has_stopped(it)]
         return Waiting(f"Waiting for {named(left)} to be marked down") if left else Done()
 
 
@@ -194,20 +194,20 @@ class ExitMaintenance(Step, tag="exit_maintenance"):
     def to_watch(self) -> list[str]:
         return [self.host]
 
-    def baseline(self, sight: Sight) -> dict[str, Any]:
-        return {"listed": str(sight.state.listed_at(self.host))}
+    def baseline(self, observed: Observation) -> dict[str, Any]:
+        return {"listed": str(observed.state.listed_at(self.host))}
 
-    def verdict(self, sight: Sight) -> Verdict:
-        state = sight.state
+    def verdict(self, observed: Observation) -> Verdict:
+        state = observed.state
         host = state.host_by_name.get(self.host)
         if host is None or host.why_unavailable:
-            if sight.request.results:
+            if observed.request.results:
                 return Failed(host.why_unavailable if host else f"{self.host} has been removed")
             return Waiting(f"Waiting for cephadm to start the daemons of {self.host}")
         # Until then cephadm shows the states from before the maintenance
-        is_listed = str(state.listed_at(self.host)) != sight.before["listed"]
-        left = [it.name for it in state.on(self.host) if not (is_listed and sight.serves(it))]
-        if left and not sight.is_overdue:
+        is_listed = str(state.listed_at(self.host)) != observed.before["listed"]
+        left = [it.name for it in state.on(self.host) if not (is_listed and observed.serves(it))]
+        if left and not observed.is_overdue:
             return Waiting(f"Waiting for {named(left)} to be back")
         return Done(f"not back yet: {named(left)}" if left else "")
 
@@ -224,22 +224,22 @@ class Drain(Step, tag="drain", kw_only=True):
         self._require_work(state)
         _require_no_others(state, self.host, [*self.interrupts, *self.osds])
 
-    def verdict(self, sight: Sight) -> Verdict:
-        host = sight.state.host_by_name.get(self.host)
-        left = [daemon.name for daemon in sight.state.on(self.host)]
+    def verdict(self, observed: Observation) -> Verdict:
+        host = observed.state.host_by_name.get(self.host)
+        left = [daemon.name for daemon in observed.state.on(self.host)]
         if host and not host.draining:
             return Failed(f"The drain of {self.host} has been stopped")
         if not left:
             return Done()
         total = max(len(left), len(self.interrupts) + len(self.osds))
-        status = sight.waiting(f"cephadm to remove {named(left)}", self.host).status
+        status = observed.waiting(f"cephadm to remove {named(left)}", self.host).status
         return Waiting(status, share=(total - len(left), total))
 
 
 class StopDraining(Step, tag="stop_draining"):
-    def verdict(self, sight: Sight) -> Verdict:
-        host = sight.state.host_by_name.get(self.host)
-        if sight.request.results or not (host and host.draining):
+    def verdict(self, observed: Observation) -> Verdict:
+        host = observed.state.host_by_name.get(self.host)
+        if observed.request.results or not (host and host.draining):
             return Done()
         return Waiting(f"Waiting for cephadm to stop draining {self.host}")
 
@@ -281,8 +281,8 @@ class RemoveOsds(Step, tag="remove_osds", kw_only=True):
                 what = f"osd.{osd.id} is on {min(other)} now: list the disks of {osd.host} again"
                 raise Conflict(what, field="zap")
 
-    def verdict(self, sight: Sight) -> Verdict:
-        monitor, queued = sight.monitor, {it.osd_id for it in sight.state.removals}
+    def verdict(self, observed: Observation) -> Verdict:
+        monitor, queued = observed.monitor, {it.osd_id for it in observed.state.removals}
         if any(osd.id not in queued and not _is_gone(monitor, osd) for osd in self.osds):
             monitor.refresh(SyncType.OSD_MAP)
         left = [osd for osd in self.osds if osd.id in queued or not _is_gone(monitor, osd)]
@@ -294,17 +294,19 @@ class RemoveOsds(Step, tag="remove_osds", kw_only=True):
         pgs = sum(pgs_on(monitor, osd.id) or 0 for osd in left)
         what = f"{pgs} PGs to leave {names}" if pgs else f"cephadm to remove {names}"
         total = len(self.osds)
-        return Waiting(sight.waiting(what, left[0].host).status, share=(total - len(left), total))
+        return Waiting(
+            observed.waiting(what, left[0].host).status, share=(total - len(left), total)
+        )
 
 
 class KeepOsd(Step, tag="keep_osd", kw_only=True):
     osd: int
 
-    def verdict(self, sight: Sight) -> Verdict:
-        if any(removal.osd_id == self.osd for removal in sight.state.removals):
+    def verdict(self, observed: Observation) -> Verdict:
+        if any(removal.osd_id == self.osd for removal in observed.state.removals):
             return Waiting(f"Waiting for cephadm to stop removing osd.{self.osd}")
-        sight.monitor.refresh(SyncType.OSD_MAP)
-        osd = sight.monitor.view.osd_map.osd_by_id.get(self.osd)
+        observed.monitor.refresh(SyncType.OSD_MAP)
+        osd = observed.monitor.view.osd_map.osd_by_id.get(self.osd)
         return Done() if osd and not osd.destroyed else Failed(f"osd.{self.osd} is already removed")
 
 
@@ -329,18 +331,18 @@ class AddOsd(Step, tag="add_osd", kw_only=True):
             why = ", ".join(disk.rejected_reasons)
             raise Conflict(f"{where} cannot be used: {why}", field="disk")
 
-    def verdict(self, sight: Sight) -> Verdict:
+    def verdict(self, observed: Observation) -> Verdict:
         # cephadm reports most failures of this command as a success
-        said = str(next(iter(sight.request.results), None) or "").strip()
+        said = str(next(iter(observed.request.results), None) or "").strip()
         if said.startswith(("Error", "Invalid")):
             return Failed(said)
-        view = sight.monitor.view
+        view = observed.monitor.view
         for disk in inventory.read(view, [self.host]).on(self.host):
             for part in disk.osd_parts if disk.identity == self.identity else ():
                 osd = view.osd_map.osd_by_id.get(-1 if part.id is None else part.id)
                 if disk.path == self.path and osd and osd.up and osd.uuid == part.uuid:
                     return Done(f"it is osd.{osd.id}")
-        if sight.request.results and "Created osd" not in said and sight.is_overdue:
+        if observed.request.results and "Created osd" not in said and observed.is_overdue:
             return Failed(f"cephadm has created no OSD: {said or 'see the log channel cephadm'}")
         return Waiting(f"Waiting for an OSD on {self.path} to start" + f" ({said})" * bool(said))
 
@@ -350,17 +352,17 @@ class Switch(Step, tag="switch", kw_only=True):
 
     command: str
 
-    def verdict(self, sight: Sight) -> Verdict:
-        upgrade = sight.state.upgrade
+    def verdict(self, observed: Observation) -> Verdict:
+        upgrade = observed.state.upgrade
         is_seen = {
-            "pause": sight.state.paused,
-            "resume": not sight.state.paused,
+            "pause": observed.state.paused,
+            "resume": not observed.state.paused,
             "upgrade start": upgrade is not None,
             "upgrade pause": upgrade is not None and upgrade.is_paused,
             "upgrade resume": upgrade is not None and not upgrade.is_paused,
             "upgrade stop": upgrade is None,
         }[self.command]
-        return Done() if is_seen or sight.request.results else Waiting("Waiting for cephadm")
+        return Done() if is_seen or observed.request.results else Waiting("Waiting for cephadm")
 
 
 AnyStep = (

@@ -36,7 +36,7 @@ from ..persistence.store import Store
 from . import signs
 from .background_work import BackgroundWork
 from .collector import checks_of
-from .investigation import Investigation, Parts
+from .investigation import Dependencies, Investigation
 from .latency import LatencyWatch, Sample
 from .layout import Layout
 from .record import Incident, unpacked
@@ -49,7 +49,7 @@ T = TypeVar("T")
 QUIET = 300.0
 APART = 1800.0
 """Seconds: an OSD that has been down for days must not hide the next incident."""
-MOST = 200
+MAX_ENDED_INCIDENTS = 200
 """Ended incidents of one cluster."""
 MOST_SIGNS = 12
 
@@ -74,7 +74,7 @@ class Incidents:
         hosts: HostInventory,
     ) -> None:
         self._config, self._store, self._clusters, self._hosts = config, store, clusters, hosts
-        self._parts = Parts(config, store, eventer, self._stoppable)
+        self._dependencies = Dependencies(config, store, eventer, self._stoppable)
         self._open: dict[str, Investigation] = {}
         self._pruned_at = -inf
 
@@ -121,7 +121,7 @@ class Incidents:
             gevent.spawn(former.end, time.time())
         state = cluster.view.state(_State)
         self._open[cluster.fsid] = Investigation(
-            self._parts, cluster, state.latency, state.work, incident, number
+            self._dependencies, cluster, state.latency, state.work, incident, number
         )
 
     def _on_report(self, fsid: str, minion_id: str, payload: dict[str, Any]) -> None:
@@ -175,7 +175,7 @@ class Incidents:
         if time.monotonic() - self._pruned_at > 3600:
             self._pruned_at = time.monotonic()
             oldest = now() - timedelta(days=self._config.incident_retention_days)
-            self._store.later(table.prune, oldest, MOST)
+            self._store.later(table.prune, oldest, MAX_ENDED_INCIDENTS)
 
     def _forget(self, fsid: str) -> None:
         if current := self._open.pop(fsid, None):

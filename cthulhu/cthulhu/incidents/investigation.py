@@ -42,7 +42,7 @@ MOST_GAPS = 12
 
 
 @dataclass(frozen=True)
-class Parts:
+class Dependencies:
     config: Config
     store: Store
     eventer: Eventer
@@ -54,14 +54,17 @@ class Investigation:
 
     def __init__(
         self,
-        parts: Parts,
+        dependencies: Dependencies,
         cluster: ClusterMonitor,
         latency: LatencyWatch,
         work: BackgroundWork,
         incident: Incident,
         number: int | None = None,
     ) -> None:
-        self._parts, self._cluster, self._latency, self._work = parts, cluster, latency, work
+        self._dependencies = dependencies
+        self._cluster = cluster
+        self._latency = latency
+        self._work = work
         self.incident, self.number = incident, number
         self.sign_at = self.new_sign_at = time.time()
         """When a sign was last seen, and when the last one began."""
@@ -107,12 +110,12 @@ class Investigation:
         with self._numbering:
             if self.number is None:
                 data = msgspec.to_builtins(self.incident)
-                self.number = self._parts.store.run(table.add, self._cluster.fsid, data)
+                self.number = self._dependencies.store.run(table.add, self._cluster.fsid, data)
                 self._cluster.view.announce(["incident"])
         return self.number
 
     def _restored(self) -> Timeline:
-        number, run = self._number(), self._parts.store.run
+        number, run = self._number(), self._dependencies.store.run
         if self._timeline is None:
             for data in run(table.evidence, number, GRAPHS):
                 self._graphs = unpacked(data, list[SavedGraph])
@@ -132,7 +135,7 @@ class Investigation:
         if cluster.stale:
             found.gaps.insert(0, "The monitors are out of contact, so the maps are outdated")
         timeline.add_round(found)
-        timeline.update(self._parts.store, cluster)
+        timeline.update(self._dependencies.store, cluster)
         case = Case(
             *(incident.opened_at, layout, found, self._before),
             *(timeline.changes, timeline.entries, incident.first_checks),
@@ -152,7 +155,7 @@ class Investigation:
     def _conclude(self, case: Case) -> None:
         incident, fsid = self.incident, self._cluster.fsid
         current, notes = ranking.analyse(case)
-        stoppable = self._parts.stoppable(self._cluster, case.layout) if current else ()
+        stoppable = self._dependencies.stoppable(self._cluster, case.layout) if current else ()
         incident.suspects = ranking.merged(incident.suspects, current)
         present = {it.id for it in current}
         for it in incident.suspects:
@@ -177,7 +180,9 @@ class Investigation:
             incident.opened_at,
             self._graphs,
             graphs.sampled(self._latency, osds),
-            graphs.stored(self._parts.config.whisper_path, view.fsid, osds, fqdns, span, now),
+            graphs.stored(
+                self._dependencies.config.whisper_path, view.fsid, osds, fqdns, span, now
+            ),
         )
 
     def _announce(self) -> None:
@@ -194,11 +199,11 @@ class Investigation:
     def _emit(self, severity: Severity, text: str) -> None:
         message = f"Incident {self.number} of cluster '{self._cluster.name}' {text}"
         matter = f"incident.{self.number}"
-        self._parts.eventer.emit(severity, message, fsid=self._cluster.fsid, matter=matter)
+        self._dependencies.eventer.emit(severity, message, fsid=self._cluster.fsid, matter=matter)
 
     def _save(self, evidence: dict[str, object]) -> None:
         ended = None if self.incident.ended_at is None else from_epoch(self.incident.ended_at)
         parts = {name: packed(it) for name, it in evidence.items()}
         data = msgspec.to_builtins(self.incident)
-        self._parts.store.run(table.save, self.number, ended, data, parts)
+        self._dependencies.store.run(table.save, self.number, ended, data, parts)
         self._cluster.view.announce(["incident"])

@@ -26,7 +26,7 @@ from .case import listed
 from .evidence import Round
 
 BEFORE = 3600.0
-MOST = 150
+MAX_ENTRIES = 150
 """Entries of one kind: before the incident, at its beginning, and at its end."""
 MOST_CHANGES = 5000
 _AUDIT = re.compile(
@@ -67,11 +67,11 @@ class Timeline:
             *_of_changes(new),
             *(
                 TimelineEntry(iso(it.when), "event", it.message)
-                for it in store.run(table.events, fsid, since, 2 * MOST)
+                for it in store.run(table.events, fsid, since, 2 * MAX_ENTRIES)
             ),
             *(
                 TimelineEntry(iso(when), "request", headline, user or "Calamari")
-                for when, headline, user in store.run(table.requests, fsid, since, 2 * MOST)
+                for when, headline, user in store.run(table.requests, fsid, since, 2 * MAX_ENTRIES)
             ),
         )
         self.add_log(cluster)
@@ -113,9 +113,11 @@ class Timeline:
         for it in sorted({*self.entries, *clean}, key=lambda it: (it.when, it.text)):
             if it.when >= since:
                 parts[it.kind, it.when >= opened].append(it)
-        kept = {
-            it for (_, later), each in parts.items() for it in each[: MOST * later] + each[-MOST:]
-        }
+        kept: set[TimelineEntry] = set()
+        for (_, is_during_incident), entries in parts.items():
+            kept.update(entries[-MAX_ENTRIES:])
+            if is_during_incident:
+                kept.update(entries[:MAX_ENTRIES])
         self.entries = sorted(kept, key=lambda it: (it.when, it.text))
 
 

@@ -40,7 +40,7 @@ LEAST_GAIN = 0.01
 
 
 @dataclass(frozen=True)
-class Parts:
+class Dependencies:
     """What every movement needs of cthulhu."""
 
     config: Config
@@ -73,17 +73,17 @@ class Movement:
     """Each stage can be begun again from its start, so a crash or an error loses nothing: holds and
     upmaps are stored before their commands are sent, and every pass reads the cluster again."""
 
-    def __init__(self, record: Record, parts: Parts) -> None:
-        self.record, self._parts = record, parts
-        self._sender = Sender(record, parts.requests, lambda: self._cluster)
-        self._throttle = Throttle(parts.config)
+    def __init__(self, record: Record, dependencies: Dependencies) -> None:
+        self.record, self._dependencies = record, dependencies
+        self._sender = Sender(record, dependencies.requests, lambda: self._cluster)
+        self._throttle = Throttle(dependencies.config)
         self._woken = Event()
         self._blocked_since: float | None = None
         self._passed_at = self._released_at = time.monotonic()
 
     @property
     def _cluster(self) -> ClusterMonitor:
-        return self._parts.cluster_of(self.record.fsid)
+        return self._dependencies.cluster_of(self.record.fsid)
 
     def wake(self) -> None:
         self._woken.set()
@@ -153,7 +153,7 @@ class Movement:
             return
         goal = plan_input(record.given)
         goal.add = [*goal.add, *(f"osd.{it}" for it in new if not nodes[it].crush_weight)]
-        task = Task(messages.Evaluate(goal), reading, self._parts.ledger_of(record.fsid))
+        task = Task(messages.Evaluate(goal), reading, self._dependencies.ledger_of(record.fsid))
         try:
             adopt(record, calculator.run(task, Evaluation), osd_map)
         except (Conflict, Invalid) as error:
@@ -213,7 +213,9 @@ class Movement:
             most=0 if held else self._throttle.most,
             plan=f"{record.id} {record.plan}",
         )
-        found = calculator.run(Task(job, reading, self._parts.ledger_of(record.fsid)), Released)
+        found = calculator.run(
+            Task(job, reading, self._dependencies.ledger_of(record.fsid)), Released
+        )
         if record.ending or held != self._why_held():  # an operator has stepped in meanwhile
             return
         self._count(found)
@@ -257,7 +259,7 @@ class Movement:
         stage, why = record.ending or (Stage.FAILED, "")
         if stage is Stage.COMPLETE and record.removal:
             try:
-                self._parts.finish(record)
+                self._dependencies.finish(record)
             except (Conflict, Invalid, NotFound) as error:
                 stage = Stage.FAILED
                 why = f"The OSDs are empty, but their removal was refused: {error}"
@@ -340,7 +342,7 @@ class Movement:
 
     def _calculate(self, job: messages.Job, kind: type[T]) -> T:
         return calculator.calculate(
-            self._cluster.view, job, self._parts.ledger_of(self.record.fsid), kind
+            self._cluster.view, job, self._dependencies.ledger_of(self.record.fsid), kind
         )
 
     def _end(self, stage: Stage, why: str) -> None:
@@ -362,4 +364,4 @@ class Movement:
         self._woken.wait(seconds)
 
     def _save(self, ledger: bytes | None = None) -> None:
-        self._parts.save(self.record, ledger)
+        self._dependencies.save(self.record, ledger)

@@ -29,7 +29,7 @@ from ..requests.caller import Caller
 from ..requests.collection import RequestCollection
 from . import calculator, surveys, windows
 from .messages import Evaluate, Evaluation
-from .movement import Movement, Parts, adopt, plan_input
+from .movement import Dependencies, Movement, adopt, plan_input
 from .record import Record
 from .sender import RESOURCE
 
@@ -59,7 +59,9 @@ class Movements:
             cluster_of,
             remove,
         )
-        self._parts = Parts(config, requests, cluster_of, self.ledger_of, self._save, self._finish)
+        self._dependencies = Dependencies(
+            config, requests, cluster_of, self.ledger_of, self._save, self._finish
+        )
         self._records: defaultdict[str, list[Record]] = defaultdict(list)
         """By fsid, newest first."""
         self._ledgers: dict[str, bytes] = {}
@@ -166,7 +168,7 @@ class Movements:
             running.wake()
 
     def _run(self, record: Record) -> None:
-        movement = self._running[record.fsid] = Movement(record, self._parts)
+        movement = self._running[record.fsid] = Movement(record, self._dependencies)
 
         def run() -> None:
             movement.run()

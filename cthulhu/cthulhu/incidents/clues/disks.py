@@ -13,7 +13,7 @@ from ..latency import text_of
 BUSY, STALLED = 0.5, 5.0
 """Seconds of a commit. Background work explains any below the first, and none from the second on
 unless the OSD does more of it than its peers."""
-MOST = 0.6
+MIN_SLOW_SHARE = 0.6
 """The share of a group's OSDs that must be slow to accuse what they have in common."""
 ALERTS = {
     "BLUESTORE_SLOW_OP_ALERT": ("BlueStore reports slow operations", False),
@@ -135,7 +135,7 @@ def _groups(case: Case, host: str, slow: set[int]) -> Iterator[Group]:
         left -= group.osds
         yield group
     disks = _split(left, lambda osd: case.layout.places[osd].disk or osd)
-    if len(disks) >= 2 and len(left) >= MOST * len(up):
+    if len(disks) >= 2 and len(left) >= MIN_SLOW_SHARE * len(up):
         text = f"{len(left)} of its {len(up)} OSDs are slow, on {len(disks)} different disks"
         yield Group(case.host(host), left, [Clue(case.host(host), 15, text)])
         return
@@ -152,7 +152,7 @@ def _by_db_device(case: Case, host: str, slow: set[int], up: set[int]) -> Iterat
         subject = case.db_device(min(osds))
         sharing, found = up & {*subject.osds}, _from_counters(case, subject, osds)
         others_are_well = slow <= sharing
-        if len(osds) >= max(2, MOST * len(sharing)) and (found or others_are_well):
+        if len(osds) >= max(2, MIN_SLOW_SHARE * len(sharing)) and (found or others_are_well):
             if sharing == up and not found:
                 yield Group(case.host(host), osds, [])  # nothing tells it from the device
             text = f"{len(osds)} of the {len(sharing)} OSDs that share it are slow"

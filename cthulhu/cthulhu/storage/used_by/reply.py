@@ -21,7 +21,7 @@ from ..subvolumes import inventory as subvolumes
 from ..usage.scopes import SCOPE_OF, visible
 from .subjects import pool_of
 
-MOST = 100
+MAX_DEPENDENTS = 100
 """The most dependents of each kind in a reply."""
 
 
@@ -45,7 +45,7 @@ def used_by(
     for each in order:
         if each.kind in shown:
             counts[each.kind] += 1
-            if counts[each.kind] <= MOST:
+            if counts[each.kind] <= MAX_DEPENDENTS:
                 dependents.append(each)
     return UsedBy(
         dependents,

@@ -31,7 +31,7 @@ FIRST_WAIT = 1.5
 """Seconds that the first reader waits for the sources, most of which know their state by then."""
 REFUSED_PAUSE = 60.0
 """Seconds before a source is measured again that the key may not read: Ceph logs each refusal."""
-MOST = 100
+MAX_BUSIEST = 100
 METER_OF: Mapping[str, type[LoadMeter]] = {
     "rbd_image": Images,
     "fs_client": FsClients,
@@ -112,6 +112,6 @@ def _measure(meter: LoadMeter) -> tuple[Reading, float]:
 
 def _top(consumers: Sequence[LoadConsumer]) -> list[LoadConsumer]:
     busy = [row for row in consumers if row.ops or row.bytes]
-    top = nlargest(MOST, busy, lambda row: row.ops)
-    top += nlargest(MOST, busy, lambda row: row.bytes or 0)
+    top = nlargest(MAX_BUSIEST, busy, lambda row: row.ops)
+    top += nlargest(MAX_BUSIEST, busy, lambda row: row.bytes or 0)
     return list({row.id: row for row in top}.values())
