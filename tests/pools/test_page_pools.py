@@ -159,7 +159,7 @@ def test_ec_optimizations_are_enabled_or_the_release_is_named(
             expect(ui.dialog).to_contain_text("Needs Ceph 20 (tentacle)", timeout=PATIENCE)
         else:
             expect(ui.dialog).to_have_count(0, timeout=DONE)
-            ui.row(pool_name).get_by_role("link", name=pool_name).click()
+            ui.row(pool_name).get_by_role("link", name=pool_name).first.click()
             expect(ui.page.get_by_role("main")).to_contain_text("ec_optimizations", timeout=DONE)
     finally:
         ceph.ceph("osd", "pool", "rm", pool_name, pool_name, "--yes-i-really-really-mean-it")

@@ -155,7 +155,8 @@ def who_may_only_read_sees_it_and_no_controls(browser: Browser, calamari: Calama
     try:
         open_overview(page)
         expect(page.get_by_role("button", name="Account of reader")).to_be_visible()
-        expect(page.get_by_test_id("check")).to_contain_text("noscrub", timeout=PATIENCE)
+        check = page.get_by_test_id("check").filter(has_text="OSDMAP_FLAGS")
+        expect(check).to_contain_text("noscrub", timeout=PATIENCE)
         expect(page.get_by_role("button", name="Mute OSDMAP_FLAGS")).to_have_count(0)
     finally:
         context.close()
