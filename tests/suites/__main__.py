@@ -172,7 +172,7 @@ def _parser() -> argparse.ArgumentParser:
     naming.add_argument("--tier", action="append", choices=TIERS, help="all by default")
     naming.add_argument("--ceph", action="append", choices=CEPHS, help="all by default")
     running = argparse.ArgumentParser(add_help=False)
-    text = "the number of pytest processes, 3 by default"
+    text = "the most pytest processes at once, 3 by default"
     running.add_argument(
         "--at-once", type=int, default=3, choices=range(1, 17), metavar="N", help=text
     )

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from .batches import Batch, divide
+from .cpu_watch import CpuWatch
 from .declarations import SMOKE, Unit, file_of
 from .inputs import git
 from .process import Process
@@ -20,6 +21,7 @@ from .status import Status
 
 PYTEST = (sys.executable, "-m", "pytest", "-v", "--report={report}")
 POLL_SECONDS = 0.2
+ALWAYS_AT_ONCE = 2
 
 
 @dataclass
@@ -57,6 +59,7 @@ class Runner:
         self._numbers = itertools.count(1)
         commit = git(tree, "rev-parse", "HEAD")
         self._seed = int(os.environ.get("CALAMARI_SEED") or int(commit[:6], 16))
+        self._cpu = CpuWatch()
         self.stopped = False
 
     def stop(self) -> None:
@@ -126,6 +129,7 @@ class Runner:
         return {file_of(test): outcome.shares for test, outcome in outcomes if outcome.shares}
 
     def _start_batch(self, batch: Batch) -> Job:
+        self._cpu.restart()
         recording = Recording(self._tree, batch.units)
         paths = [unit.path.removesuffix("*") for unit in batch.units]
         return Job(batch, recording, self._pytest(batch.units[0], paths, self._seed))
@@ -133,7 +137,10 @@ class Runner:
     def _has_room(self, batch: Batch, running: list[Job]) -> bool:
         if batch.alone or any(job.batch.alone for job in running):
             return not running
-        return len(running) < self._at_once
+        if len(running) >= self._at_once:
+            self._cpu.restart()
+            return False
+        return len(running) < ALWAYS_AT_ONCE or self._cpu.has_spare_time()
 
     def _pytest(self, unit: Unit, paths: Sequence[str], seed: int) -> Process:
         marks = "not long" if unit.tier == SMOKE else unit.tier
