@@ -139,7 +139,7 @@ def test_daemons_stay_stopped_over_a_reboot_in_maintenance_and_start_after_it(se
     wait_for(lambda: "ceph-mon" in daemons(host).values())
     without_noout = wait_for(lambda: not (now := osd_map(host))["crush_node_flags"] and now)
     assert [osd["up"] and osd["up_from"] > epoch for osd in without_noout["osds"]] == [True, True]
-    assert sorted(daemons(host).values()) == DAEMONS
+    wait_for(lambda: sorted(daemons(host).values()) == DAEMONS)  # the manager starts last
     assert host.run("rados -p data get object -") == CONTENT
     server.wait_until_ready("lab")
 
