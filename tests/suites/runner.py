@@ -80,6 +80,8 @@ class Runner:
             return
         print(f"{len(units)} files are to run, with their output in {self._logs}", flush=True)
         waiting = self._batches(units)
+        if self.stopped:  # during the collection
+            return
         running = [self._start_batch(waiting.pop(0))]
         while waiting or running:
             left = self._seconds_left()
