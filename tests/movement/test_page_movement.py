@@ -44,6 +44,7 @@ def test_a_new_weight_waits_for_its_window_and_is_then_carried_out(
     expect(ui.card("Current movement")).to_contain_text("next time window", timeout=CALCULATED)
     expect(ui.card("Fill of each OSD")).to_contain_text("osd.2", timeout=CALCULATED)
     ui.button("Change the pace").click()
+    ui.field("Pace").select_option("automatic")
     ui.dialog.get_by_text("More settings").click()
     ui.field("Time windows").fill("")
     ui.confirm("Save")

@@ -84,6 +84,27 @@ def test_a_storm_is_taken_over(site, cluster):
     completed(site, call(site, "movement", {"kind": "balance", "backfills_per_osd": 16}))
 
 
+def test_at_the_automatic_pace_a_host_is_drained_and_added_again_under_writes(site, cluster):
+    drained = cluster.osds_of("node2")
+    both = {"kind": "balance", "pace": "automatic", "backfills_per_osd": 3}
+    assert site.admin.post(site.cluster_path("movement"), both).status_code == 400
+    with cluster.writing():
+        movement = call(site, "movement", {"kind": "change", "drain": ["node2"], "mark_out": True})
+        row = until(site, movement, lambda row: row["automatic"] and row["bytes_moved"])
+        assert row["automatic"]["osds"][0]["has_clients"]
+        site.restart("cthulhu", signal.SIGKILL)
+        completed(site, movement)
+    assert {*drained}.isdisjoint(osd for pg in cluster.pgs() for osd in pg["acting"])
+    movement = call(site, "movement", {"kind": "change", "add": ["node2"]})
+    until(site, movement, lambda row: row["bytes_moved"])
+    path = site.cluster_path(f"movement/{movement['id']}")
+    fixed = site.admin.patch(path, {"backfills_per_osd": 16}).json()
+    assert (fixed["pace"], fixed["automatic"]) == ("fixed", None)
+    completed(site, movement)
+    completed(site, call(site, "movement", {"kind": "balance"}))
+    assert cluster.damaged() == []
+
+
 def test_a_host_is_added_and_one_drained_at_75_percent_although_processes_are_killed(site, cluster):
     cluster.fill_to(0.74)
     cluster.wait_until_clean()

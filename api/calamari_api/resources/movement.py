@@ -18,6 +18,8 @@ from calamari_api.verdict import Verdict
 PerOsd = Annotated[int, between(1, 64)]
 Windows = Annotated[list[Name], at_most(50)]
 Milliseconds = Annotated[float, between(0.01, 600_000)]
+AUTOMATIC, FIXED = "automatic", "fixed"
+Pace = Annotated[str, one_of(AUTOMATIC, FIXED)]
 
 
 class Stage(StrEnum):
@@ -30,6 +32,36 @@ class Stage(StrEnum):
     COMPLETE = "complete"
     FAILED = "failed"
     CANCELLED = "cancelled"
+
+
+class OsdPace(msgspec.Struct, kw_only=True):
+    """An OSD that has data to send or to receive."""
+
+    osd: int
+    backfills: int
+    """Those that it takes part in, as primary or target. It is above `limit` shortly before one
+    ends, and after the limit was lowered"""
+    limit: int
+    has_clients: bool | None
+    """Clients use its pools; null if that is not known"""
+    latency_ms: float | None
+    """Its mean commit latency in the last seconds; null if it has committed nothing"""
+    usual_latency_ms: float | None
+    """The same with clients and without a backfill; null until that has been seen"""
+
+
+class AutomaticPace(msgspec.Struct, kw_only=True):
+    """What the automatic pace has found at `checked_at`."""
+
+    bytes_per_second: int | None
+    """Of the running backfills; null until their speed has been measured"""
+    limited_by: Annotated[str, one_of("latency", "unknown_latency", "ceph")] | None
+    """Why no more PGs are released: the latency of OSDs with clients, that it is not known, or
+    Ceph's `osd_max_backfills`. It is null if no PG waits for a place; see `status` then"""
+    osds_slowed: int
+    """The number of OSDs whose limit is below what Ceph allows"""
+    osds: list[OsdPace]
+    """The 20 that will take longest, in that order"""
 
 
 class MovementRow(msgspec.Struct, kw_only=True):
@@ -62,14 +94,18 @@ class MovementRow(msgspec.Struct, kw_only=True):
     bytes_moved: int
     bytes_left: int
     seconds_left: int | None
-    """At the rate so far, including the hours outside its windows; null while it is paused, and
-    before the first PG has arrived"""
+    """At the measured speed, including the hours outside its windows; null while it is paused, and
+    until a speed is known"""
     pgs_unpinned: int
     """PGs that could not be held in place, and backfill beyond the limit"""
     unpinned: list[str]
     """The ids of the first 1,000"""
     backfills_per_osd: int
-    """In how many backfills an OSD takes part at once, as source or target"""
+    """At the fixed pace: in how many backfills an OSD takes part at once, as source or target"""
+    pace: Pace = FIXED
+    """`automatic` sets the number of backfills for each OSD by its latency"""
+    automatic: AutomaticPace | None = None
+    """It is null at the fixed pace, and outside the stage `moving`"""
     windows: list[str]
     """When PGs are released, such as `Mon-Fri 20:00-06:00` or `Sat,Sun`. Empty: always"""
     time_zone: str
@@ -90,7 +126,11 @@ class MovementCreate(Goal, kw_only=True):
     new_osds: Annotated[int, at_most(10_000)] = 0
     """Wait for this many OSDs to be created, by any tool, and then add them. Until then, new OSDs
     get the CRUSH weight 0"""
-    backfills_per_osd: PerOsd = 2
+    pace: Pace | None = None
+    """`automatic` moves data as fast as the clients allow. It is the default unless a limit for
+    backfills or latency is given"""
+    backfills_per_osd: PerOsd | None = None
+    """For the fixed pace: in how many backfills an OSD takes part at once; 2 by default"""
     windows: Windows = []
     time_zone: Name = "UTC"
     max_latency_ms: Milliseconds | None = None
@@ -107,15 +147,25 @@ class MovementCreate(Goal, kw_only=True):
     def check(self) -> None:
         AcceptsRisks(accept_risks=self.accept_risks).check()  # a Struct has one base with fields
         self.check_kind(new_osds=self.new_osds)
+        _check_pace(self.pace, self.backfills_per_osd)
         if self.continuous and self.kind != BALANCE:
             raise InvalidInput.of("continuous", "This needs the kind balance")
 
 
 class MovementUpdate(Input):
+    pace: Pace | Unset = UNSET
     backfills_per_osd: PerOsd | Unset = UNSET
     windows: Windows | Unset = UNSET
     time_zone: Name | Unset = UNSET
     max_latency_ms: Milliseconds | Unset | None = UNSET
+
+    def check(self) -> None:
+        _check_pace(self.pace, self.backfills_per_osd)
+
+
+def _check_pace(pace: object, backfills_per_osd: object) -> None:
+    if pace == AUTOMATIC and isinstance(backfills_per_osd, int):
+        raise InvalidInput.of("backfills_per_osd", "The automatic pace sets this by itself")
 
 
 def _command(text: str) -> Operation:

@@ -90,7 +90,12 @@ def _cancel(options: argparse.Namespace, calls: Calls) -> Any:
 def _show(options: argparse.Namespace, calls: Calls) -> Row:
     _name_newest(options, calls)
     row: Row = calls.read("movement", options.id)
-    _print(row, calls)
+    pace = dict(row.get("automatic") or {})
+    osds = pace.pop("osds", ())
+    _print({**row, **pace}, calls, "automatic")
+    if osds:
+        tell("")
+        print_value(osds)
     return row
 
 

@@ -8,6 +8,7 @@ import msgspec
 
 from calamari_api.resources.capacity import CapacityRow
 from calamari_api.resources.failure_domain import FailureDomainRow
+from calamari_api.resources.movement import AutomaticPace
 from calamari_api.resources.movement_plan import MovementPlanInput, MovementPlanRow
 
 Pairs = list[tuple[int, int]]
@@ -54,6 +55,8 @@ class Reading(msgspec.Struct):
     """The values in force of those options that decide whether OSDs are marked down and out."""
     doubt: str = ""
     """Why cthulhu does not trust the states of the PGs now."""
+    load: bytes | None = None
+    """`model.dumps.Load`, compressed."""
 
     def osds_with_size(self) -> set[int]:
         nodes = msgspec.json.decode(zlib.decompress(self.usage))["nodes"]
@@ -80,6 +83,19 @@ class Remembered(msgspec.Struct):
     """Where the data of each PG is."""
     hindrance: str
     """Why that is not known of all."""
+    is_at_home: bool = False
+    """The map puts every PG where its data is."""
+
+
+class Paced(msgspec.Struct):
+    """What the automatic pace has found in one pass."""
+
+    shown: AutomaticPace
+    memory: bytes
+    """For the next pass."""
+    seconds_of_work: float | None
+    next_place_in: float
+    """Seconds until a backfill is expected to be so near its end that the next may be released."""
 
 
 class Writes(msgspec.Struct, kw_only=True):
@@ -118,6 +134,7 @@ class Released(Writes, kw_only=True):
     remarks: list[str] = []
     bytes_on_drained: int = 0
     """It falls while they delete the PGs that have left them."""
+    paced: Paced | None = None
 
 
 class Survey(msgspec.Struct, tag=True):
@@ -152,6 +169,10 @@ class Release(msgspec.Struct, tag=True, kw_only=True):
     added: list[int] = []
     pools: list[int] = []
     """Those that get another rule."""
+    pace_memory: bytes | None = None
+    """If given, the pace is automatic, and `per_osd` does not count. It is empty at first."""
+    clock: float = 0.0
+    """Monotonic seconds at the time of the reading."""
 
 
 Job = Survey | Evaluate | Remember | Pin | Release

@@ -36,6 +36,8 @@ T = TypeVar("T")
 RETRY, PEERING = 5.0, 20.0
 LONGEST_PAUSE, IDLE_PAUSE = 60.0, 900.0
 """Seconds between two passes while no PG changes its state, and while the OSDs are balanced."""
+LATENCY_PAUSE = 10.0
+"""The same for the automatic pace of a small cluster, which has to notice its clients."""
 LEAST_GAIN = 0.01
 """Of the usable space: continuous balancing waits until it can gain this."""
 NEW_MANAGER = "Waiting until all OSDs have reported to the new manager"
@@ -65,6 +67,8 @@ class Movement:
         self.record, self._dependencies = record, dependencies
         self._sender = Sender(record, dependencies.requests, lambda: self._cluster)
         self._throttle = Throttle(dependencies.config)
+        self._pace_memory = b""
+        """It is not stored: after a restart, the pace learns again."""
         self._woken = Event()
         self._blocked, self._unconfirmed = TimeLimit(), TimeLimit()
         self._passed_at = self._released_at = time.monotonic()
@@ -164,6 +168,9 @@ class Movement:
         while known.hindrance and time.monotonic() < deadline:
             self._wait(known.hindrance, 1.0)
             known = self._calculate(messages.Remember(), messages.Remembered)
+        if known.is_at_home and not (known.hindrance or record.early):
+            self._begin_to_move()
+            return
         self._say("Pinning the PGs where they are")
         self._take(holds.of_flag(self._osd_map()))
         if record.early and not record.ending:
@@ -180,7 +187,10 @@ class Movement:
                 break
             self._sender.upmaps("Pinning", writes.entries)
         record.note_unpinned(writes.unpinned)
-        self._give_back([hold for hold in record.holds if hold.kind in holds.UNTIL_PINNED])
+        self._begin_to_move()
+
+    def _begin_to_move(self) -> None:
+        self._give_back([hold for hold in self.record.holds if hold.kind in holds.UNTIL_PINNED])
         self._enter(Stage.MOVING, "Reading the cluster")
 
     def _release(self) -> None:
@@ -201,7 +211,9 @@ class Movement:
             budget=None if given.max_bytes is None else max(0, given.max_bytes - spent),
             least_gain=LEAST_GAIN if given.continuous else 0.0,
             late=record.late,
-            per_osd=given.backfills_per_osd,
+            per_osd=record.backfills_per_osd,
+            pace_memory=self._pace_memory if record.is_automatic else None,
+            clock=time.monotonic(),
             most=0 if held else self._throttle.most,
             plan=f"{record.id} {record.plan}",
             drained=outcome.drained(record.wanted),
@@ -213,6 +225,7 @@ class Movement:
         )
         if record.ending or held != self._why_held():  # an operator has stepped in meanwhile
             return
+        cost = time.monotonic() - began
         self._count(found)
         self._save(found.ledger)
         if not found.has_arrived:
@@ -234,7 +247,10 @@ class Movement:
             self._sender.upmaps("Releasing", found.entries)
             # A PG without data moves without a visible change of its state
             can_wait = not found.entries and not is_usual and bool(waits or found.bytes_moving)
-            self._await_change(states, time.monotonic() - began, can_wait)
+            longest = LONGEST_PAUSE if can_wait else RETRY
+            if found.paced and not waits:
+                longest = min(longest, found.paced.next_place_in, max(LATENCY_PAUSE, 10 * cost))
+            self._await_change(states, cost if found.paced else time.monotonic() - began, longest)
 
     def _arrive(self, found: Released) -> None:
         record = self.record
@@ -346,6 +362,10 @@ class Movement:
         if record.pgs_moving:
             record.seconds_moving += moment - self._passed_at
         self._passed_at = moment
+        paced = found.paced
+        self._pace_memory = paced.memory if paced else b""
+        record.automatic = paced.shown if paced and found.is_counted else None
+        record.seconds_of_work = paced.seconds_of_work if paced and found.is_planned else None
         if not found.is_counted:
             return
         record.checked_at, record.pgs_moving = now(), found.pgs_moving
@@ -362,10 +382,10 @@ class Movement:
             return moving
         return f"{moving}; the clients' latency limits it to {self._throttle.most} at once"
 
-    def _await_change(self, states: object, cost: float, can_wait: bool) -> None:
+    def _await_change(self, states: object, cost: float, longest: float) -> None:
         """Until a PG or the OSD map changes. Passes take at most half of the time."""
         self._woken.wait(max(1.0, cost))
-        deadline = time.monotonic() + (LONGEST_PAUSE if can_wait else RETRY)
+        deadline = time.monotonic() + longest
         while self._versions() == states:
             if self._woken.wait(0.25) or time.monotonic() > deadline:
                 return

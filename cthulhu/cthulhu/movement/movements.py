@@ -13,7 +13,7 @@ import msgspec
 from django.db import Error as DatabaseError
 from gevent.lock import Semaphore
 
-from calamari_api.resources.movement import MovementCreate, MovementUpdate, Stage
+from calamari_api.resources.movement import AUTOMATIC, FIXED, MovementCreate, MovementUpdate, Stage
 from calamari_api.resources.movement_plan import BALANCE, TAKE_OVER, MovementPlanInput
 from calamari_api.resources.osd_removal import OsdRemovalCreate
 
@@ -121,6 +121,8 @@ class Movements:
         cluster = self._cluster_of(fsid)
         cluster.require_writable()
         windows.is_open(given.windows, given.time_zone, now())
+        if not (given.pace or given.backfills_per_osd or given.max_latency_ms):
+            given = msgspec.structs.replace(given, pace=AUTOMATIC)
         with self._starting[fsid]:
             self.require_none(fsid, "A cluster has one at a time")
             record = Record(
@@ -156,6 +158,8 @@ class Movements:
     def update(self, record: Record, change: MovementUpdate) -> None:
         """Raises Invalid, Conflict."""
         given = msgspec.structs.replace(record.given, **change.given())
+        if "backfills_per_osd" in change.given():
+            given.pace = FIXED
         windows.is_open(given.windows, given.time_zone, now())
         self._alter(record, given=given)
 

@@ -8,7 +8,14 @@ from typing import Final
 
 import msgspec
 
-from calamari_api.resources.movement import MovementCreate, MovementRow, Stage
+from calamari_api.resources.movement import (
+    AUTOMATIC,
+    FIXED,
+    AutomaticPace,
+    MovementCreate,
+    MovementRow,
+    Stage,
+)
 from calamari_api.resources.osd_removal import OsdRemovalCreate
 from calamari_api.verdict import Verdict
 
@@ -105,6 +112,18 @@ class Record(msgspec.Struct, kw_only=True):
     """Raised to plan again although the maps are the same."""
     seconds_moving: float = 0.0
     latency_ms: float | None = None
+    automatic: AutomaticPace | None = None
+    seconds_of_work: float | None = None
+    """As the automatic pace expects them."""
+
+    @property
+    def is_automatic(self) -> bool:
+        """Movements of earlier releases have no `pace`."""
+        return self.given.pace == AUTOMATIC
+
+    @property
+    def backfills_per_osd(self) -> int:
+        return self.given.backfills_per_osd or 2
 
     @property
     def has_ended(self) -> bool:
@@ -138,9 +157,11 @@ class Record(msgspec.Struct, kw_only=True):
         return Verdict.ok()
 
     def _seconds_left(self, moved: int, left: int) -> int | None:
-        if not moved or self.stage is not Stage.MOVING or self.paused:
+        work = self.seconds_of_work
+        if work is None and moved:
+            work = left * self.seconds_moving / moved
+        if work is None or self.stage is not Stage.MOVING or self.paused:
             return None
-        work = left * self.seconds_moving / moved
         return round(windows.time_to_work(self.given.windows, self.given.time_zone, now(), work))
 
     def row(self) -> MovementRow:
@@ -168,7 +189,9 @@ class Record(msgspec.Struct, kw_only=True):
             seconds_left=self._seconds_left(moved, left),
             pgs_unpinned=self.pgs_unpinned,
             unpinned=self.unpinned,
-            backfills_per_osd=given.backfills_per_osd,
+            backfills_per_osd=self.backfills_per_osd,
+            pace=given.pace or FIXED,
+            automatic=self.automatic if self.is_automatic and self.stage is Stage.MOVING else None,
             windows=given.windows,
             time_zone=given.time_zone,
             max_latency_ms=given.max_latency_ms,

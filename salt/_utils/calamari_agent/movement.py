@@ -25,7 +25,8 @@ UPMAP_FEATURES = 1 << 21 | 1 << 57
 """Until Hammer, bit 21 meant something else. Bit 57 says that a client uses it in today's sense."""
 NEW_MANAGER = "due to ceph-mgr restart"
 """In the status message of a manager to which not all OSDs have reported yet."""
-_COLUMNS = ("PG", "STATE", "UP", "ACTING", "BYTES", "OBJECTS", "OMAP_BYTES*")
+_COLUMNS = ("PG", "STATE", "UP", "ACTING", "BYTES", "OBJECTS", "OMAP_BYTES*", "MISPLACED")
+_SUMS = ("num_bytes", "num_objects", "num_omap_bytes", "num_objects_misplaced")
 _OLD = re.compile(rb'"require_min_compat_client":\s*"([a-k]|unknown)')
 
 
@@ -36,10 +37,8 @@ def placement(client: MonClient) -> dict[str, Any]:
         raise CommandError.from_reply(code, message)
     pools = client.json("pg dump", dumpcontents=["pools"])
     pgs = {"pg_stats": list(pgs_in(table.decode())), "pool_stats": pools.get("pool_stats", [])}
-    usage = [
-        {name: node[name] for name in ("id", "kb", "kb_used")}
-        for node in _without_nan(client.bytes("osd df"))["nodes"]
-    ]
+    nodes = _without_nan(client.bytes("osd df"))["nodes"]
+    usage = [{name: node[name] for name in ("id", "kb", "kb_used")} for node in nodes]
     osd_map, crush = _maps(client)
     parts = {
         "osd_map": osd_map,
@@ -51,7 +50,35 @@ def placement(client: MonClient) -> dict[str, Any]:
         "pg_ready": False if NEW_MANAGER in message else pools.get("pg_ready"),
         "is_balancer_on": _is_balancer_on(client),
         "old_clients": _old_clients(client) if _OLD.search(osd_map) else [],
+        "load": _load(client, nodes),
     }
+
+
+def _load(client: MonClient, nodes: Sequence[Mapping[str, Any]]) -> bytes | None:
+    """What the automatic pace follows. None if Ceph does not tell it."""
+    examples = {n.get("device_class", ""): n["id"] for n in nodes if n.get("status") == "up"}
+    try:
+        infos = client.json("osd perf")["osdstats"].get("osd_perf_infos", [])
+        rates = {pool["pool_id"]: pool["client_io_rate"] for pool in client.json("osd pool stats")}
+        load = {
+            "commit_ms": {i["id"]: i["perf_stats"]["commit_latency_ns"] / 1e6 for i in infos},
+            "operations": {
+                pool: rate.get("read_op_per_sec", 0) + rate.get("write_op_per_sec", 0)
+                for pool, rate in rates.items()
+            },
+            "max_backfills": {name: _max_backfills(client, osd) for name, osd in examples.items()},
+        }
+    except (CommandError, KeyError):
+        return None
+    return zlib.compress(compact(load), 1)
+
+
+def _max_backfills(client: MonClient, osd: int) -> int:
+    """The value in force, which mClock may have reset. Ceph's default if the OSD has not told it."""
+    try:
+        return int(client.bytes("config show", who=f"osd.{osd}", key="osd_max_backfills"))
+    except (CommandError, ValueError):
+        return 1
 
 
 def _is_balancer_on(client: MonClient) -> bool:
@@ -76,13 +103,13 @@ def pgs_in(table: str) -> Iterator[dict[str, Any]]:
         if line[:1].isdigit():
             cells = line.split()
             pgid, state, up, acting, *sums = (cells[column] for column in columns)
-            sizes = dict(zip(("num_bytes", "num_objects", "num_omap_bytes"), map(int, sums)))
             yield {
                 "pgid": pgid,
                 "state": state,
                 "up": _osds(up),
                 "acting": _osds(acting),
-                "stat_sum": sizes,
+                "acting_primary": int(acting.rpartition("p")[2]),
+                "stat_sum": dict(zip(_SUMS, map(int, sums))),
             }
 
 

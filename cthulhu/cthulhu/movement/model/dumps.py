@@ -88,6 +88,7 @@ class Sums(msgspec.Struct, gc=False):
     num_bytes: int
     num_objects: int = 1
     num_omap_bytes: int = 0
+    num_objects_misplaced: int = 0
 
 
 class PgStat(msgspec.Struct, gc=False):
@@ -96,6 +97,7 @@ class PgStat(msgspec.Struct, gc=False):
     up: list[int]
     acting: list[int]
     stat_sum: Sums
+    acting_primary: int = -1
 
 
 class StoreStats(msgspec.Struct):
@@ -125,6 +127,15 @@ class OsdDf(msgspec.Struct):
     """`osd df`, or `osd df tree`."""
 
     nodes: list[OsdUsage]
+
+
+class Load(msgspec.Struct):
+    commit_ms: dict[int, float]
+    """By OSD, the mean of its last seconds; 0 if it has committed nothing."""
+    operations: dict[int, float]
+    """Of clients in a second, by pool."""
+    max_backfills: dict[str, int]
+    """`osd_max_backfills` of one OSD of each device class."""
 
 
 class Dumps(msgspec.Struct):

@@ -12,7 +12,7 @@ from ...errors import StateUnknown
 from .. import messages
 from ..messages import Reading, Surveyed, Task
 from . import balancing, failures, knowledge, pinning
-from .dumps import CrushDump, Dumps, OsdDf, OsdDump, PgDump
+from .dumps import CrushDump, Dumps, Load, OsdDf, OsdDump, PgDump
 from .evaluating import evaluate
 from .layout import Layout
 from .ledger import Ledger
@@ -49,7 +49,9 @@ def carry_out(task: Task) -> msgspec.Struct:
         case messages.Pin(home):
             return pinning.pin(layout, ledger, home)
         case messages.Release():
-            return release(layout, ledger, task.job)
+            packed = task.reading.load
+            load = msgspec.json.decode(zlib.decompress(packed), type=Load) if packed else None
+            return release(layout, ledger, task.job, load)
 
 
 def _survey(layout: Layout, ledger: Ledger, reading: Reading) -> Surveyed:

@@ -92,7 +92,7 @@ class Layout:
 
     def _read_pgs(self) -> None:
         dump = self.dumps.pgs.pg_map or self.dumps.pgs
-        stats = [_UNKNOWN] * len(self.pool_of)
+        self.stats = stats = [_UNKNOWN] * len(self.pool_of)
         for stat in dump.pg_stats:
             if (row := self.row_of(stat.pgid)) is not None:
                 stats[row] = stat

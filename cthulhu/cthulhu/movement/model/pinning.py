@@ -34,7 +34,9 @@ def remember(layout: Layout) -> Remembered:
     """Right after a change, a PG may report its new OSDs as acting before they have its data."""
     rows = np.flatnonzero(_pinnable(layout)).tolist()
     home = dict(zip(map(layout.pgid, rows), layout.acting[rows].tolist(), strict=True))
-    return Remembered(zlib.compress(msgspec.msgpack.encode(home), 1), why_unsettled(layout))
+    is_at_home = not layout.new_in(layout.up, layout.acting).any()
+    packed = zlib.compress(msgspec.msgpack.encode(home), 1)
+    return Remembered(packed, why_unsettled(layout), is_at_home)
 
 
 def home_now(layout: Layout) -> Array:

@@ -11,12 +11,14 @@ from ...errors import listed
 from ..messages import Release, Released
 from . import arrival, balancing
 from .arrays import NONE, Array, padded
+from .automatic_pace import Pacer
 from .destination import MARGIN, Destination, on_the_way
+from .dumps import Load
 from .editing import changed
 from .layout import Layout
 from .ledger import Ledger
 from .pinning import unsettled, why_unsettled
-from .upmaps import applied
+from .upmaps import applied, pairs_between
 
 MOST_AT_ONCE = 500
 """Entries of one pass. Each makes a PG peer, even if no data moves."""
@@ -45,7 +47,7 @@ def hindrance(layout: Layout) -> str:
     return why_unsettled(layout)
 
 
-def release(layout: Layout, ledger: Ledger, job: Release) -> Released:
+def release(layout: Layout, ledger: Ledger, job: Release, load: Load | None = None) -> Released:
     waits, stop = hindrance(layout), ""
     is_planned = ledger.planned_for == _fingerprint(layout, ledger, job)
     if not waits and not is_planned:
@@ -60,9 +62,14 @@ def release(layout: Layout, ledger: Ledger, job: Release) -> Released:
         for row, pairs in ledger.goal.items()
         if pairs != ledger.live(row) and not ledger.is_refused(row)
     }
-    queue = _Queue(layout, ledger)
+    pacer = None if job.pace_memory is None else Pacer(layout, load, job.pace_memory, job.clock)
+    peering = pacer.backfills.peering() if pacer else {}
+    # Each backfill begins and ends with peering. Waiting for that would leave other OSDs idle
+    if is_planned and waits == why_unsettled(layout) and len(peering) == unsettled(layout).sum():
+        waits = ""
+    queue = _Queue(layout, ledger, pacer, peering)
     blocked = "" if waits or stop else queue.release(job)
-    has_arrived = not (waits or stop or ledger.goal or queue.pgs_moving)
+    has_arrived = not (waits or stop or peering or ledger.goal or queue.pgs_moving)
     shortfall, remarks = "", []
     if has_arrived and not job.late:
         shortfall, remarks = arrival.shortfall(layout, job), arrival.remarks(layout, job)
@@ -89,6 +96,7 @@ def release(layout: Layout, ledger: Ledger, job: Release) -> Released:
         has_arrived=has_arrived,
         shortfall=shortfall,
         remarks=remarks,
+        paced=pacer.result(job.most) if pacer else None,
         bytes_on_drained=round(
             layout.used[[osd for osd in job.drained if osd < len(layout.used)]].sum()
         ),
@@ -115,6 +123,8 @@ def _plan(layout: Layout, ledger: Ledger, job: Release) -> str:
     if why := destination.why_impossible(layout.up, job.drained):
         return why
     ledger.goal = on_the_way(layout, destination.placed)[0]
+    if job.pace_memory is not None:
+        _keep_final_order(layout, ledger, destination.placed)
     # A pin without an effect is removed too
     for row in ledger.pins.keys() - ledger.goal.keys():
         if found := layout.towards(row, layout.up[row].tolist()):
@@ -122,12 +132,30 @@ def _plan(layout: Layout, ledger: Ledger, job: Release) -> str:
     return ""
 
 
+def _keep_final_order(layout: Layout, ledger: Ledger, final: Array) -> None:
+    """Gives replicas the order that they will have without the drained OSDs, so the PG need not peer
+    again at the end. Mostly its primary is then one that stays. Otherwise a drained OSD would send
+    many PGs one after the other, while it is busy deleting those that have left."""
+    for row, pairs in ledger.goal.items():
+        raw, wanted = layout.raw[row].tolist(), final[row].tolist()
+        if layout.is_erasure[row] or ledger.live(row) or {*applied(raw, pairs, ())} != {*wanted}:
+            continue
+        if ordered := pairs_between(raw, wanted):
+            placed, kept = layout.cleaned(row, ordered)
+            if placed == wanted and kept.pairs == ordered:
+                ledger.goal[row] = ordered
+
+
 class _Queue:
     """Backfills that others have started count against the same limits."""
 
-    def __init__(self, layout: Layout, ledger: Ledger) -> None:
-        self._layout, self._ledger = layout, ledger
-        up, acting = layout.up, layout.acting
+    def __init__(
+        self, layout: Layout, ledger: Ledger, pacer: Pacer | None, peering: dict[int, list[int]]
+    ) -> None:
+        self._layout, self._ledger, self._pacer, self._peering = layout, ledger, pacer, peering
+        up, acting = layout.up, layout.acting.copy()
+        # While it peers, a PG may report its new OSDs as acting before they have its data
+        acting[list(peering)] = padded(list(peering.values()), layout.width)
         # A PG of unknown state has no acting set, and nothing moves to an OSD that is down
         is_known = ~layout.has_state("unknown")
         arriving = layout.new_in(up, acting) & layout.is_up[up] & is_known[:, None]
@@ -158,10 +186,12 @@ class _Queue:
         self._sources = np.where(layout.new_in(up[rows], placed, rows), up[rows], NONE)
         self._costs = (self._targets != NONE).sum(axis=1) * layout.bytes[rows]
         self.bytes_left, self.bytes_released = float(self._costs.sum()), 0.0
+        if pacer:
+            moving = {row: up[row, arriving[row]].tolist() for row in np.flatnonzero(runs).tolist()}
+            pacer.observe(moving, rows, self._targets, placed)
 
     def release(self, job: Release) -> str:
-        """From full OSDs to empty ones first, which makes room for the rest. Returns why nothing
-        can move, if that is so."""
+        """Returns why nothing can move, if that is so."""
         layout, blocked = self._layout, ""
         most_bytes = layout.sizes * (layout.osd_map.backfillfull_ratio - MARGIN)
         for index in self._order():
@@ -171,7 +201,9 @@ class _Queue:
             is_free = not targets or layout.is_empty[row]
             if len(self._ledger.written) >= MOST_AT_ONCE or job.most == 0:
                 break
-            if self._runs[row] or not (is_free or self._has_turn(osds, job)):
+            if self._runs[row] or row in self._peering:
+                continue
+            if not (is_free or self._has_turn(row, targets, osds, job)):
                 continue
             if full := [osd for osd in targets if self._used[osd] + size > most_bytes[osd]]:
                 blocked = (
@@ -180,6 +212,8 @@ class _Queue:
                 continue
             self._ledger.write(row, self._ledger.goal[row], as_pin=not job.balances)
             self._used[targets] += size
+            if self._pacer:
+                self._pacer.release(row, [] if is_free else targets)
             if not is_free:
                 self._backfills[osds] += 1
                 self._running += 1
@@ -200,12 +234,20 @@ class _Queue:
             f"such as {self._layout.pgid(rows[0])} to {listed(targets, 5)}"
         )
 
-    def _has_turn(self, osds: list[int], job: Release) -> bool:
+    def _has_turn(self, row: int, targets: list[int], osds: list[int], job: Release) -> bool:
         if job.most is not None and self._running >= job.most:
             return False
+        if self._pacer:
+            return self._pacer.has_turn(row, targets)
         return all(self._backfills[osd] < job.per_osd for osd in osds)
 
     def _order(self) -> list[int]:
+        """From full OSDs to empty ones first, which makes room for the rest. The automatic pace
+        does that for OSDs that are nearly full, and else begins with those that take longest."""
         fills = self._used / np.where(self._layout.sizes, self._layout.sizes, np.inf)
         urgency: Array = fills[self._sources].max(axis=1) - fills[self._targets].max(axis=1)
+        if self._pacer:
+            is_pressing = fills[self._sources].max(axis=1) > self._layout.osd_map.nearfull_ratio
+            first = np.where(is_pressing, urgency, -np.inf)
+            return list(np.lexsort((-self._pacer.urgency, -first)).tolist())
         return list(np.argsort(-urgency, kind="stable").tolist())

@@ -9,6 +9,7 @@ import { StateMark } from "@/components/StateMark";
 import { VerdictMark } from "@/components/VerdictMark";
 import { useFormat } from "@/format/useFormat";
 import { isRunning, type Movement } from "./data";
+import { OsdPaces } from "./OsdPaces";
 import { actionsOf } from "./sheets";
 
 /** PGs that are named. */
@@ -60,12 +61,20 @@ export function Progress({ query, mayChange }: { query: Query<Movement[]>; mayCh
         if (!row) return null;
         const total = row.bytes_moved + row.bytes_left;
         const moved = { moved: format.bytes(row.bytes_moved), total: format.bytes(total) };
+        const [speed, limit] = [row.automatic?.bytes_per_second ?? null, row.automatic?.limited_by];
         const whileRunning = [
           {
             label: t("progress.timeLeft"),
             value: row.seconds_left === null ? null : format.duration(row.seconds_left),
           },
-          { label: t("pace.perOsd"), value: format.number(row.backfills_per_osd) },
+          row.pace === "automatic"
+            ? { label: t("pace.mode"), value: t("pace.automatic") }
+            : { label: t("pace.perOsd"), value: format.number(row.backfills_per_osd) },
+          {
+            label: t("automatic.speed"),
+            value: speed === null ? null : t("automatic.perSecond", { bytes: format.bytes(speed) }),
+          },
+          { label: t("automatic.limitedBy"), value: limit && t(`automatic.by.${limit}`) },
           {
             label: t("pace.windows"),
             value: row.windows.length ? `${row.windows.join("; ")} (${row.time_zone})` : null,
@@ -91,6 +100,7 @@ export function Progress({ query, mayChange }: { query: Query<Movement[]>; mayCh
                 },
               ]}
             />
+            {row.automatic?.osds[0] && <OsdPaces osds={row.automatic.osds} />}
           </Stack>
         );
       }}

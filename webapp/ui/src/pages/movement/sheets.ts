@@ -11,7 +11,8 @@ type T = TFunction<"movement">;
 type Body = Creation<"movement">;
 
 interface Pace {
-  backfills_per_osd: number;
+  pace: string;
+  backfills_per_osd?: number;
   /** Separated by semicolons. */
   windows?: string;
   time_zone: string;
@@ -20,16 +21,37 @@ interface Pace {
 
 function paceFields(t: T): FormField<Pace>[] {
   return [
-    { name: "backfills_per_osd", label: t("pace.perOsd"), help: t("pace.perOsdHelp"), kind: "integer", required: true },
+    {
+      name: "pace",
+      label: t("pace.mode"),
+      help: t("pace.modeHelp"),
+      kind: "select",
+      required: true,
+      options: (["automatic", "fixed"] as const).map((value) => ({ value, label: t(`pace.${value}`) })),
+    },
+    {
+      name: "backfills_per_osd",
+      label: t("pace.perOsd"),
+      help: t("pace.perOsdHelp"),
+      kind: "integer",
+      required: true,
+      when: ({ pace }) => pace === "fixed",
+    },
     { name: "windows", label: t("pace.windows"), help: t("pace.windowsHelp"), advanced: true },
     { name: "time_zone", label: t("pace.zone"), required: true, advanced: true },
     { name: "max_latency_ms", label: t("pace.latency"), help: t("pace.latencyHelp"), kind: "number", advanced: true },
   ];
 }
 
-function paceOf({ backfills_per_osd, windows = "", time_zone, max_latency_ms }: Pace) {
+function paceOf({ pace, backfills_per_osd, windows = "", time_zone, max_latency_ms }: Pace) {
   const listed = windows.split(";").filter((text) => text.trim());
-  return { backfills_per_osd, time_zone, windows: listed, max_latency_ms: max_latency_ms ?? null };
+  return {
+    pace: pace as Movement["pace"],
+    backfills_per_osd,
+    time_zone,
+    windows: listed,
+    max_latency_ms: max_latency_ms ?? null,
+  };
 }
 
 /** What is calculated, and what only the movement takes. */
@@ -49,6 +71,7 @@ function starting<V extends Pace>(
     text: t(`${name}.text`),
     button: t("start"),
     initial: {
+      pace: "automatic",
       backfills_per_osd: "2",
       time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
       continuous: false,
@@ -142,6 +165,7 @@ export function actionsOf(fsid: string, row: Movement, t: T): RowAction[] {
       button: t("pace.save"),
       fields: paceFields(t),
       initial: {
+        pace: row.pace ?? "fixed",
         backfills_per_osd: String(row.backfills_per_osd),
         windows: row.windows.join("; "),
         time_zone: row.time_zone,

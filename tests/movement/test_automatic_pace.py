@@ -1,0 +1,136 @@
+"""The automatic pace, pass by pass. The model's cluster stands in for one whose backfills take
+minutes; test_real_osds.py and bench/paced_drain.py have real OSDs."""
+
+from __future__ import annotations
+
+import json
+import zlib
+from collections import Counter
+from random import Random
+
+import pytest
+
+from calamari_api.resources.movement_plan import MovementPlanInput
+from cthulhu.movement.messages import Evaluate, Release, Task
+from cthulhu.movement.model.jobs import carry_out
+
+from .asking import editing
+from .generated import generate
+
+pytestmark = pytest.mark.thorough
+OBJECTS, USUAL_MS = 1000, 10.0
+
+
+class Drain:
+    """A backfill ends only when the test says so."""
+
+    def __init__(self, directory, seed=0, rules=(0,)):
+        self.cluster = generate(directory, Random(seed), rules=rules, fullest=0.5, pgs=256)
+        goal = MovementPlanInput(kind="change", drain=["host00"], mark_out=True)
+        self.late = self.cluster.ask(Evaluate(goal)).late
+        self.memory, self.clock = b"", 1000.0
+        self.max_backfills, self.operations, self.slow = 1, 0, set()
+        self.misplaced, self.peering = OBJECTS, set()
+
+    def one_pass(self, seconds=10.0, has_load=True):
+        cluster, reading = self.cluster, self.cluster.reading()
+        with editing(reading, "pgs") as pgs:
+            for pg in pgs["pg_stats"]:
+                shards = len({*pg["up"]} - {*pg["acting"]})
+                pg["stat_sum"] |= {
+                    "num_objects": OBJECTS,
+                    "num_objects_misplaced": self.misplaced * shards,
+                }
+                if pg["pgid"] in self.peering:
+                    pg.update(state="peering", acting=pg["up"])
+                elif (staying := {*pg["up"]} & {*pg["acting"]}) and not cluster.rule_of(
+                    pg["pgid"]
+                ).k:
+                    pg["acting_primary"] = pg["up"][0] if pg["up"][0] in staying else min(staying)
+        load = {
+            "commit_ms": {osd: USUAL_MS * (5 if osd in self.slow else 1) for osd in cluster.disks},
+            "operations": {0: self.operations},
+            "max_backfills": dict.fromkeys(("hdd", "ssd"), self.max_backfills),
+        }
+        reading.load = zlib.compress(json.dumps(load).encode()) if has_load else None
+        self.clock += seconds
+        job = Release(balances=False, budget=None, late=self.late, per_osd=2, most=None, plan="")
+        job.pace_memory, job.clock = self.memory, self.clock
+        found = carry_out(Task(job, reading, cluster.ledger))
+        cluster.ledger, self.memory = found.ledger, found.paced.memory
+        cluster.set_upmaps({pgid: pairs for pgid, (pairs, _) in found.entries.items()})
+        return found
+
+    def targets(self):
+        up, acting = self.cluster.up(), self.cluster.acting
+        return Counter(osd for pgid in up for osd in {*up[pgid]} - {*acting[pgid]})
+
+
+@pytest.fixture
+def drain(tmp_path):
+    return Drain(tmp_path)
+
+
+def limits(found):
+    return {each.osd: each.limit for each in found.paced.shown.osds}
+
+
+@pytest.mark.parametrize("allowed", [1, 2])
+def test_without_clients_each_osd_gets_what_ceph_allows_and_the_longest_begins(drain, allowed):
+    drain.max_backfills = allowed
+    shown = drain.one_pass().paced.shown
+    assert max(drain.targets().values()) == allowed
+    assert (shown.limited_by, shown.osds_slowed, shown.bytes_per_second) == ("ceph", 0, None)
+    assert shown.osds[0].backfills >= allowed
+    assert drain.one_pass().entries == {}
+
+
+def test_an_unknown_load_is_not_taken_for_no_clients(drain):
+    found = drain.one_pass(has_load=False)
+    assert {*limits(found).values()} == {1}
+    assert found.paced.shown.limited_by == "unknown_latency"
+    assert found.paced.shown.osds[0].has_clients is None
+
+
+def test_with_clients_the_limits_rise_and_only_that_of_a_slow_osd_falls_again(drain):
+    drain.operations, drain.max_backfills = 1000, 3
+    assert {*limits(drain.one_pass()).values()} == {1}
+    for _ in range(6):
+        before = limits(drain.one_pass())
+    slow, other, *_ = (osd for osd, limit in before.items() if limit >= 3)
+    drain.slow = {slow}
+    for _ in range(2):
+        found = drain.one_pass()
+    assert limits(found)[slow] == 1
+    assert limits(found)[other] >= before[other]
+    (shown,) = (each for each in found.paced.shown.osds if each.osd == slow)
+    assert (shown.latency_ms, shown.usual_latency_ms) == (5 * USUAL_MS, USUAL_MS)
+
+
+def test_the_next_pgs_are_released_shortly_before_the_running_ones_end(drain):
+    drain.one_pass()
+    for drain.misplaced in range(950, 200, -100):
+        found = drain.one_pass()
+        assert found.entries == {}
+    assert found.paced.next_place_in == pytest.approx(25 - 8, abs=4)
+    drain.misplaced = 50
+    assert drain.one_pass(20).entries
+
+
+def test_a_pg_that_peers_keeps_its_places_and_stops_everything_if_that_lasts(drain):
+    drain.peering = set(drain.one_pass().entries)
+    found = drain.one_pass()
+    assert (found.hindrance, found.entries, found.has_arrived) == ("", {}, False)
+    assert "to be active" in drain.one_pass(25).hindrance
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_the_pgs_end_where_crush_puts_them_once_the_osds_are_out(tmp_path, seed):
+    drain = Drain(tmp_path, seed, rules=(0, 1 + seed))
+    drain.max_backfills, cluster = 8, drain.cluster
+    while not drain.one_pass(3600).has_arrived:
+        assert drain.clock < 100 * 3600
+        cluster.acting = cluster.up()
+        assert all(cluster.is_legal(pgid, osds) for pgid, osds in cluster.acting.items())
+    cluster.change(drain.late)
+    assert [pgid for pgid in cluster.moving() if not cluster.rule_of(pgid).k] == []
