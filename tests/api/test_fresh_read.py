@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from calamari_agent.protocol.packing import unpacked
+from calamari_api.resources.bucket import STATISTICS
 from cthulhu.storage.s3.inventory import AT_ONCE
 from tests.fixtures.agent import LoadAgent
 from tests.fixtures.release import ceph_release
@@ -56,6 +57,13 @@ def test_all_buckets_are_read_and_equal_those_read_alone(s3: S3, load_agent: Loa
     assert (rows["public"]["policy"], plain[1] in rows) == (POLICY, False)
     for name in (plain[-1], "public", "expiring", "versioned", "acme/locked", "acme/plain-0"):
         assert without_age(rows[name]) == without_age(s3.row("bucket", name))
+
+    ann.put_object(Bucket="public", Key="a", Body=b"abcd")
+    rows["public"] |= {"used_bytes": 4, "objects": 1, "objects_per_shard": 1}
+    quick = s3.api.get(f"{fresh}&fields={','.join(STATISTICS)}").json()
+    expected = [{name: row[name] for name in STATISTICS} for row in rows.values()]
+    assert [*map(without_age, quick)] == [*map(without_age, expected)]
+    assert s3.api.get(f"{fresh}&fields=id&public=true").json() == [{"id": "public"}]
 
     def scanned() -> set[str]:
         """cthulhu would read what the agent leaves out one by one, which is only slower."""

@@ -24,6 +24,13 @@ from calamari_api.inputs import (
 from calamari_api.resources.s3_user import S3Restriction
 from calamari_api.scopes import Scope
 
+STATISTICS = (
+    *("id", "name", "tenant", "owner", "instance", "created_at", "placement", "zonegroup"),
+    *("account", "used_bytes", "objects", "shards", "objects_per_shard", "quota_bytes"),
+    *("quota_objects", "disabled_limits", "versioning", "object_lock", "measured_at", "error"),
+)
+"""The fields that the gateway tells for many buckets at once."""
+
 
 class BucketRetention(msgspec.Struct):
     """How long each new version of an object is locked."""

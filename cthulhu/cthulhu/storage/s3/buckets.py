@@ -2,15 +2,22 @@
 
 from __future__ import annotations
 
+import time
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
-from calamari_api.resources.bucket import BucketEndpoint, BucketRow
+from calamari_api.resources.bucket import STATISTICS, BucketEndpoint, BucketRow
 
+from ...base.clock import from_epoch, iso
+from ...base.yielding import yielding
+from ...cluster import full_read
 from ...cluster.command_output import typed
 from ...cluster.view import ClusterView
 from ...errors import NotFound
+from ...listing.parameters import parse
+from ...listing.rows import RowList
 from .gateways import ask, has_gateway
-from .inventory import S3Inventory
+from .inventory import AT_ONCE, S3Inventory
 
 
 def names_of(identifier: str) -> tuple[str, str]:
@@ -23,12 +30,50 @@ class BucketInventory(S3Inventory[BucketRow]):
     share, has_scan = 0.009, True
     names_of = staticmethod(names_of)
 
+    def __init__(self) -> None:
+        super().__init__()
+        self._statistics_read = full_read.FullRead()
+        self._statistics: tuple[RowList, float] | None = None
+        """They are kept apart, because such a row would seem to have no policy and no ACL."""
+
+    def statistics(
+        self, query: dict[str, list[str]]
+    ) -> tuple[Sequence[BucketRow], Callable[[], tuple[float, bool]]]:
+        """As `listed`, for a query that `needs_only_statistics`."""
+        if full_read.is_asked_for(query) or self._statistics is None:
+            self._statistics_read.wait(self._read_statistics)
+        assert self._statistics is not None
+        rows, when = self._statistics
+        return rows, lambda: (when, False)
+
+    def _read_statistics(self) -> Iterator[tuple[int, int]]:
+        began, found = time.time(), dict[str, BucketRow]()
+        if self._names(0).stale:
+            self._refresh()  # waits longer, and raises the reason
+        ids, at = list(self.by_id), iso(from_epoch(began))
+        yield 0, len(ids)
+        for parts, _ in self._scanned(only_statistics=True) if len(ids) > AT_ONCE else ():
+            for name, facts in yielding(pair for part in parts for pair in part.items()):
+                found[name] = self._row(name, **facts, measured_at=at)
+            yield len(found), len(ids)
+        found |= {row.id: row for row in self.measured([n for n in ids if n not in found])}
+        self._statistics = RowList(found[name] for name in sorted(found)), began
+
     def cost(self, row: BucketRow) -> float:
         settings = (row.object_lock, row.policy, row.lifecycle, row.acl, row.public_access_block)
         return 0.003 + 0.00025 * (row.shards or 1) + 0.001 * sum(map(bool, settings))
 
 
 inventory = BucketInventory.of
+
+
+def needs_only_statistics(query: dict[str, list[str]]) -> bool:
+    """Whether it is a fresh read that shows, filters and sorts by nothing else."""
+    listing = parse(query) if query.get("fresh", [""])[-1] == "True" else None
+    if listing is None or not listing.fields:
+        return False
+    used = [*listing.fields, *(f.path for f in listing.filters), *(o.path for o in listing.sort)]
+    return all(path[0] in STATISTICS for path in used)
 
 
 def ask_about(view: ClusterView, identifier: str, verb: str) -> Any:

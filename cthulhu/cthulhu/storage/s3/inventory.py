@@ -179,18 +179,22 @@ class S3Inventory(BudgetedRows[R], ABC):
                 self._read(ids[:BATCH], in_budget=False, timeout=JOB_TIMEOUT)
 
     def _scan(self) -> Iterator[bool]:
-        """Each step is one job of the agent. An older agent does not have the command."""
-        words, after = f"{self.noun} scan", None
+        for parts, began in self._scanned():
+            for part in parts:
+                self._store(part, began, in_budget=False)
+            yield True
+
+    def _scanned(self, **more: bool) -> Iterator[tuple[Iterable[dict[str, Any]], float]]:
+        """The facts of each job of the agent, and its start. An older agent lacks the command."""
+        words, after, count = f"{self.noun} scan", None, len(self.by_id)
         while True:
             began = time.monotonic()
             try:
-                answer = ask(self._view, words, JOB_TIMEOUT, after=after, count=len(self.by_id))
+                answer = ask(self._view, words, JOB_TIMEOUT, after=after, count=count, **more)
             except CalamariError as error:
                 log.info("Reading %s one by one: %s", self.resource, error)
                 return
-            for part in answer["parts"]:
-                self._store(unpacked(part), began, in_budget=False)
-            yield True
+            yield map(unpacked, answer["parts"]), began
             if (after := answer["after"]) is None:
                 return
 

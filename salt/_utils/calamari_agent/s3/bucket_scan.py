@@ -47,7 +47,10 @@ def scan(admin: Admin, arguments: Arguments) -> dict[str, Any]:
         rows = {}
         for stats in takewhile(lambda _: time.monotonic() - began < SETTINGS_FOR, some):
             with suppress(CommandError):
-                if bucket := buckets.with_settings(admin, stats):
+                if arguments.get("only_statistics"):
+                    if bucket := buckets.from_statistics(admin, stats):
+                        rows[bucket.name] = buckets.statistics_of(bucket)
+                elif bucket := buckets.with_settings(admin, stats):
                     rows[bucket.name] = buckets.row_of(admin, bucket)
         return rows
 

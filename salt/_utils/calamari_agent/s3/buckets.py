@@ -95,26 +95,47 @@ def read(admin: Admin, name: str, exact: bool) -> dict[str, Any] | None:
     return None if bucket is None else row_of(admin, bucket)
 
 
-def row_of(admin: Admin, bucket: Bucket) -> dict[str, Any]:
-    name, stats, objects = bucket.name, bucket.stats, bucket.usage("num_objects")
-    shards = max(stats.get("num_shards") or 0, 1)
-    row = {
+def from_statistics(admin: Admin, stats: Mapping[str, Any]) -> Bucket | None:
+    """Good only for `statistics_of`. Before Ceph 19, that needs the bucket's settings too."""
+    if not {"versioning", "object_lock_enabled"} <= stats.keys():
+        return with_settings(admin, stats)
+    info = {
+        **{name: stats[name] for name in ("owner", "zonegroup", "creation_time", "placement_rule")},
+        "bucket": {"bucket_id": stats["id"]},
+        "quota": stats["bucket_quota"],
+        "index_type": INDEXLESS if stats["index_type"] == "Indexless" else 0,
+        "flags": (VERSIONED if stats["versioning"] == "enabled" else 0)
+        | (OBJECT_LOCK if stats["object_lock_enabled"] else 0),
+    }
+    return Bucket(admin.site, _name_in(stats, "bucket"), stats, {"bucket_info": info, "attrs": []})
+
+
+def statistics_of(bucket: Bucket) -> dict[str, Any]:
+    objects, shards = bucket.usage("num_objects"), max(bucket.stats.get("num_shards") or 0, 1)
+    return {
         "owner": bucket.owner,
         "instance": bucket.instance,
         "created_at": bucket.info["creation_time"].replace("Z", "+00:00"),
         "placement": bucket.info["placement_rule"],
         "zonegroup": bucket.zonegroup,
         "account": bucket.account,
-        "restrictions": bucket.restrictions,
         "used_bytes": bucket.usage("size"),
         "objects": objects,
         "shards": shards,
         "objects_per_shard": objects and -(-objects // shards),
         **quotas.limits_of(bucket.info["quota"]),
         "disabled_limits": quotas.disabled_limits(bucket.info["quota"]),
-        **access_of(admin, name, bucket.owner, bucket.attributes),
         "versioning": bucket.info["flags"] & (VERSIONED | VERSIONS_SUSPENDED) == VERSIONED,
         "object_lock": bucket.object_lock,
+    }
+
+
+def row_of(admin: Admin, bucket: Bucket) -> dict[str, Any]:
+    name = bucket.name
+    row = {
+        **statistics_of(bucket),
+        "restrictions": bucket.restrictions,
+        **access_of(admin, name, bucket.owner, bucket.attributes),
     }
     if bucket.object_lock:
         row["retention"] = _retention(from_xml(admin.s3("GET", name, {"object-lock": ""})))
