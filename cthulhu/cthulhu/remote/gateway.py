@@ -20,6 +20,7 @@ from ..base.hooks import Listeners
 from ..base.yielding import Yielder
 from ..errors import GatewayError, GatewayUnavailable
 from .sealed_arguments import sealed
+from .unpacking import unpack
 
 log = logging.getLogger(__name__)
 
@@ -182,7 +183,7 @@ class Gateway:
                 (length,) = struct.unpack(">I", header)
                 if length > MAX_FRAME:
                     raise ValueError(f"frame too large: {length} bytes")
-                frame = msgpack.unpackb(stream.read(length), raw=False, strict_map_key=False)
+                frame = unpack(stream.read(length), pause)
                 self._handling_since = time.monotonic()
                 self._handle(frame)
                 self._handling_since = None

@@ -213,6 +213,8 @@ class Reporter:
         now = time.monotonic()
         if osd_map_changed:
             self._poll_pgs_until = now + PG_CREATION
+        if osd_map_changed and self._is_too_big(status):  # the map is sent first
+            self._pg_earliest = max(self._pg_earliest, now + PG_SUMMARY_PAUSE)
         if self._pg_changed_at is None and (osd_map_changed or key != self._dumped_key):
             self._pg_changed_at = now
         stale = keepalive and now - self._pg_at > PG_SUMMARY_AGE

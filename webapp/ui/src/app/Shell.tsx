@@ -2,6 +2,7 @@ import { ActionIcon } from "@mantine/core";
 import { Link, Outlet, useLocation, useMatches, useNavigate, useParams } from "@tanstack/react-router";
 import { lazy, Suspense, useCallback, useEffect, useMemo, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
+import { Deferred } from "@/components/Deferred";
 import { SheetHost } from "@/components/SheetHost";
 import { ToastRegion } from "@/components/ToastRegion";
 import { loadCatalogues } from "@/i18n";
@@ -106,10 +107,14 @@ export function Shell() {
             <span className={classes.findText}>{t("palette.open")}</span>
             <kbd aria-hidden="true">{PALETTE_KEY}</kbd>
           </button>
-          <div className={classes.tray}>{fsid && <RequestTray key={fsid} fsid={fsid} />}</div>
+          <div className={classes.tray}>
+            <Deferred>{fsid && <RequestTray key={fsid} fsid={fsid} />}</Deferred>
+          </div>
           <LiveChip fsid={fsid} />
-          <SettingsMenu />
-          <UserMenu onKeys={() => show("keys")} />
+          <Deferred>
+            <SettingsMenu />
+            <UserMenu onKeys={() => show("keys")} />
+          </Deferred>
         </div>
       </header>
       <div className={classes.body}>

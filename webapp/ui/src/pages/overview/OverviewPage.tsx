@@ -3,6 +3,7 @@ import { lazy, type ReactNode, useId } from "react";
 import { useTranslation } from "react-i18next";
 import { useCluster } from "@/api/clusters";
 import { useFsid } from "@/app/links";
+import { Deferred } from "@/components/Deferred";
 import { Page } from "@/components/Page";
 import { OpenIncidentCard } from "@/health/OpenIncidentCard";
 import { Icon } from "@/icons";
@@ -47,7 +48,9 @@ export default function OverviewPage() {
               </div>
             </div>
             <div className={classes.cell} data-wide="5" data-low>
-              <EventsCard fsid={fsid} />
+              <Deferred>
+                <EventsCard fsid={fsid} />
+              </Deferred>
             </div>
           </div>
         </Part>
