@@ -217,6 +217,9 @@ class MasterLink:
         """The identity of the master's event socket, or why it is not served."""
         try:
             facts = self._socket.stat()
+            identity = facts.st_ino, facts.st_ctime_ns
+            if identity == self._identity and self._bus is not None and self._bus.listening:
+                return identity, None  # that connection ends with the master
             _reader, writer = await asyncio.wait_for(
                 asyncio.open_unix_connection(str(self._socket)), 2.0
             )
@@ -229,7 +232,7 @@ class MasterLink:
             return None, f"salt-master does not answer at {self._socket}: {error}"
         except salt.exceptions.SaltException as error:
             return None, f"{UNANSWERED}: {error}"
-        return (facts.st_ino, facts.st_ctime_ns), None
+        return identity, None
 
     async def _ping(self, limit: float) -> None:
         """Ping the master's workers, which start after its event socket. Raises SaltException."""

@@ -19,9 +19,9 @@ from cthulhu.config import Config
 from cthulhu.rpc import cephx_keys, s3_keys
 from cthulhu.rpc import client as rpc
 
+from .errors import PROGRAM
 from .failures import real_user
 
-PROGRAM = "calamari-ctl"
 SURE: dict[str, Any] = {"action": "store_true", "help": "Confirm that data may be deleted"}
 Run = Callable[[argparse.Namespace, Config], int | None]
 """It may return the exit status."""

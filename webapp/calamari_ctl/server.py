@@ -1,9 +1,8 @@
-"""The commands of calamari-ctl that are about the server as a whole: initialize and status."""
+"""`calamari-ctl initialize`, and what other commands check of the server as a whole."""
 
 from __future__ import annotations
 
 import argparse
-import io
 import os
 import secrets
 import shlex
@@ -11,14 +10,10 @@ import shutil
 import subprocess
 import sys
 import time
-from contextlib import nullcontext, redirect_stdout
 from pathlib import Path
 
 import msgspec
 
-from calamari_client.commands import judging
-from calamari_client.commands.health import cluster_verdict
-from calamari_client.commands.output import tell, verdict_text
 from calamari_web.configuration import read_secret_key
 from cthulhu.base.private_file import write_private
 from cthulhu.config import Config
@@ -151,62 +146,3 @@ def make_secret_key(path: Path) -> bool:
     path.parent.mkdir(parents=True, exist_ok=True)
     write_private(path, f"{secrets.token_urlsafe(50)}\n")
     return True
-
-
-def tell_warnings(config: Config) -> None:
-    for warning in config.warnings:
-        print(f"calamari-ctl: warning: {config.path}: {warning}", file=sys.stderr)
-
-
-def status(options: argparse.Namespace, config: Config) -> int:
-    """What runs. Raises LostRemote when cthulhu does not.
-
-    Scripts wait for the server with this, so the clusters decide its exit status only on request.
-    """
-    details = io.StringIO()  # the line for Nagios comes first
-    with redirect_stdout(details) if options.nagios else nullcontext():
-        verdicts = _print_status(config)
-    verdict = judging.worst(verdicts or [judging.unknown("This server knows no cluster now")])
-    exit_status = judging.conclude(options, verdict)
-    print(details.getvalue(), end="")
-    return exit_status if options.nagios or options.fail_on else 0
-
-
-def _print_status(config: Config) -> list[dict[str, str]]:
-    """Returns the verdict of each cluster."""
-    if config.standby and not _print_servers(config.standby.name):
-        return []
-    client = RpcClient(config.rpc_socket, timeout=10)
-    service = client.status()
-    print(f"cthulhu {service.version}, running since {service.started}")
-    gateway = service.gateway
-    print(
-        "salt gateway: " + ("connected" if gateway.connected else f"not connected: {gateway.error}")
-    )
-    verdicts = []
-    for cluster in client.list("cluster").decode():
-        name, verdict = cluster["display_name"], cluster_verdict(cluster)
-        print(f"cluster {name} {cluster['id']}, last update {cluster['update_time']}")
-        tell(f"  health {verdict_text(verdict)}")
-        reason = verdict["reason"] and f"{name}: {verdict['reason']}"
-        verdicts.append({"state": verdict["state"], "reason": reason})
-    if not verdicts:
-        print("no cluster has reported in yet")
-    return verdicts
-
-
-def _print_servers(own: str) -> bool:
-    """False on a standby that is waiting: its cthulhu answers no calls."""
-    from cthulhu.persistence import management_servers
-
-    rows = management_servers.rows()
-    for row in rows:
-        state = {
-            "active": f"active since {row.active_since}",
-            "standby": "standby",
-            "no_contact": f"no contact since {row.last_contact}",
-        }[row.state]
-        here = " (this server)" if row.id == own else ""
-        problem = f"; {row.problem}" if row.problem else ""
-        print(f"server {row.id} {row.address}{here}: {state}{problem}")
-    return not any(row.id == own and row.state == "standby" for row in rows)

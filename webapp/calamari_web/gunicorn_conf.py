@@ -59,7 +59,6 @@ def post_worker_init(worker: Worker) -> None:
         return _config.standby is None or ActiveFile(_config.run_dir).is_active()
 
     hub().start()
-    gevent.spawn(pool().warm)
     recheck.start(is_active)
 
     def end_streams() -> None:
@@ -77,5 +76,11 @@ def post_worker_init(worker: Worker) -> None:
             connections.close_all()
             gevent.sleep(AUDIT_ROTATION_PERIOD)
 
+    def stop_unused_engines() -> None:
+        while worker.alive:
+            gevent.sleep(60)
+            pool().stop_unused()
+
     gevent.spawn(end_streams)
+    gevent.spawn(stop_unused_engines)
     gevent.spawn(rotate_audit_trail)

@@ -15,6 +15,7 @@ import threading
 import time
 from pathlib import Path
 
+from ..base.forked import Forked
 from ..config import Config, ConfigError
 
 PROGRAM = Path(__file__).resolve().parents[3] / "minion" / "lean_salt_minion.py"
@@ -50,9 +51,12 @@ def _run(conf: Path, settings: bytes, stop: threading.Event) -> None:
     """Until the minion exits, or its settings change or stay away."""
     # Salt does not start while its pid file names any process, as after a container's restart
     conf.with_name("minion.pid").unlink(missing_ok=True)
-    minion = subprocess.Popen(
-        [sys.executable, str(PROGRAM), "-c", str(conf.parent)], preexec_fn=_end_with_parent
-    )
+    command = [sys.executable, str(PROGRAM), "-c", str(conf.parent)]
+    minion: Forked | subprocess.Popen[bytes]
+    if "salt.minion" in sys.modules:  # `calamari serve` has imported it for all its children
+        minion = Forked(command, _end_with_parent)
+    else:
+        minion = subprocess.Popen(command, preexec_fn=_end_with_parent)
     wanted_at = time.monotonic()
     while minion.poll() is None and time.monotonic() - wanted_at < LINGER and not stop.wait(POLL):
         if (present := _read(conf)) == settings:

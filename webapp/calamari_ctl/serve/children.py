@@ -13,6 +13,8 @@ import time
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
+from cthulhu.base.forked import Forked
+
 from .console import say
 from .programs import CARBON, PROGRAMS, WITH_KEEPALIVES
 from .supervisor import Keepalives, Supervisor, Watched, send
@@ -52,23 +54,29 @@ class Child:
     def __init__(self, name: str, command: Sequence[str], run_dir: Path, log: Path | None) -> None:
         self.name, self.log, self._command = name, log, command
         self._files = ControlFiles(run_dir, name)
-        self._process: subprocess.Popen[bytes] | None = None
+        self.is_forked = False
+        self._process: subprocess.Popen[bytes] | Forked | None = None
         keepalives = Keepalives(run_dir / f"{name}.wd") if name in WITH_KEEPALIVES else None
         self.watched = Watched(name, self.pid, self.start, keepalives, self._files.hold.exists)
 
     def start(self) -> None:
         keepalives = self.watched.keepalives
+        environment = keepalives.environment if keepalives else {}
         with self.log.open("ab") if self.log else contextlib.nullcontext() as output:
-            self._process = subprocess.Popen(
-                self._command,
-                stdin=subprocess.DEVNULL,
-                stdout=output,
-                stderr=subprocess.STDOUT,
-                env=os.environ | (keepalives.environment if keepalives else {}),
-                cwd="/",
-                start_new_session=True,
-                preexec_fn=_stop_with_parent,
-            )
+            if self.is_forked:
+                descriptor = (output or sys.stdout).fileno()
+                self._process = Forked(self._command, lambda: _detach(descriptor, environment))
+            else:
+                self._process = subprocess.Popen(
+                    self._command,
+                    stdin=subprocess.DEVNULL,
+                    stdout=output,
+                    stderr=subprocess.STDOUT,
+                    env=os.environ | environment,
+                    cwd="/",
+                    start_new_session=True,
+                    preexec_fn=_stop_with_parent,
+                )
         self._files.pid_file.write_text(f"{self._process.pid}\n")
 
     def pid(self) -> int | None:
@@ -139,6 +147,16 @@ class Children:
                 if ended.si_pid in own:
                     return
                 os.waitpid(ended.si_pid, 0)
+
+
+def _detach(output: int, environment: Mapping[str, str]) -> None:
+    os.setsid()
+    _stop_with_parent()
+    os.chdir("/")
+    os.environ.update(environment)
+    for target, source in enumerate((os.open(os.devnull, os.O_RDONLY), output, output)):
+        os.dup2(source, target)
+    sys.stdout = os.fdopen(1, "w", buffering=1, closefd=False)
 
 
 def _stop_with_parent() -> None:

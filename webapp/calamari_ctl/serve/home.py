@@ -33,6 +33,8 @@ salt_config = {home}/salt/master
 
 [calamari_web]
 bind = 127.0.0.1:8000
+# Each needs 60 MB. Raise it if many people or programs use the API at once.
+workers = 1
 
 [graphite]
 carbon_line = 127.0.0.1:{carbon_line}
@@ -136,6 +138,8 @@ class Home:
             "file_roots": {"base": [str(TREE / "salt")]},
             # Otherwise each of its processes gathers the grains six times at start
             "grains_cache": True,
+            # Its only minion is the server's own
+            "worker_threads": 1,
         }
         write_private(place / "paths.conf", _GENERATED + yaml.safe_dump(paths))
         files = [str(TREE / "conf/salt/master.d/calamari.conf"), "paths.conf", "master.d/*.conf"]

@@ -15,6 +15,7 @@ from pathlib import Path
 
 from calamari_client.commands.parsers import Parser
 from cthulhu.config import Config, ConfigError
+from salt_gateway import preloading, start_master
 
 from .. import config_file
 from ..errors import CommandError
@@ -23,7 +24,7 @@ from .addresses import Address, in_url
 from .children import Children, server_commands, set_limits
 from .console import ignore_signals, interrupt_on_signals, say, say_ready
 from .home import Home
-from .programs import CARBON
+from .programs import CARBON, MASTER, WITH_SALT
 
 ADMIN = "admin"
 START_TIMEOUT = 600.0
@@ -123,17 +124,29 @@ def _prepare(home: Home, config: Config) -> None:
         PYTHONPATH=os.pathsep.join(filter(None, paths)),
         PYTHONUNBUFFERED="1",
     )
+    sys.path.insert(0, str(config.run_dir / "bindings"))
+
+
+def _start(children: Children, home: Home) -> None:
+    """Salt starts while the database is prepared."""
     password = _first_password(home)
     user = f"--admin-username={ADMIN}" if password else "--no-admin"
-    done = subprocess.run(
+    later = [child for child in children.all if child.name not in WITH_SALT]
+    with subprocess.Popen(
         [sys.executable, "-m", "calamari_ctl.main", "initialize", user],
         env=os.environ | {"CALAMARI_PASSWORD": password or ""},
         cwd="/",
         stdout=subprocess.DEVNULL,
-        check=False,
-    )
-    if done.returncode:
+    ) as initializing:
+        preloading.import_salt()
+        for child in children.all:
+            if child not in later:
+                child.is_forked = True
+                child.start()
+    if initializing.returncode:
         raise CommandError("The database could not be prepared")
+    for child in later:
+        child.start()
 
 
 def _first_password(home: Home) -> str | None:
@@ -141,7 +154,7 @@ def _first_password(home: Home) -> str | None:
 
 
 def _run(home: Home, config: Config, address: Address) -> None:
-    commands = server_commands()
+    commands = server_commands() | {MASTER: start_master.command(config)}
     if config.carbon_line is None:
         del commands[CARBON]
     if address.is_https:
@@ -152,7 +165,7 @@ def _run(home: Home, config: Config, address: Address) -> None:
         commands["web"] += [f"--certfile={public}", f"--keyfile={key}"]
     children = Children(commands, config.run_dir, config.log_dir)
     try:
-        children.start()
+        _start(children, home)
         _wait_until_ready(children, config, address)
         scheme = "https" if address.is_https else "http"
         say_ready(f"{scheme}://{address.reached_at}", ADMIN, _first_password(home))
@@ -182,4 +195,4 @@ def _wait_until_ready(children: Children, config: Config, address: Address) -> N
             return
         if time.monotonic() > deadline:
             raise CommandError(f"{problem}. The logs are in {config.log_dir}")
-        time.sleep(0.3)
+        time.sleep(0.1)

@@ -11,3 +11,5 @@ PROGRAMS: dict[str, tuple[str, ...]] = {
 }
 """The arguments of `python -m` for each, in start order."""
 WITH_KEEPALIVES = "salt-gateway", "cthulhu"
+WITH_SALT = MASTER, "salt-gateway", "calamari-minion"
+"""`calamari serve` forks these, so that they share one copy of Salt. They need no database."""

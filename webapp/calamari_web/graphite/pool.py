@@ -9,6 +9,7 @@ import socket
 import subprocess
 import sys
 import threading
+import time
 from contextlib import suppress
 
 import msgspec
@@ -31,6 +32,7 @@ QUEUE_SECONDS = 10.0
 """How long a job waits for a free engine."""
 START_SECONDS = 20.0
 GRACE = 2.0
+UNUSED_SECONDS = 600.0
 
 _BUSY = Refusal(503, "metrics_busy", "Too many graphs are being drawn; try again in a moment")
 _FAILED = Refusal(503, "metrics_unavailable", "The metrics are unavailable; see the log")
@@ -52,7 +54,7 @@ class _Engine:
                 env={**os.environ, SETTINGS_VARIABLE: msgspec.json.encode(settings).decode()},
             )
         self._channel = ours
-        self._first = START_SECONDS
+        self._first, self.asked_at = START_SECONDS, time.monotonic()
         self._seconds = settings.seconds
 
     @property
@@ -62,7 +64,7 @@ class _Engine:
     def ask(self, job: Job) -> Reply:
         """Raises OSError if it times out or exits."""
         self._channel.settimeout(self._seconds + self._first + GRACE)
-        self._first = 0.0
+        self._first, self.asked_at = 0.0, time.monotonic()
         send(self._channel, job)
         frame = receive(self._channel)
         if frame is None:
@@ -136,17 +138,10 @@ class Pool:
         detail = f"This query takes longer than {self.settings.seconds:g} s: narrow it down"
         return Refusal(503, "metrics_too_slow", detail)
 
-    def warm(self) -> None:
-        """Start an engine, so that the first graph need not wait for it."""
-        if not self._free.acquire(blocking=False):
-            return
-        try:
-            if not self._idle:
-                self._idle.append(_Engine(self.settings))
-        except OSError as error:
-            log.error("Cannot start a metrics engine: %s", error)
-        finally:
-            self._free.release()
+    def stop_unused(self, seconds: float = UNUSED_SECONDS) -> None:
+        """An engine needs 40 MB, and half a second to start again."""
+        while self._idle and time.monotonic() - self._idle[0].asked_at >= seconds:
+            self._idle.pop(0).stop()
 
     def close(self) -> None:
         """Stop the idle engines."""
