@@ -5,6 +5,7 @@ from __future__ import annotations
 import sys
 import time
 from collections.abc import Callable
+from contextlib import nullcontext
 from functools import partial
 from pathlib import Path
 
@@ -25,18 +26,16 @@ from . import (
     host_cost,
     idle_host,
     many_hosts,
-    metrics_api,
     mgr_module,
     osd_change,
     paced_drain,
-    pool_create,
     prometheus,
     rbd_images,
+    small_server,
     subvolumes,
     thousand_hosts,
     ui_maps,
     ui_pages,
-    web_start,
 )
 from .dashboard import Dashboard, newest_ceph
 from .report import Report
@@ -44,7 +43,6 @@ from .stack import Stack, calamari, scratch
 
 SMALL: dict[str, Callable[[Stack], Report]] = {
     "event_latency": event_latency.run,
-    "pool_create": pool_create.run,
     "mgr_module": mgr_module.run,
 }
 UNTOUCHED: dict[str, Callable[[Stack], Report]] = {
@@ -54,7 +52,6 @@ UNTOUCHED: dict[str, Callable[[Stack], Report]] = {
 BIG: dict[str, Callable[[Stack], Report]] = {
     "osd_change": osd_change.run,
     "big_lists": lambda stack: big_lists.run(stack, _dashboard(stack)),
-    "metrics_api": metrics_api.run,
     "prometheus": prometheus.run,
 }
 STORAGE: dict[str, Callable[[Stack], Report]] = {
@@ -75,7 +72,7 @@ STANDALONE: dict[str, Callable[[], Report]] = {
     "host_cost": host_cost.run,
     "idle_host": idle_host.run,
     "graphite_render": graphite_render.run,
-    "web_start": web_start.run,
+    "small_server": small_server.run,
 }
 DASHBOARD_OFFSET = 520
 
@@ -116,7 +113,7 @@ def main() -> int:
         print(f"Unknown: {', '.join(sorted(names - known))}. There are: {', '.join(sorted(known))}")
         return 2
     met = []
-    big = partial(create_big_cluster, say=print)
+    big = partial(create_big_cluster, timeout=400, with_metadata=True, say=print)
     for group, create in (
         (SMALL, _small_cluster),
         (UNTOUCHED, _small_cluster),
@@ -125,6 +122,7 @@ def main() -> int:
     ):
         if selected := [run for name, run in group.items() if name in names]:
             with (
+                nullcontext() if group is SMALL else newest_ceph(),
                 scratch() as (directory, port),
                 calamari(create(directory / "ceph", port), directory, port) as stack,
             ):

@@ -21,7 +21,7 @@ CTL = Path(sys.executable).with_name("calamari-ctl")
 
 def run() -> Report:
     report = Report("balancing", "planning time and result, beside osdmaptool")
-    with newest_ceph(()):
+    with newest_ceph():
         for shape in (*SMALL, BIG):
             with tempfile.TemporaryDirectory() as place:
                 saved_cluster.save(Path(place), shape, PG_BITS)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import subprocess
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -22,10 +22,10 @@ NEWEST = Path(os.environ.get("BENCH_CEPH", "/var/cache/calamari/forky-dashboard"
 
 
 @contextmanager
-def newest_ceph(packages: Sequence[str] = ("ceph-mgr-dashboard",)) -> Iterator[None]:
-    """Clusters that start meanwhile run Ceph 20, by default with its Dashboard. Needs root."""
+def newest_ceph() -> Iterator[None]:
+    """Clusters that start meanwhile run Ceph 20, with its Dashboard. Needs root."""
     script = Path(__file__).parents[1] / "tools" / "newer-ceph.sh"
-    subprocess.run([script, "forky", NEWEST, *packages], check=True)
+    subprocess.run([script, "forky", NEWEST, "ceph-mgr-dashboard"], check=True)
     before = os.environ["PATH"]
     os.environ["PATH"] = f"{NEWEST / 'bin'}:{before}"
     try:
@@ -80,7 +80,7 @@ class Dashboard:
 
     def _retry(self, *words: str) -> None:
         """A module that was just enabled takes a while to respond."""
-        deadline = time.monotonic() + 90
+        deadline = time.monotonic() + 300
         while True:
             try:
                 self._cluster.ceph(*words)
@@ -91,7 +91,7 @@ class Dashboard:
                 time.sleep(1)
 
     def _token(self) -> str:
-        deadline = time.monotonic() + 90
+        deadline = time.monotonic() + 300
         credentials = {"username": "bench", "password": PASSWORD}
         while True:
             try:

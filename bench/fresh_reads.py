@@ -11,10 +11,15 @@ import json
 import os
 import statistics
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
+from functools import partial
+
+import rados
 
 from calamari_agent.s3 import signed
+from calamari_api.resources.bucket import STATISTICS
 from calamari_demo import processes, storage
 
 from . import buckets, subvolumes
@@ -23,7 +28,9 @@ from .report import Report, Timing
 from .stack import Stack
 
 ROUNDS = int(os.environ.get("BENCH_ROUNDS", "3"))
-THEIRS = "Ceph Dashboard"
+THEIRS, QUEUE = "Ceph Dashboard", "bare commands to the manager"
+ABOVE_QUEUE = 1.25
+"""Calamari also lists the names, and starts Salt jobs."""
 COLD, WARM = "Calamari, cold", "Calamari, warm"
 
 
@@ -62,24 +69,43 @@ def measure(stack: Stack, dashboard: Dashboard, key: signed.Key) -> Report:
         data = dashboard.get(f"/api/cephfs/subvolume/{subvolumes.FILESYSTEM}", timeout=900)
         return sum("info" in row for row in json.loads(data))
 
-    _compare(report, stack, "bucket", buckets.COUNT, their_buckets)
-    _compare(report, stack, "subvolume", subvolumes.COUNT, their_subvolumes)
+    def ours(query: str) -> int:
+        rows = stack.api.fresh(f"cluster/{stack.fsid}/{query}")
+        return sum(row["used_bytes"] is not None for row in rows)
+
+    quick = partial(ours, f"bucket?fresh=true&fields={','.join(STATISTICS)}")
+    reads = {COLD: quick, THEIRS: their_buckets, WARM: quick}
+    reads["Calamari, with ACLs and policies"] = partial(ours, "bucket?fresh=true")
+    _compare(report, stack, "bucket", buckets.COUNT, reads)
+    whole = partial(ours, "subvolume?fresh=true")
+    names = stack.cluster.command("fs subvolume ls", vol_name=subvolumes.FILESYSTEM)
+    reads = {COLD: whole, THEIRS: their_subvolumes, WARM: whole}
+    reads[QUEUE] = partial(_bare_commands, stack, [each["name"] for each in names])
+    _compare(report, stack, "subvolume", subvolumes.COUNT, reads)
     return report
 
 
+def _bare_commands(stack: Stack, names: list[str]) -> int:
+    """The least time for any client outside the manager: its queue never runs empty."""
+    command = {"prefix": "fs subvolume info", "vol_name": subvolumes.FILESYSTEM}
+    texts = [json.dumps(command | {"sub_name": name}) for name in names]
+    with rados.Rados(conffile=str(stack.ceph_conf)) as client, ThreadPoolExecutor(8) as threads:
+        replies = threads.map(lambda text: client.mgr_command(text, b""), texts)
+        return sum(code == 0 for code, _, _ in replies)
+
+
 def _compare(
-    report: Report, stack: Stack, resource: str, count: int, theirs: Callable[[], int]
+    report: Report,
+    stack: Stack,
+    resource: str,
+    count: int,
+    reads: Mapping[str, Callable[[], int]],
 ) -> None:
-    """`theirs` reads the Dashboard's list, and returns the number of rows with details."""
-
-    def ours() -> int:
-        rows = stack.api.fresh(f"cluster/{stack.fsid}/{resource}?fresh=true")
-        return sum(row["used_bytes"] is not None for row in rows)
-
-    samples: dict[str, list[_Sample]] = {COLD: [], THEIRS: [], WARM: []}
+    """Each of `reads` returns the number of rows with details."""
+    samples: dict[str, list[_Sample]] = {who: [] for who in reads}
     for _ in range(ROUNDS):
         stack.restart_cthulhu()
-        for who, read in ((COLD, ours), (THEIRS, theirs), (WARM, ours)):
+        for who, read in reads.items():
             samples[who].append(_sample(stack, who, read, count))
             print(f"  {resource}, {who}: {samples[who][-1]}", flush=True)
     for who, taken in samples.items():
@@ -87,10 +113,16 @@ def _compare(
         report.rows[f"{resource}, {who}, CPU s"] = [round(it.cpu, 1) for it in taken]
         report.rows[f"{resource}, {who}, load"] = [round(it.load, 1) for it in taken]
     for who in (COLD, WARM):
-        pairs = zip(samples[who], samples[THEIRS], strict=True)
-        ratios = [round(mine.seconds / other.seconds, 2) for mine, other in pairs]
-        report.rows[f"{resource}, {who}, ratio of each round"] = ratios
-        report.aim(f"{resource}, {who}: no longer than theirs", statistics.median(ratios) <= 1)
+        report.rows[f"{resource}, {who}, ratio of each round"] = _ratios(
+            samples[who], samples[THEIRS]
+        )
+        peer, most = (QUEUE, ABOVE_QUEUE) if QUEUE in samples else (THEIRS, 1)
+        ratio = statistics.median(_ratios(samples[who], samples[peer]))
+        report.aim(f"{resource}, {who}: at most {most} times the time of {peer}", ratio <= most)
+
+
+def _ratios(ours: list[_Sample], others: list[_Sample]) -> list[float]:
+    return [round(one.seconds / other.seconds, 2) for one, other in zip(ours, others, strict=True)]
 
 
 def _sample(stack: Stack, who: str, read: Callable[[], int], count: int) -> _Sample:

@@ -1,59 +1,177 @@
-"""A client's latency while a host is drained: at Calamari's pace, and by `ceph osd out`."""
+"""A host with slow disks is drained: at the automatic pace, and by `ceph osd out` under mClock.
+
+A drain lasts from the command until the host's OSDs are out and all PGs are clean without them.
+"""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from contextlib import ExitStack
+from dataclasses import dataclass, field
+from typing import Any
 
 from tests.fixtures.connected import bare_server, connected
 from tests.fixtures.stack import Calamari
-from tests.movement.filled import Filled, filled
 
 from .dashboard import newest_ceph
 from .report import Report
+from .slow_disks import SlowDisks, slow_disks
 from .stack import scratch
 
-FILL, HOST = 0.45, "node1"
-"""Much more, and the plain drain stops at backfillfull_ratio."""
+HOST = "node1"
+PROFILES = BALANCED, _ = "balanced", "high_client_ops"
+WARM_UP, WITHOUT_DRAIN, LONGEST = 12, 60, 1200
+"""Seconds."""
+
+
+@dataclass
+class Drain:
+    """Times count from its start."""
+
+    seconds: float = 0.0
+    load_began: float = 0.0
+    writes: list[float] = field(default_factory=list)
+    rows: list[tuple[float, dict[str, Any]]] = field(default_factory=list)
+    """Of the movement."""
+    busiest: list[tuple[float, int]] = field(default_factory=list)
+    """The most backfills that one OSD sends and receives, as Ceph reports them."""
+
+    def milliseconds(self, percentile: int) -> int:
+        return round(1000 * sorted(self.writes)[len(self.writes) * percentile // 100])
+
+    def figures(self) -> dict[str, int]:
+        found = {"seconds": round(self.seconds)}
+        if self.writes:
+            found |= {f"p{n} ms": self.milliseconds(n) for n in (50, 90, 99)}
+            found |= {"slowest ms": round(1000 * max(self.writes)), "writes": len(self.writes)}
+        return found
 
 
 def run() -> Report:
-    report = Report("paced_drain", "the latency of writes while a host is drained")
+    report = Report("paced_drain", "the duration of a drain, and the latency of writes meanwhile")
     with (
-        newest_ceph(()),
-        scratch() as (directory, _),
-        filled(directory / "c") as cluster,
+        newest_ceph(),
+        scratch() as (directory, port),
+        slow_disks(directory / "c", port) as cluster,
         bare_server(directory) as bare,
         connected(bare, cluster.ceph, "manage") as site,
     ):
-        cluster.fill_to(FILL)
-        osds = [str(osd) for osd in cluster.osds_of(HOST)]
-        plain = _during(cluster, lambda: cluster.command("osd out", ids=osds))
-        cluster.command("osd in", ids=osds)
-        paced = _during(cluster, lambda: _paced(site))
-    report.rows |= {"ceph osd out": plain, "Calamari, by default": paced}
-    report.aim("a lower p99 than with ceph osd out", paced["p99 ms"] < plain["p99 ms"])
+        cluster.fill()
+        # Right after the limit is set, the OSDs can be busy with earlier work
+        rates = [cluster.most_writes() for _ in range(3)]
+        print(f"  most writes a second: {rates}", flush=True)
+        rate = max(rates) / 2
+        report.rows["half load, writes a second"] = round(rate)
+        _at_half_load(report, cluster, site, rate)
+        idle = _without_client(report, cluster, site)
+        _with_late_load(report, drain(cluster, site, rate, after=idle.seconds / 3))
     return report
 
 
-def _paced(site: Calamari) -> None:
-    path = site.cluster_path("movement")
-    made = site.admin.post(path, {"kind": "change", "drain": [HOST], "mark_out": True})
-    assert made.status_code == 201, made
-    site.wait_for(lambda: site.admin.get(path).json()[0]["stage"] == "complete", 1800, 1)
+def _without_client(report: Report, cluster: SlowDisks, site: Calamari) -> Drain:
+    plain, paced = _compare(report, "no client", cluster, site, 0)
+    report.aim("no client: at most 1.2 times as long", paced.seconds <= 1.2 * plain.seconds)
+    return paced
 
 
-def _during(cluster: Filled, drain: Callable[[], object]) -> dict[str, float]:
-    cluster.wait_until_clean()
-    began = time.monotonic()
-    with cluster.writing() as seconds:
-        drain()
-        cluster.wait_until_clean()
-    ordered = sorted(1000 * each for each in seconds)
-    figures = {"p50 ms": ordered[len(ordered) // 2], "p99 ms": ordered[len(ordered) * 99 // 100]}
-    figures |= {
-        "slowest ms": ordered[-1],
-        "writes": len(ordered),
-        "seconds": time.monotonic() - began,
+def _at_half_load(report: Report, cluster: SlowDisks, site: Calamari, rate: float) -> None:
+    with cluster.writing(rate) as writes:
+        time.sleep(WITHOUT_DRAIN)
+    usual = Drain(WITHOUT_DRAIN, writes=[seconds for _, seconds in writes])
+    report.rows["half load, no drain"] = usual.figures()
+    plain, paced = _compare(report, "half load", cluster, site, rate)
+    most = max(1.5 * usual.milliseconds(99), plain.milliseconds(99) / 2)
+    text = "half load: p99 at most 1.5 times the usual one, or half of that under ceph osd out"
+    report.aim(text, paced.milliseconds(99) <= most)
+    report.aim("half load: at most twice as long", paced.seconds <= 2 * plain.seconds)
+
+
+def _compare(
+    report: Report, load: str, cluster: SlowDisks, site: Calamari, rate: float
+) -> tuple[Drain, Drain]:
+    """Returns the plain drain and the paced one, both under mClock's default profile."""
+    for profile in reversed(PROFILES):
+        cluster.configure(osd_mclock_profile=profile)
+        plain = drain(cluster, None, rate)
+        report.rows[f"{load}, ceph osd out, {profile}"] = plain.figures()
+    paced = drain(cluster, site, rate)
+    report.rows[f"{load}, Calamari, {BALANCED}"] = paced.figures()
+    # In the last fifth, a quarter of the time left is less than the age of Ceph's reports
+    errors = [
+        round(100 * (row["seconds_left"] or 0) / (paced.seconds - when) - 100)
+        for when, row in paced.rows
+        if 0.2 <= when / paced.seconds <= 0.8
+    ]
+    report.rows[f"{load}, error of the time left, %"] = [min(errors), max(errors)]
+    report.aim(f"{load}: the time left is within 25 %", max(map(abs, errors)) <= 25)
+    return plain, paced
+
+
+def _with_late_load(report: Report, paced: Drain) -> None:
+    report.rows["late load, Calamari"] = paced.figures()
+    moments = {
+        "limits are lowered": [
+            when for when, row in paced.rows if (row["automatic"] or {}).get("osds_slowed")
+        ],
+        "no OSD has two backfills": [when for when, count in paced.busiest if count <= 1],
     }
-    return {name: round(value, 1) for name, value in figures.items()}
+    for name, times in moments.items():
+        first = min((when for when in times if when > paced.load_began), default=paced.seconds)
+        report.rows[f"late load, until {name}, s"] = seconds = round(first - paced.load_began)
+        report.aim(f"late load: {name} within 30 s", seconds <= 30)
+
+
+def drain(cluster: SlowDisks, site: Calamari | None, rate: float, after: float = 0.0) -> Drain:
+    """The client begins `after` seconds into it, or else before it. The host is then filled again."""
+    osds, found = cluster.command("osd ls-tree", name=HOST), Drain()
+    with ExitStack() as client:
+        writes = [] if after else client.enter_context(cluster.writing(rate))
+        time.sleep(WARM_UP if rate else 0)
+        began = time.monotonic()
+        _begin(cluster, site, osds)
+        while not _is_drained(cluster, osds):
+            if found.seconds > LONGEST:
+                raise RuntimeError(f"The drain does not end: {found.rows[-1:]}")
+            time.sleep(1)
+            found.seconds = time.monotonic() - began
+            found.busiest.append((found.seconds, _busiest(cluster)))
+            found.rows += [(found.seconds, _movement(site))] if site else []
+            if 0 < after < found.seconds and not found.load_began:
+                writes = client.enter_context(cluster.writing(rate))
+                found.load_began = found.seconds
+    found.writes = [seconds for when, seconds in writes if when >= began]
+    print(f"  {'Calamari' if site else 'ceph osd out'}: {found.figures()}", flush=True)
+    with cluster.at_full_speed():
+        if site:
+            site.wait_for(lambda: _movement(site)["stage"] == "complete", 300, 1)
+        cluster.command("osd in", ids=[*map(str, osds)])
+    return found
+
+
+def _begin(cluster: SlowDisks, site: Calamari | None, osds: list[int]) -> None:
+    if site is None:
+        cluster.command("osd out", ids=[*map(str, osds)])
+        return
+    goal = {"kind": "change", "drain": [HOST], "mark_out": True}
+    made = site.admin.post(site.cluster_path("movement"), goal)
+    assert made.status_code == 201, made
+
+
+def _movement(site: Calamari) -> dict[str, Any]:
+    return dict(site.admin.get(site.cluster_path("movement")).json()[0])
+
+
+def _is_drained(cluster: SlowDisks, osds: list[int]) -> bool:
+    if any(pg["state"] != "active+clean" or {*osds} & {*pg["acting"]} for pg in cluster.pgs()):
+        return False
+    return not any(osd["in"] for osd in cluster.command("osd dump")["osds"] if osd["osd"] in osds)
+
+
+def _busiest(cluster: SlowDisks) -> int:
+    osds = [
+        osd
+        for pg in cluster.pgs()
+        if "backfilling" in pg["state"]
+        for osd in (pg["acting_primary"], *{*pg["up"]} - {*pg["acting"]})
+    ]
+    return max(map(osds.count, osds), default=0)

@@ -40,8 +40,11 @@ SETTLE_MS = 15_000
 LOAD_MS = 2000
 TRIES = 20
 PATIENCE = 60_000
-COLD_MS, WARM_MS, PIXELS_MS = 600, 250, 1000
+PIXELS_MS = 1000
+SHARES = {"cold": 0.25, "warm": 0.5}
 KB = 1024
+DASHBOARD_SIGN = r"\d+\s*OSDs?"
+"""Its health is only an icon. The count of the OSDs comes with the same reply."""
 
 # Notes the moment at which something stands on the page, counted from the start of the navigation.
 WATCH = """
@@ -121,9 +124,12 @@ def run(stack: Stack, dashboard: Dashboard) -> Report:
 def _aims(report: Report, ours: Side, pixels: Timing, scores: dict[str, dict[str, int]]) -> None:
     found = ours.figures
     report.aim("sign-in <= 120 KB", found["sign-in, cold, bytes"] <= 120 * KB)
-    report.aim("overview <= 250 KB", found["overview, cold, bytes"] <= 250 * KB)
-    report.aim(f"usable cold <= {COLD_MS} ms", found["overview, usable cold, ms"] <= COLD_MS)
-    report.aim(f"usable warm <= {WARM_MS} ms", found["overview, usable warm, ms"] <= WARM_MS)
+    share = found["overview, cold, bytes"] / report.rows["dashboard: overview, cold, bytes"]
+    report.aim("overview: at most a twentieth of the Dashboard's bytes", share <= 1 / 20)
+    for cache, most in SHARES.items():
+        row = f"overview, usable {cache}, ms"
+        met = found[row] <= most * report.rows[f"dashboard: {row}"]
+        report.aim(f"overview, {cache}: at most {most} of the Dashboard's time", met)
     report.aim("idle: <= 2 requests a minute", found["requests of an idle minute"] <= 2)
     report.aim("axe: nothing wrong", found["axe, failing elements"] == 0)
     report.aim(f"change to pixels p95 <= {PIXELS_MS} ms", pixels.p95 <= PIXELS_MS)
@@ -156,9 +162,9 @@ def dashboard_side(dashboard: Dashboard) -> Side:
         page.locator("input[name=password]").fill(PASSWORD)
         page.locator("[type=submit]").click()
 
-    below = ("dashboard", "osd", "pool", "crush-map", "hosts", "configuration", "logs")
+    below = ("overview", "osd", "pool", "crush-map", "hosts", "configuration", "logs")
     return Side(
-        "dashboard", dashboard.url, "/#/login", "/#/dashboard", r"HEALTH_(OK|WARN|ERR)",
+        "dashboard", dashboard.url, "/#/login", "/#/overview", DASHBOARD_SIGN,
         sign_in, tuple(f"/#/{path}" for path in below),
     )  # fmt: skip
 

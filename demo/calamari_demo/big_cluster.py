@@ -13,7 +13,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from calamari_demo import osd_map
+from calamari_demo import osd_map, osd_metadata
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import GIB, ClusterSpec, PoolSpec
 
@@ -49,6 +49,8 @@ def big_spec(base_port: int, osds: int, placement_groups: int, real_osds: int) -
                 "mon_osd_max_initial_pgs": most,
                 "mon_osd_max_creating_pgs": most,
             },
+            # A manager of Ceph 20.2.4 crashes if its start takes longer than this, 20 s by default
+            "mgr": {"mgr_module_load_expiration": FOREVER},
             "osd": {"osd_heartbeat_grace": FOREVER},
         },
     )
@@ -62,6 +64,7 @@ def create_big_cluster(
     placement_groups: int = 32_768,
     real_osds: int = 6,
     timeout: float = 180,
+    with_metadata: bool = False,
     say: Callable[[str], None] = lambda _: None,
 ) -> CephCluster:
     """Create and start the cluster; wait for HEALTH_OK with all PGs active+clean."""
@@ -69,6 +72,11 @@ def create_big_cluster(
     cluster = CephCluster.create(
         directory, spec, say, lambda path: osd_map.build(path, osd_map.Shape(osds))
     )
+    if with_metadata:
+        for daemon in ("mgr.x", "mon.a"):
+            cluster.kill_daemon(daemon)
+        osd_metadata.write(directory / "mon.a/store.db", osd_map.Shape(osds))
+        cluster.start_daemons()
     cluster.wait_for_health(timeout)
     return cluster
 

@@ -30,31 +30,36 @@ def collecting(who: str) -> str:
 
 
 def beside_dashboard(benchmark: str, row: str) -> str:
-    release = result(benchmark, "peer").removeprefix("Ceph ").partition(".")[0]
-    return f"{median(benchmark, row)} ({release})"
+    assert result(benchmark, "peer") == "Ceph Dashboard 20.2.4"
+    return median(benchmark, row)
 
 
-def fresh_read(resource: str) -> list[str]:
-    cold, warm = (median("fresh_reads", f"{resource}, Calamari, {it}") for it in ("cold", "warm"))
+def fresh_read(resource: str, more: str = "") -> list[str]:
     return [
-        f"{cold} cold, {warm} warm",
+        median("fresh_reads", f"{resource}, Calamari, cold") + more,
         beside_dashboard("fresh_reads", f"{resource}, Ceph Dashboard"),
     ]
+
+
+def overview(who: str) -> str:
+    return f"{result('ui_pages', f'{who}: overview, usable cold, ms') / 1000:.2g} s"
 
 
 def test_each_figure_of_the_readme_is_a_recorded_result() -> None:
     section = (ROOT / "README.md").read_text().split("\n## Performance\n")[1].split("\n## ")[0]
     lines = [line for line in section.splitlines() if line.startswith("|")][2:]
+    with_acls = median("fresh_reads", "bucket, Calamari, with ACLs and policies")
     assert [[cell.strip() for cell in line.split("|")[2:-1]] for line in lines] == [
-        fresh_read("bucket"),
+        fresh_read("bucket", f"; {with_acls} with their ACLs"),
         fresh_read("subvolume"),
+        [overview("calamari"), overview("dashboard")],
         [
             median("rbd_images", "2,000: Calamari, whole list, cold"),
             beside_dashboard("rbd_images", "2,000: Ceph Dashboard, whole list"),
         ],
         [
-            median("big_lists", "Calamari osd"),
-            beside_dashboard("big_lists", "Ceph Dashboard /api/osd"),
+            median("big_lists", "Calamari osd") + " for all",
+            beside_dashboard("big_lists", "Ceph Dashboard /api/osd") + " for the first page",
         ],
         [collecting("ours"), f"{collecting('diamond')} (diamond-next 5.0.0)"],
     ]

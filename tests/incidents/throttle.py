@@ -29,6 +29,9 @@ class Throttle:
     def entrance(self) -> list[str]:
         return ["sh", "-c", 'echo $$ >"$0" && exec "$@"', str(self._group / "cgroup.procs")]
 
+    def add(self, pid: int) -> None:
+        (self._group / "cgroup.procs").write_text(str(pid))
+
     def limit(self, disk: str, iops: int) -> None:
         """Reads and writes have this limit each. 0 lifts it."""
         assert disk.startswith("loop")

@@ -25,12 +25,12 @@ CONFIGURE, SET_CAPACITY, GET_FREE = 0x4C0A, 0x4C07, 0x4C82
 AUTOCLEAR = 4
 
 
-def plug_in(directory: Path, place: Path) -> Path:
+def plug_in(directory: Path, place: Path, size: int = SIZE) -> Path:
     """Create a disk; returns its backing file in `place`, named like the device. DemoError."""
     place.mkdir(parents=True, exist_ok=True)
     file = place / f"new-{uuid.uuid4().hex}"
     with file.open("wb") as content:
-        content.truncate(SIZE)
+        content.truncate(size)
     device, number = _attach(file)
     try:
         named = file.rename(place / f"loop{number}")
