@@ -28,6 +28,14 @@ def test_the_lists_tell_what_is_there(orch: Deployed) -> None:
     assert all(row["id"] in listed for row in orch.get("daemon"))
 
 
+def test_each_list_is_printed_in_each_format(orch: Deployed) -> None:
+    for words, shown in (("host ls", "n2"), ("device ls", "n2"), ("ps", "n2"), ("ls", "web")):
+        for form in ("plain", "json", "yaml"):
+            assert shown in orch.says(f"orch {words} --format {form}"), (words, form)
+    assert "n2" in orch.says("orch host ls --detail")
+    assert "progress" in orch.says("orch upgrade status")
+
+
 def test_what_is_exported_changes_nothing_when_it_is_applied(orch: Deployed) -> None:
     before = {row["id"]: row["changed_at"] for row in orch.get("service")}
     orch.says("orch apply -i -", orch.says("orch ls --export"))

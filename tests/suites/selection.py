@@ -42,6 +42,7 @@ def _put_on_path(tree: Path, ceph: str) -> None:
     done = subprocess.run(command, capture_output=True, text=True)
     if f"version {ceph.removeprefix('ceph')}." not in done.stdout:
         raise pytest.UsageError(f"{ceph} is not in {CACHE / debian}: {done.stdout}{done.stderr}")
+    os.environ["CALAMARI_TEST_CEPH"] = ceph
     os.environ["PATH"] = f"{CACHE / debian}/bin:{os.environ['PATH']}"
 
 

@@ -19,6 +19,8 @@ from pathlib import Path
 
 BOOTED = "run/booted"
 """Marker file: commands can be run on the host."""
+LAYER = "layer.img"
+"""A file system that lies over the machine's root, if the host's directory has one."""
 NODES = {"null": 3, "zero": 5, "full": 7, "random": 8, "urandom": 9}
 SIGNALS = (signal.SIGCHLD, signal.SIGUSR1, signal.SIGUSR2)
 PAUSE = 2
@@ -57,7 +59,12 @@ def mount_root(home: Path, salt: Path, visible: list[Path]) -> None:
     """Mount an overlay over the machine's root, which stays unchanged, and pivot into it."""
     root = home / "root"
     (home / "work").mkdir(exist_ok=True)
-    layers = f"lowerdir=/,upperdir={home / 'upper'},workdir={home / 'work'}"
+    lower = "/"
+    if (home / LAYER).exists():
+        (home / "layer").mkdir(exist_ok=True)
+        run("flock", home / LAYER, "mount", "-o", "loop,ro", home / LAYER, home / "layer")
+        lower = f"{home / 'layer'}:/"
+    layers = f"lowerdir={lower},upperdir={home / 'upper'},workdir={home / 'work'}"
     mount("overlay", root, layers)
     mount("proc", root / "proc")
     mount("tmpfs", root / "run", "mode=755")

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import os
 import shutil
+import sys
 import uuid
 from collections.abc import Mapping
 from pathlib import Path
 
 from calamari_demo.ceph_bootstrap import MGR_MODULES, hide_bcrypt
+from calamari_demo.rack.init import LAYER
 
 EMPTY = ("etc/ceph", "var/lib/ceph", "var/log/ceph", "root", "home")
 """Directories that hide what the machine has there."""
@@ -40,3 +42,11 @@ def populate_upper(upper: Path, fqdn: str, addresses: Mapping[str, str]) -> None
         path = upper / "etc" / name
         path.write_text(text)
         path.chmod(0o644)
+
+
+def add_layer(home: Path, image: Path) -> None:
+    """Its packages may bring another python3, while the minion still needs ours."""
+    (home / LAYER).symlink_to(image)
+    python = home / "upper" / Path(sys.prefix, "bin/python3").relative_to("/")
+    python.parent.mkdir(parents=True)
+    python.symlink_to(os.path.realpath(sys.executable))

@@ -11,7 +11,7 @@ from pathlib import Path
 from calamari_demo import processes
 from calamari_demo.errors import DemoError
 from calamari_demo.rack.host import RackHost
-from calamari_demo.rack.overlay import populate_upper
+from calamari_demo.rack.overlay import add_layer, populate_upper
 from calamari_demo.rack.prerequisites import unmet_prerequisite
 from calamari_demo.rack.salt import RackSalt
 from calamari_demo.rack.server import RackServer
@@ -21,7 +21,8 @@ from calamari_demo.server import CalamariServer
 
 class Rack:
     """`hosts` simulated hosts (n1, n2, ...) with `disks` disks each, and a salt-master that has
-    accepted their minion keys. `manage`: whether Calamari may deploy daemons on them."""
+    accepted their minion keys. `manage`: whether Calamari may deploy daemons on them. `layer`: the
+    image of a file system with further packages for each host."""
 
     def __init__(
         self,
@@ -30,6 +31,7 @@ class Rack:
         disks: int = 1,
         manage: bool = True,
         say: Callable[[str], None] = lambda _: None,
+        layer: Path | None = None,
     ) -> None:
         self.directory = directory.resolve()
         self.switch = Switch(self.directory)
@@ -39,6 +41,7 @@ class Rack:
         self._disks = disks
         self._manage = manage
         self._say = say
+        self._layer = layer
 
     @cached_property
     def salt(self) -> RackSalt:
@@ -67,6 +70,8 @@ class Rack:
     def _install(self, host: RackHost) -> None:
         addresses = {other.fqdn: other.address for other in self.hosts.values()}
         populate_upper(host.home / "upper", host.fqdn, {**addresses, "salt": self.switch.address})
+        if self._layer:
+            add_layer(host.home, self._layer)
         self.salt.configure_minion(host, self._manage)
         for _ in range(self._disks):
             host.add_disk()

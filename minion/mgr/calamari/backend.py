@@ -29,7 +29,17 @@ class OsdRemoval(SimpleNamespace):
         return "n/a" if self.pgs is None else self.pgs
 
     def to_json(self) -> dict[str, Any]:
-        return dict(vars(self))
+        return dict(
+            vars(self), drain_status=self.drain_status_human(), pg_count=self.get_pg_count()
+        )
+
+    # Ceph 20 expects a dictionary
+
+    def get(self, name: str, default: Any = None) -> Any:
+        return self.to_json().get(name, default)
+
+    def __getitem__(self, name: str) -> Any:
+        return self.to_json()[name]
 
 
 def _service(row: dict[str, Any]) -> Any:

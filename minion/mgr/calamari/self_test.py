@@ -42,7 +42,8 @@ def _daemons(mgr: Any) -> None:
     _require(mgr.get_metadata("mon", mon) is not None, "get_metadata")
     _require(mgr.get_daemon_status("mon", mon) is not None, "get_daemon_status")
     _require(isinstance(mgr.get_perf_schema("mon", mon), dict), "get_perf_schema")
-    _require("mon.num_sessions" in mgr.get_counter("mon", mon, "mon.num_sessions"), "get_counter")
+    counter = getattr(mgr, "get_unlabeled_counter", None) or mgr.get_counter  # renamed in Ceph 20
+    _require("mon.num_sessions" in counter("mon", mon, "mon.num_sessions"), "get_counter")
 
 
 def _options(mgr: Any) -> None:

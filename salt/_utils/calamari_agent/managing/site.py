@@ -157,7 +157,9 @@ class Site:
         if not output:
             logs = sorted(self.logs.glob(f"*{self.daemon.name}.log"))
             output = logs[0].read_text(errors="replace")[-4000:].strip() if logs else ""
-        return "\n".join(output.splitlines()[-6:])
+        # Ganesha prints its stack after the cause
+        lines = [line for line in output.splitlines() if not re.search(r"\) ?\[0x\w+\]$", line)]
+        return "\n".join(lines[-6:])
 
     last_words = last_log_lines  # its released name
 

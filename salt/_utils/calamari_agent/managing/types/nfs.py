@@ -24,6 +24,8 @@ NFS_CORE_PARAM {{
     Enable_RQUOTA = false;
     Protocols = 4;
     NFS_Port = {port};
+    # Newer releases exit without this if they lack CAP_SYS_RESOURCE. Older ones only warn about it
+    allow_set_io_flusher_fail = true;
 }}
 NFSv4 {{
     Delegations = false;
