@@ -30,6 +30,8 @@ class Retry(StrEnum):
 READ, CREATE, UPDATE, DELETE = Permission
 ALWAYS, WITH_KEY, NEVER = Retry
 
+OR_REQUEST = {202: None}
+
 
 @dataclass(frozen=True)
 class Operation:
@@ -43,7 +45,8 @@ class Operation:
     input: type[Input] | None = None
     """Its body. None: a body is ignored."""
     replies: Mapping[int, Any] | None = None
-    """Each status of success, with the type of its body. None: the call becomes a request (202)."""
+    """Each status of success, with the type of its body. None: the call becomes a request (202).
+    With `OR_REQUEST` among them, it does so only for some objects."""
     superuser: bool = False
     """No role is enough."""
 

@@ -45,6 +45,10 @@ CLIENTS_DISCONNECTED = _code("clients_disconnected", "A gateway's clients would 
 LAST_ADMIN_HOST = _code("last_admin_host", "cephadm would have no host with the label `_admin`.")
 NAMED_IN_PLACEMENT = _code("named_in_placement", "A service's placement names the drained host.")
 NOT_ENCRYPTED = _code("not_encrypted", "An encrypted OSD could be replaced by a plain one.")
+FORMATS_DISKS = _code("formats_disks", "An OSD service of cephadm would format empty disks.")
+DROPS_SECRET = _code(
+    "drops_secret", "The new spec lacks a certificate or secret of the stored one."
+)
 
 IN_USE = _code("in_use", "Clients or other objects use the object, and would lose access.")
 STALE_READS = _code("stale_reads", "A cache tier in the mode `readonly` may serve outdated data.")

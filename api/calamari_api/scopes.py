@@ -21,6 +21,8 @@ class Scope(StrEnum):
     METRICS = "metrics"
     TASK = "task"
     HOST = "host"
+    RESERVATION = "reservation"
+    """Reserving a host sets its `noout`, and under cephadm stops its daemons."""
     KEY = "key"
     """A host whose minion key is accepted reports to Calamari and receives commands."""
     OSD = "osd"

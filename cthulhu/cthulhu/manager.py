@@ -15,12 +15,14 @@ from .fleet.overview import Fleet
 from .foreign_orchestrator.clusters import ForeignClusters
 from .history.history import History
 from .incidents.incidents import Incidents
+from .maintenance.keeper import MaintenanceKeeper
 from .mgr.modules import Modules
 from .monitoring.alerts.contact import without_contact
 from .monitoring.alerts.measures import (
     FINDING,
     MIRROR_OVERDUE,
     NEVER,
+    RESERVATION_OVERDUE,
     STALLED,
     UNSAFE,
     WITHOUT_CONTACT,
@@ -93,6 +95,7 @@ class Manager(Core):
             store, self.hosts, requests, self.cluster_table, self.stream, self.flags, self.sources
         )
         self.foreign = ForeignClusters(store, self.orchestrator)
+        self.maintenance = MaintenanceKeeper(store, eventer, self.foreign, self.flags)
         self.stops = Stops(store, self.hosts, requests)
         self.modules = Modules(config, store, eventer, self.orchestrator)
         self.declared = Registry(store, eventer, self.orchestrator)
@@ -134,7 +137,7 @@ class Manager(Core):
             *(self.rbd_schedules, self.mirrors, self.load, self.quotas, self.management_servers),
             *(ScheduleWatch(eventer, self.clusters), self.movements, self.surveys),
             *(self.checkups, self.history, self.incidents),
-            self.labels,
+            *(self.maintenance, self.labels),
         ):
             feature.register(self.hooks)
 
@@ -150,6 +153,8 @@ class Manager(Core):
             return self.checkups.sampled(self.cluster(fsid))
         if measure == WITHOUT_CONTACT:
             return without_contact(self.cluster(fsid))
+        if measure == RESERVATION_OVERDUE:
+            return self.maintenance.overdue(fsid)
         if measure == UNSAFE:
             days, when, why = self.surveys.days_until_unsafe(self.cluster(fsid).view)
             values = {fsid: NEVER if days is None else days} if when else {}

@@ -264,7 +264,10 @@ class EndpointSchema(AutoSchema):
             self._action
         )
         if declared is not None:
-            return dict(declared)
+            return {
+                status: accepted.get(status) if body is None else body
+                for status, body in declared.items()
+            }
         match self._action:
             case "list" if self._endpoint.singleton:
                 return {"200": row, "304": NOT_MODIFIED}

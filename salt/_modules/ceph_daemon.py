@@ -132,6 +132,8 @@ install = _journalled(
     `types`, `version`?, `or_newer`?.
     """,
 )
+update_packages = _journalled("update_packages", "Update all packages but Ceph's. No arguments.")
+reboot = _journalled("reboot", "Reboot the host, unless it has booted since `boot_id`.")
 versions = _journalled(
     "versions",
     'Ceph versions in the package repositories: `{"versions": [version]}`. No arguments.',

@@ -53,6 +53,10 @@ CALLS = (
     ("host", "read", "OPTIONS", HOST),
     ("host", "update", "POST", f"{HOST}/debug_job/"),
     ("host", "delete", "DELETE", "/api/v2/server"),
+    ("reservation", "read", "GET", f"{CLUSTER}/host_reservation"),
+    ("reservation", "create", "POST", f"{CLUSTER}/host_reservation"),
+    ("reservation", "update", "POST", f"{CLUSTER}/host_reservation/{REQUEST_ID}/release"),
+    ("reservation", "delete", "POST", f"{CLUSTER}/host_reservation/{REQUEST_ID}/cancel"),
     ("key", "read", "GET", f"{KEY}/doctor"),
     ("key", "update", "PATCH", "/api/v2/key"),
     ("key", "delete", "DELETE", f"{KEY}/"),
@@ -116,7 +120,7 @@ CALLS = (
 )
 """Scope and permission that each call needs, written down a second time."""
 
-COMMANDS_OF = {"osd": ("scrub", "purge")}
+COMMANDS_OF = {"osd": ("scrub", "purge"), "host_reservation": ("release", "cancel")}
 """Of the resources whose commands need different permissions, one for each."""
 
 

@@ -56,6 +56,16 @@ host enter-maintenance n1 --force
 host exit-maintenance n1
 host remove n1
 host remove n1 --dead
+host with n1 -- true
+reservation create n1 --reason kernel
+reservation show a
+reservation release a --finished --wait
+reservation extend a --expires-in 1h
+reservation cancel a
+reboot show
+reboot pause
+reboot resume
+reboot cancel
 service list
 service apply -f -
 service apply -f - --dry-run
@@ -201,6 +211,7 @@ ROW = {
     "request_id": REQUEST_ID,
 }
 CLUSTER = ROW | {"id": FSID, "name": "ceph", "display_name": "ceph", "labels": {}}
+UNENDED = ROW | {"id": FSID, "ended_at": None, "is_overdue": False}
 CAPACITY = "raw_used_bytes", "raw_bytes", "stored_bytes", "safe_bytes", "safe_reached_at"
 MAPS = "monmap", "mgrmap", "osdmap", "pgmap"
 LISTS = {
@@ -214,6 +225,8 @@ LISTS = {
     },
     **{name: ROW for name, it in resources().items() if "singleton" in it or "paginated" in it},
     **{name: [ROW] for name, it in resources().items() if it.get("named_by") and name != "pool"},
+    "host_reservation": [UNENDED],
+    "rolling_reboot": [UNENDED],
     "search": {"hits": [], "count": 0, "gaps": []},
     "rbd_load": {"state": "idle"},
     "config_option": [ROW | {"section": "osd", "mask": "", "secret": False, "value": "1"}],
@@ -250,6 +263,9 @@ def reply_to(call, calls):
         return [] if parts[-1] == "timeline" else ROW | lists | texts | {"ended_at": None}
     if parts[0] == "finding":
         return ROW | {"fix": {"method": "PATCH", "path": "pool/1", "body": {"min_size": 2}}}
+    if parts[0] == "host_reservation":
+        is_released = any(each.path.endswith("release") for each in calls)
+        return UNENDED | {"state": "complete" if is_released else "granted"}
     if parts[0] == "disk":
         return ROW | {"id": "n1:dm-1"}
     removed = any(each.path.endswith("remove_module") for each in calls)

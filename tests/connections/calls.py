@@ -18,7 +18,7 @@ from cthulhu.base.clock import iso, now
 from tests.fixtures import nfs
 from tests.fixtures.writes import bodies
 
-from .furnished import FILESYSTEM, POOL, Furnished
+from .furnished import FILESYSTEM, POOL, RESERVATION, Furnished
 
 SPEC = "lab"
 NO_OBJECTS = {
@@ -31,9 +31,10 @@ NO_OBJECTS = {
     "key": "node1",
     "osd_removal": "0",
     "plugin": "none",
+    "rolling_reboot": "00000000-0000-4000-8000-000000000000",
 }
 """A healthy cluster without disks and agents has none of these, so 404 is right for these ids."""
-OF_HOSTS = ("daemon", "disk", "host", "orchestrator", "osd_removal", "service")
+OF_HOSTS = ("daemon", "disk", "host", "orchestrator", "osd_removal", "rolling_reboot", "service")
 QUERIES = {
     "GET difference": "since={now}",
     "GET metrics/batch": "graphs=cluster_client_ops",
@@ -168,6 +169,8 @@ class Arguments:
                 return body | {"path": world.new_fs_directory().removeprefix(FILESYSTEM)}
             case "health_check", "POST" | "mute":  # other calls set flags, which ends a plain mute
                 return body | {"sticky": True}
+            case "host_reservation", "POST":
+                return RESERVATION
             case "login" | "token", "POST":
                 return world.login()
             case "nfs_export", "POST":  # an export of `/` would use every subvolume

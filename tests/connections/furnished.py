@@ -16,6 +16,7 @@ from typing import Any
 import rados
 import rbd
 
+from calamari_api.risks import CODES
 from calamari_demo import ports, storage
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import ClusterSpec
@@ -55,6 +56,9 @@ def furnished(directory: Path, mons: int = 3, is_mounted: bool = True) -> Iterat
             wait_until_served(world.site, FILESYSTEM)
             world.fs_client = world.new_fs_client()
         yield world
+
+
+RESERVATION = {"host": "node1", "accept_risks": [*CODES]}
 
 
 class Furnished:
@@ -183,6 +187,20 @@ class Furnished:
 
     def end_movement(self) -> None:
         path = self.site.cluster_path("movement")
+        self.api.post(f"{path}/{self.api.rows(path)[0]['id']}/cancel")
+        self.site.wait_for(lambda: self.api.rows(path)[0]["ended_at"], 120, 0.5, path)
+
+    def new_host_reservation(self) -> str:
+        """It has ended, so it holds no flag while the other calls run."""
+        identifier = self.reserve()
+        self.end_reservations()
+        return identifier
+
+    def reserve(self) -> str:
+        return str(self._create(self.site.cluster_path("host_reservation"), **RESERVATION)["id"])
+
+    def end_reservations(self) -> None:
+        path = self.site.cluster_path("host_reservation")
         self.api.post(f"{path}/{self.api.rows(path)[0]['id']}/cancel")
         self.site.wait_for(lambda: self.api.rows(path)[0]["ended_at"], 120, 0.5, path)
 

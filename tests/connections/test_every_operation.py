@@ -8,6 +8,7 @@ import time
 from collections import defaultdict
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from typing import Any
 from urllib.parse import quote
 
@@ -44,6 +45,7 @@ HARMLESS = (
 ALONE = (
     *(
         "movement",
+        "host_reservation",
         "crush_map",
         "crush_tunables",
         "filesystem",
@@ -119,13 +121,28 @@ class Sweep:
         for call in calls:
             began = time.monotonic()
             try:
-                outcome = self._outcome(call)
+                with self._reservation_for(call):
+                    outcome = self._outcome(call)
             except (Exception, pytest.fail.Exception) as error:  # the other calls are still made
                 outcome = repr(error)
             line = f"{self.profile}: {call}: {outcome:.500}"
             is_fault = outcome not in self._allowed(call)
             print(f"{'FAULT' * is_fault:5} {time.monotonic() - began:4.1f} s {line}")
             self.faults += [line] * is_fault
+
+    @contextmanager
+    def _reservation_for(self, call: Call) -> Iterator[None]:
+        """A command needs one that has not ended, and none may be left for later calls."""
+        is_needed = (call.method, call.resource) == ("POST", "host_reservation")
+        if is_needed and call.action:
+            self.world.use("storage")
+            call.target = self.world.reserve()
+            self.world.use(self.profile)
+        yield
+        if is_needed:
+            self.world.use("storage")
+            self.world.end_reservations()
+            self.world.use(self.profile)
 
     def _allowed(self, call: Call) -> set[str]:
         is_write, allowed = call.method != "GET", {WORKS}
@@ -134,6 +151,8 @@ class Sweep:
             changes = call.method == "PUT" or call.action in ("adopt", "revert")
         if call.resource == "movement":  # its pace and its end are Calamari's own data
             changes = str(call) == CREATE_MOVEMENT
+        if call.resource == "host_reservation":
+            changes = not call.action
         if call.resource in NO_OBJECTS:
             allowed |= {ABSENT}
         if call.runs_daemons:

@@ -60,13 +60,12 @@ def test_a_host_goes_into_maintenance(ui: Ui, calamari: Calamari, host: Host) ->
     expect(checks).to_contain_text("2 of 3 monitors remain: quorum is kept")
     expect(ui.dialog).to_contain_text("Ceph does not mark them out")
     expect(ui.dialog).to_contain_text("systemctl stop ceph.target")
-    expect(ui.dialog).to_contain_text(f"ceph osd set-group noout {host.name}", timeout=PATIENCE)
-    ui.field("End automatically after").select_option("4 hours")
+    ui.field("Expected back within").select_option("4 hours")
     ui.field("Reason").fill("more memory")
     assert violations(ui.page) == []
     ui.confirm("Start maintenance")
-    ui.done(f"maintenance of {host.name}")
-    expect(ui.row(host.fqdn)).to_contain_text("maintenance until", timeout=DONE)
+    card = ui.card("Reservations")
+    expect(card).to_contain_text("May go down", timeout=DONE)
     assert flags_of(calamari, host) == ["noout"]
 
     # The daemons are stopped, as one does on the host.
@@ -78,8 +77,7 @@ def test_a_host_goes_into_maintenance(ui: Ui, calamari: Calamari, host: Host) ->
     for sound in sound_hosts(calamari):
         expect(ui.row(sound)).to_have_count(0)
     ui.page.get_by_role("link", name=host.fqdn).click()
-    banner = ui.page.get_by_role("alert").filter(has_text="In maintenance")
-    expect(banner).to_contain_text("more memory", timeout=PATIENCE)
+    expect(card).to_contain_text("more memory", timeout=PATIENCE)
     assert violations(ui.page) == []
 
     # A second one at the same time would cost data its last copies: that is not done by a slip.
@@ -94,19 +92,10 @@ def test_a_host_goes_into_maintenance(ui: Ui, calamari: Calamari, host: Host) ->
 
     # Back again.
     ui.open(f"hosts/{host.fqdn}")
-    banner.get_by_role("button", name="End maintenance").click()
-    expect(checks).to_contain_text(f"{osd} is still down", timeout=DONE)
-    ui.dialog.get_by_role("button", name="Cancel").click()
-    calamari.cluster.start_daemon(osd)
-    daemon = ui.card("Daemons").get_by_role("row").filter(has_text=osd)
-    expect(daemon).not_to_contain_text("stopped", timeout=DONE)
-    # The host says that it runs before the monitors have it up, and the sheet asks those.
-    path = calamari.cluster_path(f"osd/{number}")
-    calamari.wait_for(lambda: calamari.admin.get(path).json()["up"], 60, why=f"{osd} up")
-    ui.open(f"hosts/{host.fqdn}")
-    banner.get_by_role("button", name="End maintenance").click()
-    expect(checks).to_contain_text("All OSDs of the host that are in are up", timeout=DONE)
+    ui.menu(f"the reservation of {host.name}", "End maintenance")
     ui.confirm("End maintenance")
-    ui.done(f"end the maintenance of {host.name}")
-    expect(banner).to_have_count(0, timeout=DONE)
+    expect(card).to_contain_text(f"Waiting for {osd} to be back", timeout=DONE)
+    assert flags_of(calamari, host) == ["noout"]
+    calamari.cluster.start_daemon(osd)
+    expect(card).to_have_count(0, timeout=3 * DONE)
     assert flags_of(calamari, host) == []

@@ -30,6 +30,11 @@ CALLS = [
     ("osd_removal", "PATCH", ("3",), {"new_disk": "/dev/sdc"}, "osd new-disk 3 /dev/sdc"),
     ("disk", "POST", ("n1:mapper!mpatha", "command", "zap"), {}, "disk zap n1 /dev/mapper/mpatha"),
     ("cluster", "POST", (), {"host": "n1", "join": ["n2", "n3"]}, "cluster create n1 --join n2 n3"),
+    ("host", "POST", (), {"name": "n1", "addr": "::1", "location": {"rack": "a"}}, "host add n1 --addr ::1 --location rack=a"),
+    ("host_reservation", "POST", (), {"host": "n1"}, "reservation create n1 --expires-in 7200s"),
+    ("host_reservation", "POST", ("1", "command", "release"), {"finished": True}, "reservation release 1 --finished"),
+    ("rolling_reboot", "POST", (), {"update_packages": False}, "reboot start --no-update-packages --return-within 1800s"),
+    ("rolling_reboot", "POST", ("1", "command", "pause"), {}, "reboot pause"),
 ]  # fmt: skip
 
 

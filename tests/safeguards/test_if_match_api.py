@@ -16,11 +16,13 @@ from django.contrib.auth.models import User
 from django.test import Client
 
 from calamari_api.resources.movement import MovementCreate
+from calamari_api.resources.rolling_reboot import RollingRebootCreate
 from calamari_rest import remote
 from calamari_rest.faces import all_endpoints
 from calamari_rest.models import ApiToken
 from calamari_rest.views.schema import openapi_document
 from cthulhu.base.clock import now
+from cthulhu.maintenance.records import Reservation, Series
 from cthulhu.movement.record import Record
 from cthulhu.rpc.client import RpcError, Sender
 from tests.fixtures.service.fake_hosts import wait_for
@@ -93,6 +95,12 @@ def test_every_write_refuses_a_stale_tag_and_takes_the_current_one(two: TwoClust
     two.manager.movements._records[OURS] = [
         Record(id=ids["movement"], fsid=OURS, headline="a", **given)
     ]
+    ids["host_reservation"], ids["rolling_reboot"] = str(uuid4()), str(uuid4())
+    keeper, known = two.manager.maintenance, {"fsid": OURS, "user": "a", "created_at": 1.0}
+    keeper.reservations.save(Reservation(id=ids["host_reservation"], host="a", **known))
+    keeper.series.save(
+        Series(id=ids["rolling_reboot"], given=RollingRebootCreate(), turns=[], **known)
+    )
     ids |= {"board": ids["metrics"], "webhook_url": "http://127.0.0.1/never-called"}
     found = list(writes(openapi_document(), ids, on_ceph=False))
 

@@ -82,12 +82,6 @@ def test_what_was_done_to_a_host_is_undone(ui: Ui, calamari: Calamari, as_it_was
     ui.confirm("Mark out")
     ui.done_and_undone(f"mark the OSDs of {host.name} out", f"mark the OSDs of {host.name} in")
     assert all(osd["in"] for osd in calamari.cluster.command("osd dump")["osds"])
-    ui.page.reload()
-    ui.menu(host.fqdn, "Start maintenance")
-    ui.type_if_demanded(host.name)
-    ui.confirm("Start maintenance")
-    ui.done_and_undone(f"maintenance of {host.name}", f"end the maintenance of {host.name}")
-    expect(ui.row(host.fqdn)).not_to_contain_text("maintenance", timeout=DONE)
 
 
 def test_flags_and_mutes_are_undone(ui: Ui, calamari: Calamari, as_it_was: None) -> None:

@@ -112,7 +112,11 @@ NEVER_CALLED = frozenset(
         "stream",  # endless
         "auth/login",
         "auth/logout",
-        *(f"{CLUSTER}/movement{rest}" for rest in ("", "/{id}")),  # those of other tests
+        *(  # those of other tests
+            f"{CLUSTER}/{name}{rest}"
+            for name in ("movement", "host_reservation", "rolling_reboot")
+            for rest in ("", "/{id}")
+        ),
         # A busy machine can open an incident at any time
         *(f"{CLUSTER}/incident{rest}" for rest in ("", "/{id}")),
         *(

@@ -8,11 +8,21 @@ from typing import Annotated, Any
 import msgspec
 
 from calamari_api.clusters import Cluster
-from calamari_api.declaration import CREATE, DELETE, NEVER, UPDATE, Detail, Operation, Resource
+from calamari_api.declaration import (
+    CREATE,
+    DELETE,
+    NEVER,
+    OR_REQUEST,
+    UPDATE,
+    Detail,
+    Operation,
+    Resource,
+)
 from calamari_api.formats import HOST, Time, Uuid, one_of
-from calamari_api.inputs import BLANK, UNSET, Input, Unset, at_most, matching
+from calamari_api.inputs import BLANK, UNSET, Unset, at_most, matching
 from calamari_api.resources.daemon import AdmissionRow, Interruption
 from calamari_api.resources.orchestrator import CALAMARI, Backend
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 
@@ -32,9 +42,10 @@ class HostRow(msgspec.Struct):
     clusters: list[str]
     """The fsids of the clusters that may have daemons on the host"""
     status: Annotated[
-        str, one_of("ok", "offline", "unmanaged", "maintenance", "draining", "leaving")
+        str, one_of("ok", "offline", "unmanaged", "maintenance", "draining", "leaving", "new")
     ]
-    """A host is `unmanaged` if its own configuration does not let Calamari run daemons there"""
+    """A host is `unmanaged` if its own configuration does not let Calamari run daemons there. One of
+    cephadm is `new` until `activate`, if an OSD service would take its disks"""
     why: str
     """What is wrong and how to fix it; empty if nothing is"""
     waiting_since: Time | None
@@ -64,9 +75,14 @@ class HostRow(msgspec.Struct):
     """When cephadm or Rook last listed its daemons; null if they do not run them"""
     still_running: list[str] = []
     """The daemons that a maintenance has not stopped yet, where Calamari runs them"""
+    kernel: str | None = None
+    """The release of its running kernel; null if it has not reported one"""
+    needs_reboot: bool | None = None
+    """A package has asked for a reboot, or a kernel was installed since the boot; null if the host
+    does not report that now"""
 
 
-class HostUpdate(Input):
+class HostUpdate(AcceptsRisks):
     addr: Annotated[str, at_most(64), BLANK] | Unset = UNSET
     labels: Annotated[list[str], at_most(100)] | Unset = UNSET
     location: dict[str, str] | Unset = UNSET
@@ -77,6 +93,10 @@ class HostCreate(HostUpdate, kw_only=True):
     """The host name, FQDN or minion id of the host"""
     cluster: Cluster | Unset = UNSET
     """The fsid of the cluster to add the host to. It is optional if there is only one cluster"""
+
+
+class HostActivation(AcceptsRisks):
+    """A refusal names the disks that would be formatted."""
 
 
 class HostDrain(Interruption):
@@ -93,7 +113,7 @@ RESOURCE = Resource(
     help="Managed hosts, on which Calamari, cephadm or Rook deploys daemons. `drain` removes a "
     "host's OSDs; its other daemons move. `enter_maintenance` stops its daemons until "
     "`exit_maintenance`. A drained host can be deleted; `give_up` removes a permanently lost host "
-    "and its daemons.",
+    "and its daemons. With cephadm, adding, changing and deleting reply with a request.",
     row=HostRow,
     is_global=True,
     in_cluster=True,
@@ -110,11 +130,24 @@ RESOURCE = Resource(
         CREATE,
         NEVER,
         HostCreate,
-        replies={201: HostRow},
+        replies={201: HostRow, **OR_REQUEST},
     ),
-    update=_change("Change the host's address, labels or location", UPDATE, input=HostUpdate),
-    delete=Operation("Remove the host once it is drained", DELETE, NEVER, replies={204: None}),
+    update=_change(
+        "Change the host's address, labels or location",
+        UPDATE,
+        input=HostUpdate,
+        replies={200: HostRow, **OR_REQUEST},
+    ),
+    delete=Operation(
+        "Remove the host once it is drained", DELETE, NEVER, replies={204: None, **OR_REQUEST}
+    ),
     commands={
+        "activate": _change(
+            "Let cephadm deploy daemons and OSDs on a new host",
+            UPDATE,
+            input=HostActivation,
+            replies={200: HostRow, **OR_REQUEST},
+        ),
         "drain": _change("Remove all daemons from the host", UPDATE, input=HostDrain),
         "stop_draining": _change("Stop draining the host", UPDATE),
         "enter_maintenance": _change(

@@ -9,8 +9,8 @@ from typing import Any
 from ..errors import OutcomeUnknown
 from ..waiting import POLL_INTERVAL
 from .arguments import argument, local, switch
-from .calls import Calls
-from .command import command, perform
+from .calls import Calls, request_of
+from .command import ACCEPT_RISK, command, perform
 from .output import fields, sparse, tell, waited
 from .subjects import Subject
 
@@ -59,13 +59,21 @@ def host_add(options: argparse.Namespace, calls: Calls) -> Any:
     cluster = None if calls.given is None else calls.cluster()
     for name in options.name:
         body = {**options.fields, "name": name, "cluster": cluster}
-        tell("added {name} ({addr})".format_map(calls.send("host", "create", fields=body).data))
+        reply = calls.send("host", "create", fields=body)
+        if request := request_of(reply):
+            calls.follow(request)
+        else:
+            tell("added {name} ({addr})".format_map(reply.data))
 
 
 def host_label(options: argparse.Namespace, calls: Calls) -> Any:
     before = set(calls.read("host", options.id)["labels"])
     labels = before - set(options.labels) if options.remove else before | set(options.labels)
-    row = calls.send("host", "update", options.id, {"labels": sorted(labels)}).data
+    reply = calls.send("host", "update", options.id, {**options.fields, "labels": sorted(labels)})
+    row = reply.data
+    if request := request_of(reply):
+        calls.follow(request)
+        row = calls.read("host", options.id)
     calls.changed = labels != before
     tell(f"{row['name']}: {', '.join(row['labels']) or 'no labels'}")
 
@@ -99,8 +107,10 @@ def _wait_until_stopped(calls: Calls, name: str, row: dict[str, Any]) -> dict[st
 
 def host_remove(options: argparse.Namespace, calls: Calls) -> Any:
     for name in options.id:
-        calls.send("host", "give_up" if options.dead else "delete", name)
+        reply = calls.send("host", "give_up" if options.dead else "delete", name)
         tell(f"removing {name}")
+        if request := request_of(reply):
+            calls.follow(request)
 
 
 HOST = argument("HOST", "id", help="The name of the host")
@@ -123,14 +133,16 @@ SUBJECTS = (
     Subject("host", "host", help="The hosts that an orchestrator manages", id=HOSTS, commands=[
         command("list", "list", run=host_list, columns=sparse(
             host="name", address="addr", status="status", labels="labels",
-            daemons=lambda row: len(row["daemons"]), why=waited)),
+            daemons=lambda row: len(row["daemons"]), why=waited,
+            kernel=lambda row: row.get("kernel"),
+            reboot=lambda row: "needed" if row.get("needs_reboot") else None)),
         command("add", "create", argument("HOST", "name", nargs="+", offers="server"),
                 argument("--label", "labels", action="append"), without="cluster", run=host_add),
         command("label", "update", HOST, argument("LABEL", "labels", nargs="+"),
-                switch("--remove", "Remove these labels"), only=True, run=host_label,
-                help="Add or remove labels of a host"),
+                switch("--remove", "Remove these labels"), ACCEPT_RISK, only=True,
+                help="Add or remove labels of a host", run=host_label),
         *(command(it.replace("_", "-"), it, says="{name}: {status}")
-          for it in ("drain", "stop_draining")),
+          for it in ("activate", "drain", "stop_draining")),
         *(command(f"{it}-maintenance", f"{it}_maintenance", run=host_maintenance)
           for it in ("enter", "exit")),
         command("remove", "delete", DEAD, covers="give_up", run=host_remove)]),

@@ -44,7 +44,10 @@ def service_apply(options: argparse.Namespace, calls: Calls) -> Any:
     if options.dry_run:
         return service_plan(options, calls)
     body = {**options.fields, "text": read_text(options.file)}
-    rows = calls.results = calls.send("service_file", "create", fields=body).data
+    rows = calls.send("service_file", "create", fields=body).data
+    for request in {row["request"] for row in rows if row.get("request")}:
+        calls.follow(request)
+    calls.results = rows
     for row in rows:
         tell(f"{row['kind']} {row['name']}: {row['outcome']}")
     calls.changed = any(row["outcome"] in ("added", "updated") for row in rows)
@@ -53,6 +56,7 @@ def service_apply(options: argparse.Namespace, calls: Calls) -> Any:
 
 def service_plan(options: argparse.Namespace, calls: Calls) -> Any:
     body = {**options.fields, "text": read_text(options.file)}
+    body.pop("accept_risks", None)  # of `apply --dry-run`
     plans = calls.send("service_plan", "create", fields=body).data
     for plan in plans:
         lines = [f"+ {each['daemon']} on {each['host']}" for each in plan["adds"]]

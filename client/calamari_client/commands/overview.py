@@ -42,7 +42,7 @@ TASKS = (
     ),
     Task(
         "Deploy and maintain hosts",
-        "server key host service daemon disk upgrade orchestrator declared plan apply mgr-module",
+        "server key host service daemon disk upgrade reservation reboot orchestrator declared plan apply mgr-module",
         ("daemon restart osd.3",),
     ),
     Task("Write scripts", "api ceph run completion", ("ceph osd perf",)),

@@ -20,6 +20,7 @@ from . import (
     incidents,
     judging,
     layout,
+    maintenance,
     mgr_module,
     monitoring,
     movement,
@@ -51,7 +52,7 @@ MODULES = (
     cephx,
     usage,
 )
-DEPLOYING = hosts, orchestrator, declared, mgr_module
+DEPLOYING = hosts, maintenance, orchestrator, declared, mgr_module
 SUBJECTS = [
     it for module in (*MODULES, movement, checkup, incidents, *DEPLOYING) for it in module.SUBJECTS
 ]

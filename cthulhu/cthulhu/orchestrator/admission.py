@@ -4,7 +4,7 @@ Every disruptive step passes it, from every entry point and from the reconciler,
 cluster's `Reconciler.passing` is held. It is a pure function of a snapshot, and counts on a daemon
 only if all of these hold:
 
-- its host does not report it as stopped, and is not in maintenance;
+- its host does not report it as stopped, and is neither in maintenance nor reserved;
 - no admitted request interrupts it (`disruptions`);
 - the live maps show it, and for an OSD the PG's statistics do too (`pg_availability`).
 
@@ -118,6 +118,8 @@ class Admission:
         host, daemon = self._daemons.get(name, (None, None))
         if host and host.desired.maintenance:
             return f"{host.name} is in maintenance"
+        if name in self._snapshot.reserved:
+            return f"{self._snapshot.reserved[name]} is reserved"
         if daemon and daemon.state != "running":
             return "failed" if daemon.state == "error" else daemon.state
         if name in self._admitted or self._epoch(name) <= self._snapshot.disrupted.get(name, -1):
@@ -246,7 +248,8 @@ class Admission:
         if not names:
             return None
         if self._availability is None:
-            absent = filter(self._why_absent, {*self._of_type("osd"), *self._snapshot.disrupted})
+            known = {*self._of_type("osd"), *self._snapshot.disrupted, *self._snapshot.reserved}
+            absent = filter(self._why_absent, known)
             self._availability = PgAvailability(live, self._snapshot.osd_map, set(osd_ids(absent)))
         availability, osds = self._availability, set(osd_ids(names))
         availability.absent.update(osd_ids(self._admitted))

@@ -55,6 +55,10 @@ class PgAvailability:
     def is_whole(self, pg: Pg) -> bool:
         return pg.active and len(self._counted(pg, set())) >= self._size(pg)
 
+    def has_recovered(self, pg: Pg, osds: Set[int]) -> bool:
+        """As far as these OSDs are concerned: it may still lack another."""
+        return self.is_whole(pg) or (pg.active and osds & {*pg.osds} <= {*self._counted(pg, set())})
+
     def _size(self, pg: Pg) -> int:
         pool = self._map.pool_by_id.get(pg.pool)
         return pool.size if pool else len(pg.osds)

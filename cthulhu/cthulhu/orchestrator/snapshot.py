@@ -127,6 +127,8 @@ class ClusterSnapshot:
     """The `safe-to-destroy` results of OSDs that are being removed."""
     disrupted: Mapping[str, int] = field(default_factory=dict)
     """See `Disruptions.of`."""
+    reserved: Mapping[str, str] = field(default_factory=dict)
+    """The daemons of reserved hosts, each with its host."""
     live: LiveState | None = None
     """For the admission check; None until a step needs it."""
     live_error: str = ""

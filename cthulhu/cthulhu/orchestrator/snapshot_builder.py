@@ -27,6 +27,7 @@ class SnapshotBuilder:
         self.requests = requests
         self.monitors = monitors
         self.disruptions = Disruptions()
+        self.reserved: Callable[[str], dict[str, str]] = lambda fsid: {}
         self.contributed: dict[str, Callable[[DesiredCluster], Any]] = {}
         """Fields of ClusterSnapshot that other features supply."""
 
@@ -68,6 +69,7 @@ class SnapshotBuilder:
             removals=desired.removals(fsid),
             version=min((d.version for _, d in mons if d.version), key=numbers, default=None),
             disrupted=self.disruptions.of(fsid, under_way),
+            reserved=self.reserved(fsid),
             in_progress={
                 str(request.plan.note.get("step") or " ".join(request.plan.about)): str(
                     request.plan.note.get("host") or ""

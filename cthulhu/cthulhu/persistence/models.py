@@ -443,6 +443,17 @@ class MovementRecord(models.Model):
         db_table = "cthulhu_movement"
 
 
+class MaintenanceRecord(models.Model):
+    """A reservation of a host, or a rolling reboot; `data` is its struct of `maintenance`."""
+
+    id = models.CharField(max_length=36, primary_key=True)
+    kind = models.CharField(max_length=32)
+    data = models.JSONField()
+
+    class Meta:
+        db_table = "cthulhu_maintenance"
+
+
 class UpmapLedgerRecord(models.Model):
     """Which of a cluster's upmaps Calamari has made (`movement.model.ledger`)."""
 

@@ -50,6 +50,7 @@ class ConnectionResource(ServiceResource):
         # A movement cannot end without contact, and a lost cluster must remain removable
         if cluster and not has_agents and not cluster.stale:
             manager.movements.require_none(identifier, "Its settings could not be restored")
+            manager.maintenance.require_none(identifier, "Its flags could not be unset")
             if not cluster.read_only:
                 manager.flags.require_no_expiry(identifier, "It would stay set for ever")
         manager.connections.delete(identifier)

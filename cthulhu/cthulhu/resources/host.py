@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from calamari_api.resources.daemon import AdmissionRow, Interruption
-from calamari_api.resources.host import HostCreate, HostRow, HostUpdate
+from calamari_api.resources.host import HostActivation, HostCreate, HostRow, HostUpdate
 from calamari_api.risks import override_of
 from cthulhu.base.clock import iso
 from cthulhu.errors import CommandNotValid, NotFound, listed
@@ -67,7 +67,7 @@ class HostResource(CtlResource):
         fsid: str | None,
         identifier: str,
         command: str,
-        arguments: Interruption | None,
+        arguments: Interruption | HostActivation | None,
         caller: Caller,
     ) -> Result:
         host = added_host(manager.orchestrator, identifier, command)
@@ -80,6 +80,8 @@ class HostResource(CtlResource):
                 hosts.enter_maintenance(manager.orchestrator, host, override_of(arguments), caller)
             case "exit_maintenance":
                 hosts.exit_maintenance(manager.orchestrator, host)
+            case "activate":  # only a host of cephadm waits for this
+                pass
             case "give_up":
                 hosts.remove(manager.orchestrator, host, force=True)
             case _:
@@ -138,6 +140,8 @@ def _row(manager: Manager, host: DesiredHost) -> HostRow:
         added_by=host.added_by,
         id=host.name,
         still_running=still_running,
+        kernel=report.facts.get("kernel") if report else None,
+        needs_reboot=report.facts.get("needs_reboot") if report and status != "offline" else None,
         commands=[
             "exit_maintenance" if host.maintenance else "enter_maintenance",
             "stop_draining" if NO_SCHEDULE in host.labels else "drain",

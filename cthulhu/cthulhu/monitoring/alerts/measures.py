@@ -57,9 +57,12 @@ UNSAFE: Final = QuotaMeasure(
     "cluster", "days_until_unsafe", "days", "Safe capacity reached in", NEVER
 )
 WITHOUT_CONTACT: Final = QuotaMeasure("cluster", "without_contact", "minutes", "Lost for", None)
+RESERVATION_OVERDUE: Final = QuotaMeasure(
+    "cluster", "reservation_overdue", "minutes", "Overdue by", None
+)
 FINDING: Final = QuotaMeasure("finding", "severity", "level", "Severity", 3)
 """1 for INFO, 2 for WARNING and 3 for ERROR."""
-_OTHERS = STALLED, MIRROR_OVERDUE, UNSAFE, WITHOUT_CONTACT, FINDING
+_OTHERS = STALLED, MIRROR_OVERDUE, UNSAFE, WITHOUT_CONTACT, RESERVATION_OVERDUE, FINDING
 MEASURE: Final[Mapping[tuple[str, str], Measure | QuotaMeasure]] = {
     **{(str(it.scope), it.name): it for it in MEASURES},
     **{(it.scope, it.name): it for it in (*_OF_QUOTAS, *_OTHERS)},

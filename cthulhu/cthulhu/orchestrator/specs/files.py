@@ -46,6 +46,11 @@ def read_with_fields(
     return [(_spec(node, data), set(named(data))) for node, data in entries]
 
 
+def read_entries(text: str) -> list[Any]:
+    """The entries of a file, whatever they say. Raises SpecInvalid."""
+    return [data for found in _documents(text_of(text)) for _, data in _entries(*found)]
+
+
 def read_document(text: str | bytes) -> Any:
     """The one document of a file, whatever it says. Raises SpecInvalid."""
     found = [document for _, document in _documents(text_of(text)) if document is not None]

@@ -38,7 +38,7 @@ def next_batch(snapshot: ClusterSnapshot, names: Sequence[str]) -> set[str]:
     if osd_map is None or osds[:1] != names[:1]:
         return set(names[:1])
     ids = [int(name.removeprefix("osd.")) for name in osds]
-    kind = _failure_domain(osd_map, ids[0])
+    kind = domain_type(osd_map, ids[0])
     bucket = bucket_of(osd_map, ids[0], kind)
     batch = [f"osd.{it}" for it in ids if bucket and bucket_of(osd_map, it, kind) == bucket]
     # What has failed on one OSD is not tried on more of them
@@ -46,7 +46,7 @@ def next_batch(snapshot: ClusterSnapshot, names: Sequence[str]) -> set[str]:
     return failed or set(batch[: limit_of(snapshot.cluster)] or names[:1])
 
 
-def _failure_domain(osd_map: OsdMap, osd: int) -> int:
+def domain_type(osd_map: OsdMap, osd: int) -> int:
     """The smallest CRUSH type over which any pool of this OSD spreads its replicas."""
     types, found = osd_map.crush.type_by_name, []
     for pool in osd_map.pools_by_osd.get(osd, ()):

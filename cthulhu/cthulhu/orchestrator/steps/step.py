@@ -87,7 +87,7 @@ VERB_HEADLINES = {
     "remove": "Removing",
 }
 """Each is a function of `ceph_daemon`."""
-HOST_WIDE = frozenset({"install", "light", "rescan", "trial", "zap"})
+HOST_WIDE = frozenset({"install", "light", "reboot", "rescan", "trial", "update_packages", "zap"})
 """Functions that take no fsid."""
 
 

@@ -16,8 +16,14 @@ from calamari_api.resources.cluster_spec import (
 )
 from calamari_api.resources.disk import Zap
 from calamari_api.resources.host import HostCreate
+from calamari_api.resources.host_reservation import (
+    HostExtension,
+    HostRelease,
+    HostReservationCreate,
+)
 from calamari_api.resources.movement import MovementCreate, MovementUpdate
 from calamari_api.resources.osd_removal import OsdRemovalCreate, OsdRemovalUpdate
+from calamari_api.resources.rolling_reboot import RollingRebootCreate
 from calamari_api.resources.service import ServiceSpecInput
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions.services import checked
@@ -38,6 +44,11 @@ class CtlResource(ServiceResource):
     ) -> Sequence[str]:
         """Empty if calamari-ctl has no such command. Raises Invalid for an invalid service spec."""
         chosen = ["--cluster", fsid] if fsid is not None and len(manager.clusters()) > 1 else []
+        if isinstance(attributes, ServiceSpecInput) and fsid and manager.foreign.of(fsid):
+            # cephadm has types and options that our own specs lack
+            spec = attributes.spec
+            text = spec if isinstance(spec, str) else json.dumps(spec)
+            return [_line(["service", "apply", "-f", "-", *chosen], text.rstrip() + "\n")]
         return [
             _line([*words, *chosen], text)
             for words, text in lines_for(self.name, method, rest, attributes)
@@ -55,7 +66,19 @@ def lines_for(
     match given:
         case HostCreate(name=name, labels=labels):
             options = [word for label in labels or () for word in ("--label", label)]
-            yield ["host", "add", name, *options], ""
+            options += _option("--addr", given.addr)
+            for pair in (given.location or {}).items():
+                options += ["--location", "=".join(pair)]
+            yield ["host", "add", name, *options, *override], ""
+        case HostReservationCreate(host=host, reason=reason, expires_in=seconds):
+            options = [*_option("--reason", reason), "--expires-in", f"{seconds}s"]
+            yield ["reservation", "create", host, *options, *override], ""
+        case HostRelease(finished=finished):
+            yield ["reservation", "release", rest[0], *_option("--finished", finished)], ""
+        case HostExtension(expires_in=seconds):
+            yield ["reservation", "extend", rest[0], "--expires-in", f"{seconds}s"], ""
+        case RollingRebootCreate():
+            yield ["reboot", "start", *_of_reboot(given), *override], ""
         case ServiceSpecInput(spec=spec):
             yield _apply(spec)
         case OsdRemovalCreate(osd=first, others=others, replace=replace, zap=zap, paced=paced):
@@ -93,6 +116,10 @@ def lines_for(
             yield ["host", "remove", "--dead", name], ""
         case ("host" | "daemon" | "service" | "movement", "POST", name, _, verb):
             yield [resource, verb.replace("_", "-"), *override, name], ""
+        case ("host_reservation", "POST", name, _, "cancel"):
+            yield ["reservation", "cancel", name], ""
+        case ("rolling_reboot", "POST", _, _, verb):
+            yield ["reboot", verb], ""
         case ("osd_removal", "DELETE", osd):
             yield ["osd", "keep", osd], ""
         case ("cluster_spec", "DELETE", name):
@@ -123,6 +150,17 @@ def _of_movement(given: Input) -> Iterator[str]:
             shown = ",".join(value) if isinstance(value, list) else value
             shown = f"{value}B" if name == "max_bytes" else "none" if value is None else shown
             yield from _option(f"--{name.replace('_', '-')}", shown)
+
+
+def _of_reboot(given: RollingRebootCreate) -> list[str]:
+    return [
+        *_option("--hosts", ",".join(given.hosts)),
+        *_option("--no-update-packages", not given.update_packages),
+        *_option("--only-if-needed", given.only_if_needed),
+        *("--return-within", f"{given.return_within}s"),
+        *(word for each in given.windows for word in ("--window", each)),
+        *_option("--time-zone", given.windows and given.time_zone),
+    ]
 
 
 def _apply(spec: Any) -> tuple[list[str], str]:

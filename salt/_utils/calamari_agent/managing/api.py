@@ -25,7 +25,9 @@ from . import (
     mgr_module,
     mirroring,
     osds,
+    packages,
     preflight,
+    rebooting,
     report,
     sources,
 )
@@ -43,6 +45,8 @@ FUNCTIONS: Mapping[str, Callable[..., dict[str, Any]]] = {
     "configure": access.configure,
     "leave": access.leave,
     "install": sources.install,
+    "update_packages": packages.update_others,
+    "reboot": rebooting.reboot,
     "versions": sources.versions,
     "install_diamond": diamond.install,
     "create": lifecycle.create,

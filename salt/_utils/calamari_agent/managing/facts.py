@@ -7,10 +7,12 @@ import json
 import os
 import platform
 import re
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
 from .. import programs
+from .standalone.supervisor import boot_mark
 
 DMI = Path("/sys/class/dmi/id")
 
@@ -37,7 +39,19 @@ def gather(hostname: str) -> dict[str, Any]:
         "memory_free_kb": int(memory.get("MemFree", 0)),
         "memory_available_kb": int(memory.get("MemAvailable", 0)),
         "system_uptime": float((_text("/proc/uptime") or "0").split()[0]),
+        "boot_id": boot_mark(),
+        "needs_reboot": _needs_reboot(),
     }
+
+
+def _needs_reboot() -> bool:
+    """Debian's packages leave a file, but its kernels do only with unattended-upgrades."""
+    booted_at = programs.started_at(1)
+    kernels = Path("/boot").glob("vmlinuz-*")
+    with suppress(FileNotFoundError):  # a kernel is just being replaced
+        is_old = any(kernel.lstat().st_ctime > booted_at for kernel in kernels)
+        return is_old or Path("/run/reboot-required").exists()
+    return True
 
 
 def addresses() -> dict[str, Any]:

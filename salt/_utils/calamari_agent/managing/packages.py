@@ -13,7 +13,7 @@ import re
 import shutil
 import time
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from pathlib import Path
 from typing import Any
 
@@ -48,6 +48,7 @@ disable *
 APT_ENVIRONMENT = {"DEBIAN_FRONTEND": "noninteractive", "LC_ALL": "C", "NEEDRESTART_SUSPEND": "1"}
 LIMIT = 3600.0
 LOCK_LIMIT = 600
+ABOVE_ALL_PINS = 32767
 FOR_LOGS = ("logrotate", "procps")
 """Installed with every daemon type, if available."""
 OF_RED_HAT = {
@@ -131,6 +132,23 @@ def install(host: Host, types: TypeNames, version: Version | None = None) -> dic
     return {"packages": installed(host.settings)}
 
 
+def update_others(host: Host) -> dict[str, Any]:
+    """Updates every package that is not built from Ceph's source, and removes none. Ceph's own
+    would make OSDs newer than the monitors at the next boot."""
+    with host.lock("packages"):
+        if shutil.which("apt-get"):
+            _apt_get("-o", "APT::Update::Error-Mode=any", "update")
+            with _preferring("release a=now", ABOVE_ALL_PINS) as pinned, _no_services():
+                _finish_interrupted(pinned)
+                _apt_get(*pinned, "--with-new-pkgs", "upgrade")
+        else:
+            rows = tools.run("rpm", "-qa", "--qf", "%{SOURCERPM} %{NAME}\n")
+            held = re.findall(r"^ceph-\d\S* (\S+)$", rows, re.MULTILINE)
+            excluded = [f"--exclude={name}" for name in held]
+            tools.run("dnf", "-y", "--refresh", *excluded, "upgrade", limit=LIMIT)
+    return {"packages": installed(host.settings)}
+
+
 def numbers(version: str) -> list[int]:
     return [int(part) for part in version.split(".")]
 
@@ -159,11 +177,16 @@ def _apt(types: Sequence[str], version: str | None, there: dict[str, str]) -> No
     _require_offered(types, offered, version, there)
     names = ["--no-install-recommends", *(name for name in names_of(types) if name in offered)]
     with _pinned(version) as pinned, _no_services():
-        if any(Path("/var/lib/dpkg/updates").glob("*")):  # interrupted: apt refuses until then
-            args = ["dpkg", "--force-confold", "--configure", "-a"]
-            tools.run(*args, limit=LIMIT, more=APT_ENVIRONMENT, accepted=(1, 2))
-            _apt_get(*pinned, "--no-remove", "--fix-broken", "install")
+        _finish_interrupted(pinned)
         _apt_get(*pinned, "install", *names)
+
+
+def _finish_interrupted(pinned: Sequence[str]) -> None:
+    """apt refuses to work until then."""
+    if any(Path("/var/lib/dpkg/updates").glob("*")):
+        args = ["dpkg", "--force-confold", "--configure", "-a"]
+        tools.run(*args, limit=LIMIT, more=APT_ENVIRONMENT, accepted=(1, 2))
+        _apt_get(*pinned, "--no-remove", "--fix-broken", "install")
 
 
 def _apt_get(*args: str) -> None:
@@ -211,16 +234,19 @@ def _require_offered(
             )
 
 
+def _pinned(version: str | None) -> AbstractContextManager[list[str]]:
+    """Below 1000, so that nothing is downgraded."""
+    return nullcontext([]) if version is None else _preferring(f"version {version}*", 995)
+
+
 @contextmanager
-def _pinned(version: str | None) -> Iterator[list[str]]:
-    """apt options that pin all packages built from Ceph's source to this version."""
-    if version is None:
-        yield []
-        return
+def _preferring(pin: str, priority: int) -> Iterator[list[str]]:
+    """apt options that pin all packages built from Ceph's source."""
     usual = Path("/etc/apt/preferences")
-    text = usual.read_text() if usual.exists() else ""
-    # Below 1000, so that nothing is downgraded
-    text += f"\n\nPackage: src:ceph\nPin: version {version}*\nPin-Priority: 995\n"
+    theirs = usual.read_text() if usual.exists() else ""
+    ours = f"Package: src:ceph\nPin: {pin}\nPin-Priority: {priority}\n"
+    # apt takes the first entry that fits a version
+    text = f"{ours}\n{theirs}" if priority == ABOVE_ALL_PINS else f"{theirs}\n\n{ours}"
     place = Path(f"/run/calamari-apt-preferences-{os.getpid()}")
     files.write(place, text, mode=0o644)
     try:

@@ -5,3 +5,4 @@ from __future__ import annotations
 IDENTITIES = "__identities__"
 POOL, SNAPSHOT, FILESYSTEM = "pool", "snapshot", "file system"
 LIVE_STATE = "calamari live state"
+MAPPED_DAEMONS = "calamari mapped daemons"

@@ -23,6 +23,7 @@ export type Scope =
   | "s3_key"
   | "crush"
   | "cephx"
+  | "reservation"
   | "cephx_key"
   | "config"
   | "map"

@@ -3,17 +3,11 @@ import { keys } from "@/api/keys";
 import type { FlagRow, KeyRow } from "@/api/types";
 import { hostKeys } from "./data";
 
-export function startMaintenance(fsid: string, host: string, reason: string, seconds: number | null) {
-  return action("post", "/api/v2/cluster/{fsid}/flag", {
+export function startMaintenance(fsid: string, host: string, reason: string, seconds: number) {
+  return action("post", "/api/v2/cluster/{fsid}/host_reservation", {
     params: { fsid },
-    body: {
-      flag: "noout",
-      scope: "host",
-      target: host,
-      ...(reason ? { reason } : {}),
-      ...(seconds ? { expires_in: seconds } : {}),
-    },
-    refresh: [hostKeys.flags(fsid)],
+    body: { host, reason, expires_in: seconds },
+    refresh: [keys.resource(fsid, "host_reservation")],
   });
 }
 

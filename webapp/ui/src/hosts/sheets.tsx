@@ -1,4 +1,5 @@
 import { Text } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { osdAction, together } from "@/api/actions";
@@ -7,14 +8,10 @@ import { CodeBlock } from "@/components/CodeBlock";
 import { applicable, removeAction, type RowAction } from "@/components/RowMenu";
 import { closeSheet, type Focus, openForm, openSheet } from "@/components/sheets";
 import { useCan } from "@/components/useCan";
-import { flagId } from "@/api/configuration";
 import { endMaintenance, forgetHost, startMaintenance } from "./actions";
 import { maintenanceChecks, returnChecks, upChecks } from "./checks";
 import { type Drain, osdsOf } from "./data";
-
-const HOUR = 3600;
-/** For how long; 0: until somebody ends it. */
-const TIMES = [HOUR / 2, HOUR, 2 * HOUR, 4 * HOUR, 8 * HOUR, 24 * HOUR, 0];
+import { expiryField, HOUR, openExtend, openRelease, reservationOf, reservationsQuery } from "./reservations";
 
 /** Stops all of Ceph's daemons on a host, and starts them. */
 const STOP = "systemctl stop ceph.target";
@@ -22,6 +19,7 @@ const STOP = "systemctl stop ceph.target";
 export function useHostSheets(fsid: string) {
   const { t } = useTranslation("hosts");
   const can = useCan();
+  const reservations = useQuery({ ...reservationsQuery(fsid), enabled: can("reservation", "read") }).data?.data;
   return useMemo(() => {
     const drain = (row: ServerRow, from: Focus) => {
       const host = row.hostname;
@@ -55,10 +53,10 @@ export function useHostSheets(fsid: string) {
       });
     };
 
-    const start = (row: ServerRow, flag: FlagRow | undefined, from: Focus = null) => {
+    const start = (row: ServerRow, from: Focus = null) => {
       const host = row.hostname;
       openForm({
-        title: t(flag ? "maintenance.changeTitle" : "maintenance.title", { host }),
+        title: t("maintenance.title", { host }),
         text: (
           <>
             <Text mb="xs">{t("maintenance.text")}</Text>
@@ -66,23 +64,9 @@ export function useHostSheets(fsid: string) {
             <CodeBlock text={STOP} label={t("maintenance.stopLabel")} />
           </>
         ),
-        button: t(flag ? "maintenance.change" : "maintenance.begin"),
+        button: t("maintenance.begin"),
         fields: [
-          {
-            name: "expires_in",
-            label: t("maintenance.time"),
-            help: t("maintenance.timeHelp"),
-            kind: "select",
-            options: TIMES.map((seconds) => ({
-              value: String(seconds),
-              label:
-                seconds === 0
-                  ? t("maintenance.forever")
-                  : seconds < HOUR
-                    ? t("maintenance.minutes", { count: seconds / 60 })
-                    : t("maintenance.hours", { count: seconds / HOUR }),
-            })),
-          },
+          expiryField(t),
           {
             name: "reason",
             label: t("maintenance.reason"),
@@ -90,39 +74,32 @@ export function useHostSheets(fsid: string) {
             placeholder: t("maintenance.reasonExample"),
           },
         ],
-        initial: { expires_in: String(2 * HOUR), reason: flag?.reason ?? "" },
-        action: ({ expires_in, reason }) =>
-          startMaintenance(fsid, host, String(reason ?? ""), Number(expires_in) || null),
-        headline: () => t(flag ? "maintenance.changeHeadline" : "maintenance.headline", { host }),
-        undo: flag
-          ? undefined
-          : () => ({
-              headline: t("end.headline", { host }),
-              action: endMaintenance(fsid, {
-                id: flagId({ flag: "noout", scope: "host", target: host }),
-                target: host,
-              }),
-            }),
+        initial: { expires_in: String(2 * HOUR), reason: "" },
+        action: ({ expires_in, reason }) => startMaintenance(fsid, host, String(reason ?? ""), Number(expires_in)),
+        headline: () => t("maintenance.headline", { host }),
+        desiredState: true,
         checks: maintenanceChecks(fsid, row, t),
         typed: host,
-        alternatives: flag
-          ? []
-          : [
-              {
-                label: t("drain.action"),
-                help: t("drain.help"),
-                run: () => {
-                  closeSheet();
-                  drain(row, from);
-                },
-              },
-            ],
+        alternatives: [
+          {
+            label: t("drain.action"),
+            help: t("drain.help"),
+            run: () => {
+              closeSheet();
+              drain(row, from);
+            },
+          },
+        ],
         returnTo: from,
       });
     };
 
     const end = (row: ServerRow, flag: FlagRow, from: Focus = null) => {
-      const host = row.hostname;
+      const [host, reservation] = [row.hostname, reservationOf(row, reservations)];
+      if (reservation) {
+        openRelease(fsid, reservation, t, from);
+        return;
+      }
       openSheet({
         actions: [endMaintenance(fsid, flag)],
         title: t("end.title", { host }),
@@ -156,13 +133,14 @@ export function useHostSheets(fsid: string) {
       const hasOsds = osdsOf(row, fsid).length > 0;
       // One that reports comes back at once.
       const reports = row.agent.state === "ok" || row.agent.state === "error";
+      const reservation = reservationOf(row, reservations);
       return applicable([
         {
           key: "maintenance",
-          label: t(flag ? "maintenance.changeAction" : "maintenance.action"),
+          label: t(reservation ? "maintenance.changeAction" : "maintenance.action"),
           icon: "clock",
-          when: hasOsds && can("config", "create"),
-          run: (from) => start(row, flag, from),
+          when: row.services.some((one) => one.fsid === fsid) && can("reservation", reservation ? "update" : "create"),
+          run: (from) => (reservation ? openExtend(fsid, reservation, t, from) : start(row, from)),
         },
         drained
           ? {
@@ -179,7 +157,7 @@ export function useHostSheets(fsid: string) {
               when: hasOsds && can("osd", "update"),
               run: (from) => drain(row, from),
             },
-        ...(flag && can("config", "delete")
+        ...(flag && (reservation ? can("reservation", "update") : can("config", "delete"))
           ? [{ key: "end", label: t("end.action"), icon: "play" as const, run: (from: Focus) => end(row, flag, from) }]
           : []),
         {
@@ -190,6 +168,13 @@ export function useHostSheets(fsid: string) {
       ]);
     };
 
-    return { start, end, undrain, forget, actionsOf };
-  }, [fsid, t, can]);
+    return {
+      start,
+      end,
+      undrain,
+      forget,
+      actionsOf,
+      reservationOf: (row: ServerRow) => reservationOf(row, reservations),
+    };
+  }, [fsid, t, can, reservations]);
 }

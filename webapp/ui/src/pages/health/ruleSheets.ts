@@ -23,6 +23,7 @@ const SAMPLED: Measure[] = [
   { scope: "bucket", name: "objects_per_shard", unit: "objects" },
   { scope: "rbd_image", name: "mirror_overdue", unit: "minutes" },
   { scope: "cluster", name: "days_until_unsafe", unit: "days" },
+  { scope: "cluster", name: "reservation_overdue", unit: "minutes" },
   { scope: "cluster", name: "without_contact", unit: "minutes" },
   { scope: "finding", name: "severity", unit: "level" },
   { scope: "wait", name: "stalled", unit: "minutes" },

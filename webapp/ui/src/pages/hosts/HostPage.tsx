@@ -3,6 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { type ComponentProps, lazy, Suspense, useMemo } from "react";
 import { useTranslation } from "react-i18next";
+import { ReservationsCard } from "./ReservationsCard";
 import { useIsConnected } from "@/api/clusters";
 import { keys } from "@/api/keys";
 import { queries } from "@/api/queries";
@@ -91,6 +92,7 @@ export default function HostPage() {
           server ? (
             <div className="calamari-stack">
               {managed && <ManagedState fsid={fsid} host={host!} managed={managed} />}
+              <ReservationsCard fsid={fsid} names={[server.hostname, server.fqdn]} />
               {flag && <Maintenance fsid={fsid} row={server} flag={flag} />}
               {drain && <Draining fsid={fsid} row={server} drain={drain} />}
               <Parts fsid={fsid} row={server} managed={managed} fetchedAt={servers.data?.fetchedAt ?? 0} />
@@ -163,6 +165,7 @@ function Maintenance({ fsid, row, flag }: { fsid: string; row: ServerRow; flag: 
   const now = useNow();
   const canWrite = useCanWrite("config", "delete");
   const sheets = useHostSheets(fsid);
+  if (sheets.reservationOf(row)) return null;
   return (
     <Alert color="orange" variant="light" icon={<Icon name="clock" />} title={t("maintenance.bannerTitle")}>
       <div className={classes.banner}>

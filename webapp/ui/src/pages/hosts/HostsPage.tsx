@@ -8,14 +8,17 @@ import { useFsid } from "@/app/links";
 import { NewButton } from "@/components/buttons";
 import { Page } from "@/components/Page";
 import { TabbedView } from "@/components/TabbedView";
-import { useCanWrite } from "@/components/useCan";
+import { useCan, useCanWrite } from "@/components/useCan";
 import { ForeignNote } from "@/orchestrator/ForeignNote";
-import { useOrchestrated } from "@/orchestrator/useOrchestrated";
+import { useManagedHostSheets } from "@/orchestrator/hostSheets";
+import { useForeignOrchestrator, useOrchestrated, useOwnOrchestrator } from "@/orchestrator/useOrchestrated";
 import { AddHost } from "./AddHost";
 import { HostsTab } from "./HostsTab";
 import { KeysTab } from "./KeysTab";
 import { MonsTab } from "./MonsTab";
+import { ReservationsCard } from "./ReservationsCard";
 
+const RebootsTab = lazy(() => import("./RebootsTab"));
 const DisksCard = lazy(() => import("@/orchestrator/DisksCard"));
 const ServicesTab = lazy(() => import("@/orchestrator/ServicesTab"));
 
@@ -24,6 +27,9 @@ export default function HostsPage() {
   const fsid = useFsid();
   const waiting = waitingHosts(useQuery(queries.agents()).data?.data).length;
   const canAdd = useCanWrite("key");
+  const can = useCan();
+  const byCephadm = useForeignOrchestrator(fsid)?.backend === "cephadm" && can("orchestrator", "create");
+  const { addToCephadm } = useManagedHostSheets(fsid);
   const navigate = useNavigate();
   const disks = {
     key: "disks",
@@ -34,8 +40,26 @@ export default function HostsPage() {
       </Suspense>
     ),
   };
+  const reboots = {
+    key: "reboots",
+    label: t("reboot.tab"),
+    content: () => (
+      <Suspense fallback={null}>
+        <RebootsTab fsid={fsid} />
+      </Suspense>
+    ),
+  };
   const tabs = [
-    { key: "hosts", label: t("tab.hosts"), content: () => <HostsTab /> },
+    {
+      key: "hosts",
+      label: t("tab.hosts"),
+      content: () => (
+        <div className="calamari-stack">
+          <ReservationsCard fsid={fsid} />
+          <HostsTab />
+        </div>
+      ),
+    },
     {
       key: "services",
       label: t("tab.services"),
@@ -46,6 +70,7 @@ export default function HostsPage() {
       ),
     },
     ...(useOrchestrated(fsid) ? [disks] : []),
+    ...(useOwnOrchestrator(fsid) ? [reboots] : []),
     {
       key: "keys",
       label: t("tab.keys"),
@@ -64,10 +89,14 @@ export default function HostsPage() {
       page="hosts"
       lead={t("lead")}
       actions={
-        canAdd && (
-          <NewButton run={() => void navigate({ to: ".", search: () => ({ tab: "keys" }) })}>
-            {t("add.title")}
-          </NewButton>
+        byCephadm ? (
+          <NewButton run={addToCephadm}>{t("add.title")}</NewButton>
+        ) : (
+          canAdd && (
+            <NewButton run={() => void navigate({ to: ".", search: () => ({ tab: "keys" }) })}>
+              {t("add.title")}
+            </NewButton>
+          )
         )
       }
     >

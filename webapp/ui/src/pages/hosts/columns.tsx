@@ -46,11 +46,12 @@ export function hostColumns(t: TFunction<"hosts">, format: Format, fetchedAt: nu
     {
       key: "agent",
       title: t("column.agent"),
-      cell: ({ row, maintenance, drain }) => (
+      cell: ({ row, maintenance, drain, managed }) => (
         <span className={classes.daemons}>
           <AgentMark agent={row.agent} />
           {maintenance && <MaintenanceMark flag={maintenance} />}
           {drain && <DrainMark drain={drain} />}
+          {managed?.needs_reboot && <StateMark tone="info">{t("reboot.needed")}</StateMark>}
         </span>
       ),
       sort: ({ row }) =>
@@ -127,6 +128,7 @@ export function hostColumns(t: TFunction<"hosts">, format: Format, fetchedAt: nu
       optional: true,
     },
     plainColumn("version", t("column.version"), ({ row }) => row.ceph_version, { extra: true }),
+    plainColumn("kernel", t("column.kernel"), ({ managed }) => managed?.kernel, { extra: true }),
     plainColumn("agentVersion", t("column.agentVersion"), ({ row }) => row.agent.version, { extra: true }),
     {
       key: "boot",

@@ -1,0 +1,1 @@
+"""Reservations of hosts on any cluster, and rolling reboots of managed hosts."""
