@@ -1,0 +1,7 @@
+namespace: calamari
+name: ceph
+version: 1.0.0
+readme: README.md
+authors: [The Calamari developers]
+description: Cluster specs, host reservations and facts through Calamari's REST API
+license: [LGPL-2.1-or-later]
