@@ -22,13 +22,13 @@ PATIENCE = 900
 class Cluster:
     """Paths are below the cluster, unless they begin with `/`."""
 
-    def __init__(self, server: Bare, first: Guest, daemons: int) -> None:
-        """Returns when two hosts and that many running daemons are listed."""
+    def __init__(self, server: Bare, first: Guest, daemons: int, hosts: int = 2) -> None:
+        """Returns when that many hosts and running daemons are listed."""
         self.server, self.first = server, first
         made = server.admin.post("connection", {"mon_host": first.address, **self.key("manage")})
         assert made.status_code == 201, made
         (self.fsid,) = [row["id"] for row in server.admin.get("connection").json()]
-        self.wait_for("/orchestrator", lambda rows: rows and rows[0]["hosts"] == 2)
+        self.wait_for("/orchestrator", lambda rows: rows and rows[0]["hosts"] == hosts)
         self.wait_for(
             "daemon", lambda rows: sum(it["state"] == "running" for it in rows) >= daemons
         )

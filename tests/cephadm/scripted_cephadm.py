@@ -17,9 +17,9 @@ from typing import Any
 
 import gevent
 
-from calamari_agent import orchestrator
+from calamari_agent import cephadm_specs, orchestrator
 from calamari_agent.mon_client import MonClient, decoded
-from calamari_agent.protocol.checks import LIVE_STATE
+from calamari_agent.protocol.checks import LIVE_STATE, MAPPED_DAEMONS
 from calamari_agent.settings import Settings
 from cthulhu.cluster.connected import Connected, ReadOnly
 from tests.fixtures.service.fake_hosts import wait_for
@@ -52,6 +52,10 @@ class Cephadm(MonClient):
         self.specs: list[dict[str, Any]] = []
         """Those that have been applied."""
         self.replies["mon metadata"] = [0, [{"name": "ceph1"}], ""]
+        self.mapped: list[list[Any]] = []
+        self.dry_runs: list[dict[str, Any]] = []
+        self.plan: dict[str, list[str]] = {"add": [], "remove": []}
+        self.dry_run_error: tuple[int, bytes, str] | None = None
         self.minion = MINION
         self.hangs = False
         self.fails_with: int | None = None
@@ -224,13 +228,17 @@ class Cephadm(MonClient):
         for prefix, given in commands:
             if prefix == LIVE_STATE:
                 code, out, message = 0, json.dumps(self.live).encode(), ""
+            elif prefix == MAPPED_DAEMONS:
+                code, out, message = 0, json.dumps({"daemons": self.mapped}).encode(), ""
             elif prefix == "mgr fail":
                 self.sent.append(f"ceph mgr fail {given['who']}")
                 self.live["mgrs"].reverse()
                 code, out, message = 0, b"", ""
             else:
                 self.sent += [" ".join(given["__words__"])] if "__words__" in given else []
-                code, out, message = orchestrator.COMMANDS[prefix](self, given)
+                code, out, message = (orchestrator.COMMANDS | cephadm_specs.COMMANDS)[prefix](
+                    self, given
+                )
             if code:
                 return {"error": True, "error_code": -code, "error_status": message}
             results.append(decoded(out))
@@ -244,10 +252,25 @@ class Cephadm(MonClient):
             gevent.spawn(self._refresh)
         if prefix in ("config-key exists", "auth get"):
             return self._about_key(request), b"", ""
+        if prefix == "orch apply" and request.get("dry_run"):
+            self.dry_runs.append(json.loads(inbuf))
+            return self.dry_run_error or (0, json.dumps([{"warning": ""}, self.plan]).encode(), "")
         if prefix == "orch apply":
-            self.specs.append(json.loads(inbuf))
+            self._store(json.loads(inbuf))
         code, out, message = self.replies.get(prefix) or self._change(prefix, request)
         return code, (out if isinstance(out, str) else json.dumps(out)).encode(), message
+
+    def _store(self, spec: dict[str, Any]) -> None:
+        self.specs.append(spec)
+        if spec["service_type"] == "host":
+            self.replies["orch host ls"][1].append(spec)
+        elif "service_name" in spec:
+            self._drop("ls", "service_name", spec["service_name"])
+            self.replies["orch ls"][1].append(spec | {"status": {"created": self._now()}})
+
+    def _drop(self, words: str, field: str, value: str) -> None:
+        reply = self.replies[f"orch {words}"]
+        reply[1] = [each for each in reply[1] if each[field] != value]
 
     def _about_key(self, request: Mapping[str, Any]) -> int:
         """As for a key of the profile `storage`, which may not use `config-key`."""
@@ -291,6 +314,12 @@ class Cephadm(MonClient):
                 self._enqueue(own, {})
             case ["host", "label", "rm"]:
                 self.host(given["hostname"])["labels"].remove(given["label"])
+            case ["host", "label", "add"]:
+                self.host(given["hostname"])["labels"].append(given["label"])
+            case ["host", "rm"]:
+                self._drop("host ls", "hostname", given["hostname"])
+            case ["rm"]:
+                self._drop("ls", "service_name", given["service_name"])
             case ["osd", "rm"]:
                 self._enqueue(given["osd_id"], given)
             case ["osd", "rm", "stop"]:

@@ -130,6 +130,21 @@ def test_a_host_goes_into_maintenance_and_comes_back(cluster: TwoHosts) -> None:
     assert [osd["up"] for osd in cluster.get("osd")] == [True] * 3
 
 
+def test_a_reservation_uses_the_maintenance_and_keeps_an_earlier_flag(cluster: TwoHosts) -> None:
+    cluster.settle()
+    cephadm_shell(cluster.first, "ceph osd set-group noout ceph2")
+    assert "would lose quorum" in cluster.refusal("host_reservation", host="ceph1")["detail"]
+    path = f"host_reservation/{cluster.change('post', 'host_reservation', host='ceph2')['id']}"
+    cluster.wait_for(path, lambda row: row["state"] == "granted")
+    assert cluster.get("/host/ceph2")["status"] == "maintenance"
+    assert not cluster.is_active(cluster.second, "osd.1")
+    cluster.change("post", f"{path}/release", finished=True)
+    cluster.wait_for(path, lambda row: row["state"] == "complete")
+    assert [osd["up"] for osd in cluster.get("osd")] == [True] * 3
+    cluster.wait_for("sync_object/osd_map", lambda found: found["crush_node_flags"])
+    cephadm_shell(cluster.first, "ceph osd unset-group noout ceph2")
+
+
 def test_an_osd_is_replaced_on_another_disk(cluster: TwoHosts) -> None:
     cluster.settle()
     old, (old_disk, _, new_disk) = cluster.get("osd/1")["uuid"], cluster.second.disks

@@ -33,7 +33,7 @@ def test_the_lists_show_what_cephadm_knows_and_what_can_be_done(cephadm):
     assert (status["commands"], status["creates"]) == (["start_upgrade", "update"], ["osd_removal"])
     host = cephadm.get("host")[1]
     assert (host["name"], host["status"], host["ceph_version"]) == ("ceph2", "ok", "20.2.4")
-    assert host["commands"] == ["enter_maintenance", "drain"]
+    assert host["commands"] == ["enter_maintenance", "drain", "update"]
     assert cephadm.get(f"host/{host['id']}") == cephadm.get("host/ceph2") == host
     osd = cephadm.get("daemon/osd.1")
     assert (osd["state"], osd["service"]) == ("running", "osd.default")
@@ -132,6 +132,11 @@ CHANGES = [
     ("POST", "disk/ceph2:loop3/command/make_osd", {}),
     ("POST", "osd_removal", {"osd": 1}),
     ("PATCH", STATUS, {"paused": True}),
+    ("POST", "host", {"name": "ceph3"}),
+    ("PATCH", "host/ceph2", {"labels": ["a"]}),
+    ("DELETE", "host/ceph2", {}),
+    ("POST", "service", {"spec": {"service_type": "crash"}}),
+    ("DELETE", "service/crash", {}),
 ]
 
 
@@ -171,13 +176,8 @@ def test_a_read_only_key_has_lists_and_no_changes(cephadm):
 
 
 def test_calamari_stores_no_desired_state_and_runs_no_reconciler(cephadm):
-    spec = {"service_type": "mgr", "placement": {"count": 1}}
     for method, path, body, instead in [
-        ("POST", "host", {"name": "ceph2"}, "host add HOST"),
-        ("DELETE", f"host/ceph2.{FSID}", {}, "host rm ceph2`"),
-        ("POST", "service", {"spec": spec}, "apply -i FILE"),
-        ("POST", "service_file", {"text": json.dumps(spec)}, "apply -i FILE"),
-        ("POST", "service_plan", {"specs": [spec]}, "--dry-run"),
+        ("POST", f"host/ceph2.{FSID}/command/give_up", {}, "host rm ceph2 --offline"),
         ("POST", "daemon/osd.1/command/remove", {}, "daemon rm osd.1"),
         ("POST", f"{STATUS}/command/install_module", {"replace_backend": True}, "--help"),
     ]:

@@ -84,6 +84,29 @@ def has_menu(ui: Ui, row: str, *items: str) -> None:
     ui.button(f"Actions for {row}").click()
 
 
+def test_a_host_is_added_and_activated_and_a_spec_is_edited(ui: Ui, calamari: Calamari) -> None:
+    cephadm, text = Orchestrator(ui, calamari), "service_type: osd\nservice_id: all\n"
+    cephadm.rows["host"][1] |= {"status": "new", "commands": ["activate"]}
+    cephadm.rows["service"][0] |= {"commands": ["replace"], "text": text, "spec": {"other": 1}}
+    disk = {"host": "n1", "disk": "/dev/sdb", "db": None, "wal": None}
+    plan = {"service": "osd.all", "adds": [], "removes": [], "osds": [disk], "notes": []}
+    ui.page.route("**/service_plan", lambda route: route.fulfill(json=[plan]))
+    ui.open("hosts")
+    ui.menu("n9", "Activate")
+    ui.confirm("Activate")
+    assert cephadm.sent.pop()[0] == f"host/n9.{ui.fsid}/activate"
+    ui.button("Add a host").click()
+    ui.field("Host name").fill("n10")
+    ui.confirm("Add the host")
+    assert cephadm.sent.pop()[1].items() >= {"name": "n10", "cluster": ui.fsid}.items()
+    ui.page.get_by_role("tab", name="Services").click()
+    ui.menu("osd.all", "Edit")
+    ui.dialog.get_by_role("textbox").first.fill(text + "unmanaged: false")
+    expect(ui.dialog).to_contain_text("n1: create an OSD on /dev/sdb")
+    ui.confirm("Save")
+    assert cephadm.sent.pop() == ("service/osd.all", {"spec": text + "unmanaged: false"})
+
+
 def test_cephadms_hosts_disks_and_services_offer_what_the_server_lists(
     ui: Ui, calamari: Calamari
 ) -> None:
@@ -103,7 +126,7 @@ def test_cephadms_hosts_disks_and_services_offer_what_the_server_lists(
     ui.page.get_by_role("tab", name="Services").click()
     has_menu(ui, "osd.all", "Restart", "Redeploy")
     has_menu(ui, "all services", "Pause")
-    expect(ui.button("Add a service")).to_have_count(0)
+    expect(ui.button("Add a service")).to_be_visible()
     ui.menu("osd.all", "Restart")
     ui.confirm("Restart")
     assert cephadm.sent.pop() == ("service/osd.all/restart", {})

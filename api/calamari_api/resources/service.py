@@ -7,9 +7,10 @@ from typing import Annotated, Any
 
 import msgspec
 
-from calamari_api.declaration import CREATE, DELETE, NEVER, UPDATE, Operation, Resource
+from calamari_api.declaration import CREATE, DELETE, NEVER, OR_REQUEST, UPDATE, Operation, Resource
 from calamari_api.formats import Time, Uuid, one_of
-from calamari_api.inputs import Document, Input
+from calamari_api.inputs import Document
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 
@@ -52,13 +53,13 @@ class DaemonServiceRow(msgspec.Struct):
     """When cephadm or Rook last listed its daemons; null if they do not run them"""
 
 
-class ServiceSpecInput(Input):
+class ServiceSpecInput(AcceptsRisks):
     spec: Document
     """The service spec in the format of `ceph orch`, as an object or in YAML, such as
     `{"service_type": "mds", "service_id": "cephfs", "placement": {"count": 2}}`"""
 
 
-_STORED = {200: DaemonServiceRow, 201: DaemonServiceRow}
+_STORED = {200: DaemonServiceRow, 201: DaemonServiceRow, **OR_REQUEST}
 _apply = partial(Operation, retry=NEVER, input=ServiceSpecInput, replies=_STORED)
 _roll = partial(Operation, needs=UPDATE, retry=NEVER, replies={200: DaemonServiceRow})
 
@@ -67,7 +68,8 @@ RESOURCE = Resource(
     scope=Scope.ORCHESTRATOR,
     help="Service specs: the desired state of daemons, which Calamari maintains automatically. "
     "Deleting one removes its daemons; OSDs stay. `restart` queues a rolling restart. "
-    "Daemons that Calamari has not deployed appear as unmanaged services.",
+    "Daemons that Calamari has not deployed appear as unmanaged services. With cephadm, "
+    "applying and deleting reply with a request.",
     row=DaemonServiceRow,
     in_cluster=True,
     id_pattern=r"[a-z-]{1,32}(?:\.[a-zA-Z0-9_.-]{1,255})?",
@@ -76,7 +78,10 @@ RESOURCE = Resource(
     create=_apply("Apply a service spec", CREATE),
     replace=_apply("Apply the spec of this service", (CREATE, UPDATE)),
     delete=Operation(
-        "Delete the service and remove its daemons, except OSDs", DELETE, NEVER, replies={204: None}
+        "Delete the service and remove its daemons, except OSDs",
+        DELETE,
+        NEVER,
+        replies={204: None, **OR_REQUEST},
     ),
     commands={
         "restart": _roll("Restart the service's daemons one after another"),

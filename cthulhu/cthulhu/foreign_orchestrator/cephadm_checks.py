@@ -58,14 +58,18 @@ def of_maintenance(state: State, names: Collection[str]) -> Iterator[Objection]:
         yield Objection(risks.UPGRADE_RUNNING, what, ["paused"])
 
 
+def of_last_admin(state: State, host: str) -> list[Objection]:
+    if [each.name for each in state.hosts if ADMIN_LABEL in each.labels] != [host]:
+        return []
+    what = (
+        f"{host} is the last host with the label {ADMIN_LABEL}, and cephadm would remove the"
+        " administrator's keyring from it"
+    )
+    return [Objection(risks.LAST_ADMIN_HOST, what, [host])]
+
+
 def of_drain(state: State, host: str, override: Override) -> list[Objection]:
-    found = []
-    if [each.name for each in state.hosts if ADMIN_LABEL in each.labels] == [host]:
-        what = (
-            f"{host} is the last host with the label {ADMIN_LABEL}, and cephadm would remove the"
-            " administrator's keyring from it"
-        )
-        found.append(Objection(risks.LAST_ADMIN_HOST, what, [host]))
+    found = of_last_admin(state, host)
     if services := sorted(each.name for each in state.services if each.names_host(host)):
         what = f"The placement of {named(services)} names {host}, which would get no daemon"
         found.append(Objection(risks.NAMED_IN_PLACEMENT, what, services))

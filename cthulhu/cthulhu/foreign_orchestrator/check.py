@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 
 from calamari_api.risks import UPGRADE_RUNNING
 
@@ -37,8 +37,11 @@ class Check:
     state: State
     absent: Collection[str]
     """The daemons that requests interrupt, or may still interrupt."""
+    reserved: Mapping[str, str] = field(default_factory=dict)
 
-    def objections(self, groups: Sequence[Sequence[str]]) -> list[Objection]:
+    def objections(
+        self, groups: Sequence[Sequence[str]], removing: bool = False
+    ) -> list[Objection]:
         """Why the daemons of any of these groups may not stop together. Queries the cluster, and
         raises as `ClusterView.ask`."""
         names = {name for group in groups for name in group}
@@ -53,8 +56,10 @@ class Check:
         running = {name for name in names if self._may_run(live, name)}
         snapshot = snapshot_of(self.monitor, self.state, running)
         disrupted = dict.fromkeys(self.absent, NEVER)
-        admission = Admission(replace(snapshot, live=live, disrupted=disrupted))
-        return found + [each for group in groups for each in admission.objections(group)]
+        admission = Admission(
+            replace(snapshot, live=live, disrupted=disrupted, reserved=self.reserved)
+        )
+        return found + [each for group in groups for each in admission.objections(group, removing)]
 
     def _may_run(self, live: LiveState, name: str) -> bool:
         daemon = self.state.daemon_by_name.get(name)

@@ -154,7 +154,7 @@ class ForeignCluster:
             absent = self._absent(own)
             found = state.read(self.monitor.view)
             found.require("hosts", "daemons")
-            yield Check(self.monitor, found, absent)
+            yield Check(self.monitor, found, absent, self.engine.snapshots.reserved(self.fsid))
         finally:
             lock.release()
 
@@ -177,7 +177,9 @@ class ForeignCluster:
         # cephadm keeps one action for each daemon, and drops the other without a word
         for request, other in self.steps():
             is_same = request.plan.about == plan.about and type(other) is type(step)
-            if is_same or _daemons_of(request.plan, other) & _daemons_of(plan, step):
+            # A new label and a new spec may together select what neither does alone
+            overlaps = step.removes and other.removes and request.record.state != Phase.VERIFYING
+            if is_same or overlaps or _daemons_of(request.plan, other) & _daemons_of(plan, step):
                 raise in_progress(request)
         disks = self.require(check, step)
         if not (step.force or step.rolls):
@@ -199,7 +201,7 @@ class ForeignCluster:
     ) -> list[Objection]:
         """All risks of a step, whether or not they are accepted. Raises as `ClusterView.ask`."""
         own = step.objections(self.monitor, check.state, disks)
-        return check.objections(step.stopping()) + own
+        return check.objections(step.stopping(), step.removes) + own
 
     def accepted(self, check: Check, step: Step) -> set[str]:
         """The codes of the risks that the step has now, and that its caller has accepted. cephadm

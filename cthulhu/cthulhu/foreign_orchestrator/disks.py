@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import json
 import re
 from typing import Any
 
-from calamari_agent.protocol.orchestrator import RUN
 from calamari_api.inputs import UNSET
 from calamari_api.resources.disk import DiskRow, MakeOsd
 
@@ -18,11 +16,12 @@ from ..orchestrator.drives import Device
 from ..requests.caller import Caller
 from ..requests.plan import Command, Plan
 from . import inventory, predecessors
-from .encryption import DEFAULT_SERVICE, NO_DISK
+from .encryption import DEFAULT_SERVICE
 from .inventory import Inventory
 from .osd_progress import names_of
+from .osd_services import NO_DISK
 from .osd_steps import AddOsd, why_no_new_osds
-from .plans import orch, plan_of
+from .plans import applying, orch, plan_of
 from .resource import ForeignResource
 from .state import State
 
@@ -108,5 +107,4 @@ def _idle_default_service(host: str) -> Command:
         "placement": {"host_pattern": host},
         "spec": {"data_devices": NO_DISK},
     }
-    words = ["ceph", "orch", "apply", "-i", "-"]
-    return RUN, {"command": {"prefix": "orch apply"}, "input": json.dumps(spec), "__words__": words}
+    return applying(spec)

@@ -10,15 +10,12 @@ from ..cluster.command_output import typed
 from ..cluster.view import ClusterView
 from ..errors import CommandRefused
 from ..orchestrator.drives import Device
-from ..orchestrator.drives.filters import refusal
-from ..orchestrator.specs import DeviceSelection, SpecInvalid
 from .inventory import Inventory
-from .state import Host, Service, State
+from .osd_services import applies_to, may_take
+from .state import Host, State
 
 DEFAULT_SERVICE = "osd.default"
 """That of all OSDs which were added by their path. Its spec says nothing about them."""
-NO_DISK = {"model": "no-disk-has-this-model"}
-"""The `data_devices` of a service that is never to create an OSD."""
 
 
 def of_osds(
@@ -58,24 +55,6 @@ def plain_services(state: State, host: Host, disks: Sequence[Device]) -> list[st
     return sorted(
         service.name
         for service in state.services
-        if service.type == "osd" and service.is_stored and not service.unmanaged
-        if not service.sets("encrypted") and _may_take(service, host, disks)
+        if service.is_stored and applies_to(service, host) and not service.sets("encrypted")
+        if not disks or any(may_take(service, disk) for disk in disks)
     )
-
-
-def _may_take(service: Service, host: Host, disks: Sequence[Device]) -> bool:
-    options = service.spec.get("spec") or {}
-    if options.get("data_devices") == NO_DISK or service.fitting([host]) == []:
-        return False
-    try:
-        selection = DeviceSelection.from_json(options.get("data_devices") or {})
-    except SpecInvalid:  # a later Ceph may have more fields
-        return True
-    if not disks:
-        return True
-    if selection.paths:
-        # The inventory does not say where a link such as /dev/disk/by-path/… leads
-        links = [path for path in selection.classes if path.startswith("/dev/disk/")]
-        return bool(links) or any(disk.path in selection.classes for disk in disks)
-    logic = options.get("filter_logic", "AND")
-    return any(refusal(selection, logic, disk) is None for disk in disks)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from calamari_agent.protocol.orchestrator import CEPHADM
 from calamari_api.resources.daemon import AdmissionRow, Interruption
-from calamari_api.resources.host import HostRow
+from calamari_api.resources.host import HostActivation, HostCreate, HostRow, HostUpdate
 from calamari_api.risks import Override, override_of
 
 from ..base.clock import iso
@@ -16,6 +16,7 @@ from ..orchestrator.versions import numbers
 from ..requests.caller import Caller
 from ..requests.plan import Plan
 from ..requests.user_request import UserRequest
+from . import host_changes
 from .cephadm_checks import WARNINGS
 from .check import CEPH_TYPES, Check
 from .cluster import ForeignCluster
@@ -23,6 +24,7 @@ from .clusters import ForeignClusters
 from .host_steps import Drain, EnterMaintenance, ExitMaintenance, StopDraining, unlisted_daemons
 from .plans import orch, plan_of
 from .resource import Call, ForeignResource
+from .spec_steps import UNTIL_ACTIVATED, RemoveHost
 from .state import Host, State, short
 from .steps import Step
 
@@ -32,12 +34,7 @@ DRAIN_LABELS = ("_no_conf_keyring", NO_SCHEDULE)
 
 class ForeignHosts(ForeignResource):
     name = "host"
-    instead = {
-        "create": "host add HOST",
-        "update": "host label add {} LABEL",
-        "delete": "host rm {}",
-        "give_up": "host rm {} --offline --force",
-    }
+    instead = {"give_up": "host rm {} --offline --force"}
 
     @classmethod
     def cluster_of(cls, clusters: ForeignClusters, call: Call) -> ForeignCluster | None:
@@ -55,7 +52,7 @@ class ForeignHosts(ForeignResource):
             return named
         answers = clusters.ask_each(lambda it: [it] * (name in it.recent().value.host_by_name))
         found = [each[0] for each in answers if each]
-        if len(found) > 1 or (found and call.verb == "apply" and None in answers):
+        if len(found) > 1 or (found and call.verb not in ("get", "detail") and None in answers):
             raise Conflict(f"Several clusters may have a host called {name}: use {name}.FSID")
         return found[0] if found else None
 
@@ -81,9 +78,42 @@ class ForeignHosts(ForeignResource):
                 found += unlisted_daemons(check.monitor, check.state, host.name)
         return admission_row([objection.risk for objection in found], f"{host.name} cannot stop. ")
 
+    def create(self, given: HostCreate, caller: Caller) -> str:
+        with self.cluster.changing() as check:
+            return self.cluster.submit(check, host_changes.adding(check, given), caller)
+
+    def update(self, identifier: str, given: HostUpdate, caller: Caller) -> HostRow | str:
+        with self.cluster.changing() as check:
+            return self._change(check, check.state.host(self._name(identifier)), given, caller)
+
+    def delete(self, identifier: str, caller: Caller) -> str:
+        name = self._name(identifier)
+        command = orch("host rm", {"hostname": name})
+        plan = plan_of(RemoveHost(host=name), f"Removing the host {name}", ["host", name], command)
+        with self.cluster.changing() as check:
+            return self.cluster.submit(check, plan, caller)
+
+    def _activate(self, identifier: str, override: Override, caller: Caller) -> HostRow | str:
+        with self.cluster.changing() as check:
+            host = check.state.host(self._name(identifier))
+            labels = [each for each in host.labels if not (host.is_new and each in UNTIL_ACTIVATED)]
+            change = HostUpdate(labels=labels, accept_risks=list(override.accepted))
+            return self._change(check, host, change, caller)
+
+    def _change(self, check: Check, host: Host, given: HostUpdate, caller: Caller) -> HostRow | str:
+        if plan := host_changes.changing(check, host, given):
+            return self.cluster.submit(check, plan, caller)
+        return self._rows(check.state, [host])[0]
+
     def apply(
-        self, identifier: str, command: str, arguments: Interruption | None, caller: Caller
-    ) -> HostRow:
+        self,
+        identifier: str,
+        command: str,
+        arguments: Interruption | HostActivation | None,
+        caller: Caller,
+    ) -> HostRow | str:
+        if command == "activate":
+            return self._activate(identifier, override_of(arguments), caller)
         if command not in COMMANDS:
             raise self._refusal(command, identifier)
         with self.cluster.changing() as check:
@@ -128,6 +158,10 @@ class ForeignHosts(ForeignResource):
             status, commands = "offline", []
         elif host.maintenance:
             status, commands = "maintenance", ["exit_maintenance"]
+        elif host.is_new:
+            status, commands = "new", ["activate"]
+        if not host.offline:
+            commands += ["update"] if daemons else ["update", "delete"]
         if request:
             commands = [name for name in commands if name == "stop_draining"]
         why = host.why_unavailable if host.offline else ""
@@ -180,6 +214,8 @@ class ForeignHosts(ForeignResource):
                 warnings = self.cluster.accepted(check, step).intersection(WARNINGS)
                 drain = orch("host drain", {"hostname": name}, force=force or bool(warnings))
                 return plan_of(step, f"Draining {name}", ["host", name], drain)
+            case "stop_draining" if host.is_new:
+                raise Conflict(f"{name} is new, and its disks would be formatted: activate it")
             case "stop_draining" if host.draining:
                 return _end_of_drain(check.state, host)
         return None

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Collection, Sequence
 from typing import Any
 
@@ -14,6 +15,14 @@ from ..orchestrator.steps.step import VERB_HEADLINES
 from ..requests.plan import Command, Plan
 from .state import Daemon, State, order_of
 from .steps import KIND, NOTE, DaemonAction, Step, running
+
+APPLY_WORDS = ["ceph", "orch", "apply", "-i", "-"]
+
+
+def applying(spec: dict[str, Any]) -> Command:
+    """For a spec that Calamari has written itself."""
+    command = {"prefix": "orch apply"}
+    return RUN, {"command": command, "input": json.dumps(spec), "__words__": APPLY_WORDS}
 
 
 def orch(words: str, placed: dict[str, Any] | None = None, **options: Any) -> Command:

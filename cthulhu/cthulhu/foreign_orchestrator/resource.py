@@ -11,6 +11,8 @@ from ..requests.caller import Caller
 from .cluster import ForeignCluster
 from .clusters import ForeignClusters
 
+UNCHANGED = object()
+
 
 @dataclass(frozen=True)
 class Call:
@@ -25,7 +27,8 @@ class Call:
 @dataclass(frozen=True)
 class ForeignResource:
     """The verbs of a `ServiceResource`, without its `manager` and `fsid`. A change returns the row
-    to reply with, the id of its request, or None. What is not overridden is refused."""
+    to reply with, the id of its request, UNCHANGED or None. What is not overridden is
+    refused."""
 
     cluster: ForeignCluster
 
@@ -61,7 +64,7 @@ class ForeignResource:
     def replace(self, identifier: str, given: Any, caller: Caller) -> Any:
         raise self._refusal("replace", identifier)
 
-    def delete(self, identifier: str, caller: Caller) -> None:
+    def delete(self, identifier: str, caller: Caller) -> Any:
         raise self._refusal("delete", identifier)
 
     def apply(self, identifier: str, command: str, arguments: Any, caller: Caller) -> Any:

@@ -1,4 +1,4 @@
-"""The resources `service`, `service_plan` and `service_file`."""
+"""The resource `service`."""
 
 from __future__ import annotations
 
@@ -6,18 +6,18 @@ from typing import Any
 
 import yaml
 
-from calamari_api.resources.service import DaemonServiceRow
+from calamari_api.resources.service import DaemonServiceRow, ServiceSpecInput
 
 from ..base.clock import iso
 from ..base.redaction import redacted
-from ..errors import Conflict, NotFound
+from ..errors import Conflict, Invalid, NotFound
 from ..orchestrator.specs import PlacementSpec, SpecInvalid
 from ..requests.caller import Caller
 from ..requests.user_request import UserRequest
-from . import plans
+from . import plans, specs
 from .cluster import in_progress
-from .clusters import ForeignClusters
-from .resource import Call, ForeignResource
+from .resource import UNCHANGED, ForeignResource
+from .spec_steps import INDISPENSABLE, DesiredChange, RemoveService
 from .state import Service, State, named
 from .steps import DaemonAction, running, why_no_actions
 
@@ -26,16 +26,35 @@ ROLLS = ("restart", "redeploy")
 
 class ForeignServices(ForeignResource):
     name = "service"
-    instead = {"create": "apply -i FILE", "replace": "apply -i FILE", "delete": "rm {}"}
     falls_back = True
 
     def rows(self) -> list[DaemonServiceRow]:
-        state, rolls = self.cluster.recent().value, self._rolls()
+        state, rolls = self.cluster.recent().value, self._requests()
         state.require("services")
         return [
             self._row(state, service, rolls.get(name))
             for name, service in sorted(state.service_by_name.items())
         ]
+
+    def create(self, given: ServiceSpecInput, caller: Caller) -> object:
+        return self.replace("", given, caller)
+
+    def replace(self, identifier: str, given: ServiceSpecInput, caller: Caller) -> object:
+        (spec,) = specs.read([given.spec], "spec")
+        if identifier not in ("", spec["service_name"]):
+            raise Invalid(f"This is the spec of {spec['service_name']}", field="spec")
+        return specs.apply(self.cluster, [spec], given.override, caller)[0].request or UNCHANGED
+
+    def delete(self, identifier: str, caller: Caller) -> str:
+        """`--force` only confirms that the OSDs of a service stay."""
+        with self.cluster.changing() as check:
+            going = [each.name for each in check.state.of(identifier) if each.type != "osd"]
+            step = RemoveService(service=identifier, interrupts=going)
+            has_osds = identifier.startswith("osd.")
+            command = plans.orch("rm", {"service_name": identifier}, force=has_osds)
+            headline = f"Removing the service {identifier}"
+            plan = plans.plan_of(step, headline, [self.name, identifier], command)
+            return self.cluster.submit(check, plan, caller)
 
     def apply(
         self, identifier: str, command: str, arguments: None, caller: Caller
@@ -46,18 +65,24 @@ class ForeignServices(ForeignResource):
         with self.cluster.changing() as check:
             if identifier not in check.state.service_by_name:
                 raise NotFound.of(self.name, identifier)
-            if other := self._rolls().get(identifier):
+            if other := self._requests().get(identifier):
                 raise in_progress(other)
             plan = plans.next_of_roll(check.state, identifier, command)
             if plan is None:
                 raise Conflict(f"No daemon of {identifier} is running")
             self.cluster.submit(check, plan, caller)
             service = check.state.service_by_name[identifier]
-            return self._row(check.state, service, self._rolls().get(identifier))
+            return self._row(check.state, service, self._requests().get(identifier))
 
-    def _rolls(self) -> dict[str, UserRequest]:
-        steps = self.cluster.steps()
-        return {it.service: request for request, it in steps if isinstance(it, DaemonAction)}
+    def _requests(self) -> dict[str, UserRequest]:
+        """The unfinished ones, by the service that they change."""
+        found = {}
+        for request, step in self.cluster.steps():
+            if isinstance(step, DaemonAction | RemoveService):
+                found[step.service] = request
+            elif isinstance(step, DesiredChange):
+                found |= dict.fromkeys(step.expected, request)
+        return found
 
     def _row(self, state: State, service: Service, roll: UserRequest | None) -> DaemonServiceRow:
         daemons, spec = state.of(service.name), redacted(service.spec)
@@ -68,6 +93,9 @@ class ForeignServices(ForeignResource):
             why = service.error or f"{len(daemons)} of {service.size} daemons are deployed"
         why_not = why_no_actions(state, active[0]) if active else "None of its daemons is running"
         why_not = self.cluster.why_no_commands or ("A request is changing it" if roll else why_not)
+        commands = [] if why_not else list(ROLLS)
+        if service.is_stored and not (self.cluster.why_no_commands or roll or state.paused):
+            commands += ["replace"] if service.type in INDISPENSABLE else ["replace", "delete"]
         return DaemonServiceRow(
             id=service.name,
             type=service.type,
@@ -85,22 +113,11 @@ class ForeignServices(ForeignResource):
             created_at=iso(service.created),
             changed_at=None,
             changed_by="",
-            commands=[] if why_not else list(ROLLS),
-            why_no_commands=why_not,
+            commands=commands,
+            why_no_commands="" if commands else why_not,
             request=roll.id if roll else None,
             checked_at=iso(service.last_refresh),
         )
-
-
-class ForeignSpecs(ForeignResource):
-    """Specs are neither stored nor planned, because cephadm has its own."""
-
-    name = "service"
-    instead = {"create": "apply -i FILE [--dry-run]"}
-
-    @classmethod
-    def cluster_of(cls, clusters: ForeignClusters, call: Call) -> Any:
-        return super().cluster_of(clusters, call) if call.verb == "create" else None
 
 
 def _placement(given: Any) -> str:

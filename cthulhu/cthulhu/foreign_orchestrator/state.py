@@ -23,6 +23,8 @@ from ..orchestrator.specs import HostSpec, PlacementSpec, SpecInvalid
 from ..orchestrator.versions import numbers
 
 PAUSED = "cephadm is paused, and would do this whenever it is resumed: resume it first"
+NEW_LABEL = "_calamari_new"
+"""Beside `_no_schedule`, on a host that waits for its disks to be confirmed."""
 _STATES = {1: "running", 2: "starting", 0: "stopped", -1: "error"}
 named = partial(listed, most=LISTED)
 
@@ -45,6 +47,10 @@ class Host(msgspec.Struct):
     @property
     def draining(self) -> bool:
         return NO_SCHEDULE in self.labels
+
+    @property
+    def is_new(self) -> bool:
+        return self.draining and NEW_LABEL in self.labels
 
     @property
     def why_unavailable(self) -> str:
@@ -105,8 +111,17 @@ class Service(msgspec.Struct):
         """OSDs without a spec are listed as an unmanaged service too."""
         return self.created is not None
 
+    @property
+    def is_managed(self) -> bool:
+        return self.is_stored and not self.unmanaged
+
+    @property
+    def options(self) -> dict[str, Any]:
+        """cephadm takes them both inside and outside of `spec`."""
+        return {**self.spec, **(self.spec.get("spec") or {})}
+
     def sets(self, *options: str) -> bool:
-        return any((self.spec.get("spec") or {}).get(name) for name in options)
+        return any(self.options.get(name) for name in options)
 
     def fitting(self, hosts: Iterable[Host]) -> list[str] | None:
         """Those that its placement allows; None if that cannot be read, as a later Ceph may have more

@@ -1,7 +1,7 @@
 """The changes that cephadm makes for Calamari: what each needs, and when its effect is seen.
 
-A step is stored in its request, so the tags and fields stay as they are. `host_steps` and
-`osd_steps` have those on hosts and OSDs.
+A step is stored in its request, so the tags and fields stay as they are. `host_steps`,
+`osd_steps` and `spec_steps` have those on hosts, OSDs and the desired state.
 """
 
 from __future__ import annotations
@@ -117,6 +117,11 @@ class Step(msgspec.Struct, kw_only=True):
     @property
     def rolls(self) -> bool:
         """It is part of a rolling restart, and waits for its turn instead of failing."""
+        return False
+
+    @property
+    def removes(self) -> bool:
+        """It changes the desired state, so the daemons of `interrupts` go for good."""
         return False
 
     def stopping(self) -> Sequence[Sequence[str]]:

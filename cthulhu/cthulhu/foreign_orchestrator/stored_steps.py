@@ -7,6 +7,7 @@ import msgspec
 from ..requests.plan import Plan
 from .host_steps import Drain, EnterMaintenance, ExitMaintenance, StopDraining
 from .osd_steps import AddOsd, KeepOsd, RemoveOsds
+from .spec_steps import AddHost, ApplySpecs, ChangeHost, RemoveHost, RemoveService
 from .steps import NOTE, DaemonAction, Step, Switch
 
 AnyStep = (
@@ -19,6 +20,11 @@ AnyStep = (
     | KeepOsd
     | AddOsd
     | Switch
+    | ApplySpecs
+    | RemoveService
+    | AddHost
+    | ChangeHost
+    | RemoveHost
 )
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from calamari_api.resources.service_file import AppliedSpecRow, ServiceFileInput
-from cthulhu.foreign_orchestrator.services import ForeignSpecs
+from cthulhu.foreign_orchestrator.specs import ForeignSpecFiles
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import specs
 from cthulhu.resource import Caller, Result
@@ -11,7 +11,7 @@ from cthulhu.resources.shared.bases import PostOnlyResource
 from cthulhu.resources.shared.dispatch import or_foreign
 
 
-@or_foreign(ForeignSpecs)
+@or_foreign(ForeignSpecFiles)
 class ServiceFileResource(PostOnlyResource):
     def create(
         self, manager: Manager, fsid: str | None, attributes: ServiceFileInput, caller: Caller

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from calamari_api.inputs import UNSET
 from calamari_api.resources.service_plan import ServicePlanInput
-from cthulhu.foreign_orchestrator.services import ForeignSpecs
+from cthulhu.foreign_orchestrator.specs import ForeignPlans
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions import specs
 from cthulhu.orchestrator.actions.services import check_types, checked
@@ -14,7 +14,7 @@ from cthulhu.resources.shared.bases import PostOnlyResource
 from cthulhu.resources.shared.dispatch import or_foreign
 
 
-@or_foreign(ForeignSpecs)
+@or_foreign(ForeignPlans)
 class ServicePlanResource(PostOnlyResource):
     def create(
         self, manager: Manager, fsid: str | None, attributes: ServicePlanInput, caller: Caller

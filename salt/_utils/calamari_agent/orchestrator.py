@@ -94,9 +94,18 @@ def state(client: MonClient, arguments: Arguments) -> dict[str, Any]:
     }
 
 
+def exported_specs(client: MonClient) -> dict[str, dict[str, Any]]:
+    """By the name of the service, and with their secrets."""
+    return {each["service_name"]: _spec_of(each) for each in _orch(client, "ls")}
+
+
+def _spec_of(described: Mapping[str, Any]) -> dict[str, Any]:
+    return {name: value for name, value in described.items() if name not in ("status", "events")}
+
+
 def _service(described: Mapping[str, Any]) -> dict[str, Any]:
-    spec = {name: it for name, it in described.items() if name not in ("status", "events")}
-    return {"spec": _hidden(spec), **described.get("status", {}), **_error_of(described)}
+    spec = _hidden(_spec_of(described))
+    return {"spec": spec, **described.get("status", {}), **_error_of(described)}
 
 
 def _error_of(described: Mapping[str, Any]) -> dict[str, str]:

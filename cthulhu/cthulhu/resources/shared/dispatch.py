@@ -10,7 +10,7 @@ from calamari_api.catalogue import declarations
 from calamari_api.declaration import ALWAYS
 from cthulhu.cluster.single_flight import is_unavailable
 from cthulhu.errors import CalamariError
-from cthulhu.foreign_orchestrator.resource import Call, ForeignResource
+from cthulhu.foreign_orchestrator.resource import UNCHANGED, Call, ForeignResource
 from cthulhu.manager import Manager
 from cthulhu.resource import Result, ServiceResource
 
@@ -64,4 +64,7 @@ def _reply(backend: ForeignResource, verb: str, arguments: tuple[Any, ...]) -> A
         return outcome
     if isinstance(outcome, str):
         return Result.accepted(outcome)
-    return Result(204 if outcome is None else 201 if verb == "create" else 200, outcome)
+    if outcome is UNCHANGED:
+        return Result(304)
+    is_new = verb == "create" and not isinstance(outcome, list)
+    return Result(204 if outcome is None else 201 if is_new else 200, outcome)

@@ -17,7 +17,7 @@ interface Props {
   actions: RowAction[];
 }
 
-const WAYS = ["exit", "stopDraining", "remove", "giveUp"];
+const WAYS = ["activate", "exit", "stopDraining", "remove", "giveUp"];
 
 /** Why a host gets no daemons, its drain progress, and the next step. */
 export function HostState({ fsid, host, actions }: Props) {
@@ -36,13 +36,7 @@ export function HostState({ fsid, host, actions }: Props) {
     >
       <div className={classes.banner}>
         <div>
-          {status !== "ok" && (
-            <p>
-              {t(emptied ? (foreign ? "foreign.emptied" : "host.emptied") : `host.means.${status}`, {
-                host: host.name,
-              })}
-            </p>
-          )}
+          {status !== "ok" && <p>{t(emptied ? "host.emptied" : `host.means.${status}`, { host: host.name })}</p>}
           {foreign && status === "maintenance" && !host.request && <p>{t("foreign.mayStop")}</p>}
           {why && (
             <p>

@@ -42,7 +42,14 @@ export default function ServicesTab({ fsid }: { fsid: string }) {
       {state && <Waiting fsid={fsid} state={state} />}
       {!state && !managed && !isPending && <Text size="sm">{t("service.readOnly")}</Text>}
       <Card title={t("service.title")} query={query} lines={6} titleHidden>
-        {(rows) => <Services fsid={fsid} rows={rows} managed={managed} state={state} />}
+        {(rows) => (
+          <Services
+            fsid={fsid}
+            rows={rows}
+            managed={managed || (state?.backend === "cephadm" && !state.why_no_commands)}
+            state={state}
+          />
+        )}
       </Card>
     </div>
   );
@@ -56,7 +63,7 @@ function Services({
 }: {
   fsid: string;
   rows: ServiceRow[];
-  /** Calamari itself deploys them, so their specs can be changed. */
+  /** Their specs can be changed. */
   managed: boolean;
   state: Orchestrator | undefined;
 }) {
@@ -124,7 +131,7 @@ function Services({
 }
 
 /** A service that was only discovered on unmanaged hosts has no stored spec to edit or remove. */
-const hasSpec = ({ unmanaged, changed_at: changed }: ServiceRow) => !unmanaged || changed !== null;
+const hasSpec = ({ unmanaged, created_at: created }: ServiceRow) => !unmanaged || created !== null;
 
 /** Actions on all services of a cluster. */
 function stateActions(state: Orchestrator, t: TFunction<"orchestrator">): RowAction[] {

@@ -21,9 +21,9 @@ export function addHost(fsid: string, name: string, { labels, location, addr }: 
   return action("post", "/api/v2/host", { body, refresh: [[...keys.clusters()], ...changed(fsid, "host")] });
 }
 
-export function editHost(fsid: string, { name }: HostRow, { location, ...rest }: HostValues): Action {
+export function editHost(fsid: string, host: HostRow, { location, ...rest }: HostValues): Action {
   const body = { ...rest, ...(location === undefined ? {} : { location: placeOf(location) }) };
-  return action("patch", "/api/v2/host/{id}", { params: { id: name }, body, refresh: changed(fsid, "host") });
+  return action("patch", "/api/v2/host/{id}", { params: { id: hostId(host) }, body, refresh: changed(fsid, "host") });
 }
 
 /** Of `["rack=r1", "row=a"]`. */
@@ -31,7 +31,7 @@ function placeOf(words: string[] = []): Record<string, string> {
   return Object.fromEntries(words.map((one) => [one.split("=", 1)[0]!, one.slice(one.indexOf("=") + 1)]));
 }
 
-export type HostVerb = "drain" | "stop_draining" | "enter_maintenance" | "exit_maintenance" | "give_up";
+export type HostVerb = "activate" | "drain" | "stop_draining" | "enter_maintenance" | "exit_maintenance" | "give_up";
 
 export function hostCommand(
   fsid: string,
@@ -43,8 +43,8 @@ export function hostCommand(
   return action("post", `/api/v2/host/{id}/${verb}`, { params: { id: hostId(host) }, body: body, refresh });
 }
 
-export function removeHost(fsid: string, { name }: HostRow): Action {
-  return action("delete", "/api/v2/host/{id}", { params: { id: name }, refresh: changed(fsid, "host") });
+export function removeHost(fsid: string, host: HostRow): Action {
+  return action("delete", "/api/v2/host/{id}", { params: { id: hostId(host) }, refresh: changed(fsid, "host") });
 }
 
 export type DaemonVerb = "start" | "stop" | "restart" | "reconfigure" | "redeploy";

@@ -21,9 +21,12 @@ import { isForeign, offers } from "./useOrchestrated";
 
 type T = TFunction<"orchestrator">;
 
+const COPY_KEY = "ceph cephadm get-pub-key > ceph.pub && ssh-copy-id -f -i ceph.pub root@HOST";
+
 /** What the server calls each action of a managed host. */
 const COMMANDS: Record<string, string> = {
   labels: "update",
+  activate: "activate",
   exit: "exit_maintenance",
   enter: "enter_maintenance",
   stopDraining: "stop_draining",
@@ -52,6 +55,28 @@ export function useManagedHostSheets(fsid: string) {
       });
     };
 
+    const addToCephadm = (returnTo: Focus) =>
+      openForm({
+        title: t("foreign.add.title"),
+        text: (
+          <>
+            <Text mb="xs">{t("foreign.add.text")}</Text>
+            <CodeBlock text={COPY_KEY} label={t("foreign.add.key")} />
+          </>
+        ),
+        button: t("host.add.button"),
+        fields: [
+          { name: "name", label: t("foreign.add.name"), help: t("foreign.add.nameHelp"), required: true },
+          { name: "addr", label: t("host.addr"), help: t("foreign.add.addrHelp") },
+          ...hostFields(t).filter(({ name }) => name === "labels"),
+          { name: "location", label: t("host.location"), kind: "words", placeholder: "root=default rack=r1" },
+        ],
+        initial: { name: "", labels: "", location: "", addr: "" },
+        action: ({ name, ...values }) => addHost(fsid, String(name), values),
+        headline: ({ name }) => t("host.add.headline", { host: name }),
+        returnTo,
+      });
+
     const addAll = (servers: readonly ServerRow[], returnTo: Focus) => {
       const hosts = servers.map(({ hostname }) => hostname).join(", ");
       openSheet({
@@ -69,10 +94,10 @@ export function useManagedHostSheets(fsid: string) {
       const labels = labelsOf(host);
       const own = host.labels.filter((label) => !labels.includes(label));
       openForm({
-        title: t("host.edit.title", { host: host.name }),
+        title: t(isForeign(host) ? "foreign.editTitle" : "host.edit.title", { host: host.name }),
         text: t("host.edit.text"),
         button: t("host.edit.button"),
-        fields: hostFields(t),
+        fields: hostFields(t).filter(({ name }) => name !== "location" || !isForeign(host)),
         initial: {
           labels: labels.join(" "),
           location: Object.entries(host.location)
@@ -116,7 +141,7 @@ export function useManagedHostSheets(fsid: string) {
       openSheet({
         actions: [removeHost(fsid, host)],
         title: t("host.remove.title", { host: host.name }),
-        text: t("host.remove.text"),
+        text: t(isForeign(host) ? "foreign.removeHost" : "host.remove.text"),
         button: t("host.remove.button"),
         headline: t("host.remove.headline", { host: host.name }),
         desiredState: true,
@@ -146,7 +171,18 @@ export function useManagedHostSheets(fsid: string) {
       const silent = status === "offline" || status === "unmanaged";
       const actions: RowAction[] = [];
       if (can("orchestrator", "update") && status !== "leaving") {
-        actions.push({ key: "labels", label: t("host.edit.action"), icon: "edit", run: (from) => edit(host, from) });
+        actions.push({
+          key: "labels",
+          label: t(isForeign(host) ? "foreign.editHost" : "host.edit.action"),
+          icon: "edit",
+          run: (from) => edit(host, from),
+        });
+        actions.push({
+          key: "activate",
+          label: t("host.activate.button"),
+          icon: "play",
+          run: (returnTo) => ask(host, "activate", { returnTo }),
+        });
         if (status === "maintenance") {
           actions.push({
             key: "exit",
@@ -207,7 +243,7 @@ export function useManagedHostSheets(fsid: string) {
           ]
         : [];
 
-    return { actionsOf, bulk };
+    return { actionsOf, addToCephadm, bulk };
   }, [fsid, t, can]);
 }
 

@@ -8,6 +8,7 @@ const HOSTS: Record<HostRow["status"], Look> = {
   offline: { tone: "err", icon: "clock" },
   unmanaged: { tone: "warn", icon: "lock" },
   maintenance: { tone: "warn", icon: "clock" },
+  new: { tone: "warn", icon: "plus" },
   draining: { tone: "warn", icon: "recovery" },
   leaving: { tone: "warn", icon: "trash" },
 };

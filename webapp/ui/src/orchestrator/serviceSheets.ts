@@ -93,8 +93,12 @@ export function serviceSheets(fsid: string, choices: Choices, t: TFunction<"orch
   };
 
   const actionsOf = (service: ServiceRow): RowAction[] => {
-    const mayEdit = can("orchestrator", "update");
-    const mayRemove = can("orchestrator", "delete") && !ALWAYS.includes(service.id) && service.status !== "leaving";
+    const mayEdit = can("orchestrator", "update") && offers(service, "replace");
+    const mayRemove =
+      can("orchestrator", "delete") &&
+      offers(service, "delete") &&
+      !ALWAYS.includes(service.id) &&
+      service.status !== "leaving";
     return applicable([
       editAction(t("service.edit.action"), (from) => edit(service, from), { when: mayEdit }),
       {

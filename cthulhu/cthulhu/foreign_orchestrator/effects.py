@@ -1,0 +1,181 @@
+"""What cephadm will do after a spec or a label has changed.
+
+Its own dry run is used where that is right. It has none for labels, so the rest follows from the
+placements and the inventory.
+"""
+
+from __future__ import annotations
+
+import errno
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+import msgspec
+
+from calamari_agent.protocol.orchestrator import PREVIEW
+from calamari_api.resources.service_plan import PlacedRow, ServicePlanRow, TakenRow
+from calamari_api.risks import CANNOT_CHECK, DROPS_SECRET, FORMATS_DISKS
+
+from ..cluster.command_output import typed
+from ..cluster.view import ClusterView
+from ..errors import CommandRefused, Invalid, listed
+from ..orchestrator.drives import Device
+from ..orchestrator.refusal import Objection
+from . import osd_services
+from .inventory import Inventory
+from .state import Daemon, Host, Service, State, named
+
+MOST_DISKS_NAMED = 100
+
+
+class _Preview(msgspec.Struct):
+    unchanged: bool
+    drops: list[str]
+    add: list[str] | None = None
+    remove: list[str] = []
+
+
+@dataclass
+class Effect:
+    """On one service."""
+
+    service: str
+    is_unchanged: bool = False
+    adds: list[str] = field(default_factory=list)
+    """The hosts, as far as they are known."""
+    least_added: int = 0
+    removes: list[Daemon] = field(default_factory=list)
+    disks: list[tuple[str, Device]] = field(default_factory=list)
+    """Those that may be formatted, each with its host."""
+    scanned: list[str] = field(default_factory=list)
+    """The hosts on whose list of disks this depends, and which cephadm can scan again."""
+    notes: list[str] = field(default_factory=list)
+    warnings: list[Objection] = field(default_factory=list)
+
+    def objections(self) -> Iterator[Objection]:
+        yield from self.warnings
+        if self.disks:
+            about = [f"{host}:{disk.identity or disk.path}" for host, disk in self.disks]
+            yield Objection(FORMATS_DISKS, self.formatting, about)
+
+    @property
+    def formatting(self) -> str:
+        names = [
+            f"{host}:{disk.path}" + (f" ({disk.device_id})" if disk.device_id else "")
+            for host, disk in self.disks
+        ]
+        return f"{self.service} may format {listed(names, MOST_DISKS_NAMED)}"
+
+    def row(self) -> ServicePlanRow:
+        return ServicePlanRow(
+            self.service,
+            [PlacedRow(host, self.service) for host in self.adds],
+            [PlacedRow(daemon.host, daemon.name) for daemon in self.removes],
+            [TakenRow(host, disk.path, None, None) for host, disk in self.disks],
+            [*(warning.what for warning in self.warnings), *self.notes],
+        )
+
+
+def of_specs(
+    view: ClusterView, state: State, disks: Inventory, specs: Sequence[dict[str, Any]]
+) -> list[Effect]:
+    """Raises Invalid with cephadm's reason, and as `ClusterView.ask`."""
+    try:
+        (answer,) = view.asker.ask([(PREVIEW, {"specs": list(specs)})], resume=False)
+    except CommandRefused as error:
+        if error.errno not in (errno.EINVAL, errno.ENOENT):
+            raise
+        raise Invalid(error.detail, field="spec") from None
+    previews = zip(specs, typed(answer, list[_Preview]), strict=True)
+    return [_of_spec(state, disks, Service(spec), preview) for spec, preview in previews]
+
+
+def _of_spec(state: State, disks: Inventory, service: Service, preview: _Preview) -> Effect:
+    name = service.name
+    if service.unmanaged:
+        effect = Effect(name, notes=["The service is unmanaged, so no daemon is changed"])
+    elif service.type == "osd":
+        effect = _on_disks(service, state.hosts, disks)
+    elif preview.add is None:
+        effect = _on_daemons(state, service, state.hosts)
+    else:
+        removes = [state.daemon(each) for each in preview.remove]
+        effect = Effect(name, adds=preview.add, least_added=len(preview.add), removes=removes)
+    effect.is_unchanged = preview.unchanged
+    if service.type != "osd" and not service.unmanaged and not service.sets("placement"):
+        effect.notes.append("It has no placement, so cephadm uses its default for this type")
+    if preview.drops:
+        what = f"The stored spec of {name} has {named(preview.drops)}, which this one would delete"
+        about = [f"{name}.{option}" for option in preview.drops]
+        effect.warnings.append(Objection(DROPS_SECRET, what, about))
+    return effect
+
+
+def of_hosts(state: State, disks: Inventory, changed: Sequence[Host]) -> list[Effect]:
+    """On the services that fit other hosts once these have their new labels."""
+    after = [*(state.host_by_name | {host.name: host for host in changed}).values()]
+    found = []
+    for service in (each for each in state.services if each.is_managed):
+        old, new = (_fitting(service, hosts) for hosts in (state.hosts, after))
+        if old == new and new is not None:
+            continue
+        if service.type == "osd":
+            gained = [host for host in changed if host.name not in (old or ())]
+            found.append(_on_disks(service, gained, disks))
+        else:
+            found.append(_on_daemons(state, service, after))
+    return found
+
+
+def _fitting(service: Service, hosts: Sequence[Host]) -> list[str] | None:
+    return service.fitting(host for host in hosts if not host.draining)
+
+
+def _on_daemons(state: State, service: Service, hosts: Sequence[Host]) -> Effect:
+    name, fitting = service.name, _fitting(service, hosts)
+    placement = service.options.get("placement") or {}
+    if fitting is None or not isinstance(placement, dict):
+        what = f"Calamari cannot read the placement of {name}, so its daemons may move unchecked"
+        return Effect(name, warnings=[Objection(CANNOT_CHECK, what, [name], known=False)])
+    if not fitting and not placement.get("hosts"):
+        return Effect(name, notes=["Its placement fits no host, so cephadm changes no daemon"])
+    daemons = [daemon for daemon in state.of(name) if daemon.type != "keepalived"]
+    kept = [daemon.host for daemon in daemons if daemon.host in fitting]
+    free = [host for host in fitting if host not in kept]
+    count = placement.get("count") if placement else len(kept) or 1
+    missing = count - len(kept) if isinstance(count, int) else len(free)
+    effect = Effect(name, removes=[each for each in state.of(name) if each.host not in fitting])
+    effect.least_added = max(0, min(missing, len(free)))
+    if missing >= len(free):
+        effect.adds = free
+    elif missing > 0:
+        effect.notes.append(f"cephadm chooses {missing} of these hosts: {named(free)}")
+    elif missing < 0:
+        effect.notes.append(f"cephadm removes {-missing} of the daemons on {named(kept)}")
+    return effect
+
+
+def _on_disks(service: Service, hosts: Sequence[Host], disks: Inventory) -> Effect:
+    effect, unknown = Effect(service.name), []
+    for host in hosts:
+        if host.draining or not osd_services.applies_to(service, host):
+            continue
+        taken = osd_services.formatted(service, disks.on(host.name))
+        effect.disks += [(host.name, disk) for disk in taken]
+        if host.why_unavailable or not disks.scanned_at(host.name):
+            unknown.append(host.name)
+        else:
+            effect.scanned.append(host.name)
+    if unknown:
+        what = (
+            f"cephadm has no current list of disks for {named(unknown)}, and {service.name} would"
+            " format any empty one that fits"
+        )
+        effect.warnings.append(Objection(FORMATS_DISKS, what, unknown, known=False))
+    effect.least_added = sum(bool(disk.available) for _, disk in effect.disks)
+    has_limit = "limit" in (service.options.get("data_devices") or ())
+    if effect.disks and (has_limit or service.sets("db_devices", "wal_devices")):
+        effect.least_added = 0
+        effect.notes.append("cephadm decides which of these disks it uses, and for what")
+    return effect
