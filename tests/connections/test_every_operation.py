@@ -210,6 +210,11 @@ class Sweep:
             return self._open_stream(path), None
         if str(call) == "POST connection":
             body = self.world.access
+        deletes = call.action == "remove" or (call.method == "DELETE" and not call.is_bulk)
+        if deletes and (call.resource, self.profile) == ("filesystem", "storage"):
+            # Its size is not known until the PGs of its new pools have reported
+            deletion = f"{path.removesuffix('/command/remove')}/deletion"
+            self.world.site.wait_for(lambda: api.get(deletion).json().get("used_bytes") == 0, 60, 1)
         if call.action == "remove" and self.profile != "read_only":
             loss = api.get(path.removesuffix("command/remove") + "deletion")
             if loss.status_code == 200 and loss.json().get("confirm"):

@@ -7,7 +7,6 @@ from copy import deepcopy
 import pytest
 import yaml
 from django.db import DatabaseError
-from msgspec.structs import astuple
 
 from cthulhu.errors import CalamariError
 from cthulhu.mgr.calls import Calls
@@ -61,7 +60,7 @@ def ctl(there, specs, command="apply"):
     resource = (service_file if command == "apply" else service_plan).RESOURCE
     given = input_of(resource.name, "POST", "", {"text": text})
     rows = resource.create(there.manager, FSID, given, Caller("me")).body
-    return [astuple(row) for row in rows] if command == "apply" else rows
+    return [(row.kind, row.name, row.outcome) for row in rows] if command == "apply" else rows
 
 
 def ceph_orch(there, specs, command="apply"):
