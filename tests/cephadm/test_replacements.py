@@ -145,3 +145,12 @@ def test_cephadm_is_kept_from_storing_a_plain_service_for_an_encrypted_osds_path
     ]
     (spec,) = cephadm.specs
     assert (spec["service_id"], list(spec["spec"]["data_devices"])) == ("default", ["model"])
+
+
+def test_a_plain_osd_that_comes_up_during_its_removal_is_still_known_as_plain(cephadm):
+    request = cephadm.send("POST", "osd_removal", osd=1, replace=True, zap=True)["request"]
+    cephadm.reaches(request, "verifying")
+    cephadm.set_running("osd.1", True)
+    cephadm.remove_osd(1, keeps_id=True, wipes=True)
+    cephadm.ended(request)
+    assert cephadm.get("osd_removal/1")["encrypted"] is False

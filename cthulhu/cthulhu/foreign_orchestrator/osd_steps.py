@@ -108,6 +108,11 @@ class RemoveOsds(Step, tag="remove_osds", kw_only=True):
                 found.append(Objection(NOT_ENCRYPTED, what, [osd.name]))
         return found
 
+    def afterwards(self, monitor: ClusterMonitor) -> dict[str, Any]:
+        """cephadm marks an OSD down before it stops it, so the OSD may have come up once more."""
+        osds = (monitor.view.osd_map.osd_by_id.get(old.id) for old in self.osds)
+        return {"up_from": {str(osd.id): osd.up_from for osd in osds if osd and osd.destroyed}}
+
     def baseline(self, observed: Observation) -> dict[str, Any]:
         ids = [osd.id for osd in self.osds]
         return {"osds": osd_progress.positions(observed.monitor.view.osd_map, ids)}

@@ -23,14 +23,15 @@ def encryption_of(cluster: ForeignCluster, ids: Collection[int]) -> dict[int, bo
         return found
     ended = cluster.store.run(journal.ended_within, _ANY_AGE, KIND)
     ended.sort(key=lambda record: record.requested_at)
-    steps = [step_of(UserRequest(record).plan) for record in ended if record.fsid == cluster.fsid]
-    steps += [step for _, step in cluster.steps()]
+    requests = [UserRequest(record) for record in ended if record.fsid == cluster.fsid]
+    requests += [request for request, _ in cluster.steps()]
     in_map = cluster.monitor.view.osd_map.osd_by_id
-    for step in steps:
+    for request in requests:
+        step, last_up = step_of(request.plan), request.record.progress.get("up_from", {})
         for old in step.osds if isinstance(step, RemoveOsds) and step.replace else ():
             if old.id in found and old.id in in_map:
                 # Otherwise the id may have been used again since
-                is_same = in_map[old.id].up_from == old.up_from
+                is_same = in_map[old.id].up_from == last_up.get(str(old.id), old.up_from)
                 found[old.id] = old.encrypted if is_same or old.encrypted else None
     return found
 

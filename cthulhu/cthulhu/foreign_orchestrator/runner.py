@@ -221,6 +221,8 @@ class CephadmRunner(SeparateRunner):
         return verdict
 
     def _finish(self, found: state.State) -> None:
+        if facts := self._step.afterwards(self._cluster):
+            self._note(facts)
         self._foreign.remember(found)
         self._submit_next(found)
 

@@ -161,6 +161,10 @@ class Step(msgspec.Struct, kw_only=True):
     def verdict(self, observed: Observation) -> Verdict:
         raise NotImplementedError
 
+    def afterwards(self, monitor: ClusterMonitor) -> dict[str, Any]:
+        """What later requests have to know about its end. It goes into the request's progress."""
+        return {}
+
 
 class DaemonAction(Step, tag="daemon", kw_only=True):
     """`ceph orch daemon` only schedules the action."""
