@@ -97,7 +97,7 @@ class Model:
         self.starts |= {name: self.starts[name] + 1 for name in on(host)}
 
     def _carry_out(self):
-        self.behind = {name for name in self.behind if self.chance.random() < 0.5}
+        self.behind = {name for name in sorted(self.behind) if self.chance.random() < 0.5}
         for name in sorted(self.down - self.lost):
             if self.off_until.get(HOMES[name], 0) <= self.now:
                 self.down.remove(name)

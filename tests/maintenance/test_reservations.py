@@ -140,7 +140,9 @@ def test_no_grant_is_harmful_and_no_host_reboots_twice(seed):
 
     model.until(act)
     if victim is not None:
-        assert f"osd.{victim} to be back" in series().halted
+        assert f"h{victim} has not returned in time" in series().halted
+        # The monitors may not have answered in the pass that halted it
+        model.until(lambda: f"osd.{victim} to be back" in series().turns[victim].status, ticks=10)
         wait(model)
         assert not any(turn.is_ordered for turn in series().turns[4:])
         victim, model.lost = None, set()
