@@ -128,10 +128,10 @@ def test_an_osd_whose_data_has_nowhere_to_go_is_kept_after_all(ctl):
 def test_an_upgrade_is_steered(ctl):
     """To a version that no package source has: it never gets to a daemon."""
     assert "No upgrade is in progress" in ctl.refuses("upgrade pause")
-    assert "the order is" in ctl.refuses("upgrade start 17.2.99 --types osd")
-    assert "not one of the cluster's hosts" in ctl.refuses("upgrade start 17.2.99 --hosts n9")
-    assert ctl("upgrade start 17.2.99").startswith("To Ceph 17.2.99: 0 done")
-    assert "stop it first" in ctl.refuses("upgrade start 17.2.98")
+    assert "the order is" in ctl.refuses("upgrade start 20.2.99 --types osd")
+    assert "not one of the cluster's hosts" in ctl.refuses("upgrade start 20.2.99 --hosts n9")
+    assert ctl("upgrade start 20.2.99").startswith("To Ceph 20.2.99: 0 done")
+    assert "stop it first" in ctl.refuses("upgrade start 20.2.98")
     assert "Paused:" in ctl("upgrade pause")
     assert "has paused it" not in ctl("upgrade resume")
     assert ctl("upgrade stop") == ctl("upgrade status") == "No upgrade is in progress\n"
