@@ -17,7 +17,14 @@ from typing import Any
 from calamari_demo import ports
 from calamari_demo.ceph_cluster import CephCluster
 
-from . import database_text, used_accounts, used_checkup, used_incident, used_storage
+from . import (
+    database_text,
+    used_accounts,
+    used_checkup,
+    used_incident,
+    used_operations,
+    used_storage,
+)
 from .opened_server import HOME, OpenedServer
 from .released import json_of, write_lines
 from .replies import Replies, all_replies, common
@@ -44,6 +51,8 @@ STEPS: tuple[Callable[[UsedServer], None], ...] = (
     UsedServer.use,
     used_checkup.accept_and_change,
     used_incident.pause_and_close,
+    used_operations.pause_a_movement,
+    used_operations.reserve_a_host,
     used_accounts.sign_on,
 )
 
@@ -66,7 +75,7 @@ def write_data(tree: Path, target: Path) -> None:
 def data_replies(server: OpenedServer, facts: dict[str, Any], tree: Path) -> Replies:
     susan = server.login("susan", PASSWORD)
     found = all_replies(susan, facts["fsid"]) | used_checkup.replies(susan, facts)
-    return found | used_incident.replies(susan, facts)
+    return found | used_incident.replies(susan, facts) | used_operations.replies(susan, facts)
 
 
 def _keep(used: UsedServer, target: Path) -> None:

@@ -12,7 +12,7 @@ from typing import Any
 
 from calamari_demo import processes
 
-from . import database_text, host_files
+from . import database_text, host_files, used_operations
 from .data import make_anonymous
 from .opened_server import MGR_PORT, OpenedServer
 from .orchestrator_calls import mgr_module
@@ -39,6 +39,7 @@ def write_managed(tree: Path, target: Path) -> None:
         used = UsedRack(tree, Path(name) / "rack")
         with used.running():
             used.grow()
+            used.pause_a_rolling_reboot()
             used.leave_work()
             keep_server(used, target)
             used.finish_host()
@@ -81,7 +82,7 @@ def replies_of(server: OpenedServer, facts: dict[str, Any], tree: Path) -> Repli
     link = link_to(server, facts, tree)
     found |= {MODULE + name: link.call(name, {}) for name in MODULE_CALLS}
     link.close()
-    return dict(lasting(found))
+    return dict(lasting(found)) | used_operations.replies(susan, facts)
 
 
 def link_to(server: OpenedServer, facts: dict[str, Any], tree: Path) -> Any:

@@ -6,7 +6,7 @@
 | n2 | a destroyed OSD that is to be replaced, and a new disk |
 | n3 | in maintenance, with an OSD |
 
-The orchestrator is paused, and so is an upgrade.
+The orchestrator is paused, and so are an upgrade and a rolling reboot.
 """
 
 from __future__ import annotations
@@ -16,6 +16,7 @@ import subprocess
 import uuid
 from collections.abc import Iterator
 from contextlib import contextmanager
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -100,6 +101,12 @@ class UsedRack:
         self._wait_until_ready()
         done(self.admin.post(self._in("service"), {"spec": UNMANAGED}))
         self.facts["link"] = self._ceph("config-key", "get", "mgr/calamari/link")
+
+    def pause_a_rolling_reboot(self) -> None:
+        """Its window is closed, so it begins nothing before the pause."""
+        given = {"hosts": ["n2", "n3"], "windows": [f"{datetime.now(UTC) + timedelta(days=3):%a}"]}
+        series = done(self.admin.post(self._in("rolling_reboot"), given))["id"]
+        done(self.admin.post(self._in(f"rolling_reboot/{series}/pause")))
 
     def leave_work(self) -> None:
         (drained, wiped), (replaced,), (stopped,) = map(self._osds, self.hosts)

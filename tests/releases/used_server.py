@@ -193,6 +193,7 @@ class UsedServer:
         made = [done(self.otto.post("alert_rule", rule))["id"] for rule in rules]
         mute = {"id": str(made[1]), "ttl": 7 * 86400, "reason": "New disks are coming"}
         done(self.otto.post("alert_mute", mute))
+        done(self.admin.patch(f"cluster/{self.fsid}", {"labels": {"site": "berlin"}}))
         targets = (
             {
                 "name": "Chat",
@@ -209,6 +210,7 @@ class UsedServer:
                 "sender": "calamari@example.com",
                 "recipients": ["oncall@example.com"],
                 "severity": "ERROR",
+                "labels": {"site": "berlin"},
             },
         )
         for target in targets:
