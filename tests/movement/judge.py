@@ -33,6 +33,10 @@ UNIFORM, LIST, TREE, STRAW, STRAW2 = range(1, 6)
 _MAPPING = re.compile(r"^(\d+\.[0-9a-f]+) raw \((\[.*?\]).*? up \((\[.*?\])", re.MULTILINE)
 
 
+class Crashed(Exception):
+    """One of Ceph's programs has ended by a signal."""
+
+
 @cache
 def _loader() -> list[str]:
     if not (CEPH / "suite").exists():
@@ -48,6 +52,8 @@ def run(program: str, *words: object) -> str:
     """With the libraries beside it, which needs no mount."""
     command = [*_loader(), CEPH / "root/usr/bin" / program, *map(str, words)]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
+    if done.returncode < 0:
+        raise Crashed(program, words, done.stderr[:2000])
     assert done.returncode == 0, (program, words, done.stderr[-2000:])
     return done.stdout
 

@@ -7,6 +7,7 @@ quarter also get balanced, and a quarter a drain or a new weight. Printed with `
 from __future__ import annotations
 
 from collections import Counter
+from random import Random
 
 import pytest
 
@@ -17,10 +18,10 @@ from cthulhu.movement.model.destination import Destination
 from cthulhu.movement.model.editing import changed
 from cthulhu.movement.model.jobs import layout_of
 from cthulhu.movement.model.pinning import home_now, pins
-from tests.fixtures.seeds import seeded
+from tests.fixtures.seeds import SEED
 
 from .any_cluster import FAMILIES, NONE, generate
-from .judge import OSD_SIZE, Case, has_corrupt_tree
+from .judge import OSD_SIZE, Case, Crashed, has_corrupt_tree
 
 pytestmark = pytest.mark.thorough
 
@@ -120,10 +121,10 @@ def compare_change(case, layout, chance):
     return True
 
 
-def compare(directory, numbers):
+def compare(directory, numbers, seed=SEED):
     unknown = Counter()
     for number in numbers:
-        chance = seeded(f"cluster {number}")
+        chance = Random(f"{seed} cluster {number}")
         cluster = generate(chance, FAMILIES[number % len(FAMILIES)])
         try:
             case = Case(directory, chance, cluster)
@@ -141,6 +142,9 @@ def compare(directory, numbers):
             elif question == 1:
                 unknown["changes"] += not compare_change(case, layout, chance)
         except BaseException as error:
+            if isinstance(error, Crashed) and has_corrupt_tree((directory / "crush").read_bytes()):
+                unknown["to Ceph"] += 1
+                continue
             error.add_note(f"Cluster {number}, {cluster.family}; its files are in {directory}")
             raise
     print(f"{len(numbers)} clusters; unknown: {dict(unknown)}")
@@ -149,6 +153,10 @@ def compare(directory, numbers):
 @pytest.mark.parametrize("first", range(0, 100, 20))
 def test_a_hundred_clusters(tmp_path, first):
     compare(tmp_path, range(first, first + 20))
+
+
+def test_a_pg_upmap_to_an_osd_that_is_out_also_suspends_the_upmap_of_the_primary(tmp_path):
+    compare(tmp_path, (1147, 1389), seed=16580953)
 
 
 @pytest.mark.slow

@@ -39,6 +39,8 @@ def cleaned(raw: list[int], upmaps: Upmaps, rule: Rule, out: Set[int]) -> tuple[
         return nothing
     if whole is None or out.isdisjoint(whole):
         placed = applied(raw if whole is None else whole, pairs, out)
+    else:
+        primary = None  # Ceph then ignores all upmaps of the PG
     checked = list(placed)
     if primary is not None and primary in checked:
         checked[checked.index(primary)], checked[0] = checked[0], primary
