@@ -78,21 +78,28 @@ def gone(rule: Rule, alert: Alert, name: str) -> str:
 def quantity(value: float, unit: str) -> str:
     """`83 %`, `120 ms`, `1.5 GiB/s`, `42 ops/s`."""
     if unit == "ratio":
-        return f"{value * 100:.3g} %"
+        return f"{_rounded(value * 100)} %"
     if unit == "days" and value >= NEVER:
         return "10 years or more"
     if unit == "percent":
-        return f"{value:.3g} %"
+        return f"{_rounded(value)} %"
     if unit == "seconds":
-        return f"{value * 1000:.3g} ms" if value < 1 else f"{value:.3g} s"
+        return f"{_rounded(value * 1000)} ms" if value < 1 else f"{_rounded(value)} s"
     if unit.startswith("bytes"):
         return f"{_binary(value)}{unit.removeprefix('bytes')}"
+    if unit == "minutes":
+        return f"{_rounded(value)} minutes"
     return f"{value:.6g} {unit}"
+
+
+def _rounded(value: float) -> str:
+    """Three digits, or the whole number, which `g` would write as 1e+03."""
+    return f"{value:.3g}" if abs(value) < 100 else f"{value:.0f}"
 
 
 def _binary(value: float) -> str:
     for prefix in ("", "Ki", "Mi", "Gi", "Ti"):
         if abs(value) < 1024:
-            return f"{value:.3g} {prefix}B"
+            return f"{_rounded(value)} {prefix}B"
         value /= 1024
     return f"{value:.4g} PiB"
