@@ -24,10 +24,11 @@ RAW, ENCRYPTED = (f"{digit}f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a60" for digit in "12
 START_OSD = "/var/lib/calamari-agent/start_osd.py"
 # Otherwise the kernel would write everything within 30 s, and a slow test would prove nothing
 ONLY_ON_REQUEST = "sysctl -q vm.dirty_writeback_centisecs=0; mount -o remount,commit=3600 /"
-# Without what a running monitor changes, the links to disks, and the tmpfs of an OSD on LVM
+# Without what the daemons write while they run, the links to disks, and the tmpfs of an OSD on LVM
 FILES = """
     find /etc/ceph /etc/systemd/system /etc/logrotate.d /var/lib/calamari-agent /var/lib/ceph -xdev \\
-        -name store.db -prune -o -name block -o -type l -print -o -type f -exec md5sum {} + | sort"""
+        -name store.db -prune -o -name crash -prune -o -name external_log_to \\
+        -o -name block -o -type l -print -o -type f -exec md5sum {} + | sort"""
 
 
 @pytest.fixture(scope="module")
@@ -43,7 +44,8 @@ def cut_after(agent, function, **arguments):
     answer = agent.call(function, **arguments)
     written = host.run(FILES)
     host.cut_power()
-    assert host.boot().run(f"{ONLY_ON_REQUEST}\n{FILES}") == written
+    found = host.boot().run(f"{ONLY_ON_REQUEST}\n{FILES}")
+    assert set(found.splitlines()) == set(written.splitlines())
     return answer
 
 

@@ -39,6 +39,8 @@ def test_they_serve_keep_their_data_and_leave_nothing(suite, new_path):
         )
         host.join()
         first = make_pool(host, cluster, "first")
+        # The cluster's first report can come before the host's
+        host.wait_for(lambda: host.api(f"server/{HOST}"))
         assert host.api(f"server/{HOST}")["ceph_version"].startswith("20.")
 
         host.run("echo '# mine' >>/etc/calamari/calamari.conf")
