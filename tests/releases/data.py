@@ -9,6 +9,7 @@ import shutil
 import socket
 import tarfile
 import tempfile
+import time
 from collections.abc import Callable, Mapping
 from datetime import UTC, datetime
 from pathlib import Path
@@ -42,6 +43,8 @@ KEPT_SERIES = (
     "servers/node1_*/loadavg/*.wsp",
 )
 """Whisper files of each kind of retention: a server has thousands, all alike."""
+SETTLING = 120
+"""Seconds in which a server finds its agents silent, and evaluates its alert rules."""
 STEPS: tuple[Callable[[UsedServer], None], ...] = (
     UsedServer.add_people,
     used_accounts.limit,
@@ -136,12 +139,13 @@ def keep_replies(tree: Path, target: Path, ask: Callable[..., Replies]) -> None:
     band, facts = ports.claim_band(600), json_of(target / "credentials.json")
     told = []
     try:
-        for _ in range(2):
+        for delay in (0, SETTLING):
             with tempfile.TemporaryDirectory(prefix="cal-", dir="/tmp") as name:
                 server = OpenedServer(Path(name), band.start, tree / ".venv/bin/python")
                 unpack(target, server.directory)
                 server.settle()
                 with server.running():
+                    time.sleep(delay)
                     told.append(ask(server, facts, tree))
     finally:
         band.release()

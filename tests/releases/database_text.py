@@ -2,7 +2,7 @@
 
 `tables.sqlite.sql` and `tables.postgresql.sql` are the tables as the release made them, `rows.jsonl`
 what is in them: a line names a table and its columns, the lines below are its rows. Maps, which are
-kept compressed, stand there as the JSON that they are.
+kept compressed, stand there as the JSON that they are, and other binary values as hexadecimal digits.
 """
 
 from __future__ import annotations
@@ -57,8 +57,11 @@ def _lines(connection: sqlite3.Connection, table: str) -> Iterator[str]:
 def _shown(value: Any) -> Any:
     if not isinstance(value, bytes):
         return value
-    text = zlib.decompress(value).decode()
-    options = json.loads(text)
+    try:
+        text = zlib.decompress(value).decode()
+        options = json.loads(text)
+    except (zlib.error, ValueError):
+        return {"hex": value.hex()}
     if isinstance(options, dict) and len(options) > MOST_MEMBERS:
         text = json.dumps(dict(list(options.items())[:MOST_MEMBERS]))
     return {"zlib": text}
@@ -116,7 +119,11 @@ def _tables(rows: str) -> Iterator[tuple[str, list[str], list[list[Any]]]]:
 
 
 def _stored(value: Any) -> Any:
-    return zlib.compress(value["zlib"].encode(), 1) if isinstance(value, dict) else value
+    if not isinstance(value, dict):
+        return value
+    if "hex" in value:
+        return bytes.fromhex(value["hex"])
+    return zlib.compress(value["zlib"].encode(), 1)
 
 
 def load_into_sqlite(directory: Path, rows: str, database: Path) -> None:

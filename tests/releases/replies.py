@@ -12,6 +12,7 @@ NOT_KEPT = (
     *("stream", "auth/login", "auth/logout", "info", "docs", "schema", "audit"),
     *("event_count", "metrics/forecast", "metrics/latest", "metrics/batch"),
     *("management_server", "load", "rbd_load", "quota_sampling", "checkup", "finding", "incident"),
+    *("alert_evaluation", "fleet", "fleet_finding", "fleet_incident", "search"),
 )
 """Endless, about this machine, longer with each call, or about the present hour."""
 PAGED = ("event", "request", "health_history")
@@ -64,6 +65,9 @@ def common(one: Any, other: Any) -> Any:
         pairs = {key: common(one[key], other[key]) for key in one.keys() & other.keys()}
         return {key: pairs[key] for key in one if pairs.get(key, ...) is not ...}
     if isinstance(one, list) and isinstance(other, list):
+        if name := _name_of(one):
+            later = {str(row.get(name)): row for row in other}
+            return [common(row, later[str(row[name])]) for row in one if str(row[name]) in later]
         if len(one) != len(other):
             return ...
         pairs_of_list = [common(*pair) for pair in zip(one, other, strict=True)]

@@ -32,13 +32,13 @@ def test_the_api_takes_and_answers_all_that_it_did(release: Path) -> None:
 def test_calamari_ctl_takes_every_command_line(
     release: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    """There is no configuration here, so that a line which makes sense ends with status 1."""
+    """There is no configuration here, so a line that makes sense fails, or is unknown to Nagios."""
     monkeypatch.setenv("CALAMARI_CONFIG", "/nonexistent/calamari.conf")
     monkeypatch.setattr(ctl, "_parser", cache(ctl._parser))  # building it takes most of the time
     refused = []
     for line in lines_of(release / "calamari-ctl.txt"):
         try:
-            assert ctl.main(line.split()[1:]) == 1
+            assert ctl.main(line.split()[1:]) == (3 if "--nagios" in line else 1)
         except SystemExit:
             refused.append(f"{line}: {capsys.readouterr().err.splitlines()[-1]}")
     require_nothing_lost(refused, release)

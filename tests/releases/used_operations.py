@@ -27,7 +27,7 @@ STORED = {
 def pause_a_movement(used: UsedServer) -> None:
     ceph = CephCluster.open(used.directory / "ceph")
     ceph.command("osd set-require-min-compat-client", version="luminous")
-    given = {"kind": "balance", "continuous": True, "max_latency_ms": 50}
+    given = {"kind": "balance", "continuous": True, "pace": "automatic", "max_latency_ms": 50}
     given |= {"windows": ["Sat 20:00-06:00"], "time_zone": "Europe/Berlin"}
     path = used.path(f"movement/{done(used.otto.post(used.path('movement'), given))['id']}")
     wait("the movement runs", lambda: done(used.otto.get(path))["stage"] in ("moving", "idle"))

@@ -68,6 +68,9 @@ class UsedServer:
         web, carbon = band.start + 510, band.start + 560
         self.ports = {web: WEB_PORT, carbon: CARBON_PORT, carbon + 2: QUERY_PORT}
         (self.directory / "state").mkdir(parents=True)
+        # Without its lock, the demo takes the two secrets for somebody else's files
+        (self.directory / "run").mkdir()
+        (self.directory / "run/demo.lock").touch()
         write_private(self.directory / "state/secret.key", f"{SECRET_KEY}\n")
         write_private(self.directory / "admin-password", f"{PASSWORD}\n")
         first = band.start
