@@ -82,6 +82,9 @@ def test_an_empty_file_system_is_created_and_deleted_with_its_pools(
     request = carried_out(calamari, create(calamari, "unserved", standby_count_wanted=0))
     assert "no MDS is available" in request["status"]
     assert get(calamari, "filesystem/unserved")["state"] == "no_mds"
+    # Its size is unknown until the new PGs have reported
+    calamari.wait_for(lambda: "unknown" not in str(calamari.cluster.command("pg stat")), 60, 1)
+    calamari.wait_for(lambda: not get(calamari, "filesystem/unserved/deletion")["confirm"], 60, 1)
     carried_out(calamari, calamari.admin.delete(calamari.cluster_path("filesystem/unserved")))
 
     wait_until_served(calamari, "new.1")

@@ -180,6 +180,16 @@ class Small(Filled):
             lambda: sum(pg["stat_sum"]["num_objects"] for pg in self.pgs()) >= len(keys)
         )
 
+    def outgrow_logs(self) -> None:
+        """A PG whose log has its whole history is recovered, and flags about backfills do not stop it."""
+
+        def touch(key: tuple[str, str]) -> None:
+            for _ in range(2 * int(SETTINGS["osd_max_pg_log_entries"])):
+                self._pools[key[0]].set_xattr(key[1], "touched", b"1")
+
+        with ThreadPoolExecutor(8) as threads:
+            list(threads.map(touch, self._digests))
+
     def damaged(self) -> list[tuple[str, str]]:
         found = super().damaged()
         for name, values in self._omaps.items():

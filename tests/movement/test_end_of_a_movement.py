@@ -18,6 +18,7 @@ DRAIN = {"kind": "change", "drain": ["osd.7"], "backfills_per_osd": 1}
 def site(small_site, small_cluster):
     small_cluster.arrange(Map([Pool("first", pgs=32)]))
     small_cluster.fill(0.3)
+    small_cluster.outgrow_logs()
     yield small_site
     cancel_last(small_site)
 
@@ -127,7 +128,7 @@ def test_the_progress_stays_true_in_a_pause_and_a_cancel_warns_of_the_balancer(s
 
     command("osd set", key="nobackfill")
     command("osd crush reweight", name="osd.0", weight=WEIGHT / 10)
-    row = until(site, movement, lambda row: row["pgs_moving"] > 3)
+    row = until(site, movement, lambda row: row["pgs_moving"] > 3, 120)
     assert row["bytes_moved"] == paused["bytes_moved"], "these backfills are a colleague's"
 
     call(site, f"movement/{movement['id']}/resume", {})
