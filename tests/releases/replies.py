@@ -25,7 +25,7 @@ PASSING = frozenset(
     (
         *("why", "waiting", "message", "help", "which", "last_refresh"),
         *("conditions", "plan", "left", "mgr_module"),
-        *("since", "started", "created", "measured_at", "stale"),
+        *("since", "started", "created", "measured_at", "stale", "verdict"),
     )
 )
 """Of desired state and quotas: sentences for people; what follows from the code of the server that is
