@@ -120,6 +120,10 @@ def test_a_cephfs_client_has_requests_and_with_the_module_also_bytes(
 def test_an_s3_user_is_listed_after_the_setting_and_a_frozen_gateway_holds_up_nothing(
     calamari: Calamari, radosgw: Gateway
 ) -> None:
+    # A list that an earlier test has read is still refreshed, and that creates the agent's user
+    calamari.restart("cthulhu")
+    if "calamari-agent" in radosgw.admin("user", "list"):
+        radosgw.admin("user", "rm", "--uid=calamari-agent")
     client = load.s3_user(radosgw, "acme$ann")
     client.create_bucket(Bucket="photos")
     fix = in_state(calamari, "s3_user", "needs_setting")["fix"]
