@@ -197,7 +197,7 @@ def test_subvolumes_are_deleted_together(ui: Ui, calamari: Calamari) -> None:
     assert not {"one", "two"} & {each["name"] for each in left}
 
 
-def test_a_key_that_an_export_uses_is_deleted_only_with_force(
+def test_a_key_that_an_export_uses_is_deleted_when_that_risk_is_accepted(
     ui: Ui, calamari: Calamari, radosgw: Gateway
 ) -> None:
     create(calamari, "s3_user", name="exported")
@@ -206,7 +206,7 @@ def test_a_key_that_an_export_uses_is_deleted_only_with_force(
     (key,) = json.loads(radosgw.admin("user", "info", "--uid=exported"))["keys"]
     ui.open("s3users/exported")
     ui.menu(key["access_key"], "Delete")
-    expect(ui.dialog.get_by_test_id("checks")).to_contain_text("/bucket", timeout=DONE)
+    ui.accept_risks("/bucket")
     ui.dialog.get_by_label(f"Type {key['access_key']} to confirm").fill(key["access_key"])
     ui.confirm("Delete")
     ui.done(f"Delete the key {key['access_key']}")
