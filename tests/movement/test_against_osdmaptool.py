@@ -159,6 +159,10 @@ def test_a_pg_upmap_to_an_osd_that_is_out_also_suspends_the_upmap_of_the_primary
     compare(tmp_path, (1147, 1389), seed=16580953)
 
 
+def test_the_loss_of_the_target_of_an_idle_pair_takes_the_pg_upmap_along(tmp_path):
+    compare(tmp_path, (777, 918), seed=3436954)
+
+
 @pytest.mark.slow
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize("first", range(100, 2000, 100))

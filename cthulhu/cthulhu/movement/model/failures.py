@@ -139,6 +139,10 @@ class Losses:
                 keys.append(
                     np.add.outer(np.arange(1, len(buckets) + 1) * count, group.rows).ravel()
                 )
+        # The monitors drop `pg-upmap` with the last pair, even if that pair has had no effect
+        for row in layout.stored_wholes.keys() & self._entries.keys():
+            named = domains[[osd for _, osd in self._entries[row] if osd < len(domains)]]
+            keys.append(named[named > 0] * count + row)
         lost, rows = np.divmod(np.unique(np.concatenate(keys)), count)
         after, lengths = np.empty((len(rows), layout.width), np.int32), np.empty(len(rows), int)
         for first in range(0, len(rows), BATCH):
