@@ -7,7 +7,6 @@ quarter also get balanced, and a quarter a drain or a new weight. Printed with `
 from __future__ import annotations
 
 from collections import Counter
-from random import Random
 
 import pytest
 
@@ -18,7 +17,7 @@ from cthulhu.movement.model.destination import Destination
 from cthulhu.movement.model.editing import changed
 from cthulhu.movement.model.jobs import layout_of
 from cthulhu.movement.model.pinning import home_now, pins
-from tests.fixtures.seeds import SEED
+from tests.fixtures.seeds import SEED, seeded
 
 from .any_cluster import FAMILIES, NONE, generate
 from .judge import OSD_SIZE, Case, Crashed, has_corrupt_tree
@@ -124,7 +123,7 @@ def compare_change(case, layout, chance):
 def compare(directory, numbers, seed=SEED):
     unknown = Counter()
     for number in numbers:
-        chance = Random(f"{seed} cluster {number}")
+        chance = seeded(f"cluster {number}", seed)
         cluster = generate(chance, FAMILIES[number % len(FAMILIES)])
         try:
             case = Case(directory, chance, cluster)
