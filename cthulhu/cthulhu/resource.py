@@ -190,6 +190,9 @@ class Fetched:
     detailed: tuple[int, int] | None = None
     """Of a list whose details follow its names: how many rows have them, and how many there are,
     before any filter."""
+    is_behind: Callable[[], bool] | None = None
+    """Of rows that stay cached after a change of the maps: whether any predates such a change.
+    Called after the rows are read."""
 
 
 class FetchedResource(ClusterResource):

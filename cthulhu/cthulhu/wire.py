@@ -26,8 +26,10 @@ AGE = "X-Calamari-Age"
 STALE = "X-Calamari-Stale"
 DETAILS = "X-Calamari-Details"
 """`200/10000`: how many of a list's rows have their details."""
+BEHIND = "X-Calamari-Behind"
+"""`true` if cached rows predate a change that is known already."""
 
-FRESHNESS_HEADERS = (ETAG, ETAG_FIELDS, VERSION, AGE, STALE, DETAILS)
+FRESHNESS_HEADERS = (ETAG, ETAG_FIELDS, VERSION, AGE, STALE, DETAILS, BEHIND)
 
 HIDDEN_SCOPES = "hidden_scope"
 """A query parameter, once for each scope whose data the caller may not read."""

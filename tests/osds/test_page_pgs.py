@@ -68,6 +68,24 @@ def test_the_map_and_the_table_show_and_filter_the_same(ui: Ui, pool: int, pool_
     expect(ui.page.get_by_role("row")).to_have_count(9, timeout=PATIENCE)
 
 
+def test_the_map_reads_again_while_its_rows_are_behind(ui: Ui, pool: int) -> None:
+    """The replies are altered, because a real change would have to follow a read within a second."""
+    altered = []
+
+    def be_behind(route):
+        response = route.fetch()
+        altered.append(response.headers.get("x-calamari-behind"))
+        headers = response.headers | {"x-calamari-behind": "true", "x-calamari-age": "0.1"}
+        body = response.text().replace("active+clean", "active+degraded")
+        route.fulfill(response=response, headers=headers, body=body)
+
+    ui.page.route(f"**/pg_states/{pool}", be_behind, times=5)
+    ui.open(f"pgs?pool={pool}")
+    expect(ui.page.get_by_role("button", name="degraded 8")).to_be_visible(timeout=PATIENCE)
+    expect(ui.page.get_by_role("button", name="degraded 0")).to_be_visible(timeout=2 * PATIENCE)
+    assert set(altered) <= {"true", "false"}
+
+
 def test_a_group_has_a_page_and_is_scrubbed_and_repaired_there(
     ui: Ui, pool: int, calamari: Calamari
 ) -> None:

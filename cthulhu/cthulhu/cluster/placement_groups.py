@@ -162,6 +162,10 @@ class PlacementGroups:
             return {pool_id: replace(each, stale=True) for pool_id, each in found.items()}
         return found
 
+    def is_behind(self, held: Cached[PoolGroups]) -> bool:
+        """Whether a map has changed since their fetch began; see COST_FACTOR."""
+        return held.version != self._cache.version()
+
     def decoded(self, block: bytes) -> list[PgBrief]:
         rows = self._decoded.get(block)
         if rows is None:
@@ -218,6 +222,10 @@ class GroupList(Sequence[T]):
     def unconfirmed(self) -> bool:
         """Whether any of the rows read had expired and could not be fetched again."""
         return any(held.stale for held in self._touched)
+
+    def is_behind(self) -> bool:
+        """Whether any of the rows read predates the last change of a map."""
+        return any(self._groups.is_behind(held) for held in self._touched)
 
     def by_pool(self) -> Iterator[tuple[Pool, PoolGroups]]:
         for number, pool in enumerate(self._pools):

@@ -78,7 +78,9 @@ class PgResource(FetchedResource):
         rows: Sequence[api.PgRow] = listed
         if filters:
             rows = listed.filtered(functools.reduce(_both, filters))
-        return Fetched(rows, lambda: (listed.when, listed.unconfirmed), row_type)
+        return Fetched(
+            rows, lambda: (listed.when, listed.unconfirmed), row_type, is_behind=listed.is_behind
+        )
 
     def current(self, view: ClusterView, identifier: str) -> Any:
         """Leaves out `pg query`, which hangs for the very PGs that are likely to need a repair."""
@@ -96,7 +98,7 @@ class PgResource(FetchedResource):
                 detail.query = _query(view, identifier, brief.acting_primary)
             except (CommandRefused, MissingCap, NoReply) as error:
                 detail.query_error = error.detail
-        return Fetched(detail, held.age)
+        return Fetched(detail, held.age, is_behind=lambda: view.placement_groups.is_behind(held))
 
     def check(self, view: ClusterView, identifier: str) -> None:
         view.placement_groups.pool_of(identifier)

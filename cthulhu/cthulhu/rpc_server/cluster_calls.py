@@ -33,7 +33,7 @@ from ..requests.caller import call_of
 from ..requests.dry_run import dry_run_of
 from ..requests.plan import Plan
 from ..resource import Caller, ClusterResource, Fetched, FetchedResource, Query, plan_call, time_of
-from ..wire import AGE, DETAILS, STALE, VERSION, Problem
+from ..wire import AGE, BEHIND, DETAILS, STALE, VERSION, Problem
 from .stale_verdicts import outdated, verdict_fields
 
 log = logging.getLogger(__name__)
@@ -255,6 +255,9 @@ class ClusterCalls:
         answer = self._reply(cluster, resource, body, rows)
         if fetched.detailed:
             answer.headers[DETAILS] = "{}/{}".format(*fetched.detailed)
+        if fetched.is_behind:
+            # "false" is sent too, because after a 304 a browser keeps a header that is missing.
+            answer.headers[BEHIND] = "true" if fetched.is_behind() else "false"
         return answer, Tag.of(body, covered)
 
     def write(

@@ -17,6 +17,8 @@ export interface Reply<T> {
   /** Epoch milliseconds at which a monitor last confirmed what is shown; null if not cluster state. */
   confirmedAt: number | null;
   stale: boolean;
+  /** The server's cached rows predate a change that the stream has announced already. */
+  behind?: boolean;
   /** Of a list whose details follow its names: how many rows have them, before any filter. */
   details?: { known: number; total: number };
   /** Verbs which the signed-in user may use here. */
@@ -100,6 +102,7 @@ export async function reply<T>(call: Promise<{ data?: T; response: Response }>):
     fetchedAt: prefetchedAt(response) ?? now,
     confirmedAt: age === null ? null : Date.now() - Number(age) * 1000,
     stale: response.headers.get("X-Calamari-Stale") === "true",
+    behind: response.headers.get("X-Calamari-Behind") === "true",
     ...(details && { details: { known: Number(details[1]), total: Number(details[2]) } }),
     allow: new Set(allow.filter(Boolean)),
   };

@@ -36,6 +36,8 @@ interface Options {
 
 /** Refetch delay for rows that were outdated when fetched; ms. */
 const CATCH_UP = 15_000;
+/** The same for rows that the server knows to be behind. Its cache limits the load on the cluster. */
+const BEHIND = 3_000;
 
 /**
  * For data that the server fetches on demand and caches because it is expensive (placement groups): the
@@ -45,6 +47,7 @@ const CATCH_UP = 15_000;
 export function catchUp(known: Reply<unknown> | undefined, error: Error | null): number | false {
   if (error instanceof ApiProblem && error.temporary) return RETRY;
   if (!known || known.stale || known.confirmedAt === null) return false;
+  if (known.behind) return BEHIND;
   return known.confirmedAt < known.fetchedAt - 1000 ? CATCH_UP : false;
 }
 

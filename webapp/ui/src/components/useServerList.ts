@@ -42,7 +42,7 @@ export function useServerList<T>(
     },
     getNextPageParam: ({ data }) => data.next ?? null,
     placeholderData: (known) => known,
-    ...(behind ? { refetchInterval: ({ state }) => catchUp(state.data?.pages[0], state.error) } : {}),
+    ...(behind ? { refetchInterval: ({ state }) => catchUp(mostOutdated(state.data?.pages), state.error) } : {}),
     ...(every ? { staleTime: 0, refetchInterval: every } : {}),
   });
   const { data, error, isPending, refetch, hasNextPage, isFetchingNextPage, isFetchNextPageError, fetchNextPage } =
@@ -59,6 +59,11 @@ export function useServerList<T>(
       loadMore: () => void fetchNextPage(),
     },
   };
+}
+
+/** The server caches each pool by itself, so a later page can be behind while the first is not. */
+function mostOutdated<T>(pages: Reply<T>[] = []): Reply<T> | undefined {
+  return pages.find((page) => page.behind) ?? pages[0];
 }
 
 function fromLink(link: string): Record<string, string> {

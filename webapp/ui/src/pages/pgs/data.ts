@@ -49,8 +49,13 @@ export const pgQueries = {
     }),
 
   /** Only their ids: to make them stand out on the map. */
-  ids: (fsid: string, words: Record<string, string | undefined>) =>
-    readResource(fsid, "pg", { query: { ...words, fields: "id" }, key: [...keys.resource(fsid, "pg"), "ids", words] }),
+  ids: (fsid: string, words: Record<string, string | undefined>) => ({
+    ...readResource(fsid, "pg", {
+      query: { ...words, fields: "id" },
+      key: [...keys.resource(fsid, "pg"), "ids", words],
+    }),
+    refetchInterval: ({ state }: Behind) => catchUp(state.data, state.error),
+  }),
 };
 
 /** All placement groups in the order of the map: by pool, then by number. */
