@@ -18,6 +18,8 @@ from typing import Any
 
 MOST_MEMBERS = 100
 """Of the map of Ceph's 1,800 options the first tell as much as all."""
+_WAITS = re.compile(r'waits\\": \\"\{[^}]*\}')
+"""The orchestrator's clocks are stored as epoch seconds, and shown as times."""
 _TIME = re.compile(r'(?<!nonce\\": \\")20\d\d-\d\d-\d\d([T ])\d\d:\d\d:\d\d')
 """Not the time that serves as the nonce of the managers' token."""
 _TABLES = "SELECT name, sql FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite_%'"
@@ -103,7 +105,11 @@ def moved(text: str, by: timedelta) -> str:
     def later(found: re.Match[str]) -> str:
         return (datetime.fromisoformat(found[0]) + by).isoformat(found[1])
 
-    return _TIME.sub(later, text)
+    def later_clocks(found: re.Match[str]) -> str:
+        return re.sub(r"\b\d{10}(?=\.)", lambda it: str(int(it[0]) + seconds), found[0])
+
+    seconds = int(by.total_seconds())
+    return _WAITS.sub(later_clocks, _TIME.sub(later, text))
 
 
 def _tables(rows: str) -> Iterator[tuple[str, list[str], list[list[Any]]]]:
