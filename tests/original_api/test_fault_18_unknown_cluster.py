@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from calamari_api.formats import CLUSTER
 from calamari_rest.urls import urlpatterns
 from tests.fixtures.stack import Calamari
 
@@ -40,7 +41,7 @@ def paths_of_clusters() -> list[str]:
     found = []
     for entry in urlpatterns:
         pattern = str(entry.pattern).removeprefix("^").removesuffix(r"\Z")
-        head, below, rest = pattern.partition("/(?P<fsid>[a-zA-Z0-9-]{1,64})")
+        head, below, rest = pattern.partition(f"/(?P<fsid>{CLUSTER})")
         if head == "cluster" and below and "(" not in rest and answers_get(entry.callback):
             found.append(rest)
     return [path for path in found if path not in NEEDS_A_QUERY]
