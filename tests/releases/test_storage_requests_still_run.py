@@ -20,6 +20,7 @@ from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import ClusterSpec
 from cthulhu.persistence import encryption
 from tests.fixtures.ceph import NewPath
+from tests.fixtures.manager import switch_module
 
 from .database_text import rows_of
 from .released import each_release_with
@@ -38,6 +39,11 @@ def ceph(new_path: NewPath) -> Iterator[CephCluster]:
     spec = ClusterSpec(base_port=band.start, mons=1, store="memstore")
     cluster = CephCluster.create(new_path("stored"), spec)
     try:
+        cluster.wait_for_health()
+        # The agent would enable them within a second of the manager's first mount. The manager then
+        # restarts before it has reported that client, whose caps block its successor.
+        for module in ("nfs", "snap_schedule"):
+            switch_module(cluster, "enable", module)
         with storage_daemons(cluster):
             yield cluster
     finally:
