@@ -207,11 +207,15 @@ def test_refusals_name_the_command_of_cephadm(cluster: Cluster) -> None:
     for path, body, words in [
         ("daemon/osd.0/remove", {}, "daemon rm osd.0"),
         ("/host/ceph1/give_up", {}, "host rm ceph1 --offline --force"),
-        ("/host", {"name": "ceph1"}, "host add HOST"),
     ]:
         status, detail = cluster.refusal(path, body)
         assert status == 409
         assert f"cephadm runs the daemons of cluster ceph: use `ceph orch {words}`" in detail
+
+
+def test_a_host_that_cephadm_has_is_not_added_again(cluster: Cluster) -> None:
+    status, detail = cluster.refusal("/host", {"name": "ceph1"})
+    assert (status, detail) == (409, "cephadm already has the host ceph1")
 
 
 def test_ok_to_stop_has_the_clusters_answer(cluster: Cluster) -> None:
