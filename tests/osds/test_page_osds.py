@@ -27,6 +27,7 @@ DISK: dict[str, Any] = {
 }
 SECTORS = {"name": "Reallocated_Sector_Ct", "value": "3880", "rating": 8, "worst": 8}
 HEALTH: dict[str, Any] = {
+    "verdict": {"state": "error", "reason": "The disk is failing"},
     "read_at": "2026-11-21T10:15:30+00:00",
     "passed": False,
     "model": "ST4000NM0035",
