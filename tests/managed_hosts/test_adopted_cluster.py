@@ -89,7 +89,7 @@ def test_adopting_it_changes_neither_the_host_nor_the_cluster(server: Server) ->
     assert server.guest.shell(STATE) == before
     assert server.get(f"cluster/{FSID}/request")["results"] == []
     assert f"cluster old {FSID}" in server.ctl("status")
-    assert "mon.ceph1" in server.ctl("daemon", "list", "--cluster", "ceph")
+    assert "mon.ceph1" in server.ctl("daemon", "list", "--cluster", "old")
 
 
 def test_maintenance_is_refused_while_a_daemon_runs_outside_of_any_unit(server: Server) -> None:
