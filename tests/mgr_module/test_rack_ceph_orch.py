@@ -32,7 +32,8 @@ def test_each_list_is_printed_in_each_format(orch: Deployed) -> None:
     for words, shown in (("host ls", "n2"), ("device ls", "n2"), ("ps", "n2"), ("ls", "web")):
         for form in ("plain", "json", "yaml"):
             assert shown in orch.says(f"orch {words} --format {form}"), (words, form)
-    assert "n2" in orch.says("orch host ls --detail")
+    if "pacific" not in orch.says("version"):  # Ceph 16 lacks the option
+        assert "n2" in orch.says("orch host ls --detail")
     assert "progress" in orch.says("orch upgrade status")
 
 
