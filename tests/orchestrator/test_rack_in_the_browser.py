@@ -123,6 +123,9 @@ def test_a_disk_is_replaced_without_a_shell(ui: Ui, deployed: Deployed, can_drai
     if not can_drain:
         ui.button("Skip draining").click(timeout=LONG)
         ui.dialog.get_by_label(f"Type osd.{old['osd']} to confirm").fill(f"osd.{old['osd']}")
+        expect(ui.risks.first).to_be_visible(timeout=PATIENCE)
+        for risk in ui.risks.all():
+            risk.check()
         ui.confirm("Skip draining")
     expect(ui.page.get_by_text("Pull the old disk out of n4")).to_be_visible(timeout=LONG)
     expect(ui.page.get_by_text("waits for a new disk in n4 (for ")).to_be_visible(timeout=PATIENCE)
