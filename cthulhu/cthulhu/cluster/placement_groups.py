@@ -223,6 +223,10 @@ class GroupList(Sequence[T]):
         """Whether any of the rows read had expired and could not be fetched again."""
         return any(held.stale for held in self._touched)
 
+    def age(self) -> tuple[float, bool]:
+        """For `Fetched`."""
+        return self.when, self.unconfirmed
+
     def is_behind(self) -> bool:
         """Whether any of the rows read predates the last change of a map."""
         return any(self._groups.is_behind(held) for held in self._touched)

@@ -78,9 +78,7 @@ class PgResource(FetchedResource):
         rows: Sequence[api.PgRow] = listed
         if filters:
             rows = listed.filtered(functools.reduce(_both, filters))
-        return Fetched(
-            rows, lambda: (listed.when, listed.unconfirmed), row_type, is_behind=listed.is_behind
-        )
+        return Fetched(rows, listed.age, row_type, is_behind=listed.is_behind)
 
     def current(self, view: ClusterView, identifier: str) -> Any:
         """Leaves out `pg query`, which hangs for the very PGs that are likely to need a repair."""

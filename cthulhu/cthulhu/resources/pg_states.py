@@ -23,12 +23,12 @@ class PgStatesResource(FetchedResource):
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         listed = _listed(view, sorted(view.osd_map.pools, key=lambda pool: pool.id))
         rows = _rows(view.placement_groups, listed)
-        return Fetched(rows, lambda: (listed.when, listed.unconfirmed), is_behind=listed.is_behind)
+        return Fetched(rows, listed.age, is_behind=listed.is_behind)
 
     def fetch_one(self, view: ClusterView, identifier: int) -> Fetched:
         listed = _listed(view, [view.placement_groups.pool(identifier)])
         (row,) = _rows(view.placement_groups, listed)
-        return Fetched(row, lambda: (listed.when, listed.unconfirmed), is_behind=listed.is_behind)
+        return Fetched(row, listed.age, is_behind=listed.is_behind)
 
 
 def _listed(view: ClusterView, pools: Sequence[Pool]) -> GroupList[str]:
