@@ -78,10 +78,10 @@ class World:
     def on_disk(self):
         return parse(self.keyring.read_text())[self.entity]["key"]
 
-    def begin(self, _host, _fsid, _name, _how, then):
+    def begin(self, _host, _fsid, _name, _how):
         self.change()
         self.in_memory = self.on_disk()
-        then()
+        assert self.in_memory == self.key, "a daemon that starts with a pending key can abort"
         self.change()
 
     def run(self, *args, secret):
@@ -132,7 +132,8 @@ class World:
         return error.value.problem["code"]
 
 
-def test_wherever_it_is_killed_the_osd_has_valid_keys_and_a_repeat_completes_it(host, monkeypatch):
+def test_wherever_it_is_killed_the_osd_stores_valid_keys_and_a_repeat_ends_it(host, monkeypatch):
+    locked_out = []
     for patience in itertools.count():
         world = World(host, monkeypatch)
         world.patience = patience
@@ -140,7 +141,9 @@ def test_wherever_it_is_killed_the_osd_has_valid_keys_and_a_repeat_completes_it(
             world.rotate()
         except Killed:
             valid = {world.key, world.pending} - {None}
-            assert {world.in_memory, world.on_disk()} <= valid
+            assert world.on_disk() in valid
+            if world.in_memory not in valid:
+                locked_out.append(patience)
             assert any(key.encode() in world.disk.read_bytes() for key in valid)
             assert key_rotation.key_type_of(world.site) == "aes"
             world.rotate()
@@ -150,7 +153,21 @@ def test_wherever_it_is_killed_the_osd_has_valid_keys_and_a_repeat_completes_it(
         assert world.key == world.in_memory == world.on_disk()
         assert world.key.encode() in world.disk.read_bytes()
     assert patience == 5
+    assert locked_out == [3]  # only between the commit and the restart
     assert world.key not in world.programs[0]
+
+
+def test_a_daemon_is_not_restarted_if_the_commit_fails(host, monkeypatch):
+    def send(_site, prefix, _entity):
+        if prefix == "auth commit-pending":
+            raise CommandError(errno.ETIMEDOUT, "timed out")
+        return world.bytes(prefix)
+
+    world = World(host, monkeypatch, "mds.a")
+    monkeypatch.setattr(key_rotation, "_send", send)
+    with pytest.raises(CommandError):
+        world.rotate()
+    assert (world.in_memory, key_rotation.key_type_of(world.site)) == (world.key, "aes")
 
 
 def test_a_label_without_a_key_gets_none(host, monkeypatch):

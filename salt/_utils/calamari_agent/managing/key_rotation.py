@@ -1,9 +1,10 @@
 """Replaces the cephx keys of daemons with keys of the type aes256k.
 
-    a pending key ──► the OSD's label ──► the keyring ──► restart ──► the pending key is committed
+    a pending key ──► the OSD's label ──► the keyring ──► the pending key is committed ──► restart
 
-The monitors accept both keys until the end, and commit the pending one themselves once it has been
-used. So the daemon can run and start wherever this is interrupted. Keys never leave the host.
+The monitors accept both keys until the commit, so the label and the keyring have valid keys wherever
+this is interrupted. From the commit until its restart, the daemon keeps its connections but cannot
+reconnect to a monitor. Keys never leave the host.
 """
 
 from __future__ import annotations
@@ -70,16 +71,11 @@ def _rotate(site: Site, theirs: packaged.PackagedDaemon | None, runs: bool, rest
     if disk:
         _write_label(site, disk, keyring, key, runs)
     files.write(keyring, keys.keyring(entity, key), files.ceph())
-
-    def commit() -> None:
-        """Before the daemon is ready: it cannot read its service keys until then."""
-        if key != current and daemon.type != "mon":
-            _send(site, "auth commit-pending", entity)
-
+    if key != current and daemon.type != "mon":
+        # A daemon that starts with a pending key cannot decrypt its service keys, and can abort
+        _send(site, "auth commit-pending", entity)
     if restart:
-        lifecycle.begin(host, daemon.fsid, daemon.name, "restart", commit)
-    else:
-        commit()
+        lifecycle.begin(host, daemon.fsid, daemon.name, "restart")
     files.remove(mark)
 
 

@@ -246,20 +246,15 @@ def restart(host: Host, fsid: Uuid, name: DaemonName) -> Result:
     return {}
 
 
-def begin(
-    host: Host, fsid: str, name: str, how: str, then: Callable[[], None] = lambda: None
-) -> None:
-    """`start` or `restart` it, call `then`, and wait until it is ready. The caller holds its lock."""
+def begin(host: Host, fsid: str, name: str, how: str) -> None:
+    """`start` or `restart` it, and wait until it is ready. The caller holds its lock."""
     if found := _packaged(host, fsid, name):
         found.start(how)
-        then()
         _wait(found, name, host.places.log, found.answers)
         return
     with Site(host, ours(host, fsid, name)) as site:
         _update_firewall(host)  # the firewall may have been enabled since
-        (host.units.start if how == "start" else host.units.restart)(site.daemon.unit)
-        then()
-        _wait(site, name, site.logs, lambda: site.kind.answers(site))
+        run(site, host.units.start if how == "start" else host.units.restart)
 
 
 def _packaged(host: Host, fsid: str, name: str) -> packaged.PackagedDaemon | None:
