@@ -51,7 +51,10 @@ class Site:
 
     def rbd(self, *words: str, stdin: str = "") -> str:
         argv = [*self.entrance, "rbd", "-c", self.conf, *words]
-        done = subprocess.run(argv, input=stdin, capture_output=True, text=True, timeout=120)
+        # An export need not be UTF-8: `rbd bench` writes a random byte
+        done = subprocess.run(
+            argv, input=stdin, capture_output=True, errors="backslashreplace", timeout=120
+        )
         assert done.returncode == 0, done.stderr
         return done.stdout
 
