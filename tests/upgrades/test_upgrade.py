@@ -141,7 +141,10 @@ def test_a_failure_pauses_it_and_no_client_sees_an_error(deployed: Deployed) -> 
                 "on n4: The package repositories of this host do not have"
                 in upgrade(deployed)["why"]
             )
-            assert upgrade(deployed)["why"] in deployed.condition("Upgrading")["reason"]
+            # The conditions follow with the reconciler's next pass
+            deployed.until(
+                lambda: upgrade(deployed)["why"] in deployed.condition("Upgrading")["reason"]
+            )
             offer([deployed.hosts["n4"]], *PACKAGES, suite="trixie")
             assert "do not have" in deployed.says("orch upgrade status")
 
