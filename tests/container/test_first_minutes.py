@@ -1,4 +1,4 @@
-"""The README's commands lead from the image to the live maps and graphs of a cluster without agents."""
+"""The manual's commands lead from the image to the live maps and graphs of a cluster without agents."""
 
 from __future__ import annotations
 
@@ -21,7 +21,9 @@ def test_three_commands_and_two_minutes_lead_to_maps_and_graphs(
 ) -> None:
     container = Container(host)
     request.addfinalizer(container.remove)
-    start, make_key, show_password = commands("README.md", "podman run")
+    (start,) = commands("docs/container-image.md", "--restart unless-stopped")
+    (make_key,) = commands("README.md", "auth get-or-create")
+    (show_password,) = commands("docs/container-image.md", "grep password")
     with cluster_beside(host, new_path("ceph"), release) as cluster:
         assert cluster.shell("ceph version").startswith(f"ceph version {release}.")
         path = f"cluster/{cluster.made.fsid}"
