@@ -17,7 +17,7 @@ CEPHS = (INSTALLED, *DEBIAN_OF_CEPH)
 ALL = "*"
 RACK_PREFIX = "test_rack_"
 """The files that use the shared rack begin with it."""
-LAST_RELEASE = "8dff717b"
+LAST_RELEASE = "25da0c36"
 """The packages are upgraded from this commit, and each rotating test must have passed after it."""
 
 
