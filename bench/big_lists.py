@@ -63,7 +63,7 @@ def run(stack: Stack, dashboard: Dashboard) -> Report:
         report.rows[f"Ceph Dashboard {path}, {their_size} bytes"] = Timing.of(theirs)
         report.rows[f"{name}: times faster"] = round(ratio, 1)
         report.aim(f"{name}: >= 50 x faster", ratio >= 50)
-        report.aim(f"{name}: 304 p50 <= 5 ms", Timing.of(unchanged).p50 <= 5)
+        report.aim(f"{name}: 304 p50 <= 3 ms", Timing.of(unchanged).p50 <= 3)
     names = _cluster_facts(stack, report)
     cthulhu = RpcClient(stack.server.directory / "run" / "cthulhu.sock")
     _pages(stack, report, cthulhu, names)

@@ -206,7 +206,7 @@ def measure(carbon: Carbon, osds: int, report: Report) -> None:
     report.aim("every point that was sent is on disk", found == total * ROUNDS)
     report.aim("it keeps up: less than a minute's points wait at any time", waiting < total)
     report.aim("the last point is on disk a minute later", max(written) - last <= INTERVAL)
-    report.aim("carbon-cache <= 75 % of a core", share <= 75)
+    report.aim("carbon-cache <= 60 % of a core", share <= 60)
     load.close()
 
 

@@ -140,7 +140,7 @@ def _big_one(report: Report, server: CalamariServer, small: CephCluster, directo
         shown = Timing.of(_until_shown(connected.api, cluster))
         report.rows[f"{label}: from `osd out` or `osd in` until REST shows it"] = shown
         if cluster is small:
-            report.aim(f"{label}: shown within 1 s, in the median", shown.p50 <= 1000)
+            report.aim(f"{label}: shown within 2 s", shown.p95 <= 2000)
 
 
 def _in_turns(one: Stack, other: Stack, path: str) -> tuple[list[float], list[float]]:

@@ -37,7 +37,7 @@ IDLE = 30.0
 AFTERMATH = 2.0
 """Seconds for cthulhu to process a reply, and for the minion to reap the job's process, whose CPU
 time counts only then. The next check begins later."""
-MIN_RATIO, MAX_PAGE_MS, MAX_SECONDS, MAX_MB = 50, 20, 2.0, 60
+MIN_RATIO, MAX_PAGE_MS, MAX_SECONDS, MAX_MB = 100, 20, 2.0, 60
 
 
 def create_cluster(directory: Path, port: int) -> CephCluster:

@@ -31,7 +31,7 @@ from .report import Report, Timing
 from .stack import WEB_OFFSET, scratch
 
 STARTS, COMMANDS, SETTLE, MEASURED = 3, 9, 60, 120
-MOST_MB, MOST_PERCENT = 475, 1.5
+MOST_MB, MOST_PERCENT = 350, 1.5
 ALIKE = 1.25
 OURS = ""
 

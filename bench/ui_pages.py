@@ -124,8 +124,7 @@ def run(stack: Stack, dashboard: Dashboard) -> Report:
 def _aims(report: Report, ours: Side, pixels: Timing, scores: dict[str, dict[str, int]]) -> None:
     found = ours.figures
     report.aim("sign-in <= 120 KB", found["sign-in, cold, bytes"] <= 120 * KB)
-    share = found["overview, cold, bytes"] / report.rows["dashboard: overview, cold, bytes"]
-    report.aim("overview: at most a twentieth of the Dashboard's bytes", share <= 1 / 20)
+    report.aim("overview <= 250 KB", found["overview, cold, bytes"] <= 250 * KB)
     for cache, most in SHARES.items():
         row = f"overview, usable {cache}, ms"
         met = found[row] <= most * report.rows[f"dashboard: {row}"]
