@@ -1,6 +1,7 @@
 # `make` lists the targets.
 # Variables: VAR (directory), PORT (web), CEPH_PORT, SALT_PORT, CARBON_PORT, ARGS (passed on),
-# WORKERS (of `make test`: each has its own cluster and server).
+# WORKERS (of `make test`: each has its own cluster and server),
+# CALAMARI_PYTHON (the interpreter for `make serve`, `make wheel` and `make test-fast`).
 SHELL := /bin/bash
 PYTHON := .venv/bin/python
 VAR ?= var
@@ -42,6 +43,7 @@ help:
 	@echo "make test-guests  the packages on Debian 12 and 13, in guests with LVM and encryption (DEBIANS=trixie: one)"
 	@echo "make test-image  the container image with podman on Ceph 16, 18 and 20, and its manifests"
 	@echo "make wheel      build/*.whl: the server with the web UI and Graphite, and the client alone"
+	@echo "make archive    build/calamari-*.tar.xz: the server with Python and Ceph 20's client, for any Linux"
 	@echo "make packages   build/*.deb: server and agent for Debian 12 and 13"
 	@echo "make image      the whole server as the container image localhost/calamari (ENGINE=docker, BASE=, IMAGE=)"
 	@echo "make bench      run the benchmarks, write bench/results/"
@@ -58,6 +60,7 @@ install:
 .PHONY: serve
 serve:
 	@tools/install.sh serve
+	@$(PYTHON) -m tools.archive client
 	@exec .venv/bin/calamari serve $(if $(filter file,$(origin PORT)),,--port $(PORT)) $(ARGS)
 
 # The demo handles Ctrl-C itself: it stops everything and exits with 0
@@ -94,7 +97,7 @@ test check: install-test
 SINCE ?= $(shell git merge-base HEAD '@{upstream}' 2>/dev/null || git merge-base HEAD main 2>/dev/null || echo HEAD)
 check: SELECTION = --changed-since=$(SINCE)
 
-test-fast: install-test
+test-fast: install-test-fast
 	@$(PYTHON) -m pytest -n auto --dist worksteal -m "not slow and not thorough and not long" --report=build/tests/$@.jsonl $(ARGS)
 
 release-check: install-test
@@ -116,7 +119,7 @@ test-long: install-test
 	  long --ceph=$$ceph -m '$(LONG) and alone'; \
 	done; exit $$result
 
-test-status test-times test-cause: install-test
+test-status test-times test-cause: install-test-fast
 	@$(RUNNER) $(@:test-%=%) $(NAME) $(ARGS)
 
 test-soak: install-test
@@ -159,6 +162,12 @@ wheel:
 	@tools/install.sh wheel
 	@$(PYTHON) -m pip wheel --disable-pip-version-check --no-deps --wheel-dir build . ./client
 
+# docs/dev/archive.md
+.PHONY: archive
+archive:
+	@tools/install.sh serve
+	@$(PYTHON) -m tools.archive build $(ARGS)
+
 # Starts the tests' stack, and rewrites the pages that differ from the API
 .PHONY: docs
 docs: install-test
@@ -173,14 +182,14 @@ bench:
 	@tools/install.sh bench
 	@$(PYTHON) -m bench $(ARGS)
 
-.PHONY: install-test
-install-test:
-	@tools/install.sh test
+.PHONY: install-test install-test-fast
+install-test install-test-fast:
+	@tools/install.sh $(@:install-%=%)
 
-lint: install-test
+lint: install-test-fast
 	@tools/lint.sh
 
-format: install-test
+format: install-test-fast
 	@.venv/bin/ruff check --fix-only --quiet . && .venv/bin/ruff format .
 
 lock: install-test

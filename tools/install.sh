@@ -7,7 +7,8 @@
 # Debian packages (as root), the virtual environment .venv with the locked versions of requirements/,
 # and the build of the user interface. Each part leaves a stamp: a second run takes a moment.
 # `server` (docs/install.md) also installs the systemd units and the configuration.
-# `serve` is for `make serve`, and `wheel` for `make wheel`. They need no root if python3-venv is there.
+# `serve`, `wheel` and `test-fast` are for those targets of make. They work on any Linux with Python 3.11
+# or newer, without root or a compiler. CALAMARI_PYTHON chooses their interpreter.
 # `package` is for tools/debian/: a server's environment alone.
 # `libraries` and `node` are layers of conf/container/Containerfile: that environment without Calamari's
 # own code, and what builds the user interface.
@@ -17,11 +18,14 @@ cd "$(dirname "$0")/.."
 
 kind=${1:-run}
 case $kind in
-  run | hosts | test | bench | serve | wheel | server | package | libraries | node) ;;
+  serve | wheel | test-fast) on_any_linux=yes ;;
+  run | hosts | test | bench | server | package | libraries | node) on_any_linux= ;;
   *) echo "usage: $0 run|hosts|test|bench|server" >&2; exit 2 ;;
 esac
 venv=$PWD/.venv
 export PATH=$venv/bin:$PATH
+system_python=/usr/bin/python3
+python=$system_python
 ui=webapp/ui
 # the interface is built with Vite, which needs at least this Node.js
 node_needed=20.19
@@ -48,7 +52,26 @@ case $kind in hosts | test) grep -qs '^12' /etc/debian_version || packages+=(cep
   keepalived slapd nginx curl jq nftables libfaketime python3-apt e2fsprogs)
 [ "$kind" != bench ] || packages+=(chromium)
 # `calamari serve` itself names the packages of Ceph that it lacks
-case $kind in serve | wheel) for_python=(python3-venv) packages=() ;; esac
+[ -z "$on_any_linux" ] || for_python=() packages=()
+
+# Exit unless this machine has dpkg, and a Python that is new enough or yet to be installed.
+require_debian() {
+  local subject problem
+  if ! command -v dpkg-query >/dev/null; then
+    problem="This machine has no dpkg."
+  elif [ -x $system_python ] && ! $system_python -Ic 'import sys; sys.exit(sys.version_info < (3, 11))'; then
+    problem="This machine's $system_python is older than 3.11."
+  else
+    return 0
+  fi
+  case $kind in
+    run | hosts) subject="the demo needs" ;;
+    test | bench) subject="tests and benchmarks with real daemons need" ;;
+    *) subject="this kind of installation needs" ;;
+  esac
+  die "$subject Debian 12 or 13. $problem
+'make serve', 'make wheel' and 'make test-fast' work on any Linux with Python 3.11 or newer."
+}
 
 # The demo and the tests run their own services. The files that keep those of the packages from starting
 # exist only during the command: they must not affect another apt for which we wait.
@@ -84,55 +107,80 @@ Run this as root, or install them: apt-get install --no-install-recommends ${mis
   when_apt_is_free without_services apt-get install -y -q --no-install-recommends -o Dpkg::Use-Pty=0 "${missing[@]}"
 }
 
+can_mount() { [ "$(id -u)" = 0 ] && unshare --mount true 2>/dev/null; }
+
 # For tests/fixtures/systemd. Where this fails, their fixture says why: it tries again, or skips them.
 build_guest_image() {
-  [ "$(id -u)" = 0 ] && unshare --mount true 2>/dev/null || return 0
+  can_mount || return 0
   tests/fixtures/systemd/image.sh >/dev/null || say "The image for tests/fixtures/systemd could not be built"
 }
 
 # Its osdmaptool judges the model of CRUSH (tests/movement). Where this fails, those tests try again.
 fetch_ceph_20() {
-  [ "$(id -u)" = 0 ] && [ ! -e /var/cache/calamari/forky/suite ] || return 0
+  can_mount && [ ! -e /var/cache/calamari/forky/suite ] || return 0
   say "Fetching Ceph 20"
   tools/newer-ceph.sh forky /var/cache/calamari/forky >/dev/null || say "Ceph 20 could not be fetched"
 }
 
 # -- the virtual environment ----------------------------------------------------------------------
 # The path counts, too: an environment cannot be moved
-stamp_of() { (echo "$venv"; /usr/bin/python3 -V; cat "$@") | sha256sum; }
+stamp_of() { (echo "$venv"; "$python" -V; cat "$@") | sha256sum; }
+
+# Print the file that an interpreter really is, behind links, shims and virtual environments.
+real_python() { "$1" -Ic 'import os, sys; print(os.path.realpath(sys.executable))' 2>/dev/null; }
+
+die_without_network() {
+  local message="$1 cannot be reached. This step needs a network, a proxy (https_proxy) or a mirror ($2)."
+  case $kind in
+    serve | wheel) message+=$'\n'"On a machine without a network, use the archive: see docs/serve.md." ;;
+  esac
+  die "$message"
+}
+
+# Run `pip install`. Without a network, pip itself would conclude that the package does not exist.
+pip_install() {
+  local output
+  ! output=$("$venv/bin/python" -m pip install --disable-pip-version-check --quiet "$@" 2>&1) || return 0
+  if grep -m1 -E 'connection broken by|[Ff]ailed to connect|connection-(failed|timeout)' <<<"$output" >&2; then
+    die_without_network "The index of Python packages" PIP_INDEX_URL
+  fi
+  die "pip has failed:"$'\n'"$output"
+}
 
 make_venv() {
   local stamp=$venv/.stamp-build want
   want=$(stamp_of requirements/build.txt)
+  python=$(real_python "$python")
+  [ "$(real_python "$venv/bin/python")" = "$python" ] || rm -rf "$venv"
   if [ -x "$venv/bin/uv" ] && [ "$(cat "$stamp" 2>/dev/null)" = "$want" ]; then return; fi
   if ! "$venv/bin/python" -c 'import pip' 2>/dev/null || ! grep -qF "$venv" "$venv/pyvenv.cfg"; then
-    say "Creating the virtual environment .venv"
+    say "Creating the virtual environment .venv with $python"
     rm -rf "$venv"
-    /usr/bin/python3 -m venv "$venv"
+    "$python" -m venv "$venv"
   fi
-  "$venv/bin/python" -m pip install --disable-pip-version-check --no-compile -qq -r requirements/build.txt
+  pip_install --no-compile -r requirements/build.txt
   printf '%s' "$want" >"$stamp"
 }
 
 # uv ignores pip's settings. If it fails because of that (a mirror, a certificate), pip takes over.
 install_locked() {
-  local index how=(--quiet --no-deps --require-hashes)
+  local index how=(--no-deps --require-hashes)
   index=${PIP_INDEX_URL:-$("$venv/bin/python" -m pip config get global.index-url 2>/dev/null || true)}
   # otherwise carbon and graphite-web put themselves into /opt/graphite
   export GRAPHITE_NO_PREFIX=True
   [ -z "$index" ] || export UV_DEFAULT_INDEX=$index
-  uv pip install --python "$venv" --system-certs --link-mode copy "${how[@]}" "$@" ||
-    "$venv/bin/python" -m pip install --disable-pip-version-check "${how[@]}" "$@"
+  uv pip install --quiet --python "$venv" --system-certs --link-mode copy "${how[@]}" "$@" ||
+    pip_install "${how[@]}" "$@"
 }
 
 fill_venv() {
   local locks=(-r requirements/run.txt -r requirements/ldap.txt) stamp=$venv/.stamp-$kind want
-  if [ "$kind" = serve ]; then
+  if [ -n "$on_any_linux" ]; then
     # python-ldap and timelib need a compiler. Salt uses timelib only if it is there, for dates in words
     sed '/^timelib==/,/[^\\]$/d' requirements/run.txt >"$venv/serve.txt"
     locks=(-r "$venv/serve.txt")
   fi
-  case $kind in test | bench) locks+=(-r requirements/test.txt) ;; esac
+  case $kind in test | test-fast | bench) locks+=(-r requirements/test.txt) ;; esac
   want=$(stamp_of requirements/*.txt)
   [ "$(cat "$stamp" 2>/dev/null)" != "$want" ] || return 0
   say "Installing the locked Python packages of requirements/"
@@ -153,10 +201,15 @@ node_is_new_enough() {
 # Those of the present directory's lock file. Not `npm ci`: it refuses a lock file made where the
 # registry lacked an optional package for some other platform. The locked versions and hashes hold.
 install_node_modules() {
-  local lock
+  local lock output
   lock=$(sha256sum package-lock.json)
   [ "$(cat node_modules/.stamp 2>/dev/null)" != "$lock" ] || return 0
-  npm install --no-save --no-audit --no-fund --loglevel=error
+  if ! output=$(npm install --no-save --no-audit --no-fund --loglevel=error 2>&1); then
+    if grep -m1 -E 'ENOTFOUND|EAI_AGAIN|ENETUNREACH|ECONNREFUSED|ETIMEDOUT' <<<"$output" >&2; then
+      die_without_network "The registry of npm" npm_config_registry
+    fi
+    die "npm has failed:"$'\n'"$output"
+  fi
   printf '%s' "$lock" >node_modules/.stamp
 }
 
@@ -191,9 +244,22 @@ install_node_tool() {
   )
 }
 
+if [ -n "$on_any_linux" ]; then
+  . tools/prerequisites.sh
+  check_prerequisites
+  # With its five retries, pip waits for minutes behind a firewall that drops packets
+  export PIP_RETRIES=${PIP_RETRIES:-1}
+else
+  require_debian
+fi
 case $kind in
   libraries) install_packages "${for_python[@]}"; make_venv; fill_venv; exit ;;
-  wheel) install_packages "${for_python[@]}"; make_venv; exit ;;
+  wheel) make_venv; exit ;;
+  test-fast)
+    make_venv
+    fill_venv
+    exec "$venv/bin/python" tools/link_packages.py "$kind"
+    ;;
   node) install_node; install_node_tool $ui; exit ;;
 esac
 if [ "$kind" = server ]; then

@@ -1,9 +1,9 @@
-"""Tell the virtual environment where the project's packages and Debian's Ceph bindings are.
+"""Tell the virtual environment where the project's packages and the system's Ceph bindings are.
 
 Run with the virtual environment's own python. Three things end up in it:
-- `lib/ceph-bindings/`: links to Debian's rados bindings and ceph_argparse.py. They are not
+- `lib/ceph-bindings/`: links to the system's rados bindings and ceph_argparse.py. They are not
   on PyPI, and putting all of Debian's dist-packages on the path would shadow our locked versions.
-  With the argument `serve`, `server` or `package` they may be installed later: only connections need them.
+  With the argument `serve`, `server`, `package` or `test-fast` they may be missing, or installed later.
 - `calamari.pth` in site-packages, naming that directory and the roots of our packages.
 - `bin/calamari-ctl` and `bin/calamari`.
 
@@ -12,6 +12,7 @@ It also packs the environment's Diamond for the hosts (pack_diamond.py).
 
 from __future__ import annotations
 
+import site
 import sys
 import sysconfig
 from pathlib import Path
@@ -32,12 +33,18 @@ sys.exit(main())
 """
 
 
+def find_binding(name: str) -> Path:
+    """Return where the system has this file, or else where Debian would install it."""
+    for directory in (DIST_PACKAGES, *site.getsitepackages([sys.base_prefix])):
+        if Path(directory, name).exists():
+            return Path(directory, name)
+    return DIST_PACKAGES / name
+
+
 def link_bindings(directory: Path, required: bool) -> None:
-    """Fill `directory` with links to Debian's bindings; SystemExit if required ones are missing."""
+    """Fill `directory` with links to Ceph's bindings; SystemExit if required ones are missing."""
     suffix = sysconfig.get_config_var("EXT_SUFFIX")
-    wanted = [
-        DIST_PACKAGES / name for name in ("ceph_argparse.py", f"rados{suffix}", f"rbd{suffix}")
-    ]
+    wanted = [find_binding(name) for name in ("ceph_argparse.py", f"rados{suffix}", f"rbd{suffix}")]
     if required and not all(path.exists() for path in wanted[:2]):
         sys.exit(
             "Debian's python3-rados and python3-ceph-argparse are needed: apt-get install them"
@@ -61,7 +68,7 @@ def main(kind: str) -> None:
     if sys.prefix == sys.base_prefix:
         sys.exit("run this with the virtual environment's python")
     bindings = Path(sys.prefix) / "lib" / "ceph-bindings"
-    link_bindings(bindings, required=kind not in ("serve", "server", "package"))
+    link_bindings(bindings, required=kind not in ("serve", "server", "package", "test-fast"))
     roots = [bindings, *(REPOSITORY / root for root in PACKAGE_ROOTS)]
     pth = Path(sysconfig.get_path("purelib")) / "calamari.pth"
     write(pth, "".join(f"{root}\n" for root in roots), 0o644)

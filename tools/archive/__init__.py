@@ -1,0 +1,1 @@
+"""Builds the archive, and the Ceph client of `make serve` (docs/dev/archive.md)."""
