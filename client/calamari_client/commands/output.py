@@ -17,6 +17,9 @@ Columns = Mapping[str, Union[str, Callable[[Row], object]]]
 """Each heading with its field, or a function of the row."""
 DOCUMENTS = "json", "yaml"
 BYTES = re.compile("(size|bytes|bytes_used)$")
+REPLICA_LIMITS = re.compile("(^|_)(min|max)_size$")
+"""These fields count replicas, or the PGs that have too few."""
+SMALLEST_SIZE_IN_BYTES = 512
 UTC_TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|\+00:?00)")
 
 
@@ -48,7 +51,7 @@ def print_rows(rows: Sequence[Row], columns: Columns) -> None:
     """A field that the rows lack, as on a server of another version, gets no column."""
     shown = {k: it for k, it in columns.items() if callable(it) or not rows or it in rows[0]}
     cells = [
-        [cell("", it(row)) if callable(it) else cell(it, row.get(it)) for it in shown.values()]
+        [cell("", it(row)) if callable(it) else cell(it, row.get(it), row) for it in shown.values()]
         for row in rows
     ]
     blank = "-" if isinstance(columns, Sparse) else None
@@ -81,7 +84,7 @@ def _lines(value: Any) -> Iterator[str]:
     if not isinstance(value, dict):
         for each in value if isinstance(value, list) else [value]:
             pairs = each.items() if isinstance(each, dict) else ()
-            yield ", ".join(f"{key}: {cell(key, it)}" for key, it in pairs) or cell("", each)
+            yield ", ".join(f"{key}: {cell(key, it, each)}" for key, it in pairs) or cell("", each)
         return
     for name, each in value.items():
         if is_verdict(each):
@@ -89,7 +92,7 @@ def _lines(value: Any) -> Iterator[str]:
         elif each and isinstance(each[0] if isinstance(each, list) else each, dict):
             yield from (f"{name}:", *(f"  {line}" for line in _lines(each)))
         else:
-            yield f"{name}: {cell(name, each)}"
+            yield f"{name}: {cell(name, each, value)}"
 
 
 def is_verdict(value: Any) -> bool:
@@ -101,16 +104,15 @@ def verdict_text(verdict: Row) -> str:
     return ": ".join(filter(None, (verdict["state"], verdict["reason"])))
 
 
-def cell(field: str, value: Any) -> str:
-    """The field's name tells sizes and intervals."""
+def cell(field: str, value: Any, row: Row | None = None) -> str:
+    """Format a value. The name of its field, and the row that has it, tell the unit."""
     if value in (None, "", [], {}):
         return "-"
     if is_verdict(value):
         return verdict_text(value)
     if isinstance(value, bool):
         return "yes" if value else "no"
-    # A small `size` counts replicas or daemons
-    if isinstance(value, int) and BYTES.search(field) and ("bytes" in field or not 0 < value < 512):
+    if isinstance(value, int) and _is_in_bytes(field, value, row or {}):
         return sizes.rounded(value)
     if field == "interval" and isinstance(value, int):
         return next(f"{value // it}{unit}" for unit, it in SECONDS.items() if not value % it)
@@ -121,6 +123,16 @@ def cell(field: str, value: Any) -> str:
     if isinstance(value, float):
         return f"{round(value, 4):.15g}"
     return json.dumps(value) if isinstance(value, dict) else str(value)
+
+
+def _is_in_bytes(field: str, value: int, row: Row) -> bool:
+    if not BYTES.search(field) or REPLICA_LIMITS.search(field):
+        return False
+    if "bytes" in field:
+        return True
+    counts_daemons = field == "size" and "running" in row
+    counts_replicas = 0 < value < SMALLEST_SIZE_IN_BYTES
+    return not (counts_daemons or counts_replicas)
 
 
 def age(since: str) -> str:
