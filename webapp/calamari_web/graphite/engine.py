@@ -16,7 +16,7 @@ import sys
 from collections.abc import Callable
 from typing import Any
 
-from calamari_web.graphite import shims, visible, wire
+from calamari_web.graphite import optional_cairo, shims, visible, wire
 
 log = logging.getLogger(__name__)
 
@@ -57,6 +57,7 @@ def _start_django() -> None:
     os.environ["DJANGO_SETTINGS_MODULE"] = "graphite.settings"
     os.environ["GRAPHITE_SETTINGS_MODULE"] = "calamari_web.graphite.engine_settings"
     shims.install()
+    optional_cairo.install()
     import django
 
     django.setup()

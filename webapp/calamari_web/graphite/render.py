@@ -17,7 +17,7 @@ from graphite.functions import PieFunction
 from graphite.render import views
 from graphite.render.glyph import GraphTypes
 
-from . import encode
+from . import encode, optional_cairo
 from .engine_settings import ENGINE
 from .expressions import check_targets, evaluate
 from .problems import Refused, invalid, too_much
@@ -57,6 +57,8 @@ def render(job: Render) -> Answer:
     """Raises Refused."""
     query = query_of(job.pairs)
     chosen = _format_of(query)
+    if chosen in PICTURES:
+        optional_cairo.require()
     graph, request = _options(query, chosen)
     if request["graphType"] == "pie":
         answer = _picture(graph, request, chosen, _slices(request))
