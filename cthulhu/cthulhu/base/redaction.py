@@ -96,12 +96,8 @@ def _words(command: Any) -> Any:
 def redacted_query(query: str) -> str:
     """A query string (or a form's body) without secrets."""
     pairs = parse_qsl(query, keep_blank_values=True)
-    if not any(names_a_secret(name) for name, _ in pairs):
-        return query
-    return urlencode(
-        [(name, HIDDEN if names_a_secret(name) else value) for name, value in pairs],
-        quote_via=quote_plus,
-    )
+    shown = [(name, HIDDEN if names_a_secret(name) else redacted(value)) for name, value in pairs]
+    return query if shown == pairs else urlencode(shown, quote_via=quote_plus)
 
 
 def redacted_body(body: bytes, content_type: str, path: str) -> str:
