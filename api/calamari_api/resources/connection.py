@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from functools import partial
 from typing import Annotated
 
@@ -16,6 +17,16 @@ from calamari_api.scopes import Scope
 from calamari_api.verdict import Verdict
 
 LARGEST_FILE = 64 * 1024
+MAX_LENGTHS_WITHOUT_EXPORT = {"mon_host": 4000, "key": 1000}
+USER_PATTERN = r"[A-Za-z0-9_][A-Za-z0-9_.@:-]{0,199}"
+_ROOK_EXPORT = re.compile(
+    r'(ROOK_EXTERNAL|CSI|RGW_ADMIN_OPS)_[A-Z_]{1,40}=|"(rook-ceph-mon-endpoints|userKey)"'
+)
+
+
+def is_rook_export(text: str) -> bool:
+    """Tell whether the text is Rook's export for an external cluster, or a part of one."""
+    return _ROOK_EXPORT.search(text) is not None
 
 
 class ConnectionRow(msgspec.Struct):
@@ -53,15 +64,16 @@ class ConnectionRow(msgspec.Struct):
 class ConnectionUpdate(Input):
     """New addresses and keys are tried first, and must lead to the same cluster."""
 
-    mon_host: Annotated[str, at_most(4000)] | Unset = UNSET
-    user: Annotated[str, matching(r"[A-Za-z0-9_][A-Za-z0-9_.@:-]{0,199}")] | Unset = UNSET
+    mon_host: Annotated[str, at_most(LARGEST_FILE)] | Unset = UNSET
+    user: Annotated[str, matching(USER_PATTERN)] | Unset = UNSET
     """The cephx user. The default is the keyring's user, or `client.calamari`"""
-    key: Annotated[str, at_most(1000), SECRET] | Unset = UNSET
+    key: Annotated[str, at_most(LARGEST_FILE), SECRET] | Unset = UNSET
     """The user's key, as `ceph auth get-key` prints it"""
     ceph_conf: Annotated[str, at_most(LARGEST_FILE)] | Unset = UNSET
     """The text of a ceph.conf, in place of `mon_host`. Only its monitors and its fsid are used"""
     keyring: Annotated[str, at_most(LARGEST_FILE), SECRET] | Unset = UNSET
-    """The text of a keyring, in place of `key`"""
+    """The text of a keyring, in place of `key`. Or Rook's export for an external cluster, as shell
+    commands or JSON, which also has the monitors. `mon_host`, `ceph_conf` and `key` take that too"""
     name: Annotated[str, at_most(100)] | Unset = UNSET
     """The cluster's name in pages, requests and events. The default is `ceph`, followed by the
     beginning of the fsid if another cluster has that name"""
@@ -70,19 +82,30 @@ class ConnectionUpdate(Input):
         for one, other in ALTERNATIVES:
             if self.given().keys() >= {one, other}:
                 raise InvalidInput.of(other, f"Give either {one} or {other}, not both")
+        for name, limit in MAX_LENGTHS_WITHOUT_EXPORT.items():
+            text = self.given().get(name, "")
+            if len(text) > limit and not is_rook_export(text):
+                raise InvalidInput.of(
+                    name, f"Ensure this field has no more than {limit} characters."
+                )
 
 
 class ConnectionCreate(ConnectionUpdate):
-    """It needs `mon_host` or `ceph_conf`, and `key` or `keyring`."""
+    """It needs `mon_host` or `ceph_conf`, and `key` or `keyring`; or Rook's export in one of them."""
 
     def check(self) -> None:
         super().check()
+        texts = (self.mon_host, self.ceph_conf, self.key, self.keyring)
+        if any(isinstance(text, str) and is_rook_export(text) for text in texts):
+            return
         for one, other in ALTERNATIVES:
             if not self.given().keys() & {one, other}:
                 raise InvalidInput.of(one, f"Give {one} or {other}")
 
 
-ALTERNATIVES = (("mon_host", "ceph_conf"), ("key", "keyring"))
+MONITOR_FIELDS = ("mon_host", "ceph_conf")
+KEY_FIELDS = ("key", "keyring")
+ALTERNATIVES = (MONITOR_FIELDS, KEY_FIELDS)
 _change = partial(Operation, retry=NEVER, replies={200: ConnectionRow}, superuser=True)
 
 RESOURCE = Resource(

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import argparse
+import re
+import sys
 import time
 from typing import Any
 
+from ..errors import CommandError
 from . import judging
 from .arguments import argument, local
 from .calls import Calls
@@ -16,16 +19,28 @@ from .subjects import Subject
 
 FILES = (
     argument("--ceph-conf", help="Read the monitors from this ceph.conf", metavar="FILE"),
-    local("--keyring", "Read user and key from this keyring; - is standard input", metavar="FILE"),
+    local(
+        "--keyring",
+        "Read user and key from this keyring, or everything from Rook's export; - is standard input",
+        metavar="FILE",
+    ),
 )
 COLUMNS = fields("name", "user", "profile", "state", fsid="id")
 CONNECTING_POLL = 1.0
+PASTED_TEXT = re.compile(r'\n|ROOK_EXTERNAL_\w+=|"userKey"')
+START_OF_EXPORT = re.compile(r"\W*export |\s*\[\s*$")
 
 
 def with_files(options: argparse.Namespace, calls: Calls) -> Any:
     for name in ("ceph_conf", "keyring"):
         if (file := getattr(options, name)) is not None:
+            # The error for a missing file would print the text with its keys
+            if PASTED_TEXT.search(file):
+                raise CommandError("Give the name of a file, not its text", code="invalid")
             options.fields[name] = read_text(file)
+    is_key_piped = options.key == "-" and not sys.stdin.isatty()
+    if is_key_piped and START_OF_EXPORT.match(options.fields["key"]):
+        options.fields["key"] += "\n" + sys.stdin.read()
     return _print(_send(options, calls), calls)
 
 

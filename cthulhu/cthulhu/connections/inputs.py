@@ -1,4 +1,4 @@
-"""The addresses, user and key in a connection's input, also from a pasted ceph.conf and keyring."""
+"""The addresses, user and key in a connection's input, also from pasted files."""
 
 from __future__ import annotations
 
@@ -9,10 +9,16 @@ from calamari_agent.protocol.conf_files import parse
 from calamari_agent.protocol.connections import endpoints_of, monitors_in
 from calamari_agent.protocol.secret_rule import CEPHX_KEY
 from calamari_api.inputs import Unset
-from calamari_api.resources.connection import ConnectionUpdate
+from calamari_api.resources.connection import (
+    KEY_FIELDS,
+    MONITOR_FIELDS,
+    ConnectionUpdate,
+    is_rook_export,
+)
 
 from ..errors import Invalid, listed
 from .pasted import from_secret, keys_in, mon_host_in, plain
+from .rook_export import RookExport, rook_export_in, unusable_part
 
 DEFAULT_USER = "client.calamari"
 MAX_MONITORS = 32
@@ -26,21 +32,87 @@ class Access:
     user: str = DEFAULT_USER
     key: str = field(default="", repr=False)
     fsid: str | None = None
-    """That of a pasted ceph.conf, which the monitors must confirm."""
+    """That of a pasted ceph.conf or export, which the monitors must confirm."""
 
 
 def access_in(given: ConnectionUpdate, known: Access = Access()) -> Access:
-    """`known` with the changes in `given`. Raises Invalid."""
-    mon_host, key, fsid = known.mon_host, known.key, None
-    user = None if isinstance(given.user, Unset) else f"client.{given.user.removeprefix('client.')}"
-    if not isinstance(given.mon_host, Unset):
-        mon_host = _monitors(mon_host_in(plain(given.mon_host)), "mon_host")
-    if not isinstance(given.ceph_conf, Unset):
-        mon_host, fsid = _of_conf(given.ceph_conf)
-    for name, pasted in (("key", given.key), ("keyring", given.keyring)):
-        if not isinstance(pasted, Unset):
-            user, key = _user_and_key(from_secret(plain(pasted)), name, user, known.user)
-    return Access(mon_host, user or known.user, key, fsid)
+    """Return `known` with the changes in `given`. Raises Invalid.
+
+    Rook's export in any field supplies the monitors and the key, unless another field has them.
+    """
+    texts = {name: plain(text) for name, text in given.given().items()}
+    exports = {
+        name: export
+        for name in (*MONITOR_FIELDS, *KEY_FIELDS)
+        if name in texts and (export := rook_export_in(texts[name], name))
+    }
+    mon_host, fsid = _monitors_and_fsid(given, texts, exports, known)
+    user, key = _credentials(given, texts, exports, known)
+    return Access(mon_host, user, key, fsid)
+
+
+def source_of(given: ConnectionUpdate, fields: tuple[str, str]) -> str:
+    """Return the field that has the monitors (for MONITOR_FIELDS) or the key (for KEY_FIELDS)."""
+    texts = given.given()
+    direct = [name for name in fields if name in texts]
+    exports = [
+        name for name in (*MONITOR_FIELDS, *KEY_FIELDS) if is_rook_export(texts.get(name, ""))
+    ]
+    return (direct or exports or fields)[0]
+
+
+def _monitors_and_fsid(
+    given: ConnectionUpdate, texts: dict[str, str], exports: dict[str, RookExport], known: Access
+) -> tuple[str, str | None]:
+    name = source_of(given, MONITOR_FIELDS)
+    fsid = next((export.fsid.lower() for export in exports.values() if export.fsid), None)
+    export = exports.get(name)
+    if export and (export.mon_host or name in MONITOR_FIELDS):
+        try:
+            return _monitors(export.mon_host, name), fsid
+        except Invalid:
+            raise unusable_part("mon_host", name) from None
+    if "mon_host" in texts:
+        return _monitors(mon_host_in(texts["mon_host"]), name), fsid
+    if "ceph_conf" in texts:
+        return _of_conf(texts["ceph_conf"])
+    if name in KEY_FIELDS and not known.mon_host:
+        raise unusable_part("mon_host", name)
+    return known.mon_host, fsid
+
+
+def _credentials(
+    given: ConnectionUpdate, texts: dict[str, str], exports: dict[str, RookExport], known: Access
+) -> tuple[str, str]:
+    """Return the user and its key."""
+    name = source_of(given, KEY_FIELDS)
+    user = None if isinstance(given.user, Unset) else _client(given.user)
+    key = known.key
+    export = exports.get(name)
+    if export and (export.key or name in KEY_FIELDS):
+        _check_exported_key(export, name, user)
+        key = export.key
+    elif name in KEY_FIELDS and name in texts:
+        user, key = _user_and_key(from_secret(texts[name]), name, user, known.user)
+    elif name in MONITOR_FIELDS and not key:
+        raise unusable_part("key", name)
+    owners = {export.key: _client(export.user) for export in exports.values() if export.user}
+    return user or owners.get(key, known.user), key
+
+
+def _check_exported_key(export: RookExport, name: str, wanted_user: str | None) -> None:
+    if not CEPHX_KEY.fullmatch(export.key):
+        raise unusable_part("key", name)
+    if export.user and wanted_user not in (None, _client(export.user)):
+        raise Invalid(
+            f"Calamari takes only the key of {_client(export.user)} from Rook's export: leave the "
+            f"user out, or give the key of {wanted_user}",
+            field="user",
+        )
+
+
+def _client(user: str) -> str:
+    return f"client.{user.removeprefix('client.')}"
 
 
 def _monitors(text: str, name: str) -> str:

@@ -16,7 +16,12 @@ from gevent.lock import Semaphore
 from calamari_agent.protocol.connections import BATCH, OLD_CLIENT
 from calamari_api.clusters import is_fsid
 from calamari_api.inputs import Unset
-from calamari_api.resources.connection import ConnectionCreate, ConnectionUpdate
+from calamari_api.resources.connection import (
+    KEY_FIELDS,
+    MONITOR_FIELDS,
+    ConnectionCreate,
+    ConnectionUpdate,
+)
 
 from ..base.clock import now
 from ..base.hooks import Hooks
@@ -36,7 +41,7 @@ from ..requests.collection import RequestCollection
 from . import files
 from .checking import CannotConnect, check
 from .condition import Condition, Watch, condition_of
-from .inputs import Access, access_in
+from .inputs import Access, access_in, source_of
 from .minion import ServersMinion
 
 log = logging.getLogger(__name__)
@@ -107,7 +112,7 @@ class ConnectionKeeper:
             if found.fsid in self._connections:
                 raise Conflict(
                     f"The cluster {found.fsid} is already connected: change its connection instead",
-                    field="ceph_conf" if isinstance(given.mon_host, Unset) else "mon_host",
+                    field=source_of(given, MONITOR_FIELDS),
                 )
             name = self._free_name(found.fsid) if isinstance(given.name, Unset) else given.name
             if not isinstance(given.name, Unset):
@@ -124,7 +129,10 @@ class ConnectionKeeper:
         name = old.name if isinstance(given.name, Unset) else given.name
         new = replace(old, name=name)
         if access.fsid not in (None, fsid):
-            raise Invalid("This ceph.conf is that of another cluster", field="ceph_conf")
+            raise Invalid(
+                "This ceph.conf or export is that of another cluster",
+                field=source_of(given, MONITOR_FIELDS),
+            )
         if (access.mon_host, access.user, access.key) != (old.mon_host, old.user, old.key):
             if access.key == old.key and not old.is_readable:
                 raise Invalid(OTHER_KEY, field="key")
@@ -188,9 +196,9 @@ class ConnectionKeeper:
         try:
             return check(self._config, access)
         except CannotConnect as error:
-            pasted = {"mon_host": "ceph_conf", "key": "keyring"}.get(error.field or "")
+            fields = {"mon_host": MONITOR_FIELDS, "key": KEY_FIELDS}.get(error.field or "")
             raise CannotConnect(
-                error.cause, pasted if pasted in given.given() else error.field
+                error.cause, source_of(given, fields) if fields else error.field
             ) from None
 
     def _require_free(self, name: str, fsid: str) -> None:

@@ -48,6 +48,11 @@ describe("a connection's key", () => {
     expect(withoutSecrets(body)).toEqual({ mon_host: "10.0.0.1", key: "…", keyring: "…", ceph_conf: "…" });
   });
 
+  it("is not recorded as a part of Rook's export in the field for the monitors", () => {
+    for (const mon_host of [`export ROOK_EXTERNAL_USER_SECRET=${KEY}`, `[{"data": {"userKey": "${KEY}"}}]`])
+      expect(withoutSecrets({ mon_host })).toEqual({ mon_host: "…" });
+  });
+
   it("is not sent for a dry run", () => {
     expect(changesOf([action("post", "/api/v2/connection", { body })])).toEqual([]);
   });

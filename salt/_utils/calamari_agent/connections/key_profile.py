@@ -11,6 +11,11 @@ from ..mon_client import MonClient, Target
 from ..protocol import caps
 from ..protocol.problems import CommandError
 
+ROOK_USER_PREFIX = "client.healthchecker"
+SHARED_KEY_WARNING = (
+    "Rook has this key too, and gets these caps: prefer a separate user for Calamari"
+)
+
 
 def is_allowed(client: MonClient, target: Target | None = None, **command: Any) -> bool:
     """Raises CommandError if the reply does not tell."""
@@ -35,6 +40,8 @@ def describe(client: MonClient, unused: str) -> dict[str, Any]:
         else cap_fixes.grant(user, None, caps.PROFILES[name])
         for name in names[names.index(profile) + 1 :]
     }
+    if user.startswith(ROOK_USER_PREFIX):
+        more = {name: f"{command}  # {SHARED_KEY_WARNING}" for name, command in more.items()}
     return {"profile": profile, "caps": own, "more_caps": more}
 
 

@@ -1,5 +1,6 @@
 import { PREFIX } from "@/base";
 import { Store, useStore } from "@/store";
+import { isRookExport } from "./rookExport";
 
 export interface Call {
   method: string;
@@ -59,7 +60,10 @@ const SECRET = /password|secret|webhook_url|^(key|keyring|ceph_conf)$/;
 export function withoutSecrets(body: unknown): unknown {
   if (typeof body !== "object" || body === null || Array.isArray(body)) return body;
   return Object.fromEntries(
-    Object.entries(body).map(([key, value]) => [key, SECRET.test(key) ? "…" : (value as unknown)]),
+    Object.entries(body).map(([key, value]) => [
+      key,
+      SECRET.test(key) || isRookExport(value) ? "…" : (value as unknown),
+    ]),
   );
 }
 

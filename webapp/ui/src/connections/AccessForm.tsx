@@ -2,6 +2,7 @@ import { Alert, Button, FileButton, Group, SegmentedControl, Textarea, TextInput
 import { type FormEvent, type ReactNode, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { ApiProblem } from "@/api/problem";
+import { isRookExport } from "@/api/rookExport";
 import { Outdated } from "@/api/seen";
 import { Hint } from "@/components/Hint";
 import { problemText } from "@/components/problemText";
@@ -50,7 +51,8 @@ export function AccessForm({ present, button, send, onCancel }: Props) {
     event.preventDefault();
     if (busy) return;
     const given = givenIn(new FormData(event.currentTarget), present);
-    const missing = present ? undefined : WAYS[way].find((name) => !given[name]);
+    const hasExport = WAYS[way].some((name) => isRookExport(given[name]));
+    const missing = present || hasExport ? undefined : WAYS[way].find((name) => !given[name]);
     if (missing) return blame({ field: missing, message: common("field.required") });
     setFault(null);
     setBusy(true);
