@@ -8,7 +8,8 @@
 # DIR/root gets the packages of Ceph, and of all that it needs, from that suite of Debian: only unpacked.
 # Nothing is installed and no maintainer script runs. DIR/bin gets a small program for each of Ceph's:
 # it binds DIR/root/usr over /usr, in a mount namespace of its own, and becomes the real program, with the
-# same pid, environment, files and ports. Calamari, its Python and its librados stay those of Debian 12.
+# same pid, environment, files and ports. The clients need no mount: the suite's own loader starts them.
+# Calamari, its Python and its librados stay those of Debian 12.
 #
 # About 450 MB, fetched once: a second call takes a second. To remove it all: rm -r DIR.
 # Needs root, apt, unshare, and a merged /usr, which Debian 12 has.
@@ -103,7 +104,18 @@ END
   done
 }
 
-write_program() {
+# Landlock, which confines the clients that a server runs, forbids mounts. It lets them read DIR/lib.
+client_script() {
+  local libraries=$root/usr/lib/$(uname -m)-linux-gnu python=
+  [ "$1" != ceph ] || python="'$root/usr/bin/python3' -I"
+  cat <<END
+#!/bin/sh
+CEPH_LIB='$libraries/ceph' exec '$(echo "$libraries"/ld-linux*)' \\
+  --library-path '$libraries:$libraries/ceph' $python '$root/usr/bin/$1' "\$@"
+END
+}
+
+mounting_script() {
   local first=:
   case $1 in
     # they look for their plugins below the working directory
@@ -117,7 +129,8 @@ PATH=/usr/bin:$PATH
   echo "health mute AUTH_INSECURE_$what --sticky"
 done | ceph -c "$5" >/dev/null 2>&1' ;;
     # a monitor refuses a map made for a release three or more before its own, and since 19.2.6 and
-    # 20.2.4 keys and clients of the old kind, such as librados 16, unless the map admits them
+    # 20.2.4 keys and clients of the old kind, such as librados 16, unless the map admits them.
+    # With NEWER_CEPH_CIPHERS=default, the map gets Ceph's own defaults.
     monmaptool) first='release=$(ceph-mon --version)
 release=${release#*) }
 for word; do
@@ -125,12 +138,12 @@ for word; do
   [ "$word" != pacific ] || word=${release%% *}
   set -- "$@" "$word"
 done
-case "$1 $(monmaptool --help 2>&1)" in
+[ "$NEWER_CEPH_CIPHERS" = default ] || case "$1 $(monmaptool --help 2>&1)" in
   --create*auth-allowed-ciphers*)
     set -- "$@" --auth-allowed-ciphers aes,aes256k --auth-service-cipher aes --auth-preferred-cipher aes ;;
 esac' ;;
   esac
-  cat >"$dir/bin/.$1.$$" <<END
+  cat <<END
 #!/bin/sh
 if [ "\$NEWER_CEPH" != '$root' ]; then
   NEWER_CEPH='$root' exec unshare --mount --propagation private -- /bin/sh "\$0" "\$@"
@@ -139,6 +152,13 @@ mount --bind '$root/usr' /usr || exit
 $first
 exec /usr/$2/$1 "\$@"
 END
+}
+
+write_program() {
+  case $1 in
+    ceph | rados | rbd | radosgw-admin | crushtool | osdmaptool) client_script "$1" ;;
+    *) mounting_script "$@" ;;
+  esac >"$dir/bin/.$1.$$"
   chmod +x "$dir/bin/.$1.$$"
   # atomically, because other tests may be using it
   cmp -s "$dir/bin/.$1.$$" "$dir/bin/$1" || mv "$dir/bin/.$1.$$" "$dir/bin/$1"
@@ -155,10 +175,11 @@ if [ "$(cat "$dir/suite" 2>/dev/null)" != "$stamp" ]; then
   echo "$stamp" >"$dir/suite"
 fi
 mkdir -p "$dir/bin"
+[ -L "$dir/lib" ] || ln -sfn root/usr "$dir/lib"
 for program in "${programs[@]}"; do
   for place in bin sbin; do
     [ ! -e "$root/usr/$place/$program" ] || write_program "$program" "$place"
   done
 done
 [ -e "$root/usr/bin/rbd-mirror" ] || add_rbd_mirror
-"$dir/bin/ceph-mon" --version
+"$dir/bin/ceph" --version

@@ -20,7 +20,6 @@ from calamari_demo.salt_cluster import SaltCluster
 from cthulhu.base.clock import iso, now
 from tests.fixtures.changes import carried_out
 from tests.fixtures.connected import access_to, connected
-from tests.fixtures.release import ceph_release
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
 
@@ -179,7 +178,6 @@ def test_agents_that_come_later_join_the_same_cluster(bare, other, new_path):
             site.admin.delete(f"server/{host.fqdn}")
 
 
-@pytest.mark.skipif(ceph_release() > 16, reason="Only programs below /usr are confined")
 def test_an_image_cannot_make_the_server_read_a_file_of_its_own(bare, other):
     private = bare.server.directory / "state" / "private"
     private.write_bytes(b"x" * 4096)

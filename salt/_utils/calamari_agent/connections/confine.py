@@ -15,30 +15,46 @@ import struct
 import sys
 
 CREATE_RULESET, ADD_RULE, RESTRICT_SELF = 444, 445, 446
-PATH_BENEATH, NO_NEW_PRIVS = 1, 38
+PATH_BENEATH, NO_NEW_PRIVS, ASK_FOR_VERSION = 1, 38, 1
 WRITE, READ = 1 << 1, 1 << 2
 SYSTEM = ("/usr", "/bin", "/sbin", "/lib", "/lib64", "/sys", "/dev/random", "/dev/urandom")
 PRIVATE_IN_ETC = ("calamari", "ceph", "salt")
+PARTS_OF_A_PREFIX = ("bin", "lib", "lib64", "libexec")
+"""The prefix as a whole stays closed: ~/.local, for example, also holds the server's data."""
+MORE_READABLE = "CALAMARI_CEPH_READABLE"
+"""This variable names further paths, like PATH. With the value `/`, nothing is confined."""
 
 
 def command(directory: os.PathLike[str], argv: list[str]) -> list[str]:
-    """A program outside /usr is left alone, because its own files are not known."""
+    """Return the command line that runs `argv` confined, wherever its program is installed."""
     import shutil
 
-    program = shutil.which(argv[0]) or "/"
-    if not os.path.realpath(program).startswith("/usr/"):
+    program = shutil.which(argv[0])
+    if program is None or os.environ.get(MORE_READABLE) == "/":
         return argv
     return [sys.executable, "-I", "-S", __file__, os.fspath(directory), program, *argv[1:]]
 
 
-def _restrict(directory: str) -> None:
-    """Does nothing on a kernel without Landlock."""
+def kernel_has_landlock() -> bool:
+    version = ctypes.CDLL(None).syscall(CREATE_RULESET, None, ctypes.c_size_t(0), ASK_FOR_VERSION)
+    return bool(version > 0)
+
+
+def readable_paths(program: str) -> list[str]:
+    """List what a confined program may read besides its connection's directory."""
+    program = os.path.realpath(program)
+    prefix = os.path.dirname(os.path.dirname(program))
+    own = [os.path.join(prefix, part) for part in PARTS_OF_A_PREFIX]
+    etc = [f"/etc/{name}" for name in os.listdir("/etc") if name not in PRIVATE_IN_ETC]
+    more = filter(None, os.environ.get(MORE_READABLE, "").split(os.pathsep))
+    return [*SYSTEM, *etc, program, *own, *more]
+
+
+def _restrict(readable: list[str]) -> None:
+    """Deny this process all other files, or end it."""
     libc = ctypes.CDLL(None, use_errno=True)
     rules = libc.syscall(CREATE_RULESET, struct.pack("Q", READ | WRITE), ctypes.c_size_t(8), 0)
-    if rules < 0:
-        return
-    etc = [f"/etc/{name}" for name in os.listdir("/etc") if name not in PRIVATE_IN_ETC]
-    allowed = dict.fromkeys([*SYSTEM, *etc, directory], READ)
+    allowed = dict.fromkeys(readable, READ)
     # Landlock itself closes what /proc shows of other processes' memory and files
     for path, access in (allowed | {"/proc": READ | WRITE, "/dev/null": READ | WRITE}).items():
         with contextlib.suppress(OSError):
@@ -51,6 +67,7 @@ def _restrict(directory: str) -> None:
 
 
 if __name__ == "__main__":
-    _restrict(sys.argv[1])
+    if kernel_has_landlock():
+        _restrict([sys.argv[1], *readable_paths(sys.argv[2])])
     # Not execvp, which imports modules: this Python may be outside of what can be read now
     os.execv(sys.argv[2], sys.argv[2:])
