@@ -43,7 +43,7 @@ help:
 	@echo "make test-guests  the packages on Debian 12 and 13, in guests with LVM and encryption (DEBIANS=trixie: one)"
 	@echo "make test-image  the container image with podman on Ceph 16, 18 and 20, and its manifests"
 	@echo "make wheel      build/*.whl: the server with the web UI and Graphite, and the client alone"
-	@echo "make archive    build/calamari-*.tar.xz: the server with Python and Ceph 20's client, for any Linux"
+	@echo "make archive    build/calamari-*.tar.gz: the server with Python and Ceph 20's client, for any Linux"
 	@echo "make packages   build/*.deb: server and agent for Debian 12 and 13"
 	@echo "make image      the whole server as the container image localhost/calamari (ENGINE=docker, BASE=, IMAGE=)"
 	@echo "make bench      run the benchmarks, write bench/results/"

@@ -49,6 +49,10 @@ def link_bindings(directory: Path, required: bool) -> None:
         sys.exit(
             "Debian's python3-rados and python3-ceph-argparse are needed: apt-get install them"
         )
+    # For `make serve`, which compiles nothing. A python-ldap in the environment takes precedence.
+    wanted += map(
+        find_binding, ("ldap", f"_ldap{suffix}", "ldapurl.py", "ldif.py", "pyasn1_modules")
+    )
     directory.mkdir(parents=True, exist_ok=True)
     for target in wanted:
         link = directory / target.name

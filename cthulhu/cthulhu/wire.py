@@ -108,6 +108,7 @@ class MasterStatus(msgspec.Struct):
     fingerprint: str
     publish_port: int
     ret_port: int
+    interface: str = ""
 
 
 class HubStatus(msgspec.Struct):

@@ -18,6 +18,7 @@ ROOTS = sorted(
     ("file", "pattern"),
     [
         ("tools/link_packages.py", r'^PACKAGE_ROOTS = .*"{}"'),
+        ("tools/archive/server.py", r'^PACKAGE_ROOTS = .*"{}"'),
         ("tools/wheel_hooks.py", r'^ROOTS = .*"{}"'),
         ("tools/wheel_hooks.py", r'^COPIED = \([^)]*"{}["/]'),
         ("conf/container/Containerfile", r"^COPY {}\b"),

@@ -73,6 +73,12 @@ def test_a_connection_outlasts_kills_of_all_processes_and_a_restore(new_path, po
         wait_until_it_works("a")
         assert ctl("a", "backup", f"{place}/backup").returncode == 0
         server.end(signal.SIGKILL)
+    shutil.rmtree(run_dir)  # as after a reboot
+    restored = ctl("a", "restore", f"{place}/backup", "--yes-i-am-sure")
+    assert "Now start `calamari serve`" in restored.stdout, restored.stderr
+    with served(place, words) as restored_server:
+        wait_until_it_works("a")
+        restored_server.end(signal.SIGKILL)
     with served(place, words) as again:
         assert (again.url, again.password) == (server.url, "(the password that you have set)")
         wait_until_it_works("a")
@@ -101,17 +107,15 @@ def test_another_address_gets_https(new_path):
         f"--listen={Switch.address}",
         "--port=8443",
         "--name=Ceph.example.com",
+        "--name=*.example.org",
     ]
     with served(place, ["nsenter", f"--net={switch.namespace}", *words]) as server:
         assert server.url == f"https://{Switch.address}:8443"
         certificate = (place / "a/state/tls/server.crt").read_text()
-        for name in (None, "ceph.example.com"):
+        for number, name in enumerate((None, "ceph.example.com", "a.example.org")):
             browser = Browser(switch.namespace, certificate, server.url, name)
             browser.login("admin", server.password)
-            assert (
-                browser.post("role", {"name": f"by-{bool(name)}".lower(), "grants": {}}).status_code
-                == 201
-            )
+            assert browser.post("role", {"name": f"by-{number}", "grants": {}}).status_code == 201
         sockets = processes.run(["nsenter", f"--net={switch.namespace}", "ss", "-Hltn"]).stdout
         listening = {line.split()[3] for line in sockets.splitlines()}
         assert {each for each in listening if not each.startswith("127.")} == {
@@ -127,5 +131,6 @@ def test_what_cannot_work_is_refused_with_its_cause(tmp_path, port):
     assert "has other files" in refusal(f"--dir={tmp_path}")
     assert "is no host name" in refusal(f"--dir={tmp_path}/a", f"--port={port}", "--name=https://a")
     assert "Did you mean --port" in refusal("--prot=1")
+    assert "none of its addresses" in refusal(f"--dir={tmp_path}/a", "--agents=0.0.0.0")
     shutil.copytree(tmp_path / "a", tmp_path / "copy")
     assert "outside this directory" in refusal(f"--dir={tmp_path}/copy")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import errno
 import os
 import shutil
 import sqlite3
@@ -14,6 +15,7 @@ import zlib
 from contextlib import closing, suppress
 from pathlib import Path
 
+from calamari_agent.protocol.distributions import install_command
 from calamari_client.commands.parsers import Parser
 from cthulhu.config import Config
 from cthulhu.persistence.database import database_settings
@@ -74,12 +76,16 @@ def _require_replaceable(target: Path, mark: bytes) -> None:
 
 
 def settings_files(config: Config) -> dict[str, Path]:
-    return {
+    """List the settings by their names in a backup, except those that each start generates."""
+    files = {
         "calamari.conf": config.path,
         "carbon": config.carbon_config,
         "master": config.salt_config,
         "master.d": config.salt_config.with_name("master.d"),
     }
+    if config.carbon_config.is_relative_to(config.run_dir):
+        del files["carbon"]
+    return files
 
 
 def key_files(config: Config) -> dict[str, Path]:
@@ -99,6 +105,11 @@ def unpack(file: str, scratch: Path, mark: bytes, command: str) -> None:
             for member in archive.infolist():
                 os.chmod(archive.extract(member, scratch), member.external_attr >> 16 & 0o777)
     except (OSError, zipfile.BadZipFile, zlib.error) as error:
+        if isinstance(error, OSError) and error.errno in (errno.ENOSPC, errno.EDQUOT):
+            raise CommandError(
+                f"{scratch.parent} has no room to unpack {file} ({error.strerror}). Nothing was "
+                "changed: free some space there, and try again"
+            ) from error
         raise CommandError(f"{file} is not a complete backup: {error}") from error
 
 
@@ -152,7 +163,8 @@ def _run(words: list[str], more: dict[str, str]) -> str:
             words, env=os.environ | more, capture_output=True, text=True, check=False
         )
     except FileNotFoundError:
-        raise CommandError(f"{words[0]} is missing: apt-get install postgresql-client") from None
+        advice = install_command("postgresql-client")
+        raise CommandError(f"{words[0]} is missing: {advice}") from None
     if done.returncode:
         raise CommandError(f"{words[0]} failed: {done.stderr.strip()[-500:]}")
     return done.stdout

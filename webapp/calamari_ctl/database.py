@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urlsplit
 
 from calamari_client.commands.parsers import Parser
+from cthulhu.base import installation
 from cthulhu.config import Config
 from cthulhu.persistence.database import database_settings
 from cthulhu.persistence.storable import storable
@@ -67,7 +68,7 @@ def move(options: argparse.Namespace, config: Config) -> None:
     with audited_command(real_user(), "database move", options.url):
         old = connections[SOURCE].settings_dict["NAME"]
         print(f"Copied {rows} rows, and set [database] url in {config.path}. {old} is unchanged")
-        print("Now run `systemctl restart calamari.target`")
+        print(f"Now {installation.how_to('restart', config.path)}")
 
 
 def _with_password(url: str) -> str:

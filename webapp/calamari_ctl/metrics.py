@@ -11,6 +11,7 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
+from cthulhu.base import installation
 from cthulhu.config import Config
 from cthulhu.metrics import whisper_files
 from cthulhu.metrics.carbon_files import files
@@ -37,7 +38,8 @@ def configure(options: argparse.Namespace, config: Config) -> None:
     if not changed:
         print(f"{config.carbon_config} matches calamari.conf")
         return
-    print("`systemctl restart calamari-carbon` makes carbon use new ports and limits;")
+    restart = installation.how_to("restart", config.path, "calamari-carbon")
+    print(f"Now {restart}, so that carbon uses new ports and limits;")
     print("`calamari-ctl metrics check` finds series that were created with other retentions")
 
 

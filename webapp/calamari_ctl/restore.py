@@ -11,6 +11,7 @@ from pathlib import Path
 
 from calamari_agent.protocol.connections import is_servers_minion
 from calamari_client.commands.parsers import Parser
+from cthulhu.base import installation
 from cthulhu.config import Config
 from cthulhu.persistence.database import database_settings
 
@@ -64,7 +65,7 @@ def restore(options: argparse.Namespace, config: Config) -> None:
 
     wait_for_stopping_services()
     if cthulhu_runs(config):
-        raise CommandError("Calamari runs: `systemctl stop calamari.target` comes first")
+        raise CommandError(f"Calamari runs: first {installation.how_to('stop', config.path)}")
     with tempfile.TemporaryDirectory(dir=config.state_dir) as directory:
         scratch = Path(directory)
         backup.unpack(options.file, scratch, backup.MARK, "backup")
@@ -95,7 +96,10 @@ def restore(options: argparse.Namespace, config: Config) -> None:
         connection.close()
         _write(target, scratch, dump)
     hand_over(target.config)
-    print("Restored. Now run `calamari-ctl initialize` and `systemctl start calamari.target`")
+    if installation.is_served(config.path):
+        print(f"Restored. Now {installation.how_to('start', config.path)}")
+    else:
+        print("Restored. Now run `calamari-ctl initialize` and `systemctl start calamari.target`")
 
 
 def _master_of(saved: Config, scratch: Path) -> Path:

@@ -15,6 +15,7 @@ from pathlib import Path
 import msgspec
 
 from calamari_web.configuration import read_secret_key
+from cthulhu.base import installation
 from cthulhu.base.private_file import write_private
 from cthulhu.config import Config
 from cthulhu.persistence.database import database_settings
@@ -45,7 +46,8 @@ def initialize(options: argparse.Namespace, config: Config) -> None:
     with audited_command(real_user(), "initialize", shlex.join(hidden(sys.argv[1:]))):
         _add_roles_and_superuser(options)
     if cthulhu_runs(config):
-        print("cthulhu is running: `systemctl restart calamari.target` makes it use what is new")
+        restart = installation.how_to("restart", config.path)
+        print(f"cthulhu is running: {restart}, so that it uses what is new")
 
 
 def database_name(config: Config) -> str:
@@ -87,7 +89,7 @@ def require_stopped(config: Config) -> None:
         process_lock.lock(config)
     except process_lock.DatabaseInUse:
         raise CommandError(
-            "Calamari runs here: `systemctl stop calamari.target` comes first"
+            f"Calamari runs here: first {installation.how_to('stop', config.path)}"
         ) from None
 
 

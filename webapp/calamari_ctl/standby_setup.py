@@ -14,6 +14,7 @@ from string import Template
 import psutil
 
 from calamari_agent.protocol.hosts import is_loopback
+from cthulhu.base import installation
 from cthulhu.base.active_file import ActiveFile
 from cthulhu.config import Config, Standby
 from cthulhu.metrics.carbon_files import line_port
@@ -33,6 +34,7 @@ def prepare(options: argparse.Namespace, config: Config) -> None:
     """On the server that has the hosts. It can be repeated, as for a new standby."""
     from cthulhu.mgr.identity import Identity
 
+    _require_packages(config)
     if config.has_sqlite:
         raise CommandError("A standby needs PostgreSQL: see `calamari-ctl database move`")
     name = options.name or (config.standby.name if config.standby else _host_name())
@@ -74,6 +76,7 @@ def join(options: argparse.Namespace, config: Config) -> None:
     from calamari_rest.audit import audited_command
     from cthulhu.persistence.models import ServerRecord
 
+    _require_packages(config)
     require_stopped(config)
     if not options.yes_i_am_sure and _has_rows(ServerRecord._meta.db_table):
         raise CommandError(
@@ -141,6 +144,14 @@ def _require_shared(config: Config) -> None:
         raise CommandError(
             f"[database] url in {config.path} uses {host}: both servers must reach PostgreSQL "
             "at the same address"
+        )
+
+
+def _require_packages(config: Config) -> None:
+    if installation.is_served(config.path):
+        raise CommandError(
+            "`calamari serve` cannot have a standby, which needs the units of the packages: "
+            "docs/serve.md describes the move"
         )
 
 

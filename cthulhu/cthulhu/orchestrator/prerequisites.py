@@ -8,6 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import partial
 
+from calamari_agent.protocol.connections import NEW_CEPHX
+
 from ..cluster.osd_map import OsdMap
 from ..errors import listed
 from .daemon_types import TYPES
@@ -16,8 +18,6 @@ from .versions import MAX_JUMP, RELEASES, numbers, plain, running
 
 NO_LEVELDB, NO_FILESTORE, NO_DEVDAX = 17, 18, 21
 """The first releases without them."""
-NEW_CEPHX = {19: "19.2.6", 20: "20.2.4", 21: "21.2.0"}
-"""The first version of each release whose notes have the repaired cephx."""
 _named = partial(listed, most=10)
 
 

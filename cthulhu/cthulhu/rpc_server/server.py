@@ -173,7 +173,9 @@ def _master_status(gateway: Gateway) -> wire.MasterStatus | None:
         return None
     if not state.get("fingerprint"):
         return None
-    return wire.MasterStatus(state["fingerprint"], state["publish_port"], state["ret_port"])
+    return wire.MasterStatus(
+        state["fingerprint"], state["publish_port"], state["ret_port"], state.get("interface", "")
+    )
 
 
 def _body(environ: dict[str, Any], method: str, path: str) -> bytes:

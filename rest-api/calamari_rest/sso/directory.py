@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import errno
 import os
+import sys
 import time
 import unicodedata
 from collections.abc import Callable, Iterator
@@ -14,6 +15,8 @@ from uuid import UUID
 
 from gevent.threadpool import ThreadPool
 
+from calamari_agent.protocol.distributions import install_command
+
 from .identity import Identity, Unavailable, bare_name, normalized_name, waiting_for
 from .options import LDAP, LdapOptions, is_loopback
 
@@ -23,8 +26,9 @@ try:
     from ldap.filter import escape_filter_chars as escaped
 except ImportError as error:
     raise Unavailable(
-        f"[ldap] needs python-ldap ({error}): install gcc, python3-dev, libldap-dev and "
-        "libsasl2-dev, and then Calamari's wheel with the extra [ldap]"
+        f"[ldap] needs python-ldap ({error}). For `make serve` with the system's Python: "
+        f"{install_command('python3-ldap')}. Otherwise install gcc and the headers of Python, "
+        f"OpenLDAP and SASL, and run `{sys.executable} -m pip install python-ldap`"
     ) from error
 
 T = TypeVar("T")

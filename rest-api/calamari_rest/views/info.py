@@ -1,9 +1,11 @@
 from __future__ import annotations
 
+import os
 import socket
 from functools import cache
 from typing import Any
 
+from django.conf import settings
 from drf_spectacular.utils import extend_schema
 from rest_framework import serializers
 from rest_framework.request import Request
@@ -13,6 +15,7 @@ from calamari_rest.links import public_url
 from calamari_rest.openapi import tagged
 from calamari_rest.views.auth import OpenView
 from cthulhu import __version__
+from cthulhu.base import installation
 
 NOT_AVAILABLE = "N/A"
 
@@ -27,6 +30,9 @@ class InfoSerializer(serializers.Serializer[Any]):
     bootstrap_url = serializers.CharField()
     bootstrap_rhel = serializers.CharField()
     bootstrap_ubuntu = serializers.CharField()
+    needs_agents_option = serializers.BooleanField(
+        help_text="`calamari serve` runs without `--agents`, so no other host can reach its Salt"
+    )
 
 
 @cache
@@ -39,6 +45,13 @@ def _names() -> tuple[str, str, str]:
         return hostname, fqdn, NOT_AVAILABLE
 
 
+def _self_signed_key(request: Request) -> str | None:
+    """Return the hash of the key of `calamari serve`, unless a proxy shows another certificate."""
+    if settings.CONFIG.public_url or "X-Forwarded-For" in request.headers:
+        return None
+    return os.environ.get(installation.TLS_PIN)
+
+
 class InfoView(OpenView):
     """The server's version and host names, and the commands that connect a host to it."""
 
@@ -48,6 +61,11 @@ class InfoView(OpenView):
     def get(self, request: Request) -> Response:
         hostname, fqdn, address = _names()
         url = public_url(request, "/bootstrap")
+        with_curl = f"curl -fsS {url} | sudo python3 -"
+        with_wget = f"wget -q -O - {url} | sudo python3 -"
+        if pin := _self_signed_key(request):
+            # No host trusts that certificate. curl checks the pinned key even with -k
+            with_curl = with_wget = f"curl -fsSk --pinnedpubkey {pin} {url} | sudo python3 -"
         return Response(
             {
                 "version": __version__,
@@ -57,7 +75,8 @@ class InfoView(OpenView):
                 "fqdn": fqdn,
                 "ipaddr": address,
                 "bootstrap_url": url,
-                "bootstrap_rhel": f"curl -fsS {url} | sudo python3 -",
-                "bootstrap_ubuntu": f"wget -q -O - {url} | sudo python3 -",
+                "bootstrap_rhel": with_curl,
+                "bootstrap_ubuntu": with_wget,
+                "needs_agents_option": installation.SALT_ON_LOOPBACK in os.environ,
             }
         )

@@ -7,6 +7,7 @@ import ctypes
 import errno
 import functools
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -19,6 +20,7 @@ from . import cap_fixes, ceph_conf, containers, daemons
 from .containers.bindings import ContainerRados
 from .log_forward import LogLine, level_of
 from .programs import environment
+from .protocol.connections import CLIENT_PYTHON
 from .protocol.problems import MONITOR_HOST_REQUIRED, AgentError, CommandError, Problem, problem
 from .settings import Settings
 
@@ -29,7 +31,7 @@ try:
     import rados
 except ImportError:
     rados = None
-HAS_RADOS = rados is not None
+HAS_RADOS = rados is not None and not os.environ.get(CLIENT_PYTHON)
 
 # What a command may be sent to besides the monitors; `["osd", 3]`, `["pg", "1.2f"]`, `["mgr"]`.
 Target = list[Any]

@@ -43,7 +43,7 @@ def reader_of(client: MonClient) -> Iterator[ReadObjects]:
 def _in_container(client: MonClient, arguments: list[object]) -> Iterator[ReadObjects]:
     files = Path(object_reader.__file__), client.conf.path, client.credentials.keyring
     process = subprocess.Popen(
-        client.tools.command(["python3", "-I", *files]),
+        client.tools.command([client.tools.python("python3"), "-I", *files]),
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         stderr=subprocess.DEVNULL,

@@ -1,15 +1,29 @@
-"""Finds Ceph's client, which comes from the system's packages and not from pip."""
+"""Chooses the server's Ceph client, which pip cannot install, and says what it cannot do.
+
+The archive has a client, and runs in its Python. `make serve` may have fetched one, whose librados
+the agent then calls through that client's Python. Otherwise the client is the system's.
+"""
 
 from __future__ import annotations
 
 import ctypes.util
+import os
+import re
 import shutil
+import subprocess
+import sys
 import sysconfig
 from collections.abc import Iterator
 from pathlib import Path
 
-from calamari_agent.protocol.connections import CLIENT_PROGRAMS
+from calamari_agent.connections import confine
+from calamari_agent.protocol.connections import CLIENT_PROGRAMS, CLIENT_PYTHON, NEW_CEPHX
+from calamari_agent.protocol.distributions import install_command
 
+FETCHED = Path(sys.prefix, "ceph-client")
+CHOICE = "CALAMARI_CEPH_CLIENT"
+"""If this variable is `system`, no client is fetched, and a fetched one is not used."""
+VARIABLES = CHOICE, confine.MORE_READABLE
 PLACES = "lib/python3/dist-packages", "lib64/python3*/site-packages"
 """Below /usr: those of Debian and of RHEL."""
 
@@ -30,16 +44,85 @@ def link_bindings(directory: Path) -> bool:
     return all(found)
 
 
+def prefers_system() -> bool:
+    """Tell whether the system's client was chosen, or is complete and reads all keys."""
+    if os.environ.get(CHOICE) == "system":
+        return True
+    is_complete = _installed("rados.*.so") and all(map(shutil.which, CLIENT_PROGRAMS))
+    version = _version()
+    return bool(is_complete and version and _reads_new_keys(version))
+
+
+def activate(bindings: Path) -> None:
+    """Make this process and its children use the chosen client. `bindings` gets links."""
+    if _is_archive():
+        _prepend_to_path(Path(sys.executable).parent)
+    elif FETCHED.exists() and not prefers_system():
+        _prepend_to_path(FETCHED / "bin")
+        os.environ[CLIENT_PYTHON] = str(FETCHED / "bin/python3")
+    else:
+        link_bindings(bindings)
+        paths = os.environ.get("PYTHONPATH"), str(bindings)
+        os.environ["PYTHONPATH"] = os.pathsep.join(filter(None, paths))
+        sys.path.insert(0, str(bindings))
+
+
+def limitations(home: Path) -> Iterator[str]:
+    """Say in sentences what the active client cannot do. The server starts all the same."""
+    yield from missing_packages()
+    if (version := _version()) and not _reads_new_keys(version):
+        yield (
+            f"The client of Ceph {version} cannot read keys of the type aes256k, so it cannot "
+            "connect to a cluster that was created with Ceph 19.2.6, 20.2.4 or later. Calamari's "
+            "archive can: docs/serve.md"
+        )
+    if reason := _why_unconfined(home):
+        yield f"Ceph's programs can read this server's secrets, because {reason}: docs/security.md"
+
+
 def missing_packages() -> Iterator[str]:
-    """A sentence for each. The server starts without them."""
+    """Say for each missing package what fails, and how to install it."""
     lacking = [
         (f"The program {name} is missing, so some pages fail", package)
         for name, package in CLIENT_PROGRAMS.items()
         if not shutil.which(name)
     ]
-    if not _installed("rados.*.so"):
+    if not (_is_archive() or os.environ.get(CLIENT_PYTHON) or _installed("rados.*.so")):
         lacking.insert(0, ("No cluster can be connected without librados", "python3-rados"))
     if not ctypes.util.find_library("cairo"):
-        lacking.append(("Graphite's URLs need cairo", "libcairo2"))
+        lacking.append(("Graphite's pictures need cairo, but the UI's graphs do not", "libcairo2"))
     for effect, package in lacking:
-        yield f"{effect}: apt-get install --no-install-recommends {package}"
+        yield f"{effect}: {install_command(package)}"
+
+
+def _why_unconfined(home: Path) -> str | None:
+    if not confine.kernel_has_landlock():
+        return "this kernel does not offer Landlock"
+    program = shutil.which("rbd")
+    for path in confine.readable_paths(program) if program else ():
+        if home.is_relative_to(os.path.realpath(path)):
+            return f"they may read all of {path}"
+    return None
+
+
+def _is_archive() -> bool:
+    return Path(sys.prefix, "libexec/rados").exists()
+
+
+def _version() -> str | None:
+    try:
+        said = subprocess.check_output(["rados", "--version"], text=True, timeout=60)
+    except (OSError, subprocess.SubprocessError):
+        return None
+    found = re.match(r"ceph version (\d+\.\d+\.\d+)", said)
+    return found[1] if found else None
+
+
+def _reads_new_keys(version: str) -> bool:
+    numbers = [int(part) for part in version.split(".")]
+    first = NEW_CEPHX.get(numbers[0], NEW_CEPHX[max(NEW_CEPHX)])
+    return numbers >= [int(part) for part in first.split(".")]
+
+
+def _prepend_to_path(directory: Path) -> None:
+    os.environ["PATH"] = f"{directory}{os.pathsep}{os.environ.get('PATH', os.defpath)}"

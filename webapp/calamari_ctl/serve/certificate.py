@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import base64
+import hashlib
 import ipaddress
 import re
 import ssl
@@ -57,6 +59,14 @@ def check(public: Path, key: Path) -> str:
             f"which Calamari's user can read: {error}"
         ) from error
     return certificate.fingerprint(hashes.SHA256()).hex(":").upper()
+
+
+def pin_of(public: Path) -> str:
+    """Hash the certificate's key, in the form of curl's --pinnedpubkey."""
+    key = x509.load_pem_x509_certificate(public.read_bytes()).public_key()
+    form = serialization.PublicFormat.SubjectPublicKeyInfo
+    digest = hashlib.sha256(key.public_bytes(serialization.Encoding.DER, form)).digest()
+    return f"sha256//{base64.b64encode(digest).decode()}"
 
 
 def name_of(text: str) -> x509.GeneralName:

@@ -100,12 +100,13 @@ class Child:
                 process.wait()
             self.pid()
 
-    def rotate_log(self) -> None:
-        """It is copied, because the process keeps the file open."""
-        with contextlib.suppress(OSError):
-            if self.log and self.log.stat().st_size > LARGEST_LOG:
-                self.log.with_suffix(".log.1").write_bytes(self.log.read_bytes())
-                os.truncate(self.log, 0)
+
+def rotate_log(log: Path) -> None:
+    """Empty a large log into `.log.1`. It is copied, because a process keeps the file open."""
+    with contextlib.suppress(OSError):
+        if log.stat().st_size > LARGEST_LOG:
+            log.with_suffix(".log.1").write_bytes(log.read_bytes())
+            os.truncate(log, 0)
 
 
 class Children:
@@ -127,7 +128,8 @@ class Children:
         self._supervisor.check()
         self._reap_orphans()
         for child in self.all:
-            child.rotate_log()
+            if child.log:
+                rotate_log(child.log)
 
     def stop(self) -> None:
         began = time.monotonic()

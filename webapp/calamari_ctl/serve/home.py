@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import fcntl
 import os
 import pwd
@@ -9,10 +10,12 @@ import re
 import secrets
 import shutil
 import stat
+from collections.abc import Iterator
 from pathlib import Path
 
 import yaml
 
+from cthulhu.base import installation
 from cthulhu.base.private_file import write_private
 from cthulhu.config import Config
 
@@ -45,6 +48,17 @@ carbon_config = /dev/shm/calamari-{mark}/carbon
 _GENERATED = "# Each start writes this file. Put your settings into master.d/.\n"
 
 
+def user_name() -> str:
+    """Look up this process's user. Raises CommandError."""
+    try:
+        return pwd.getpwuid(os.geteuid()).pw_name
+    except KeyError:
+        raise CommandError(
+            f"No name is found for the uid {os.geteuid()}, and Salt needs one: run the server as a "
+            "user in /etc/passwd"
+        ) from None
+
+
 class Home:
     """Its methods raise CommandError and OSError."""
 
@@ -53,31 +67,51 @@ class Home:
         self.settings = self.path / "calamari.conf"
         self.first_password = self.path / "first-password"
         """It exists until the password has been printed."""
-        self._lock = self.path / "serve.lock"
+        self.service_log = self.path / "log/serve.log"
+        self._lock = self.path / installation.SERVE_LOCK
         # The path is written into INI files, a database's URL and patterns for file names
         if odd := re.search(r"[^\w ./+=@,-]", str(self.path)):
             raise CommandError(
                 f"The directory's path must not contain {odd[0]!r}: choose another with --dir"
             )
 
-    def claim(self) -> None:
-        """Locks the directory until this process ends."""
-        self.path.mkdir(0o700, parents=True, exist_ok=True)
-        if not self._lock.exists() and {*os.listdir(self.path)} - {"lost+found"}:
+    def require_own(self) -> None:
+        """Refuse a directory that is neither empty nor that of this user's server."""
+        if self._lock.exists():
+            if self._lock.stat().st_uid != os.geteuid():
+                raise CommandError(
+                    f"{self.path} belongs to the server of another user: run it as that user"
+                )
+        elif self.path.exists() and {*os.listdir(self.path)} - {"lost+found"}:
             raise CommandError(f"{self.path} has other files: choose an empty directory with --dir")
-        if self._lock.exists() and self._lock.stat().st_uid != os.geteuid():
-            raise CommandError(
-                f"{self.path} belongs to the server of another user: run it as that user"
-            )
+
+    @contextlib.contextmanager
+    def claimed(self) -> Iterator[None]:
+        """Lock the directory for the block."""
+        self.require_own()
+        self.path.mkdir(0o700, parents=True, exist_ok=True)
         descriptor = os.open(self._lock, os.O_RDWR | os.O_CREAT, 0o600)
+        try:
+            self._take_lock(descriptor)
+            yield
+        finally:
+            os.close(descriptor)
+
+    def _take_lock(self, descriptor: int) -> None:
         try:
             fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             pid = self._lock.read_text().strip()
+            advice = "Stop it first"
+            if installation.installed_unit(self.settings):
+                advice = "If that is its service, add --install-service to change or upgrade it"
             raise CommandError(
-                f"A server already runs in {self.path}, with the pid {pid}"
+                f"A server already runs in {self.path}, with the pid {pid}. {advice}"
             ) from None
         self._lock.write_text(f"{os.getpid()}\n")
+
+    def read_first_password(self) -> str | None:
+        return self.first_password.read_text() if self.first_password.exists() else None
 
     def load_settings(self) -> Config:
         """The first start writes them. Raises ConfigError."""
@@ -123,11 +157,11 @@ class Home:
         shutil.rmtree(config.run_dir)
         self.claim_run_dir(config)
 
-    def configure_salt(self, config: Config) -> None:
-        """At each start, because an upgrade can move Calamari's own files."""
+    def configure_salt(self, config: Config, takes_agents: bool) -> None:
+        """Write salt-master's settings. Each start does, because an upgrade can move Calamari's own files."""
         place = config.salt_config.parent
         paths = {
-            "user": pwd.getpwuid(os.geteuid()).pw_name,
+            "user": user_name(),
             "pki_dir": f"{config.state_dir}/salt/pki",
             "cachedir": f"{config.state_dir}/salt/cache",
             "sqlite_queue_dir": f"{config.state_dir}/salt/cache/queues",
@@ -138,9 +172,9 @@ class Home:
             "file_roots": {"base": [str(TREE / "salt")]},
             # Otherwise each of its processes gathers the grains six times at start
             "grains_cache": True,
-            # Its only minion is the server's own
-            "worker_threads": 1,
         }
+        if not takes_agents:
+            paths["worker_threads"] = 1  # its only minion is the server's own
         write_private(place / "paths.conf", _GENERATED + yaml.safe_dump(paths))
         files = [str(TREE / "conf/salt/master.d/calamari.conf"), "paths.conf", "master.d/*.conf"]
         write_private(config.salt_config, _GENERATED + yaml.safe_dump({"include": files}))

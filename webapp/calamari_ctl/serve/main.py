@@ -3,31 +3,27 @@
 from __future__ import annotations
 
 import argparse
+import contextlib
 import ipaddress
 import os
-import shlex
 import shutil
-import subprocess
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from calamari_client.commands.parsers import Parser
+from cthulhu.base import installation
 from cthulhu.config import Config, ConfigError
-from salt_gateway import preloading, start_master
 
 from .. import config_file
 from ..errors import CommandError
-from . import ceph_client, certificate, readiness
+from . import agents, certificate, running, service
 from .addresses import Address, in_url
-from .children import Children, server_commands, set_limits
-from .console import ignore_signals, interrupt_on_signals, say, say_ready
+from .children import set_limits
+from .console import interrupt_on_signals, say, say_ready
 from .home import Home
-from .programs import CARBON, MASTER, WITH_SALT
 
-ADMIN = "admin"
-START_TIMEOUT = 600.0
 LEFT_BEHIND = 20.0
 """Seconds in which the processes of a `calamari serve` that was killed stop by themselves."""
 
@@ -38,8 +34,11 @@ def main(arguments: Sequence[str]) -> int:
     set_limits()
     interrupt_on_signals()
     try:
-        _serve(Home(options.dir), options)
+        options.run(Home(options.dir), options)
     except KeyboardInterrupt:
+        if options.run is not _serve:
+            say("The command was interrupted, and the service may be running. You can repeat it")
+            return 1
         say("Calamari has stopped")
     except (CommandError, ConfigError, OSError) as error:
         print(f"calamari serve: {error}", file=sys.stderr)
@@ -51,7 +50,7 @@ def _parser() -> Parser:
     data = Path(os.environ.get("XDG_DATA_HOME") or "~/.local/share")
     parser = Parser(
         prog="calamari serve",
-        description="Run the whole server until Ctrl-C. The port, the address and the names are "
+        description="Run the whole server until Ctrl-C. The port, the addresses and the names are "
         "stored, and hold for later starts.",
     )
     add = parser.add_argument
@@ -60,6 +59,15 @@ def _parser() -> Parser:
     text = "The address to listen on (127.0.0.1). One that is not on loopback gets HTTPS"
     add("--listen", type=ip_address, metavar="IP", help=text)
     add("--name", action="append", help="A host name by which users call it. Repeat it for several")
+    text = "The address at which agents on the Ceph hosts reach this server (127.0.0.1: none do)"
+    add("--agents", type=ip_address, metavar="IP", help=text)
+    add("--as-service", action="store_true", help=argparse.SUPPRESS)
+    add = parser.add_mutually_exclusive_group().add_argument
+    text = "Run it as a service of systemd, which lasts over logouts and reboots"
+    add("--install-service", action="store_const", dest="run", const=_install_service, help=text)
+    text = "Stop and remove that service. The data stays"
+    add("--remove-service", action="store_const", dest="run", const=_remove_service, help=text)
+    parser.set_defaults(run=_serve)
     return parser
 
 
@@ -74,20 +82,90 @@ def ip_address(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address:
 
 
 def _serve(home: Home, options: argparse.Namespace) -> None:
-    home.claim()
-    config = home.load_settings()
-    stored = Address.of(config.web_bind)
-    address = Address(options.listen or stored.ip, options.port or stored.port)
-    was_killed = home.claim_run_dir(config)
-    try:
-        if was_killed:
-            _wait_for_left_processes(config)
-        address.require_free("Choose another with --port or --listen")
-        config = _store_address(config, address, options.name or [])
-        _prepare(home, config)
-        _run(home, config, address)
-    finally:
-        shutil.rmtree(config.run_dir, ignore_errors=True)
+    # It is removed so that salt-master does not report for the whole server
+    notify_socket = os.environ.pop("NOTIFY_SOCKET", None)
+
+    def on_ready() -> None:
+        if options.as_service:
+            say("The server is ready")  # the first password must not get into a log
+        else:
+            _print_login(home, config)
+        if notify_socket:
+            service.notify_ready(notify_socket)
+
+    if options.as_service:
+        # A disk that is not mounted yet must not get a new, empty server
+        if not home.settings.exists():
+            raise CommandError(f"There is no {home.settings}")
+        service.write_output_to(home.service_log)
+    with _configured(home, options) as config:
+        running.run(home, config, on_ready)
+
+
+def _install_service(home: Home, options: argparse.Namespace) -> None:
+    _require_valid(options)
+    installed = service.Service(home)
+    installed.enable_lingering()
+    with installed.stopped(), _configured(home, options) as config:
+        say(f"Installing {installed.unit}")
+    print(installed.install(), end="")
+    say(f"It starts at each boot. To stop it, {installation.how_to('stop', home.settings)}")
+    _print_login(home, config)
+
+
+def _remove_service(home: Home, options: argparse.Namespace) -> None:
+    installed = service.Service(home)
+    if not installed.unit.exists():
+        raise CommandError(f"There is no service for {home.path}. Name another with --dir")
+    installed.remove()
+    say(f"The service is stopped and removed. Its data stays in {home.path}")
+
+
+def _print_login(home: Home, config: Config) -> None:
+    address = Address.of(config.web_bind)
+    scheme = "https" if address.is_https else "http"
+    say_ready(f"{scheme}://{address.reached_at}", running.ADMIN, home.read_first_password())
+    home.first_password.unlink(missing_ok=True)
+
+
+def _require_valid(options: argparse.Namespace) -> None:
+    """Refuse wrong options before anything is stopped or stored."""
+    for name in options.name or ():
+        certificate.name_of(name.lower())
+    if options.agents:
+        agents.require_usable(options.agents)
+
+
+@contextlib.contextmanager
+def _configured(home: Home, options: argparse.Namespace) -> Iterator[Config]:
+    """Claim the server's directories for the block, and store the options in its settings."""
+    _require_valid(options)
+    with home.claimed():
+        config = home.load_settings()
+        stored = Address.of(config.web_bind)
+        address = Address(options.listen or stored.ip, options.port or stored.port)
+        if options.agents and not options.agents.is_loopback and not options.listen:
+            _require_reachable(config, address, options.agents)
+        was_killed = home.claim_run_dir(config)
+        try:
+            if was_killed:
+                _wait_for_left_processes(config)
+            address.require_free("Choose another with --port or --listen")
+            config = _store_address(config, address, options.name or [])
+            if options.agents:
+                config = agents.store_address(config, options.agents)
+            yield config
+        finally:
+            shutil.rmtree(config.run_dir, ignore_errors=True)
+
+
+def _require_reachable(config: Config, web: Address, for_agents: agents.Ip) -> None:
+    if web.ip.is_loopback and not config.public_url:
+        raise CommandError(
+            "Hosts fetch their bootstrap script from the web server, which listens only on "
+            f"loopback. Add --listen {for_agents}. If you have a proxy, or copy the script to the "
+            f"hosts yourself, add --listen {web.ip}"
+        )
 
 
 def _wait_for_left_processes(config: Config) -> None:
@@ -98,101 +176,12 @@ def _wait_for_left_processes(config: Config) -> None:
 
 
 def _store_address(config: Config, address: Address, given: Sequence[str]) -> Config:
-    if str(address) == config.web_bind and not given:
+    # 2.3.0 stored a wildcard as it was given, which Django does not understand
+    has_wildcard = any(name.startswith("*.") for name in config.allowed_hosts)
+    if str(address) == config.web_bind and not given and not has_wildcard:
         return config
     more = [in_url(str(certificate.name_of(name.lower()).value)) for name in given]
-    names = dict.fromkeys([*config.allowed_hosts, *address.names(), *more])
-    values = {"calamari_web": {"bind": str(address), "allowed_hosts": ",".join(names)}}
-    return config_file.replace_file(
-        config, config_file.with_values(config_file.text_of(config), values)
-    )
-
-
-def _prepare(home: Home, config: Config) -> None:
-    say(f"Starting. For calamari-ctl: export CALAMARI_CONFIG={shlex.quote(str(home.settings))}")
-    for sentence in ceph_client.missing_packages():
-        say(sentence)
-    home.empty_run_dir(config)
-    home.configure_salt(config)
-    config.state_dir.mkdir(exist_ok=True)
-    config.log_dir.mkdir(exist_ok=True)
-    ceph_client.link_bindings(config.run_dir / "bindings")
-    paths = os.environ.get("PYTHONPATH"), str(config.run_dir / "bindings")
-    os.environ.update(
-        CALAMARI_CONFIG=str(home.settings),
-        SALT_CONFIG_DIR=str(config.salt_config.parent),
-        PYTHONPATH=os.pathsep.join(filter(None, paths)),
-        PYTHONUNBUFFERED="1",
-    )
-    sys.path.insert(0, str(config.run_dir / "bindings"))
-
-
-def _start(children: Children, home: Home) -> None:
-    """Salt starts while the database is prepared."""
-    password = _first_password(home)
-    user = f"--admin-username={ADMIN}" if password else "--no-admin"
-    later = [child for child in children.all if child.name not in WITH_SALT]
-    with subprocess.Popen(
-        [sys.executable, "-m", "calamari_ctl.main", "initialize", user],
-        env=os.environ | {"CALAMARI_PASSWORD": password or ""},
-        cwd="/",
-        stdout=subprocess.DEVNULL,
-    ) as initializing:
-        preloading.import_salt()
-        for child in children.all:
-            if child not in later:
-                child.is_forked = True
-                child.start()
-    if initializing.returncode:
-        raise CommandError("The database could not be prepared")
-    for child in later:
-        child.start()
-
-
-def _first_password(home: Home) -> str | None:
-    return home.first_password.read_text() if home.first_password.exists() else None
-
-
-def _run(home: Home, config: Config, address: Address) -> None:
-    commands = server_commands() | {MASTER: start_master.command(config)}
-    if config.carbon_line is None:
-        del commands[CARBON]
-    if address.is_https:
-        names = [name.strip("[].") for name in config.allowed_hosts if name != "*"]
-        public, key = certificate.choose(
-            home.path / "tls", config.state_dir / "tls", ",".join(names)
-        )
-        commands["web"] += [f"--certfile={public}", f"--keyfile={key}"]
-    children = Children(commands, config.run_dir, config.log_dir)
-    try:
-        _start(children, home)
-        _wait_until_ready(children, config, address)
-        scheme = "https" if address.is_https else "http"
-        say_ready(f"{scheme}://{address.reached_at}", ADMIN, _first_password(home))
-        home.first_password.unlink(missing_ok=True)
-        while config.run_dir.exists():
-            children.check()
-            time.sleep(0.5)
-        raise CommandError(
-            f"{config.run_dir} was removed. systemd does that when a user logs out, unless "
-            "`loginctl enable-linger` was run"
-        )
-    finally:
-        ignore_signals()
-        children.stop()
-
-
-def _wait_until_ready(children: Children, config: Config, address: Address) -> None:
-    deadline = time.monotonic() + START_TIMEOUT
-    while True:
-        problem = next(readiness.problems(config, address.reached_at, address.is_https), None)
-        for child in children.all:
-            if child.pid() is None and child.log:
-                lines = child.log.read_text(errors="replace").splitlines()[-8:]
-                head = f"{child.name} has ended during its start. The end of {child.log} is:"
-                raise CommandError("\n".join([head, *lines]))
-        if problem is None:
-            return
-        if time.monotonic() > deadline:
-            raise CommandError(f"{problem}. The logs are in {config.log_dir}")
-        time.sleep(0.1)
+    names = [name.replace("*.", ".") for name in (*config.allowed_hosts, *address.names(), *more)]
+    web = {"bind": str(address), "allowed_hosts": ",".join(dict.fromkeys(names))}
+    text = config_file.with_values(config_file.text_of(config), {"calamari_web": web})
+    return config_file.replace_file(config, text)

@@ -11,8 +11,10 @@ from django.conf import settings
 from django.http import HttpRequest, HttpResponse
 from django.views import View
 
+from calamari_agent.protocol.hosts import is_loopback
 from calamari_rest.links import public_url
 from calamari_rest.remote import rpc
+from cthulhu.base import installation
 from cthulhu.rpc.client import LostRemote, RpcError
 from cthulhu.wire import MasterStatus
 
@@ -57,9 +59,21 @@ def script(request: HttpRequest, master: MasterStatus) -> str:
         "salt": version("salt"),
         "packages": " ".join(f"{name}=={version(name)}" for name in MINION_PACKAGES),
     }
+    if master.interface and is_loopback(master.interface):
+        values["warning"] = _loopback_warning(master.interface)
     program = SCRIPT.read_text()
     assert PLACEHOLDER in program
     return program.replace(PLACEHOLDER, f"SETTINGS = {values!r}\n", 1)
+
+
+def _loopback_warning(interface: str) -> str:
+    remedy = "set `interface` in its settings"
+    if installation.is_served(settings.CONFIG.path):
+        remedy = "start `calamari serve` with `--listen IP --agents IP`"
+    return (
+        f"salt-master listens on {interface}, so only the server's own host can reach it. For "
+        f"other hosts, {remedy}, and fetch this script again"
+    )
 
 
 def _host(request: HttpRequest) -> str:

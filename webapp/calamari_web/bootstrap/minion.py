@@ -28,7 +28,8 @@ from typing import Callable  # noqa: UP035 - Python 3.6 cannot subscript the new
 
 SETTINGS = {}  # type: dict[str, str]
 """Filled in by the server: master, master_finger, publish_port, ret_port, minion_conf, program,
-url, salt (its version) and packages (the minion's dependencies, as `name==version` words)."""
+url, salt (its version), packages (the minion's dependencies, as `name==version` words), and maybe
+a warning."""
 
 HOME = "/opt/calamari-minion"
 PYTHON = "/usr/bin/python3"
@@ -212,6 +213,8 @@ def bootstrap(options: argparse.Namespace, host: Host) -> None:
     install_minion(host, packages)
     start(host)
     print_fingerprint(host, name)
+    if "warning" in SETTINGS:
+        print("warning: " + SETTINGS["warning"])
 
 
 def full_name() -> str:

@@ -9,7 +9,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ..prerequisites import NEW_CEPHX
+from calamari_agent.protocol.connections import NEW_CEPHX
+
 from ..reports import DaemonReport
 from ..snapshot import ClusterSnapshot, HostState
 from ..versions import numbers

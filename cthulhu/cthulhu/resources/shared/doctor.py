@@ -14,6 +14,7 @@ from typing import Any
 import gevent
 
 from calamari_api.resources.server import Doctor, Link
+from cthulhu.base import installation
 from cthulhu.base.clock import iso, now
 from cthulhu.errors import GatewayError, GatewayUnavailable, NotFound
 from cthulhu.manager import Manager
@@ -48,7 +49,7 @@ LINKS = (
     "heartbeat",
     "watch_engine",
 )
-_SYNC = "salt '{}' saltutil.sync_all && systemctl restart salt-minion  # the second on the host"
+_SYNC = "{} '{}' saltutil.sync_all && systemctl restart salt-minion  # the second on the host"
 _BY_HAND = (
     "Diamond was set up by hand on this host, so Calamari does not update it. To change that, run"
     " there: touch /etc/calamari-diamond/automatic && systemctl restart salt-minion"
@@ -104,6 +105,9 @@ class _Reply:
 class _Diagnosis:
     def __init__(self, manager: Manager, minion_id: str) -> None:
         self._manager = manager
+        self._settings = manager.config.path
+        self._salt = installation.salt_command("salt", self._settings)
+        self._salt_key = installation.salt_command("salt-key", self._settings)
         self._minion_id = minion_id
         self._server = manager.servers.of_minion(minion_id)
 
@@ -149,6 +153,8 @@ class _Diagnosis:
             keys = _keys_of(self._manager, minion_id)
         except (GatewayUnavailable, GatewayError) as error:
             fix = "systemctl restart salt-master salt-gateway  # on this server"
+            if installation.is_served(self._settings):
+                fix = f"On this server, {installation.how_to('restart', self._settings)}"
             return _link("key", UNKNOWN, str(error), fix)
         if not keys and self._is_only_connected():
             return _link(
@@ -175,7 +181,7 @@ class _Diagnosis:
                     FAILED,
                     f"A minion key is accepted {shown}, but this or another host with its id"
                     f" presented a different one: {', '.join(key['denied'])}",
-                    f"salt-key -d '{minion_id}'  # if the host was reinstalled; then accept the"
+                    f"{self._salt_key} -d '{minion_id}'  # if the host was reinstalled; then accept the"
                     " new key by its fingerprint",
                 )
             case "accepted":
@@ -192,7 +198,7 @@ class _Diagnosis:
                 message = f"The minion key was rejected {shown}"
             case _:
                 message = f"The minion key was denied {shown}"
-        fix = f"salt-key -d '{minion_id}'  # then accept it when the minion reconnects"
+        fix = f"{self._salt_key} -d '{minion_id}'  # then accept it when the minion reconnects"
         return _link("key", FAILED, message, fix)
 
     def _is_only_connected(self) -> bool:
@@ -229,11 +235,11 @@ class _Diagnosis:
                 "heartbeat",
                 UNKNOWN if server is None else FAILED,
                 "No heartbeat has been received from this host",
-                f"salt '{self._minion_id}' ceph.heartbeat",
+                f"{self._salt} '{self._minion_id}' ceph.heartbeat",
             )
         text = self._last_report().capitalize()
         if server.late or server.restored:
-            fix = f"salt '{self._minion_id}' ceph.heartbeat; systemctl restart salt-minion"
+            fix = f"{self._salt} '{self._minion_id}' ceph.heartbeat; systemctl restart salt-minion"
             return _link("heartbeat", FAILED, f"{text}; one is due every {server.period:g} s", fix)
         connected = {it.fsid for it in self._manager.clusters() if it.view.connection}
         for fsid in sorted({key.fsid for key in server.services if key.fsid} - connected):
@@ -293,7 +299,7 @@ class _Diagnosis:
         return links
 
     def _module(self, reply: _Reply) -> Link:
-        fix = _SYNC.format(self._minion_id)
+        fix = _SYNC.format(self._salt, self._minion_id)
         error = self._manager.agents.sync_error(self._minion_id)
         tried = f". The automatic sync failed: {error}" if error else ""
         if reply.missing:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import errno
 import json
 import signal
-import sys
 from pathlib import Path
 from typing import Any
 
@@ -55,7 +54,7 @@ def _run(client: MonClient, task: dict[str, Any], cap: str) -> dict[str, Any]:
     user = client.credentials.client.removeprefix("client.")
     given = json.dumps({**task, "user": user, "options": options, "limit": LIMIT}).encode()
     program = Path(__file__).with_name("mount_program.py")
-    python = "python3" if client.tools.pid else sys.executable
+    python = client.tools.python()
     argv = client.tools.command(
         [python, "-I", program, client.conf.path, client.credentials.keyring]
     )

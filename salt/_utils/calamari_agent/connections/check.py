@@ -28,6 +28,7 @@ from ..log_forward import LogLine
 from ..protocol import caps
 from ..protocol.conf_files import AES
 from ..protocol.connections import CLIENT_PROGRAMS, CONF, endpoints_of, monitors_in
+from ..protocol.distributions import install_command
 from ..protocol.problems import AgentError, CommandError, Problem, problem
 from ..settings import Settings
 from . import key_profile, old_client, ports
@@ -90,12 +91,13 @@ def _connected(
 ) -> mon_client.RadosClient:
     """Each monitor is tried alone: while librados waits for one that is silent, it does not report
     that another has refused the key."""
-    if not mon_client.HAS_RADOS and programs.run([SYSTEM_PYTHON, "-Ic", "import rados"])["status"]:
+    python = mon_client.tools_of(settings, conf).python(SYSTEM_PYTHON)
+    if not mon_client.HAS_RADOS and programs.run([python, "-Ic", "import rados"])["status"]:
         raise AgentError(
             problem(
                 "no_rados_binding",
                 "This server has no Ceph client",
-                "apt-get install python3-rados ceph-common ceph-base  # on this server",
+                f"{install_command('python3-rados', 'ceph-common', 'ceph-base')}  # on this server",
             )
         )
     clients = [mon_client.RadosClient(settings, conf, each) for each in addresses[:MAX_ATTEMPTS]]
@@ -132,9 +134,10 @@ def _not_connected(client: mon_client.MonClient, error: AgentError) -> AgentErro
             "key",
             code,
             "This server's Ceph client cannot read the key, which is of the newer type aes256k",
-            "Use Calamari's container image, or install python3-rados and ceph-common of Ceph "
-            "20.2.4 or later on this server. If the cluster allows it, you can also create the "
-            "user again with `--key-type aes`",
+            "Use Calamari's archive or container image, or `make serve` on Debian: each brings a "
+            "client that can. You can also install the client of Ceph 19.2.6, 20.2.4 or later on "
+            "this server. A new cluster refuses `--key-type aes`, and an upgraded one warns of such "
+            "a key with AUTH_INSECURE_CLIENT_KEY_TYPE",
         )
     if code == "monitors_unreachable":
         return _refusal(
@@ -273,9 +276,9 @@ class _Skew:
 
 def _missing_programs() -> Iterator[Problem]:
     if missing := [name for name in CLIENT_PROGRAMS if not shutil.which(name)]:
-        packages = " ".join(sorted({CLIENT_PROGRAMS[name] for name in missing}))
+        fix = install_command(*sorted({CLIENT_PROGRAMS[name] for name in missing}))
         message = f"This server lacks Ceph's programs {', '.join(missing)}, so some pages fail"
-        yield problem("no_ceph_client", message, f"apt-get install {packages}  # on this server")
+        yield problem("no_ceph_client", message, f"{fix}  # on this server")
 
 
 if __name__ == "__main__":

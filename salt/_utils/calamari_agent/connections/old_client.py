@@ -28,7 +28,7 @@ def problem_of(client: MonClient, effect: str = MAY_FAIL) -> Problem | None:
                 f"This server's Ceph client is of release {own[1]} and the cluster of release "
                 f"{release}, so {effect}",
                 f"Install ceph-common and ceph-base of Ceph {release} on this server, or use "
-                "Calamari's container image",
+                "Calamari's archive or container image",
             )
     return None
 

@@ -8,7 +8,6 @@ import errno
 import json
 import random
 import subprocess
-import sys
 import tempfile
 import time
 from pathlib import Path
@@ -112,7 +111,7 @@ def _daemons(client: MonClient, kind: str) -> list[Any]:
 def _by_program(client: MonClient, daemon: str, prefix: str, limit: int) -> bytes:
     """`timeout` ends it even if this job is killed."""
     who, program = client.credentials, Path(__file__).with_name("tell_program.py")
-    python = "python3" if client.tools.pid else sys.executable
+    python = client.tools.python()
     words = who.client.removeprefix("client."), *daemon.split(".", 1), prefix
     command = client.tools.command([python, "-I", program, client.conf.path, who.keyring, *words])
     argv = ["timeout", "--signal=KILL", str(limit), *command]

@@ -15,6 +15,7 @@ from pathlib import Path
 
 from .. import admin_socket
 from ..connections import confine
+from ..protocol.connections import CLIENT_PYTHON
 
 Argv = Sequence["str | Path"]
 CLIENTS = ("ceph", "rados", "radosgw-admin", "rbd")
@@ -27,6 +28,12 @@ class Tools:
     pid: int | None = None
     connection: Path | None = None
     """On the server: the directory of the connection, to which Ceph's clients are confined."""
+
+    def python(self, of_host: str = sys.executable) -> str:
+        """Name a Python that can load the libraries of these programs."""
+        if self.pid:
+            return "python3"
+        return os.environ.get(CLIENT_PYTHON) or of_host
 
     def command(self, args: Argv, writes: Path | None = None) -> list[str]:
         """The command line that runs `args`. Each Path among them is a file of the host, of which a

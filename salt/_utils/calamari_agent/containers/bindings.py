@@ -1,7 +1,7 @@
 """The part of `rados.Rados` that the agent uses, served by `relay.py` in another Python.
 
 That is the Python of a monitor's container. On a server whose own Python cannot import the
-bindings, it is the system's."""
+bindings, it is the system's, or that of the client which `make serve` has fetched."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ class ContainerRados:
         self._answers: queue.Queue[tuple[str, Any]] = queue.Queue()
         self._on_log: Callable[..., None] | None = None
         self._lock = threading.Lock()
-        python = "python3" if tools.pid else SYSTEM_PYTHON
+        python = tools.python(SYSTEM_PYTHON)
         self._where = "the monitor's container" if tools.pid else f"librados in {python}"
         self._wire, other = socket.socketpair()
         with other:

@@ -13,6 +13,10 @@ BATCH = "ceph/batch"
 V2_PORT, V1_PORT = 3300, 6789
 CLIENT_PROGRAMS = {"ceph": "ceph-common", "rbd": "ceph-common", "crushtool": "ceph-base"}
 """What the server needs, with Debian's package."""
+CLIENT_PYTHON = "CALAMARI_CEPH_PYTHON"
+"""This variable names the Python of a Ceph client that the server uses in place of the system's."""
+NEW_CEPHX = {19: "19.2.6", 20: "20.2.4", 21: "21.2.0"}
+"""The first version of each release whose notes have the repaired cephx, with aes256k."""
 OLD_CLIENT = "old_ceph_client"
 """The code of the problem that the server's Ceph is older than the cluster."""
 

@@ -1,4 +1,4 @@
-import { Switch, Text } from "@mantine/core";
+import { Alert, Switch, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
@@ -13,8 +13,16 @@ export function AddHost() {
   const [manage, setManage] = useState(false);
   return (
     <Card title={t("add.title")} query={query} lines={2}>
-      {({ bootstrap_rhel: command }) => (
+      {({ bootstrap_rhel: command, needs_agents_option: isClosed }) => (
         <>
+          {isClosed && (
+            <Alert color="yellow" mb="sm">
+              <Text size="sm" mb="xs">
+                {t("add.closed")}
+              </Text>
+              <CodeBlock text="calamari serve --listen IP --agents IP" label={t("add.open")} />
+            </Alert>
+          )}
           <Text size="sm" mb="xs">
             {t("add.text")}
           </Text>
