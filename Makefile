@@ -1,7 +1,7 @@
 # `make` lists the targets.
 # Variables: VAR (directory), PORT (web), CEPH_PORT, SALT_PORT, CARBON_PORT, ARGS (passed on),
 # WORKERS (of `make test`: each has its own cluster and server),
-# CALAMARI_PYTHON (the interpreter for `make serve`, `make wheel` and `make test-fast`).
+# CALAMARI_BASE_PYTHON (the interpreter for `make serve`, `make wheel` and `make test-fast`).
 SHELL := /bin/bash
 PYTHON := .venv/bin/python
 VAR ?= var
@@ -43,7 +43,7 @@ help:
 	@echo "make test-guests  the packages on Debian 12 and 13, in guests with LVM and encryption (DEBIANS=trixie: one)"
 	@echo "make test-image  the container image with podman on Ceph 16, 18 and 20, and its manifests"
 	@echo "make wheel      build/*.whl: the server with the web UI and Graphite, and the client alone"
-	@echo "make archive    build/calamari-*.tar.gz: the server with Python and Ceph 20's client, for any Linux"
+	@echo "make archive    build/calamari-*.tar.xz: the server with Python and Ceph 20's client, for any Linux"
 	@echo "make packages   build/*.deb: server and agent for Debian 12 and 13"
 	@echo "make image      the whole server as the container image localhost/calamari (ENGINE=docker, BASE=, IMAGE=)"
 	@echo "make bench      run the benchmarks, write bench/results/"

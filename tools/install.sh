@@ -8,7 +8,7 @@
 # and the build of the user interface. Each part leaves a stamp: a second run takes a moment.
 # `server` (docs/install.md) also installs the systemd units and the configuration.
 # `serve`, `wheel` and `test-fast` are for those targets of make. They work on any Linux with Python 3.11
-# or newer, without root or a compiler. CALAMARI_PYTHON chooses their interpreter.
+# or newer, without root or a compiler. CALAMARI_BASE_PYTHON chooses their interpreter.
 # `package` is for tools/debian/: a server's environment alone.
 # `libraries` and `node` are layers of conf/container/Containerfile: that environment without Calamari's
 # own code, and what builds the user interface.
@@ -107,19 +107,19 @@ Run this as root, or install them: apt-get install --no-install-recommends ${mis
   when_apt_is_free without_services apt-get install -y -q --no-install-recommends -o Dpkg::Use-Pty=0 "${missing[@]}"
 }
 
-can_mount() { [ "$(id -u)" = 0 ] && unshare --mount true 2>/dev/null; }
-
 # For tests/fixtures/systemd. Where this fails, their fixture says why: it tries again, or skips them.
 build_guest_image() {
-  can_mount || return 0
+  [ "$(id -u)" = 0 ] && unshare --mount true 2>/dev/null || return 0
   tests/fixtures/systemd/image.sh >/dev/null || say "The image for tests/fixtures/systemd could not be built"
 }
 
 # Its osdmaptool judges the model of CRUSH (tests/movement). Where this fails, those tests try again.
 fetch_ceph_20() {
-  can_mount && [ ! -e /var/cache/calamari/forky/suite ] || return 0
+  [ "$(id -u)" = 0 ] && [ ! -e /var/cache/calamari/forky/suite ] || return 0
   say "Fetching Ceph 20"
-  tools/newer-ceph.sh forky /var/cache/calamari/forky >/dev/null || say "Ceph 20 could not be fetched"
+  # Without mount namespaces the script cannot run what it has unpacked. Those tests need none.
+  tools/newer-ceph.sh forky /var/cache/calamari/forky >/dev/null || true
+  [ -e /var/cache/calamari/forky/suite ] || say "Ceph 20 could not be fetched"
 }
 
 # -- the virtual environment ----------------------------------------------------------------------

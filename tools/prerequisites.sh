@@ -84,17 +84,17 @@ python_advice() {
     suse) echo "Install it as root: zypper install python311" ;;
     *) echo "Install one, for example with conda or with: uv python install 3.12" ;;
   esac
-  echo "To choose an interpreter, set CALAMARI_PYTHON to its path."
+  echo "To choose an interpreter, set CALAMARI_BASE_PYTHON to its path."
   [ "$kind" != serve ] || echo "The archive brings its own Python: see docs/serve.md."
 }
 
-# Set `python` to CALAMARI_PYTHON or to the best interpreter of this machine, or exit with advice.
+# Set `python` to CALAMARI_BASE_PYTHON or to the best interpreter of this machine, or exit with advice.
 choose_python() {
   local problem needed="Python 3.11 or newer is needed, with its module venv."
-  if [ -n "${CALAMARI_PYTHON:-}" ]; then
-    python=$(PATH=${PATH#"$venv/bin:"} type -P "$CALAMARI_PYTHON") || python=$CALAMARI_PYTHON
+  if [ -n "${CALAMARI_BASE_PYTHON:-}" ]; then
+    python=$(PATH=${PATH#"$venv/bin:"} type -P "$CALAMARI_BASE_PYTHON") || python=$CALAMARI_BASE_PYTHON
     problem=$(python_problem "$python")
-    [ -z "$problem" ] || die "CALAMARI_PYTHON=$CALAMARI_PYTHON $problem. $needed"
+    [ -z "$problem" ] || die "CALAMARI_BASE_PYTHON=$CALAMARI_BASE_PYTHON $problem. $needed"
     return
   fi
   ! find_python || return 0

@@ -87,14 +87,16 @@ def test_an_environment_keeps_its_python_until_the_variable_chooses_another(mach
     (machine.root / ".venv/bin").mkdir(parents=True)
     (machine.root / ".venv/bin/python").symlink_to(machine.root / "opt/python")
     assert machine.install() == "chosen: /opt/python\n"
-    assert machine.install(CALAMARI_PYTHON="python3.13") == "chosen: /bin/python3.13\n"
+    assert machine.install(CALAMARI_BASE_PYTHON="python3.13") == "chosen: /bin/python3.13\n"
 
 
 def test_a_chosen_python_that_is_unusable_is_not_replaced_by_another(machine):
     machine.add_python("usr/bin/python3", 11)
     machine.add_python("bin/old", 10)
-    assert "CALAMARI_PYTHON=old is Python 3.10." in machine.install(CALAMARI_PYTHON="old")
-    assert "CALAMARI_PYTHON=absent cannot be run." in machine.install(CALAMARI_PYTHON="absent")
+    assert "CALAMARI_BASE_PYTHON=old is Python 3.10." in machine.install(CALAMARI_BASE_PYTHON="old")
+    assert "CALAMARI_BASE_PYTHON=absent cannot be run." in machine.install(
+        CALAMARI_BASE_PYTHON="absent"
+    )
 
 
 @pytest.mark.parametrize(
@@ -115,7 +117,7 @@ def test_the_advice_for_an_old_python_fits_the_distribution(machine, release, ad
     assert "Python 3.11 or newer" in needed
     assert found == "  /usr/bin/python3 is Python 3.9."
     assert remedy.endswith(advice)
-    assert "CALAMARI_PYTHON" in variable
+    assert "CALAMARI_BASE_PYTHON" in variable
     assert "docs/serve.md" in archive
 
 
@@ -153,7 +155,7 @@ def test_without_a_network_the_real_pip_fails_with_a_pointer_to_the_archive(mach
     with socket.socket() as not_listening:
         not_listening.bind(("127.0.0.1", 0))
         errors = machine.install(
-            CALAMARI_PYTHON=sys.executable,
+            CALAMARI_BASE_PYTHON=sys.executable,
             PIP_CONFIG_FILE="/dev/null",
             PIP_INDEX_URL=f"http://127.0.0.1:{not_listening.getsockname()[1]}/",
         )
