@@ -41,7 +41,7 @@ def archive(tmp_path_factory):
         return Path(given)
     place = tmp_path_factory.mktemp("archive")
     processes.run(["make", "-C", REPOSITORY, "archive", f"ARGS=--into={place}"], timeout=1800)
-    (built,) = place.glob("*.tar.gz")
+    (built,) = place.glob("*.tar.xz")
     return built
 
 
@@ -65,9 +65,9 @@ def switch(new_path):
 
 @pytest.fixture
 def bare_root(tmp_path):
-    """The files of glibc 2.31, a shell, coreutils, tar and gzip, and the user ann."""
+    """The files of glibc 2.31, a shell, coreutils, tar and xz, and the user ann."""
     root = tmp_path / "root"
-    extract = ["mmdebstrap", "--variant=extract", "--include=dash,coreutils,tar,gzip", "bullseye"]
+    extract = ["mmdebstrap", "--variant=extract", "--include=dash,coreutils,tar,xz-utils", "bullseye"]
     processes.run(["unshare", "--mount", *extract, root, debian.find_mirrors()[0]], timeout=600)
     script = """mkdir -p proc dev/shm tmp home/ann && chmod 1777 dev/shm tmp && chown 4242 home/ann
         cp -a /dev/null /dev/zero /dev/random /dev/urandom dev
@@ -86,6 +86,13 @@ def test_it_is_small_and_lists_what_it_bundles(archive, unpacked):
     assert re.search(r"^\| salt \| 3\d+.*Apache", contents, re.M)
     assert re.search(r"^\| react \| \d+.*MIT", contents, re.M)
     assert "Lesser" in (unpacked / "licences/libc6").read_text()
+
+
+def test_salt_can_recognize_a_job_with_a_long_title(unpacked):
+    script = "import setproctitle; setproctitle.setproctitle('salt' + 'x' * 999)\n"
+    script += "print(open('/proc/self/cmdline').read())"
+    python = ["env", "-u", "SPT_NOENV", unpacked / "runtime/bin/python3"]
+    assert "saltxxx" in processes.run([*python, "-c", script]).stdout
 
 
 def test_it_serves_a_new_cluster_from_a_bare_root_without_a_network(
@@ -226,11 +233,12 @@ def test_its_service_is_back_after_a_reboot_and_a_host_joins(archive, switch, ne
         assert "ann" not in server.shell("loginctl list-sessions --no-legend")
 
         host.run(INSTALL, "agent", sys.prefix)
-        host.shell(f"{bootstrap} --manage")
+        host.shell(bootstrap)
         wait_for("no key is offered", lambda: admin.get(f"key/{host.fqdn}").status_code == 200)
         fingerprint = host.shell("salt-call --local key.finger").split()[-1]
         as_ann(f"{ctl} key accept {host.fqdn} --fingerprint {fingerprint}")
         wait_for("no report", lambda: admin.get(f"server/{host.fqdn}").json().get("managed"))
+        host.shell("salt-call -c /etc/calamari-apply state.apply calamari.diamond")
         wait_for(
             "no metrics",
             lambda: admin.get("/graphite/render?target=servers.*.loadavg.*&format=json").json(),

@@ -39,10 +39,11 @@ root=${{here%/*}}/..
 """
 # /usr/lib64 is where RHEL and SUSE have the modules for user and host names, such as that of sssd.
 # A client needs none of Ceph's plugins, and CEPH_LIB keeps it from loading the machine's.
-# With the loader's --argv0, setproctitle would not work, and Salt would not recognize its jobs.
+# Salt recognizes its jobs by their titles. With the loader's --argv0 none can be set, and without
+# SPT_NOENV, Linux shows only the loader's name in place of a long one.
 _LOAD = """\
 unset PYTHONHOME
-export CEPH_LIB="$root/lib/ceph"
+export CEPH_LIB="$root/lib/ceph" SPT_NOENV=1
 exec "$root/lib/native/{loader}" --inhibit-cache --library-path '$ORIGIN/../lib/native:/usr/lib64' \\
   "$root/libexec/{program}\""""
 

@@ -44,7 +44,7 @@ def build(directory: Path) -> Path:
         contents.write(top, runtime, REPOSITORY / UI)
         _compile(top, runtime)
         say("Compressing")
-        return _pack(top, directory / f"{top.name}-linux-{platform.machine()}.tar.gz")
+        return _pack(top, directory / f"{top.name}-linux-{platform.machine()}.tar.xz")
 
 
 def _add_python_packages(runtime: Runtime, scratch: Path) -> None:
@@ -124,12 +124,13 @@ def _compile(top: Path, runtime: Runtime) -> None:
 
 
 def _pack(top: Path, archive: Path) -> Path:
-    """Compress with gzip, which is the only format that every minimal system can unpack."""
+    """Compress with xz, which far more systems can unpack than zstd. gzip gives 180 MB."""
     packed = top.with_name(archive.name)
     run(
-        *("tar", "--create", "--gzip", "--sort=name", f"--file={packed}"),
+        *("tar", "--create", "--xz", "--sort=name", f"--file={packed}"),
         *("--owner=0", "--group=0", "--numeric-owner", "--mode=u+w,go-w,a+rX", top.name),
         cwd=top.parent,
+        XZ_OPT="-2 --threads=0",
     )
     checksum = hashlib.sha256(packed.read_bytes()).hexdigest()
     packed.replace(archive)

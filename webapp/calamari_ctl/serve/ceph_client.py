@@ -97,7 +97,7 @@ def missing_packages() -> Iterator[str]:
 
 def _why_unconfined(home: Path) -> str | None:
     if not confine.kernel_has_landlock():
-        return "this kernel does not offer Landlock"
+        return "this kernel or container does not offer Landlock"
     program = shutil.which("rbd")
     for path in confine.readable_paths(program) if program else ():
         if home.is_relative_to(os.path.realpath(path)):
