@@ -12,11 +12,18 @@ const python = process.env.CALAMARI_PYTHON ?? join(root, ".venv/bin/python");
 const schema = join(ui, "src/api/schema.json");
 const types = join(ui, "src/api/schema.d.ts");
 
+// The command `spectacular` writes the same, but spends most of its time on line numbers for warnings.
+const writeSchema = `
+import os, pathlib, msgspec
+from calamari_rest.views.schema import openapi_document
+pathlib.Path(os.environ["SCHEMA_FILE"]).write_bytes(msgspec.json.encode(openapi_document()))
+`;
+
 if (existsSync(python)) {
-  const made = spawnSync(python, ["-m", "calamari_web", "spectacular", "--file", schema, "--format", "openapi-json"], {
+  const made = spawnSync(python, ["-m", "calamari_web", "shell", "--no-imports", "--command", writeSchema], {
     cwd: root,
     stdio: ["ignore", "inherit", "inherit"],
-    env: { CALAMARI_CONFIG: join(root, "conf/calamari.conf"), ...process.env },
+    env: { CALAMARI_CONFIG: join(root, "conf/calamari.conf"), ...process.env, SCHEMA_FILE: schema },
   });
   if (made.status !== 0) {
     rmSync(schema, { force: true });

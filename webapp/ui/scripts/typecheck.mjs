@@ -8,6 +8,7 @@ const ui = dirname(dirname(fileURLToPath(import.meta.url)));
 if (existsSync(join(ui, "src/api/schema.d.ts"))) {
   // TypeScript 7 takes a fraction of the time; 5 stays for openapi-typescript, which uses its API.
   const tsc = join(ui, "node_modules/typescript-native/bin/tsc");
-  const run = spawnSync(process.execPath, [tsc, "-p", ui], { stdio: "inherit" });
+  // Further checkers would each work through the types of the API again.
+  const run = spawnSync(process.execPath, [tsc, "-p", ui, "--checkers", "1"], { stdio: "inherit" });
   process.exit(run.status ?? 1);
 }
