@@ -40,7 +40,8 @@ def connect_and_mark_out(server: Served, cluster: DefaultCeph, network: str) -> 
     marked = admin.patch(osd, {"in": False})
     assert marked.status_code == 202, marked
     assert processes.wait_until(lambda: cluster.json("osd stat")["num_in_osds"] == 2, 120, 1)
-    assert processes.wait_until(lambda: not admin.rows("request?state=submitted"), 120, 1)
+    request = f"request/{marked.json()['request_id']}"
+    assert processes.wait_until(lambda: admin.get(request).json()["phase"] == "complete", 120, 1)
     cluster.shell("ceph osd in 0")
     return admin
 

@@ -7,6 +7,7 @@ import re
 import shlex
 import shutil
 import sys
+import zlib
 from pathlib import Path
 
 import pytest
@@ -67,7 +68,12 @@ def switch(new_path):
 def bare_root(tmp_path):
     """The files of glibc 2.31, a shell, coreutils, tar and xz, and the user ann."""
     root = tmp_path / "root"
-    extract = ["mmdebstrap", "--variant=extract", "--include=dash,coreutils,tar,xz-utils", "bullseye"]
+    extract = [
+        "mmdebstrap",
+        "--variant=extract",
+        "--include=dash,coreutils,tar,xz-utils",
+        "bullseye",
+    ]
     processes.run(["unshare", "--mount", *extract, root, debian.find_mirrors()[0]], timeout=600)
     script = """mkdir -p proc dev/shm tmp home/ann && chmod 1777 dev/shm tmp && chown 4242 home/ann
         cp -a /dev/null /dev/zero /dev/random /dev/urandom dev
@@ -99,9 +105,9 @@ def test_it_serves_a_new_cluster_from_a_bare_root_without_a_network(
     archive, bare_root, switch, new_path
 ):
     def as_ann(script):
-        inside = (
-            f"env -i -C /home/ann HOME=/home/ann PATH=/bin:/usr/bin sh -ec {shlex.quote(script)}"
-        )
+        marks = [f"{name}=${name}" for name in (processes.MARK_DIRECTORY, processes.MARK_NAME)]
+        variables = " ".join([*marks, "HOME=/home/ann", "PATH=/bin:/usr/bin"])
+        inside = f"env -i -C /home/ann {variables} sh -ec {shlex.quote(script)}"
         entering = f"mount -t proc proc $0/proc && exec chroot --userspec=4242:4242 $0 {inside}"
         return [*switch.entrance, "unshare", "--mount", "sh", "-c", entering, str(bare_root)]
 
@@ -130,7 +136,8 @@ def test_it_serves_a_new_cluster_from_a_bare_root_without_a_network(
         graph = "/graphite/render?from=-1h&target=ceph.cluster.*.df.*"
         assert processes.wait_until(lambda: admin.get(f"{graph}&format=json").json(), 180, 2)
         assert admin.get(graph).content.startswith(b"\x89PNG")
-        assert b"DejaVuSans" in admin.get(f"{graph}&format=pdf").content
+        streams = admin.get(f"{graph}&format=pdf").content.split(b"\nstream\n")[1:]
+        assert any(b"DejaVuSans" in zlib.decompressobj().decompress(part) for part in streams)
         assert server.end() == 0
     for log in (bare_root / HOME.lstrip("/") / "log").glob("*.log"):
         assert "Traceback" not in log.read_text(), log.read_text()[-4000:]
@@ -144,6 +151,10 @@ def test_it_opens_a_directory_of_2_3_0_with_its_connection(
     processes.run(["sh", "-c", export, REPOSITORY, tmp_path])
     roots = ":".join(str(tmp_path / root) for root in PACKAGE_ROOTS)
     earlier = ["env", f"PYTHONPATH={roots}", sys.executable, "-Pm", "calamari_client", "serve"]
+
+    def events():
+        rows = admin.get("event?page_size=100").json()["results"]
+        return {(event["when"], event["message"]) for event in rows}
 
     def points():
         series = admin.get("/graphite/render?from=-1h&target=ceph.cluster.*.df.*&format=json")
@@ -159,7 +170,8 @@ def test_it_opens_a_directory_of_2_3_0_with_its_connection(
         assert "needs_agents_option" not in admin.get("info").json(), "This is not 2.3.0"
         assert processes.wait_until(points, 180, 2)
         earlier_points = points()
-        events = admin.rows("event")
+        earlier_events = events()
+        assert earlier_events
         assert server.end() == 0
     shutil.rmtree(tmp_path)
     with served(place, [str(unpacked / "bin/calamari"), "serve", f"--dir={place}/a"]):
@@ -168,7 +180,7 @@ def test_it_opens_a_directory_of_2_3_0_with_its_connection(
             return admin.post("cluster/prod/cli", {"command": "rbd ls"}).json().get("status") == 0
 
         assert processes.wait_until(lists_images, 120, 1), "The session and the key still work"
-        assert [event for event in events if event not in admin.rows("event")] == []
+        assert earlier_events < events()
         assert earlier_points <= points()
         admin.login("admin", server.password)
 
