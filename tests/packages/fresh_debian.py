@@ -48,6 +48,9 @@ def fresh_debian(suite: str, root: Path) -> Iterator[FreshDebian]:
             echo 'APT::Get::Assume-Yes "1"; APT::Install-Recommends "0";' >/etc/apt/apt.conf
             apt-get update -qq
             useradd --create-home --uid 4242 ann""")
+        # It uses this machine's mirror. If that is a snapshot, the machine accepts an expired index.
+        expiry = processes.run(["apt-config", "dump", "Acquire::Check-Valid-Until"]).stdout
+        (root / "etc/apt/apt.conf.d/expiry").write_text(expiry)
         clone = ["git", "clone", "-q", "--bare", "--single-branch", f"file://{REPOSITORY}", source]
         processes.run(clone, timeout=600)
         # pip makes a partial clone. From a shallow repository, git then starts processes without end

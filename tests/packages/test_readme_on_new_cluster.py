@@ -40,6 +40,7 @@ def test_the_commands_lead_to_the_overview_and_to_changes(suite, cluster, new_pa
         debian.as_root(install.removeprefix("sudo "))
         words = debian.words_for_ann(f"export PORT={port}\n{clone}\nexec {serve}")
         with served(new_path("serve"), words, 1800) as server:
+            assert "could not be fetched" not in server.printed, server.printed
             admin = first_steps.connect_and_mark_out(server, cluster, "/proc/self/ns/net")
             first_steps.allow_storage(admin, cluster)
             first_steps.use_images_and_files(ctl, cluster, suite)

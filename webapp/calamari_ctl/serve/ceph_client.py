@@ -93,6 +93,11 @@ def missing_packages() -> Iterator[str]:
         lacking.append(("Graphite's pictures need cairo, but the UI's graphs do not", "libcairo2"))
     for effect, package in lacking:
         yield f"{effect}: {install_command(package)}"
+    if not shutil.which("rados"):
+        yield (
+            "A distribution's client may be too old for a new cluster. Calamari's archive has its "
+            "own: docs/serve.md"
+        )
 
 
 def _why_unconfined(home: Path) -> str | None:
