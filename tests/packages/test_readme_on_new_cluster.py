@@ -44,6 +44,8 @@ def test_the_commands_lead_to_the_overview_and_to_changes(suite, cluster, new_pa
             admin = first_steps.connect_and_mark_out(server, cluster, "/proc/self/ns/net")
             first_steps.allow_storage(admin, cluster)
             first_steps.use_images_and_files(ctl, cluster, suite)
+            graph = "/graphite/render?from=-1h&target=ceph.cluster.*.df.*&format=json"
+            assert processes.wait_until(lambda: admin.rows(graph), 180, 2), "It needs no cairo"
             secret = f"{HOME}/state/secret.key"
             first_steps.require_confinement(admin, cluster, secret, f"import-{suite}")
 

@@ -6,6 +6,7 @@ import contextlib
 import errno
 import json
 import subprocess
+import sys
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
@@ -30,8 +31,8 @@ def reader_of(client: MonClient) -> Iterator[ReadObjects]:
     try:
         if tell.is_turned_away(client, "osd"):
             yield lambda reads: [Found(errno.EPERM) for _ in reads]
-        elif client.tools.pid:
-            yield from _in_container(client, [*who, options])
+        elif client.tools.python() != sys.executable:
+            yield from _in_other_python(client, [*who, options])
         else:
             with contextlib.closing(ObjectReader(str(client.conf.path), *who, options)) as reader:
                 yield reader.read
@@ -40,10 +41,10 @@ def reader_of(client: MonClient) -> Iterator[ReadObjects]:
         raise AgentError(connect_problem(client, code, error_text(code, "")), code) from error
 
 
-def _in_container(client: MonClient, arguments: list[object]) -> Iterator[ReadObjects]:
+def _in_other_python(client: MonClient, arguments: list[object]) -> Iterator[ReadObjects]:
     files = Path(object_reader.__file__), client.conf.path, client.credentials.keyring
     process = subprocess.Popen(
-        client.tools.command([client.tools.python("python3"), "-I", *files]),
+        client.tools.command([client.tools.python(), "-I", *files]),
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         stderr=subprocess.DEVNULL,
