@@ -5,6 +5,7 @@ from __future__ import annotations
 import shutil
 from dataclasses import replace
 from datetime import UTC, datetime
+from pathlib import Path
 from types import SimpleNamespace
 
 import gevent
@@ -69,6 +70,7 @@ class Site:
     def doctor(self, name):
         """The last link: its name, state and message."""
         manager = SimpleNamespace(
+            config=SimpleNamespace(path=Path("/etc/calamari/calamari.conf")),
             servers=self.world.servers,
             gateway=SimpleNamespace(keys=lambda: [{"id": name, "status": "accepted"}]),
             jobs=self,

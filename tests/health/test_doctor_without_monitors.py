@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from types import SimpleNamespace
 
 from cthulhu.resources.shared import doctor
@@ -13,6 +14,7 @@ CHECKED = "ceph.conf", "rados binding", "admin sockets", "management", "watch en
 def examine(world, minion_id, connection=None, has_key=True):
     checks = [{"check": name, "ok": True} for name in CHECKED]
     manager = SimpleNamespace(
+        config=SimpleNamespace(path=Path("/etc/calamari/calamari.conf")),
         servers=world.servers,
         clusters=lambda: [SimpleNamespace(fsid=FSID, view=SimpleNamespace(connection=connection))],
         gateway=SimpleNamespace(keys=lambda: [{"id": minion_id, "status": "accepted"}] * has_key),
