@@ -9,21 +9,25 @@ import re
 import sys
 import tempfile
 from collections.abc import Iterator
+from functools import cache, partial
 from pathlib import Path
 
 import hypothesis
 import pytest
 from django.db.models.signals import post_migrate
+from hypothesis.internal.conjecture import providers
 from xdist.remote import Producer
 from xdist.scheduler import LoadFileScheduling
 
 from tests.suites.declarations import RACK_PREFIX
 
 FAST = "not slow and not thorough and not long"
-WHOLLY_SLOW = re.compile(r"^pytestmark = .*pytest\.mark\.(slow|thorough)\b", re.MULTILINE)
+WHOLLY_SLOW = re.compile(r"^pytestmark = (\[\n)?.*pytest\.mark\.(slow|thorough)\b", re.MULTILINE)
 ON_THE_RACK = f"/{RACK_PREFIX}"
 FIRST_ON_THE_STACK = "tests/docs/"
 """The reference shows the replies of a server on which no other test has left anything."""
+ALLOCATIONS_PER_GARBAGE_COLLECTION = 50_000
+"""With Python's 700, collecting takes most of the time of a test that decodes a large recording."""
 
 # The same cases in each run, and none fails because the machine is busy
 hypothesis.settings.load_profile("ci")
@@ -32,8 +36,10 @@ if Path(sys.prefix, "bin/node").exists():  # the machine has none that is new en
     os.environ["PATH"] = f"{sys.prefix}/bin:{os.environ['PATH']}"
 
 pytest_plugins = [
+    "tests.fixtures.optional",  # before anything imports Ceph's bindings
     "tests.suites.selection",
     "tests.suites.measuring",
+    "tests.suites.skips",
     "tests.fixtures.ceph",
     "tests.fixtures.salt",
     "tests.fixtures.stack",
@@ -75,6 +81,24 @@ def _no_log_handler_outlives_its_stream() -> Iterator[None]:
             handler.stream = sys.stderr
 
 
+@pytest.fixture(scope="session", autouse=True)
+def _agent_is_hashed_once() -> Iterator[None]:
+    """Give each cthulhu in this process the same version of the agent. It would read all of the
+    agent's files at its start, and again for each report of a scripted host."""
+    from cthulhu.provisioning.agents import AgentKeeper, shipped_version
+
+    with pytest.MonkeyPatch.context() as patch:
+        keeper = partial(AgentKeeper, shipped=cache(shipped_version))
+        patch.setattr("cthulhu.manager.AgentKeeper", keeper)
+        yield
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    """Keep Hypothesis from parsing all of Calamari for constants to try, in `make test-fast`."""
+    if config.getoption("markexpr") == FAST:
+        providers.is_local_module_file = lambda _path: False
+
+
 def pytest_sessionstart() -> None:
     """Django would fill these two tables again after each test with a transactional database.
     Calamari reads neither."""
@@ -99,6 +123,7 @@ def pytest_collection() -> Iterator[None]:
         return (yield)
     finally:
         gc.freeze()
+        gc.set_threshold(ALLOCATIONS_PER_GARBAGE_COLLECTION)
         gc.enable()
 
 

@@ -12,9 +12,15 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+import distro
 import pytest
 
 REPOSITORY = Path(__file__).resolve().parents[2]
+
+needs_debian = pytest.mark.skipif(
+    distro.id() != "debian" or distro.major_version() in ("10", "11"),
+    reason="The demo's installation needs Debian 12 or later",
+)
 
 
 @pytest.fixture
@@ -47,13 +53,14 @@ def install(tree: Path, kind: str, user: int | None = None) -> subprocess.Comple
     )
 
 
+@needs_debian
 def test_an_ordinary_user_is_told_which_packages_are_missing(
     tree: Path,
 ) -> None:
     for directory in tree.parents:
         if Path(tempfile.gettempdir()) in directory.parents:
             directory.chmod(0o755)
-    refused = install(tree, "run", user=65534)
+    refused = install(tree, "run", user=65534 if os.geteuid() == 0 else None)
     assert refused.returncode == 1
     told, advice = refused.stderr.strip().splitlines()
     missing = told.partition("these Debian packages are missing: ")[2]
@@ -64,6 +71,7 @@ def test_an_ordinary_user_is_told_which_packages_are_missing(
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root installs packages")
+@needs_debian
 def test_root_installs_them_without_services_and_leaves_no_setting_behind(tree: Path) -> None:
     policy = Path("/usr/sbin/policy-rc.d")
     before = policy.exists()
@@ -80,6 +88,7 @@ def test_root_installs_them_without_services_and_leaves_no_setting_behind(tree: 
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root installs packages")
+@needs_debian
 def test_it_waits_for_another_apt_and_does_not_hinder_its_services_meanwhile(tree: Path) -> None:
     (tree / "bin/apt-get").write_text(
         f"#!/bin/sh\necho $1 >>{tree}/apt\n[ -e {tree}/was-$1 ] && exit 0\ntouch {tree}/was-$1\n"
@@ -137,6 +146,7 @@ def test_every_script_that_changes_this_machines_packages_waits() -> None:
             assert re.match("when_apt_is_free|without_services|APT_CONFIG=", before), script
 
 
+@needs_debian
 def test_ctrl_c_ends_what_it_does_in_the_background_too(tree: Path) -> None:
     (tree / "bin/dpkg-query").write_text("#!/bin/sh\necho installed\n")
     # Without it, cat's complaint could share a line with the one that is waited for

@@ -11,9 +11,12 @@ import pytest
 from cthulhu.movement.messages import Changes, Release
 from cthulhu.movement.model import arrival
 from cthulhu.movement.model.jobs import layout_of
+from tests.fixtures.optional import needs_programs
 from tests.fixtures.seeds import seeded
 
 from .generated import generate
+
+pytestmark = needs_programs("crushtool", "osdmaptool")
 
 
 @pytest.fixture(scope="module")

@@ -15,7 +15,6 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 import ldap
-from ldap.controls.simple import RelaxRulesControl
 
 from calamari_demo import ports
 from calamari_demo.api_client import ApiClient
@@ -80,7 +79,7 @@ def providers(directory: Path) -> Iterator[Providers]:
         stack.callback(server.stop)
         _, ada = server.person(slapd.OPERATORS, name="ada")
         same_id = [(ldap.MOD_REPLACE, "entryUUID", [ADA])]
-        server.link.modify_ext_s(ada, same_id, [RelaxRulesControl()])
+        server.link.modify_ext_s(ada, same_id, [ldap.controls.RelaxRulesControl()])
         yield Providers(server, ada, stack.enter_context(closing(ScriptedProvider())))
 
 

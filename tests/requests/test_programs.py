@@ -13,6 +13,7 @@ from cthulhu.errors import CommandNotValid, Invalid
 from cthulhu.rados import command_lines
 from cthulhu.rados.command_lines import Program, checked
 from cthulhu.requests.factory import input_of
+from tests.fixtures.optional import needs_programs
 from tests.fixtures.service.maps_only import Maps
 
 
@@ -158,6 +159,7 @@ def test_settings_that_choose_a_part_of_the_cluster_are_allowed_as_options() -> 
     checked(parse("radosgw-admin period get --rgw-zonegroup=there"), maps.view)
 
 
+@needs_programs("ceph-conf")
 def test_every_setting_of_real_ceph_that_names_a_file_is_refused_without_its_config_too() -> None:
     listed = subprocess.run(["ceph-conf", "--show-config"], capture_output=True, check=True)
     every = [line.partition(" = ")[0] for line in listed.stdout.decode().splitlines()]
@@ -178,6 +180,7 @@ def test_every_setting_of_real_ceph_that_names_a_file_is_refused_without_its_con
         "radosgw-admin script-package add --package x",
     ],
 )
+@needs_programs("ceph-conf")
 def test_the_server_refuses_more_and_needs_no_options_of_the_cluster_for_that(command: str) -> None:
     view = Maps().view
     checked(parse(command), view)

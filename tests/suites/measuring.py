@@ -123,7 +123,7 @@ class Writer:
             outcome=report.outcome,
             seconds=getattr(report, "duration", 0),
             cpu=getattr(report, "cpu", 0),
-            reason=_reason(report),
+            reason=reason_of(report),
         )
 
     def pytest_collectreport(self, report: pytest.CollectReport) -> None:
@@ -134,7 +134,7 @@ class Writer:
         self._file.write(json.dumps(fields) + "\n")
 
 
-def _reason(report: pytest.TestReport) -> str:
+def reason_of(report: pytest.TestReport) -> str:
     if report.passed:
         return ""
     if isinstance(report.longrepr, tuple):
