@@ -47,6 +47,7 @@ def add_innocent_changes(recording: Recording) -> None:
 
 
 @pytest.mark.parametrize("name", FAULTS)
+@pytest.mark.thorough
 def test_the_fault_is_first_and_alone_on_strong_evidence_except_for_the_known_errors(name):
     recording = Recording.load(name)
     found = score(recording, shown(recording))
@@ -56,6 +57,7 @@ def test_the_fault_is_first_and_alone_on_strong_evidence_except_for_the_known_er
 
 
 @pytest.mark.parametrize("name", FAULTS)
+@pytest.mark.slow
 def test_innocent_changes_leave_the_first_suspect_as_it_is(name):
     plain, changed = Recording.load(name), Recording.load(name)
     add_innocent_changes(changed)
@@ -65,6 +67,7 @@ def test_innocent_changes_leave_the_first_suspect_as_it_is(name):
 
 
 @pytest.mark.parametrize("name", sorted({*FAULTS} - MISSED - LOST_AFTER_THE_REPAIR))
+@pytest.mark.slow
 def test_the_conclusion_outlasts_the_repair(name):
     recording = Recording.load(name)
     found = score(recording, shown(recording, after_repair=True))
@@ -82,6 +85,7 @@ def as_with_a_read_only_key(recording: Recording) -> Recording:
 
 
 @pytest.mark.parametrize("name", FAULTS)
+@pytest.mark.slow
 def test_without_what_agents_collect_it_says_less_and_nothing_wrong_on_strong_evidence(name):
     recording = as_with_a_read_only_key(Recording.load(name))
     assert not score(recording, shown(recording)).wrongly_strong

@@ -117,7 +117,9 @@ def test_only_hosts_that_need_it_are_rebooted_if_that_is_asked_for(model, update
 
 
 @pytest.mark.thorough
-@pytest.mark.parametrize("seed", range(200))
+@pytest.mark.parametrize(
+    "seed", [*range(20), *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(20, 200))]
+)
 def test_no_grant_is_harmful_and_no_host_reboots_twice(seed):
     """The model checks each grant and each order to reboot."""
     chance = Random(seed)

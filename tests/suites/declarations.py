@@ -17,8 +17,9 @@ CEPHS = (INSTALLED, *DEBIAN_OF_CEPH)
 ALL = "*"
 RACK_PREFIX = "test_rack_"
 """The files that use the shared rack begin with it."""
-LAST_RELEASE = "25da0c36"
-"""The packages are upgraded from this commit, and each rotating test must have passed after it."""
+LAST_RELEASE = (Path(__file__).resolve().parents[1] / "results/last-release").read_text().strip()
+"""The packages are upgraded from this commit, and each rotating test must have passed after it.
+It is kept with the results, which are no input of any test."""
 
 
 class SuiteError(Exception):

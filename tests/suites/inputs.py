@@ -84,6 +84,45 @@ class Inputs:
         data = [self._data.get(dirname(path), ()) for path in imported]
         return product.union(own - tests, imported, *data)
 
+    def undeclared_uses(self, suite: str, roots: Iterable[Path]) -> dict[str, str]:
+        """Return the suites that are missing in `uses`, each with an import that shows it.
+
+        Only the direct imports of the suite's inputs and tests count. `roots` is Python's path.
+        """
+        if ALL in self._suites[suite].uses:
+            return {}
+        covered = self.of(suite, ALL)
+        packages = self._packages_in(roots)
+        tests = {path for path in self._of_tests if path.startswith(f"tests/{suite}/")}
+        missing: dict[str, str] = {}
+        for importer in sorted(self._named[suite] | tests):
+            if not importer.endswith(".py"):
+                continue
+            imported = self._files_of(self._imported_names(importer), packages) - covered
+            for owner, files in self._named.items():
+                if found := imported & files:
+                    missing.setdefault(owner, f"{importer} imports {min(found)}")
+        return missing
+
+    def _packages_in(self, roots: Iterable[Path]) -> dict[str, str]:
+        """Map each top-level package to its real directory. The agent is behind a link."""
+        return {
+            init.parent.name: str(init.parent.resolve().relative_to(self._tree.resolve()))
+            for root in roots
+            for init in root.glob("*/__init__.py")
+        }
+
+    def _files_of(self, modules: Iterable[str], packages: dict[str, str]) -> set[str]:
+        paths = set()
+        for module in modules:
+            top, *rest = module.split(".")
+            for directory in (top, packages.get(top, top)):
+                stem = "/".join([directory, *rest])
+                paths.add(f"{stem}.py")
+                if rest:  # a single word may be any string
+                    paths.add(f"{stem}/__init__.py")
+        return paths & self._files
+
     def _of_used_suites(self, suite: str) -> set[str]:
         used = self._suites[suite].uses
         if ALL in used:
@@ -123,10 +162,14 @@ class Inputs:
         return seen
 
     def _read_imports(self, path: str) -> set[str]:
+        return {name.replace(".", "/") + ".py" for name in self._imported_names(path)} & self._files
+
+    def _imported_names(self, path: str) -> list[str]:
+        """Return the dotted names that a file may import. Relative ones begin at the repository."""
         try:
             module = ast.parse((self._tree / path).read_bytes())
         except (FileNotFoundError, SyntaxError):
-            return set()  # pytest reports it, and its correction changes the hash
+            return []  # pytest reports it, and its correction changes the hash
         names = []
         for node in ast.walk(module):
             if isinstance(node, ast.ImportFrom):
@@ -137,7 +180,7 @@ class Inputs:
                 names += [alias.name for alias in node.names]
             elif isinstance(node, ast.Constant) and isinstance(node.value, str):
                 names.append(node.value)  # as in `pytest_plugins`, or after `python -m`
-        return {name.replace(".", "/") + ".py" for name in names} & self._files
+        return names
 
     def _digest(self, path: str) -> bytes:
         if path not in self._digests:

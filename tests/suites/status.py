@@ -41,9 +41,11 @@ class Status:
             return State.NEVER_RUN
         if result.failing:
             return State.FAILED
+        if result.inputs == self._inputs.hash_of(unit):
+            return State.PASSED
         if unit.tier == ROTATING and result.after_release != LAST_RELEASE:
             return State.BEFORE_RELEASE
-        return State.PASSED if result.inputs == self._inputs.hash_of(unit) else State.CHANGED
+        return State.CHANGED
 
     def due(self, units: Sequence[Unit]) -> list[Unit]:
         """Those that have failed or never run, and then those with the oldest result."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-pytestmark = pytest.mark.thorough
+pytestmark = pytest.mark.slow
 
 INTERMITTENT = "def test_good(): pass\ndef test_bad(tries): assert tries > 1"
 BAD = "rbd/test_real.py::test_bad"

@@ -7,6 +7,7 @@ import pytest
 from .declarations import load
 from .inputs import Inputs
 from .runner import Runner
+from .status import State, Status
 
 pytestmark = pytest.mark.thorough
 
@@ -44,6 +45,7 @@ def test_a_change_alters_the_hashes_of_just_the_tests_that_it_can_affect(project
         assert {name for name, now in hashes().items() if now != before[name]} == affected, path
 
 
+@pytest.mark.slow
 def test_the_release_check_repeats_what_has_changed_and_needs_each_rotating_test(project):
     project.add_suite("rbd")
     project.add_suite("s3")
@@ -62,6 +64,33 @@ def test_the_release_check_repeats_what_has_changed_and_needs_each_rotating_test
     assert project.said.count("passed on other inputs") == 1
 
 
+def test_a_release_keeps_its_results_until_their_inputs_change(project, monkeypatch):
+    def state():
+        status = Status(project.tree)
+        return status.state(status.units()[-1])
+
+    project.add_suite("pages", "rotating")
+    assert project("run", "--tier=rotating") == 0
+    project.write("tests/results/last-release", "next")
+    monkeypatch.setattr("tests.suites.status.LAST_RELEASE", "next")
+    assert state() == State.PASSED
+    project.write("core.py", "changed")
+    assert state() == State.BEFORE_RELEASE
+
+
+@pytest.mark.parametrize("importer", ["nfs.py", "tests/nfs/helper.py"])
+def test_an_import_of_another_suites_code_needs_that_suite_in_uses(project, importer):
+    project.add_suite("s3")
+    project.add_suite("nfs")
+    project.add_suite("usage", more='uses = ["s3"]')
+    project.write(importer, "import core\nfrom s3 import bucket")
+    project.write("usage.py", "import s3")
+    inputs = Inputs(project.tree, load(project.tree))
+    assert inputs.undeclared_uses("nfs", [project.tree]) == {"s3": f"{importer} imports s3.py"}
+    assert inputs.undeclared_uses("usage", [project.tree]) == {}
+
+
+@pytest.mark.slow
 def test_rotating_tests_are_due_after_a_release_with_the_oldest_first(project, monkeypatch):
     project.add_suite("a", "rotating", "def test_a(): time.sleep(1)")
     project.add_suite("b", "rotating")
@@ -69,6 +98,7 @@ def test_rotating_tests_are_due_after_a_release_with_the_oldest_first(project, m
         assert project("run", name, "--tier=rotating") == 0
     project.add_suite("c", "rotating")
     monkeypatch.setattr("tests.suites.status.LAST_RELEASE", "next")
+    project.write("core.py", "the first change after the release")
     project("run", "--tier=rotating", "--minutes=45", "--at-once=1")
     assert project.ran()[2:] == ["test_c", "test_b", "test_a"]
 
@@ -80,6 +110,7 @@ def test_a_test_that_is_interrupted_has_neither_passed_nor_failed(project):
     assert (project.ran(), record.results, record.failures) == (["test_it"], {}, [])
 
 
+@pytest.mark.slow
 def test_at_the_time_limit_only_the_most_urgent_file_may_finish(project, monkeypatch):
     monkeypatch.setattr(Runner, "_seconds_left", lambda _: 0 if len(project.ran()) == 2 else 999)
     waits = "def test_a():\n while not os.path.exists('../ended'): time.sleep(0.05)"

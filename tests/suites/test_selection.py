@@ -77,9 +77,24 @@ def test_a_mistyped_suite_gets_a_hint(project):
     assert "Did you mean cephfs?" in project.said
 
 
+@pytest.mark.slow
 def test_the_names_of_earlier_jobs_select_their_successors(project):
     for name in ("rbd", "cephx", "s3"):
         project.add_suite(name)
     assert project("release-check", "--only", "make-test", "block-20") == 0
     assert sorted(project.ran()) == ["test_cephx", "test_rbd"]
     assert main(["times", *" ".join(SUCCESSORS.values()).split()]) == 0
+
+
+def test_a_run_ends_with_the_files_that_could_not_run_and_the_reasons(project):
+    project.add_suite("rbd", tests="def test_it(): pytest.skip('It needs root')")
+    project.write("tests/rbd/absent.py", "import pytest\npytest.importorskip('x', reason='No x')")
+    project.write("tests/rbd/test_whole.py", "from . import absent")
+    done = pytest_in(project, "-p", "tests.suites.skips")
+    assert done.returncode == 0
+    assert done.stdout.splitlines()[-5:-1] == [
+        "It needs root",
+        "  tests/rbd/test_real.py: 1 of its tests",
+        "No x",
+        "  tests/rbd/test_whole.py: all of its tests",
+    ]
