@@ -191,6 +191,15 @@ fill_venv() {
   printf '%s' "$want" >"$stamp"
 }
 
+# Simulated hosts and guests see this tree through overlays, and each would compile the same modules.
+compile_for_tests() {
+  local stamp=$venv/.stamp-compiled
+  [ ! "$stamp" -nt "$venv/.stamp-test" ] || return 0
+  "$venv/bin/python" -W ignore -m compileall -qq -j 0 api client cthulhu demo minion rest-api salt \
+    webapp/calamari_* "$venv"/lib/python3*/site-packages/{django,gevent,salt,tornado} || true
+  touch "$stamp"
+}
+
 # -- the user interface ---------------------------------------------------------------------------
 node_is_new_enough() {
   local version
@@ -275,6 +284,7 @@ install_packages "${for_python[@]}"
   [ "$kind" = package ] || install_node
   [ "$kind" = package ] || build_ui &
   fill_venv
+  [ "$kind" != test ] || compile_for_tests
   wait $!
 ) &
 environment=$!

@@ -121,6 +121,7 @@ def test_an_endpoint_that_serves_limited_callers_has_a_limit_in_cthulhu() -> Non
 
 
 @pytest.mark.parametrize("caller", ["member", "root_token"])
+@pytest.mark.slow
 def test_nothing_of_the_other_cluster_is_read_or_changed(
     two: TwoClusters, caller: str, request: pytest.FixtureRequest
 ) -> None:
@@ -165,6 +166,7 @@ def test_nothing_of_the_other_cluster_is_read_or_changed(
     assert not [job for job in two.jobs if MARK in job[0] and "rados_commands" not in job[1]]
 
 
+@pytest.mark.slow
 def test_the_own_cluster_reads_as_for_everybody(two: TwoClusters, member: Client) -> None:
     two.fill()
     ours, wrong, read = two.ids[OURS], [], 0

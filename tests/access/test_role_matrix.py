@@ -51,6 +51,7 @@ def may(role: Role | None, route: ApiRoute, method: str) -> bool:
 
 
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role or "anonymous")
+@pytest.mark.slow
 def test_a_role_may_do_exactly_what_the_contract_says(
     role: Role | None, db: None, cthulhu: FakeCthulhu
 ) -> None:

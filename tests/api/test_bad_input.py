@@ -97,7 +97,8 @@ def check(reply: Any) -> None:
         assert problem["detail"]
 
 
-@pytest.mark.parametrize("kind", ["values", pytest.param("malformed", marks=pytest.mark.slow)])
+@pytest.mark.slow
+@pytest.mark.parametrize("kind", ["values", "malformed"])
 @pytest.mark.parametrize(("method", "url", "template"), WRITES)
 def test_no_body_makes_a_write_fail_inside(
     admin: Client, cthulhu: FakeCthulhu, method: str, url: str, template: str, kind: str

@@ -176,6 +176,7 @@ def test_readers_change_nothing_in_bulk_either(reader: Client, cthulhu: FakeCthu
     assert not cthulhu.calls
 
 
+@pytest.mark.thorough
 def test_the_schema_has_the_words_of_lists_and_the_bulk_calls(admin: Client) -> None:
     document = admin.get("/api/v2/schema").json()
     osd = document["paths"]["/api/v2/cluster/{fsid}/osd"]

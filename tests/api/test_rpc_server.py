@@ -318,6 +318,7 @@ def map_is_stored(cthulhu: CthulhuProcess, epoch: int) -> bool:
     return str(epoch) in versions
 
 
+@pytest.mark.slow
 def test_a_restart_serves_the_last_maps_as_stale_with_their_age(database: Path) -> None:
     with cthulhu_process(database.parent / "b", database) as cthulhu:
         epoch = show(cthulhu)
@@ -340,6 +341,7 @@ def test_a_restart_serves_the_last_maps_as_stale_with_their_age(database: Path) 
         assert "another cthulhu uses this database" in second.stderr
 
 
+@pytest.mark.slow
 def test_a_change_is_taken_as_soon_as_a_restarted_cthulhu_answers(database: Path) -> None:
     with cthulhu_process(database.parent / "d", database) as cthulhu:
         epoch = show(cthulhu)

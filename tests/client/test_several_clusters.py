@@ -19,7 +19,11 @@ from calamari_client.errors import CommandError
 from calamari_rest.roles import Role
 from tests.fixtures.web.two_clusters import OURS, THEIRS
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("web_in_process")]
+pytestmark = [
+    pytest.mark.thorough,
+    pytest.mark.django_db(transaction=True),
+    pytest.mark.usefixtures("web_in_process"),
+]
 
 OTHER = "00000000-0000-4000-8000-000000000000"
 

@@ -14,6 +14,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.thorough
+
 REPOSITORY = Path(__file__).resolve().parents[2]
 PROGRAMS = ("cat", "dirname", "git", "grep", "realpath", "rm", "sed", "sha256sum", "xargs")
 PYTHON = """\
@@ -150,7 +152,7 @@ def test_the_demo_says_that_it_needs_debian(machine):
     assert "/usr/bin/python3 is older than 3.11" in machine.install("run")
 
 
-@pytest.mark.thorough
+@pytest.mark.slow
 def test_without_a_network_the_real_pip_fails_with_a_pointer_to_the_archive(machine):
     with socket.socket() as not_listening:
         not_listening.bind(("127.0.0.1", 0))

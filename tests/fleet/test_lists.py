@@ -14,7 +14,11 @@ from cthulhu.wire import HIDDEN_SCOPES
 from tests.fixtures.service.fake_hosts import wait_for
 from tests.fixtures.web.two_clusters import MARK, OURS, THEIRS, call, get
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("web_in_process")]
+pytestmark = [
+    pytest.mark.thorough,
+    pytest.mark.django_db(transaction=True),
+    pytest.mark.usefixtures("web_in_process"),
+]
 
 LISTS = [name for name, resource in declarations().items() if LABEL in resource.query]
 

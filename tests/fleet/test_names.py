@@ -13,7 +13,11 @@ from calamari_api.formats import CLUSTER
 from tests.access.operations import operations
 from tests.fixtures.web.two_clusters import MARK, OURS, THEIRS, call, get
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("web_in_process")]
+pytestmark = [
+    pytest.mark.thorough,
+    pytest.mark.django_db(transaction=True),
+    pytest.mark.usefixtures("web_in_process"),
+]
 
 NAME = "Büro 2.og"
 
@@ -31,7 +35,6 @@ def name(two, ours, theirs):
     two.manager.cluster(OURS).view.name, two.manager.cluster(THEIRS).view.name = ours, theirs
 
 
-@pytest.mark.thorough
 def test_every_route_answers_to_the_name_as_to_the_fsid(two):
     """The condition keeps a change from being made."""
     name(two, NAME, MARK)

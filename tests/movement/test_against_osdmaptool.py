@@ -150,6 +150,7 @@ def compare(directory, numbers, seed=SEED):
 
 
 @pytest.mark.parametrize("first", range(0, 100, 20))
+@pytest.mark.slow
 def test_a_hundred_clusters(tmp_path, first):
     compare(tmp_path, range(first, first + 20))
 

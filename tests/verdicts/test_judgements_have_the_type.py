@@ -36,6 +36,7 @@ def _judges(schema: Schema, name: str, member: dict[str, Any]) -> bool:
     return not JUDGING_STATES.isdisjoint(schema.choices(member))
 
 
+@pytest.mark.thorough
 def test_each_judgement_of_the_schema_has_a_verdict_beside_it(schema: Schema) -> None:
     bare = {
         f"{component}.{name}"
@@ -48,6 +49,7 @@ def test_each_judgement_of_the_schema_has_a_verdict_beside_it(schema: Schema) ->
     assert bare == WITHOUT_VERDICT
 
 
+@pytest.mark.thorough
 def test_each_verdict_is_named_as_one_and_is_in_a_reply_that_is_tested(schema: Schema) -> None:
     declared = {
         f"{component}.{name}"
