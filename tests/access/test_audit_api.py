@@ -17,7 +17,7 @@ from cthulhu.persistence.models import UserRequestRecord
 from tests.fixtures.web.fake_cthulhu import FSID, REQUEST_ID, FakeCthulhu
 from tests.fixtures.web.in_process import CLUSTER, PASSWORD, client_of, make_user
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 URL = "/api/v2/audit"
 LOGIN = "/api/v2/auth/login"

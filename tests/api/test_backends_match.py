@@ -24,6 +24,8 @@ from tests.fixtures.service.rpc_calls import Service
 from tests.fixtures.service.three_osds import a_map
 from tests.fixtures.service.world import FSID
 
+pytestmark = pytest.mark.thorough
+
 BACKENDS = discover(())
 every_operation = pytest.mark.parametrize(
     ("resource", "name", "operation"),

@@ -14,7 +14,7 @@ from calamari_rest.models import ApiToken, AuditRecord
 from calamari_rest.roles import Role
 from tests.fixtures.web.in_process import make_user
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 USERS, TOKENS, AUDIT = "/api/v2/user", "/api/v2/auth/token", "/api/v2/audit"
 

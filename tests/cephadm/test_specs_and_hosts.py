@@ -9,6 +9,8 @@ import pytest
 
 from cthulhu.errors import Conflict, Invalid
 
+pytestmark = pytest.mark.thorough
+
 PEM = "-----BEGIN PRIVATE KEY-----\nbm90IGEgcmVhbCBrZXk=\n-----END PRIVATE KEY-----\n"
 USERS = [{"name": "a", "password": "first-secret"}, {"name": "b", "password": "second-secret"}]
 GATEWAY = {

@@ -16,6 +16,8 @@ from cthulhu.base import packed_files
 
 from .generated import cluster, pool
 
+pytestmark = pytest.mark.thorough
+
 REPORT = json.dumps(cluster(pools=[pool("a\x1b[2Jb", min_size=1)]), indent=4)
 
 
@@ -78,7 +80,6 @@ def test_a_report_is_read_as_people_save_it(checkup, data):
     ],
     ids=["missing", "empty", "cut off", "another command", "twice", "cut off gzip", "zstd"],
 )
-@pytest.mark.thorough
 def test_another_file_is_refused_with_the_cause(checkup, data, why):
     status, out, error = checkup(data)
     assert (status, out, why in error) == (1, "", True)

@@ -14,6 +14,8 @@ from calamari_demo import processes
 from calamari_demo.demonstration import Demonstration, Options
 from calamari_demo.errors import DemoError
 
+pytestmark = pytest.mark.thorough
+
 HOSTS = {"hosts", "hosts/salt", "hosts/server"}
 
 

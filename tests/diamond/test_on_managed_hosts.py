@@ -12,6 +12,8 @@ from calamari_agent.managing import access, diamond, inputs
 from calamari_agent.protocol.problems import AgentError
 from tests.fixtures.managed_host import FSID
 
+pytestmark = pytest.mark.thorough
+
 SALT_CALL = """\
 #!/bin/sh
 printf '%s\\n' "$*" >>{place}/applied
@@ -132,7 +134,6 @@ def test_root_hands_it_over_with_an_empty_file_and_a_masked_unit_stays_masked(me
         ("not Salt's", '"not Salt\'s"'),
     ],
 )
-@pytest.mark.thorough
 def test_a_failed_installation_names_its_first_cause_and_is_tried_again(member, answer, reason):
     member.salt_answers(answer)
     problem = member.problem()

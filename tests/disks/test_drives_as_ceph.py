@@ -14,6 +14,8 @@ from tests.fixtures.orchestrator.ceph_16 import DriveSelection, inventory, servi
 from tests.fixtures.orchestrator.disks import disk
 from tests.fixtures.release import only_with_ceph_16
 
+pytestmark = pytest.mark.thorough
+
 FILTERS: dict[str, list[Any]] = {
     "size": ["1TB", "500GB", "400GB:1TB", "1TB:", ":600GB", "447.13GB"],
     "rotational": [True, False],

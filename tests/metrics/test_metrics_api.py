@@ -20,7 +20,7 @@ from tests.fixtures.web.fake_cthulhu import FSID, FakeCthulhu
 from tests.fixtures.web.in_process import CLUSTER
 from tests.fixtures.web.metrics_world import HOST, STEP, C, H, now, script, write
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 METRICS = f"{CLUSTER}/metrics"
 

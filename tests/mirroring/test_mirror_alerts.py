@@ -16,6 +16,8 @@ from cthulhu.storage.rbd import mirror_copies, mirror_watch
 from tests.fixtures.service.rpc_calls import messages
 from tests.fixtures.service.world import FSID, osd_map
 
+pytestmark = pytest.mark.thorough
+
 START = int(time.time())
 IMAGE = {"pool": 1, "namespace": "", "id": "a", "name": "disk", "global_id": "g"}
 LATE = ["rbd/disk"]

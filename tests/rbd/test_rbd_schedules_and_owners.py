@@ -10,6 +10,8 @@ from .scheduled_images import times
 from .test_rbd_schedules_in_cthulhu import it as it
 from .test_rbd_schedules_in_cthulhu import run_hourly
 
+pytestmark = pytest.mark.thorough
+
 UUID = "0b9c7a1e-6a55-4e0f-9d5e-3f1c2b7d8e90"
 PVC = f"csi-vol-{UUID}"
 

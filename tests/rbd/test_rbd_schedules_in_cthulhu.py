@@ -15,6 +15,8 @@ from tests.fixtures.service.world import FSID
 
 from .scheduled_images import Scheduled, times
 
+pytestmark = pytest.mark.thorough
+
 
 @pytest.fixture
 def it(tmp_path, monkeypatch, transactional_db):

@@ -9,6 +9,8 @@ from cthulhu.orchestrator.reconciler import decide
 
 from .upgrading import Upgrading
 
+pytestmark = pytest.mark.thorough
+
 SKIP_SANITY = ("mon", "mon_mds_skip_sanity")
 
 

@@ -13,6 +13,8 @@ from cthulhu.orchestrator.prerequisites import unmet
 
 from .upgrading import Upgrading
 
+pytestmark = pytest.mark.thorough
+
 Fault = Callable[[Upgrading], object]
 FAULTS: list[tuple[Fault, str]] = [
     (
