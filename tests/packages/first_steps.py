@@ -91,6 +91,7 @@ def _connect_in_browser(server: Served, cluster: DefaultCeph, keyring: str, netw
         page.set_default_timeout(120_000)
         page.goto("/")
         sign_in(page, "admin", server.password)
+        expect(page.get_by_text("--listen IP --agents IP")).to_be_visible(timeout=120_000)
         page.get_by_label(re.compile(r"^Monitors( \*)?$")).fill(cluster.mon_host)
         page.get_by_label(re.compile(r"^Key( \*)?$")).fill(keyring)
         page.get_by_role("button", name="Connect", exact=True).click()

@@ -133,6 +133,10 @@ def test_it_serves_a_new_cluster_from_a_bare_root_without_a_network(
         assert "https://" in ctl("s3 bucket endpoint nightly")
         first_steps.require_confinement(admin, cluster, f"{HOME}/state/secret.key", "import")
 
+        cluster.shell(f"""cd {bare_root}/tmp && ceph osd getmap >osdmap
+            ceph osd df -f json >osd_df.json && ceph pg dump -f json >pg_dump.json""")
+        ctl("balance plan --from /tmp")
+
         graph = "/graphite/render?from=-1h&target=ceph.cluster.*.df.*"
         assert processes.wait_until(lambda: admin.get(f"{graph}&format=json").json(), 180, 2)
         assert admin.get(graph).content.startswith(b"\x89PNG")
@@ -229,6 +233,11 @@ def test_its_service_is_back_after_a_reboot_and_a_host_joins(archive, switch, ne
         assert password not in server.shell(f"journalctl; cat {HOME}/log/*.log")
         assert "add --install-service" in as_ann(serve, check=False)
         assert "systemctl --user stop calamari-serve" in as_ann(f"{ctl} restore x", check=False)
+        pid = as_ann(f"cat {HOME}/serve.lock")
+        installing = f"{serve} --install-service"
+        assert "Add --listen" in as_ann(f"{installing} --agents {switch.address}", check=False)
+        assert "--remove-service" in as_ann(f"{installing} --dir second", check=False)
+        assert as_ann(f"cat {HOME}/serve.lock") == pid, "A refusal restarts nothing"
         dry_run = "curl -fsS http://127.0.0.1:8000/bootstrap | python3 - --dry-run"
         assert "--agents IP" in host.shell(dry_run)
 

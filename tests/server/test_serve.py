@@ -116,6 +116,10 @@ def test_another_address_gets_https(new_path):
             browser = Browser(switch.namespace, certificate, server.url, name)
             browser.login("admin", server.password)
             assert browser.post("role", {"name": f"by-{number}", "grants": {}}).status_code == 201
+        distrusting = processes.run([*switch.entrance, "curl", "-s", server.url], check=False)
+        assert distrusting.returncode == 60
+        assert "--pinnedpubkey" in browser.get("info").json()["bootstrap_rhel"]
+        assert "Traceback" not in (place / "a/log/web.log").read_text()
         sockets = processes.run(["nsenter", f"--net={switch.namespace}", "ss", "-Hltn"]).stdout
         listening = {line.split()[3] for line in sockets.splitlines()}
         assert {each for each in listening if not each.startswith("127.")} == {
@@ -134,3 +138,23 @@ def test_what_cannot_work_is_refused_with_its_cause(tmp_path, port):
     assert "none of its addresses" in refusal(f"--dir={tmp_path}/a", "--agents=0.0.0.0")
     shutil.copytree(tmp_path / "a", tmp_path / "copy")
     assert "outside this directory" in refusal(f"--dir={tmp_path}/copy")
+
+
+@pytest.mark.slow
+def test_a_full_disk_is_named_by_backup_and_restore(new_path, port):
+    place = new_path("serve")
+    with served(place, [CALAMARI, "serve", f"--dir={place}/a", f"--port={port}"]) as server:
+        server.end()
+    script = """$0 backup good
+        mv a/state kept && mkdir a/state && mount -t tmpfs -o size=16m none a/state
+        cp -a kept/. a/state && cat /dev/zero >a/state/filler
+        $0 restore good --yes-i-am-sure
+        truncate -s -300K a/state/filler
+        $0 restore good --yes-i-am-sure
+        $0 backup a/state/new"""
+    words = ["env", "-C", place, "unshare", "--mount", "sh", "-c", script, f"{CALAMARI}-ctl"]
+    settings = {"CALAMARI_CONFIG": f"{place}/a/calamari.conf"}
+    said = processes.run(words, environment=settings, check=False).stderr
+    assert f"The disk of {place}/a/state is full" in said
+    assert "has no room to unpack good" in said
+    assert "No backup was written to a/state/new: database or disk is full" in said

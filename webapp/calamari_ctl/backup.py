@@ -36,7 +36,7 @@ def backup(options: argparse.Namespace, config: Config) -> None:
             write_archive(
                 target, MARK, {dump.name: dump, **settings_files(config), **key_files(config)}
             )
-    except OSError as error:
+    except (OSError, sqlite3.OperationalError) as error:
         raise CommandError(f"No backup was written to {target}: {error}") from error
     print(f"Wrote {target}. It holds salt-master's private key: keep it secret")
 

@@ -13,6 +13,7 @@ from __future__ import annotations
 import argparse
 import os
 import shlex
+import shutil
 import sys
 from collections.abc import Sequence
 from contextlib import ExitStack
@@ -23,6 +24,7 @@ from calamari_client.commands import judging
 from calamari_client.commands.parsers import Parser
 from calamari_client.errors import ClientError
 from calamari_web.configuration import load_config
+from cthulhu.base import installation
 from cthulhu.config import Config, ConfigError
 from cthulhu.errors import CalamariError
 from cthulhu.rpc.client import LostRemote, RpcError
@@ -30,6 +32,9 @@ from cthulhu.rpc.client import LostRemote, RpcError
 from . import status
 from .errors import PROGRAM, CommandError
 from .failures import hidden, real_user, write_failure
+
+FULL_DISK_BYTES = 2**20
+"""With less free space, that is the likely reason why SQLite cannot open its files."""
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -41,20 +46,24 @@ def main(arguments: Sequence[str] | None = None) -> int:
     config = None
     try:
         if "offline" in options:
+            from .serve import ceph_client
+
+            ceph_client.use_bundled()  # for osdmaptool and crushtool
             return options.offline(options) or 0
         config = load_config()
         creates = options.command in ("initialize", "restore", "standby join")
         if not creates and not os.path.exists(config.state_dir):
             raise CommandError(
                 f"There is no {config.state_dir}, which {config.path} names. Set CALAMARI_CONFIG to "
-                "your server's calamari.conf, or set up a server with `calamari serve`"
+                "your server's calamari.conf, such as ~/.local/share/calamari/calamari.conf, or set "
+                "up a server with `calamari serve`"
             )
         if not options.devmode and os.geteuid() != 0 and not os.access(config.state_dir, os.W_OK):
             raise CommandError(f"Run calamari-ctl as root: it needs {config.state_dir}")
         if creates:
             config.state_dir.mkdir(parents=True, exist_ok=True)  # SQLite would not make it
         if options.command != status.WORD or not config.has_sqlite:
-            _set_up_django()
+            _set_up_django(config)
         for warning in config.warnings:
             print(f"{PROGRAM}: warning: {config.path}: {warning}", file=sys.stderr)
         return _run(options, config, given)
@@ -66,6 +75,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
         failure = CommandError(error.problem.detail)
     except LostRemote as error:
         failure = CommandError(f"{error}. Is cthulhu running?")
+        if config and installation.is_served(config.path):
+            failure.detail += f" If not, {installation.how_to('start', config.path)}"
     except msgspec.DecodeError:
         failure = CommandError("cthulhu runs another version: restart it")
     except KeyboardInterrupt:
@@ -106,7 +117,7 @@ def _audit(stack: ExitStack, command: str, given: list[str]) -> None:
         ) from error
 
 
-def _set_up_django() -> None:
+def _set_up_django(config: Config) -> None:
     import django
     from django.db import DatabaseError, connection
 
@@ -115,6 +126,8 @@ def _set_up_django() -> None:
     try:
         connection.ensure_connection()
     except DatabaseError as error:
+        if config.has_sqlite and shutil.disk_usage(config.state_dir).free < FULL_DISK_BYTES:
+            raise CommandError(f"The disk of {config.state_dir} is full: {error}") from error
         raise CommandError(f"The database cannot be opened: {error}") from error
 
 

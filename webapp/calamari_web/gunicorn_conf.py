@@ -47,6 +47,8 @@ def post_fork(server: Arbiter, worker: Worker) -> None:
 def post_worker_init(worker: Worker) -> None:
     """Subscribe to cthulhu's stream, and close the browsers' streams when the worker stops. Rotate
     the audit trail hourly; several workers may do so safely. Check the accounts of single sign-on."""
+    import ssl
+
     import gevent
     from django.db import DatabaseError, connections
 
@@ -58,6 +60,9 @@ def post_worker_init(worker: Worker) -> None:
     def is_active() -> bool:
         return _config.standby is None or ActiveFile(_config.run_dir).is_active()
 
+    if worker.cfg.is_ssl:
+        # A browser that distrusts the certificate ends each handshake, which is no fault of ours
+        gevent.get_hub().NOT_ERROR += (ssl.SSLError, ConnectionResetError)
     hub().start()
     recheck.start(is_active)
 

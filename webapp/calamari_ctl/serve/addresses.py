@@ -58,6 +58,11 @@ class Address(NamedTuple):
         is_named = self.is_https and host.replace("-", "").replace(".", "").isalnum()
         return [*LOCAL_NAMES, *map(in_url, addresses), *([host] if is_named else [])]
 
+    def overlaps(self, other: Address) -> bool:
+        """Tell whether only one of the two can be bound at a time."""
+        shares_ip = self.ip == other.ip or self.ip.is_unspecified or other.ip.is_unspecified
+        return shares_ip and self.port == other.port
+
     def why_unusable(self) -> OSError | None:
         try:
             family = socket.AF_INET if self.ip.version == 4 else socket.AF_INET6

@@ -53,14 +53,21 @@ def prefers_system() -> bool:
     return bool(is_complete and version and _reads_new_keys(version))
 
 
-def activate(bindings: Path) -> None:
-    """Make this process and its children use the chosen client. `bindings` gets links."""
+def use_bundled() -> bool:
+    """Make this process and its children use a client that Calamari has brought, if it has."""
     if _is_archive():
         _prepend_to_path(Path(sys.executable).parent)
-    elif FETCHED.exists() and not prefers_system():
+        return True
+    if FETCHED.exists() and not prefers_system():
         _prepend_to_path(FETCHED / "bin")
         os.environ[CLIENT_PYTHON] = str(FETCHED / "bin/python3")
-    else:
+        return True
+    return False
+
+
+def activate(bindings: Path) -> None:
+    """Use a bundled client, or else the system's, whose modules are linked into `bindings`."""
+    if not use_bundled():
         link_bindings(bindings)
         paths = os.environ.get("PYTHONPATH"), str(bindings)
         os.environ["PYTHONPATH"] = os.pathsep.join(filter(None, paths))

@@ -23,6 +23,7 @@ from ..errors import CommandError
 from .addresses import LOOPBACK, free_ports
 
 TREE = Path(__file__).resolve().parents[3]
+FIRST_BIND = "127.0.0.1:8000"
 _SETTINGS = """\
 # The settings of `calamari serve`: docs/reference/settings.md. Restart it after a change.
 [calamari]
@@ -35,7 +36,7 @@ log_dir = {home}/log
 salt_config = {home}/salt/master
 
 [calamari_web]
-bind = 127.0.0.1:8000
+bind = {bind}
 # Each needs 60 MB. Raise it if many people or programs use the API at once.
 workers = 1
 
@@ -135,7 +136,9 @@ class Home:
         if not (self.path / "state").exists():
             write_private(self.first_password, secrets.token_hex(12))
         carbon = {"carbon_line": first + 3, "carbon_query": first + 5}
-        text = _SETTINGS.format(home=self.path, mark=secrets.token_hex(6), **carbon)
+        text = _SETTINGS.format(
+            home=self.path, bind=FIRST_BIND, mark=secrets.token_hex(6), **carbon
+        )
         write_private(self.settings, text)
 
     def claim_run_dir(self, config: Config) -> bool:

@@ -22,8 +22,9 @@ from . import agents, certificate, running, service
 from .addresses import Address, in_url
 from .children import set_limits
 from .console import interrupt_on_signals, say, say_ready
-from .home import Home
+from .home import FIRST_BIND, Home
 
+OTHER_ADDRESS = "Choose another with --port or --listen"
 LEFT_BEHIND = 20.0
 """Seconds in which the processes of a `calamari serve` that was killed stop by themselves."""
 
@@ -61,7 +62,7 @@ def _parser() -> Parser:
     add("--name", action="append", help="A host name by which users call it. Repeat it for several")
     text = "The address at which agents on the Ceph hosts reach this server (127.0.0.1: none do)"
     add("--agents", type=ip_address, metavar="IP", help=text)
-    add("--as-service", action="store_true", help=argparse.SUPPRESS)
+    add("--as-service", action="store_true", help="For the service's unit: log to log/serve.log")
     add = parser.add_mutually_exclusive_group().add_argument
     text = "Run it as a service of systemd, which lasts over logouts and reboots"
     add("--install-service", action="store_const", dest="run", const=_install_service, help=text)
@@ -103,8 +104,10 @@ def _serve(home: Home, options: argparse.Namespace) -> None:
 
 
 def _install_service(home: Home, options: argparse.Namespace) -> None:
-    _require_valid(options)
+    # A mistake must not stop a server that runs
+    address = _checked_address(home, options)
     installed = service.Service(home)
+    installed.require_no_other_at(address)
     installed.enable_lingering()
     with installed.stopped(), _configured(home, options) as config:
         say(f"Installing {installed.unit}")
@@ -128,29 +131,37 @@ def _print_login(home: Home, config: Config) -> None:
     home.first_password.unlink(missing_ok=True)
 
 
-def _require_valid(options: argparse.Namespace) -> None:
-    """Refuse wrong options before anything is stopped or stored."""
+def _checked_address(home: Home, options: argparse.Namespace) -> Address:
+    """Check the options and the stored settings, and return the address to listen on."""
+    home.require_own()
+    config = home.load_settings() if home.settings.exists() else None
+    stored = Address.of(config.web_bind if config else FIRST_BIND)
+    address = Address(options.listen or stored.ip, options.port or stored.port)
+    # The stored port may be in use by this directory's own service
+    probe = address._replace(port=0) if address.port == stored.port else address
+    if probe.why_unusable():
+        address.require_free(OTHER_ADDRESS)
     for name in options.name or ():
         certificate.name_of(name.lower())
     if options.agents:
         agents.require_usable(options.agents)
+        has_proxy = config and config.public_url
+        if not options.listen and not has_proxy:
+            _require_reachable(address, options.agents)
+    return address
 
 
 @contextlib.contextmanager
 def _configured(home: Home, options: argparse.Namespace) -> Iterator[Config]:
     """Claim the server's directories for the block, and store the options in its settings."""
-    _require_valid(options)
     with home.claimed():
         config = home.load_settings()
-        stored = Address.of(config.web_bind)
-        address = Address(options.listen or stored.ip, options.port or stored.port)
-        if options.agents and not options.agents.is_loopback and not options.listen:
-            _require_reachable(config, address, options.agents)
+        address = _checked_address(home, options)
         was_killed = home.claim_run_dir(config)
         try:
             if was_killed:
                 _wait_for_left_processes(config)
-            address.require_free("Choose another with --port or --listen")
+            address.require_free(OTHER_ADDRESS)
             config = _store_address(config, address, options.name or [])
             if options.agents:
                 config = agents.store_address(config, options.agents)
@@ -159,8 +170,8 @@ def _configured(home: Home, options: argparse.Namespace) -> Iterator[Config]:
             shutil.rmtree(config.run_dir, ignore_errors=True)
 
 
-def _require_reachable(config: Config, web: Address, for_agents: agents.Ip) -> None:
-    if web.ip.is_loopback and not config.public_url:
+def _require_reachable(web: Address, for_agents: agents.Ip) -> None:
+    if web.ip.is_loopback and not for_agents.is_loopback:
         raise CommandError(
             "Hosts fetch their bootstrap script from the web server, which listens only on "
             f"loopback. Add --listen {for_agents}. If you have a proxy, or copy the script to the "

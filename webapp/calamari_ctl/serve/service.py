@@ -5,6 +5,8 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import os
+import re
+import shlex
 import shutil
 import socket
 import subprocess
@@ -15,10 +17,13 @@ from pathlib import Path
 
 from cthulhu.base import installation
 from cthulhu.base.private_file import write_private
+from cthulhu.config import Config, ConfigError
 
 from ..errors import CommandError
 from . import ceph_client
+from .addresses import Address
 from .children import rotate_log
+from .console import say
 from .home import Home, user_name
 
 NAME = "calamari-serve"
@@ -79,8 +84,24 @@ class Service:
         suffix = hashlib.sha256(bytes(self._home.path)).hexdigest()[:8]
         plain = place / f"{NAME}.service"
         further = place / f"{NAME}-{suffix}.service"
-        is_taken = plain.exists() and f"=Calamari in {self._home.path}\n" not in plain.read_text()
+        is_taken = plain.exists() and _directory_of(plain) != self._home.path
         return further if is_taken or further.exists() else plain
+
+    def require_no_other_at(self, address: Address) -> None:
+        """Refuse the address of another service, even a stopped one: it could win after a boot."""
+        for unit in self.unit.parent.glob(f"{NAME}*.service"):
+            directory = _directory_of(unit)
+            if directory is None or directory == self._home.path:
+                continue
+            try:
+                other = Address.of(Config.load(directory / "calamari.conf").web_bind)
+            except (CommandError, ConfigError):
+                continue  # that server cannot start
+            if address.overlaps(other):
+                raise CommandError(
+                    f"The service {unit.stem} also uses {other}. Choose another --port, or first "
+                    f"run `calamari serve --remove-service --dir {shlex.quote(str(directory))}`"
+                )
 
     def enable_lingering(self) -> None:
         """Make systemd run this user's units from the boot on, without a login."""
@@ -110,10 +131,12 @@ class Service:
         was_running = state not in ("inactive", "failed")
         try:
             if was_running:
+                say(f"Stopping {self.unit.stem}")
                 self._systemctl("stop", self.unit.name)
             yield
         except BaseException:
             if was_running:
+                say(f"Starting {self.unit.stem} again")
                 self._systemctl("start", "--no-block", self.unit.name)
             raise
 
@@ -151,7 +174,10 @@ class Service:
         # Through env, because SELinux does not let systemd execute a file in a home directory
         words = ["/usr/bin/env", sys.executable, "-P", "-m", "calamari_client", "serve"]
         words += ["--as-service", f"--dir={self._home.path}"]
-        variables = [f"{name}={os.environ[name]}" for name in KEPT_VARIABLES if name in os.environ]
+        kept = {name: os.environ[name] for name in KEPT_VARIABLES if name in os.environ}
+        if kept.get("SSL_CERT_FILE", "").startswith(f"{sys.prefix}/"):
+            del kept["SSL_CERT_FILE"]  # the archive's own choice, while the machine has no store
+        variables = [f"{name}={value}" for name, value in kept.items()]
         return _UNIT.format(
             home=self._home.path,
             command=" ".join(map(_quoted, words)).replace("$", "$$"),
@@ -185,6 +211,11 @@ def notify_ready(address: str) -> None:
         address = "\0" + address[1:]
     with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as sender:
         sender.sendto(b"READY=1", address)
+
+
+def _directory_of(unit: Path) -> Path | None:
+    found = re.search(r'^ExecStart=.* "--dir=(.+?)"', unit.read_text(), re.MULTILINE)
+    return Path(found[1]) if found else None
 
 
 def _quoted(word: str) -> str:

@@ -13,6 +13,7 @@ import { Connect } from "@/connections/Connect";
 import { Doctor } from "@/doctor/Doctor";
 import { waitingDoctor } from "@/doctor/queries";
 import { KeysCard } from "./KeysCard";
+import { AddHost } from "../hosts/AddHost";
 import classes from "./Overview.module.css";
 import { Problems } from "./Problems";
 
@@ -54,6 +55,7 @@ export function NoClusterPage({ clusters, onConnecting }: Props) {
       <Card title={t("noCluster.agents")} query={agents}>
         {() => <Agents rows={hosts} />}
       </Card>
+      <AddHost />
     </Stack>,
   ];
   return (
