@@ -334,6 +334,8 @@ def test_the_old_apis_shapes(calamari: Calamari, ids: Ids) -> None:
     space = get("/space")["space"]
     assert wrong(space, dict.fromkeys(("used_bytes", "capacity_bytes", "free_bytes"), int)) == []
     assert 0 < space["free_bytes"] <= space["capacity_bytes"]
+    # After an earlier test has restarted the manager, the PGs can be unknown until the next dump
+    calamari.wait_for(lambda: "active" in get("/osd")["pg_state_counts"], 60, 0.5)
     osds = get("/osd")
     assert wrong(osds, {"osds": list, "pg_state_counts": dict}) == []
     shape = dict.fromkeys(
