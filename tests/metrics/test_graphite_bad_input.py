@@ -153,6 +153,7 @@ def test_a_function_that_is_not_there_is_404(reader: Client, graphite: EngineSet
     assert (reply.status_code, reply.json()["code"]) == (404, "not_found")
 
 
+@pytest.mark.slow
 def test_an_endless_computation_is_ended_and_others_go_on(
     reader: Client, graphite: EngineSettings
 ) -> None:
@@ -164,6 +165,7 @@ def test_an_endless_computation_is_ended_and_others_go_on(
     assert reader.get("/render?" + urlencode({"target": USER})).status_code == 200
 
 
+@pytest.mark.slow
 def test_a_computation_that_takes_all_memory_is_refused_and_others_go_on(
     reader: Client, graphite: EngineSettings
 ) -> None:

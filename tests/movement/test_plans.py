@@ -113,6 +113,7 @@ def add_foreign_upmap(cluster):
 
 
 @pytest.mark.parametrize("seed", rounds(60, 2))
+@pytest.mark.slow
 def test_balancing_gives_what_its_plan_says_and_keeps_the_upmaps_of_others(tmp_path, seed):
     chance = seeded(seed)
     cluster = generate(tmp_path, chance)
@@ -125,6 +126,7 @@ def test_balancing_gives_what_its_plan_says_and_keeps_the_upmaps_of_others(tmp_p
     assert pair in cluster.upmaps[pgid]
 
 
+@pytest.mark.slow
 def test_a_step_of_the_slider_gives_its_gain_within_its_bytes(tmp_path):
     cluster = generate(tmp_path, seeded("slider"), rules=[0, 4])
     steps = cluster.ask(Survey()).capacity.balancing
@@ -136,6 +138,7 @@ def test_a_step_of_the_slider_gives_its_gain_within_its_bytes(tmp_path):
 
 
 @pytest.mark.parametrize("seed", rounds(60, 2))
+@pytest.mark.slow
 def test_one_host_is_added_and_another_drained(tmp_path, seed):
     chance = seeded(seed)
     cluster = generate(tmp_path, chance, fullest=0.6)
@@ -212,6 +215,7 @@ def test_nothing_is_released_while_an_osd_is_down_or_beyond_the_throttle(tmp_pat
     assert (found.hindrance.startswith("Waiting until osd."), found.entries) == (True, {})
 
 
+@pytest.mark.slow
 def test_disks_that_do_not_exist_yet_add_usable_and_safe_capacity(tmp_path):
     cluster = generate(tmp_path, seeded("what if"), rules=[0, 4], pgs=256)
     before = cluster.ask(Survey()).capacity
