@@ -14,7 +14,7 @@ from calamari_rest.roles import Role, assign_role, role_named
 from tests.fixtures.web.fake_cthulhu import FakeCthulhu
 from tests.fixtures.web.in_process import PASSWORD, client_of, make_user
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 A, B, C = (f"{digit * 8}-aaaa-4aaa-8aaa-aaaaaaaaaaaa" for digit in "abc")
 READER = {"cluster": ["read"], "osd": ["read"]}

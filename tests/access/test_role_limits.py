@@ -12,7 +12,7 @@ from calamari_rest.scopes import only_reading
 from tests.fixtures.web.fake_cthulhu import FakeCthulhu
 from tests.fixtures.web.in_process import CLUSTER, PASSWORD, client_of, make_role, make_user
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 OSDS = {
     Scope.OSD: frozenset({Permission.READ, Permission.UPDATE}),

@@ -15,7 +15,7 @@ from calamari_rest.roles import Role
 from tests.fixtures.web.fake_cthulhu import FakeCthulhu
 from tests.fixtures.web.in_process import CLUSTER, client_of, make_role, make_user
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 URL = "/api/v2/role"
 POOLS = {"name": "pool admins", "grants": {"pool": ["read", "create"], "task": ["read"]}}

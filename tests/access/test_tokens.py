@@ -14,7 +14,7 @@ from calamari_rest.roles import Role
 from tests.fixtures.web.fake_cthulhu import FakeCthulhu
 from tests.fixtures.web.in_process import CLUSTER, PASSWORD, make_user
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 URL = "/api/v2/auth/token"
 

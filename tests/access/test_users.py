@@ -9,7 +9,7 @@ from calamari_rest.roles import Role, role_of_user
 from tests.fixtures.web.fake_cthulhu import FakeCthulhu
 from tests.fixtures.web.in_process import PASSWORD, make_user
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 URL = "/api/v2/user"
 NEW = {"username": "grace", "password": PASSWORD, "email": "g@example.com"}

@@ -18,6 +18,8 @@ from cthulhu.monitoring.alerts.measures import MEASURE
 from tests.fixtures.service.rpc_calls import Service, messages
 from tests.fixtures.service.world import FSID, osd_map
 
+pytestmark = pytest.mark.thorough
+
 RULE = {"name": "Full", "scope": "osd", "measure": "fill", "threshold": 0.8, "lasting": 0}
 SIZE = 1000.0
 

@@ -16,6 +16,8 @@ from cthulhu.errors import Conflict, Invalid, NotDelivered, NotFound
 from tests.fixtures.receivers import MailServer, WebServer, listening
 from tests.fixtures.service.rpc_calls import Service
 
+pytestmark = pytest.mark.thorough
+
 
 @pytest.fixture
 def mail() -> Iterator[MailServer]:

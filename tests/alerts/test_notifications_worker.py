@@ -25,6 +25,8 @@ from cthulhu.persistence.store import Store
 from tests.fixtures.receivers import WebServer, listening
 from tests.fixtures.service.world import FSID, OTHER_FSID
 
+pytestmark = pytest.mark.thorough
+
 START = datetime.fromisoformat("2026-12-17T10:00:00+00:00")
 
 

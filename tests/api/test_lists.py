@@ -10,7 +10,7 @@ from django.test import Client
 from tests.fixtures.web.fake_cthulhu import FSID, FakeCthulhu
 from tests.fixtures.web.in_process import CLUSTER
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 OSDS = f"/v1/cluster/{FSID}/osd"
 JSON = {"content_type": "application/json"}
@@ -176,7 +176,6 @@ def test_readers_change_nothing_in_bulk_either(reader: Client, cthulhu: FakeCthu
     assert not cthulhu.calls
 
 
-@pytest.mark.thorough
 def test_the_schema_has_the_words_of_lists_and_the_bulk_calls(admin: Client) -> None:
     document = admin.get("/api/v2/schema").json()
     osd = document["paths"]["/api/v2/cluster/{fsid}/osd"]

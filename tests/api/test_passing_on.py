@@ -14,7 +14,7 @@ from calamari_rest import remote
 from tests.fixtures.web.fake_cthulhu import FSID, REQUEST_ID, FakeCthulhu
 from tests.fixtures.web.in_process import CLUSTER
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 OSDS = f"/v1/cluster/{FSID}/osd"
 ROWS = [{"id": number, "uuid": "x" * 36} for number in range(100)]

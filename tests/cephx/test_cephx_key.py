@@ -15,7 +15,7 @@ from tests.access.test_tokens import bearer, get_token
 from tests.fixtures.web.fake_cthulhu import Scripted
 from tests.fixtures.web.in_process import CLUSTER, client_of, make_role, make_user
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 
 def show(client: Client):

@@ -18,6 +18,8 @@ from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.remote.jobs import Jobs
 from tests.fixtures.service.world import FSID, World, config, osd_map
 
+pytestmark = pytest.mark.thorough
+
 HOSTS = {f"node{host}": list(range(host * 12, host * 12 + 12)) for host in range(100)}
 LIMIT = 1 << 16
 

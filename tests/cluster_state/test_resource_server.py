@@ -8,6 +8,8 @@ from cthulhu.errors import MethodNotAllowed, NotFound
 from tests.fixtures.service.rpc_calls import Service
 from tests.fixtures.service.world import FSID, OTHER_FSID, mon_map, osd_map, service
 
+pytestmark = pytest.mark.thorough
+
 MONS = ["a", "b", "c"]
 
 

@@ -8,6 +8,8 @@ from cthulhu.persistence import servers as table
 from cthulhu.persistence.models import ServerRecord
 from tests.fixtures.service.world import FSID, World, as_osd_map, mon_status, osd_map, service
 
+pytestmark = pytest.mark.thorough
+
 PROBLEM = {"code": "no_keyring", "message": "No keyring", "fix": "Copy one"}
 
 

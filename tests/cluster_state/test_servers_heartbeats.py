@@ -18,6 +18,8 @@ from tests.fixtures.service.world import (
     service,
 )
 
+pytestmark = pytest.mark.thorough
+
 PROBLEM = {"code": "no_keyring", "message": "No keyring for client.admin", "fix": "Copy one"}
 
 

@@ -18,6 +18,8 @@ from tests.fixtures.service.world import (
     service,
 )
 
+pytestmark = pytest.mark.thorough
+
 
 def _receive(world: World, raw: dict[str, Any]) -> None:
     world.servers.on_osd_map(FSID, as_osd_map(raw))

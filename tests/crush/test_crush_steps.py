@@ -17,6 +17,8 @@ from cthulhu.errors import Invalid
 from cthulhu.requests.factory import input_of
 from tests.fixtures.service.crush_world import TYPES, crush
 
+pytestmark = pytest.mark.thorough
+
 CRUSH = msgspec.convert(crush(), Crush)
 PRINTED_BY_NAME = {0, 1, 2, 3, 4, 6, 7, 8, 9, 16}
 """Operations that Ceph prints by name; of the others it prints the numbers."""

@@ -13,6 +13,8 @@ from tests.fixtures.deployed import tutorial
 from tests.fixtures.orchestrator.declared import declared_model, shape
 from tests.fixtures.orchestrator.model import Model
 
+pytestmark = pytest.mark.thorough
+
 TEXT = tutorial()[0]
 
 
@@ -23,7 +25,6 @@ def model() -> Model:
     return made
 
 
-@pytest.mark.thorough
 @pytest.mark.parametrize(
     "seeds", [range(20), pytest.param(range(20, 100), marks=pytest.mark.slow)], ids=str
 )

@@ -15,6 +15,8 @@ from pathlib import Path
 import distro
 import pytest
 
+pytestmark = pytest.mark.thorough
+
 REPOSITORY = Path(__file__).resolve().parents[2]
 
 needs_debian = pytest.mark.skipif(
@@ -114,7 +116,6 @@ def when_apt_is_free(command: str, **environment: str) -> subprocess.Popen[str]:
     )
 
 
-@pytest.mark.thorough
 def test_the_lock_of_the_real_apt_is_waited_for_up_to_a_limit(tmp_path: Path) -> None:
     """This apt has a root of its own, without any source."""
     for name in ("etc/apt", "var/lib/apt/lists/partial", "var/lib/dpkg", "var/cache/apt"):

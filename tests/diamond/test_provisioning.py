@@ -19,6 +19,8 @@ from cthulhu.remote.jobs import NoAnswer
 from cthulhu.resources.shared import doctor
 from tests.fixtures.service.world import FSID, Clock, config
 
+pytestmark = pytest.mark.thorough
+
 OURS = "2.0.0+new"
 RUNNING = {"error": False, "results": [{"state": "running", "carbon": "192.0.2.10:2003"}]}
 

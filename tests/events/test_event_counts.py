@@ -12,6 +12,8 @@ from cthulhu.persistence import events as table
 from tests.fixtures.service.rpc_calls import Service
 from tests.fixtures.service.world import FSID
 
+pytestmark = pytest.mark.thorough
+
 START = datetime(2026, 11, 21, 12, 0, tzinfo=UTC)
 RANGE = {"since": START.isoformat(), "until": (START + timedelta(hours=1)).isoformat()}
 

@@ -14,6 +14,8 @@ from cthulhu.listing.parameters import parse
 from cthulhu.persistence import events as table
 from tests.fixtures.service.world import FSID, World
 
+pytestmark = pytest.mark.thorough
+
 
 def test_an_event_is_stored_and_streamed_with_the_id_that_it_has_in_the_database(
     world: World,

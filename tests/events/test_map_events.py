@@ -9,6 +9,8 @@ import pytest
 from cthulhu.cluster.sync_objects import SyncType
 from tests.fixtures.service.world import ClusterState, mon_map, mon_status, osd_map, service
 
+pytestmark = pytest.mark.thorough
+
 OSD_MAP, HEALTH = SyncType.OSD_MAP, SyncType.HEALTH
 MON_STATUS, QUORUM_STATUS = SyncType.MON_STATUS, SyncType.QUORUM_STATUS
 HOSTS = {"node1": [0, 1], "node2": [2]}

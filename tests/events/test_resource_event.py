@@ -11,6 +11,8 @@ from cthulhu.events.eventer import Severity
 from tests.fixtures.service.rpc_calls import Service, messages
 from tests.fixtures.service.world import FSID, OTHER_FSID
 
+pytestmark = pytest.mark.thorough
+
 
 def _happen(calls: Service) -> None:
     emit = calls.manager.eventer.emit

@@ -11,6 +11,8 @@ from cthulhu.cluster.client_io import GRACE
 from tests.fixtures.service.rpc_calls import Service
 from tests.fixtures.service.world import FSID, Clock, osd_map
 
+pytestmark = pytest.mark.thorough
+
 CLEAN = {"active+clean": 8}
 UNAVAILABLE = {"PG_AVAILABILITY": {"severity": "HEALTH_WARN", "muted": True}}
 

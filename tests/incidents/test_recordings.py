@@ -17,6 +17,8 @@ from .lab import OSDS, host_of
 from .recording import Recording, names
 from .replay import replay, score, shown
 
+pytestmark = pytest.mark.thorough
+
 FAULTS = [it for it in names() if not it.startswith("healthy/")]
 MISSED = {
     "seeded/02_lossy_link",
@@ -47,7 +49,6 @@ def add_innocent_changes(recording: Recording) -> None:
 
 
 @pytest.mark.parametrize("name", FAULTS)
-@pytest.mark.thorough
 def test_the_fault_is_first_and_alone_on_strong_evidence_except_for_the_known_errors(name):
     recording = Recording.load(name)
     found = score(recording, shown(recording))

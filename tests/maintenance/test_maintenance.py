@@ -11,6 +11,8 @@ from cthulhu.orchestrator.steps.maintenance import flags_to_keep
 from tests.fixtures.orchestrator.declared import declared_model
 from tests.fixtures.orchestrator.model import FSID, Model, ModelHost
 
+pytestmark = pytest.mark.thorough
+
 
 class SlowOsds(Model):
     """An OSD that has started is up only when a test says so."""

@@ -13,6 +13,8 @@ from calamari_agent.managing.host import Host
 from calamari_agent.protocol.problems import AgentError
 from calamari_agent.protocol.sealing import seal
 
+pytestmark = pytest.mark.thorough
+
 FSID, OTHER = "0f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69", "1f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69"
 
 

@@ -11,6 +11,8 @@ from calamari_agent.managing import packages
 from calamari_agent.managing.host import Host
 from calamari_agent.protocol.problems import AgentError
 
+pytestmark = pytest.mark.thorough
+
 APT_GET = """\
 echo "$@" >>{calls}
 for word; do case "$word" in Dir::Etc::preferences=*) cat "${{word#*=}}" >>{calls};; esac; done

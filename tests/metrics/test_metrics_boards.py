@@ -9,7 +9,7 @@ from django.test import Client
 
 from tests.fixtures.web.fake_cthulhu import FSID
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 BOARDS = "/api/v2/metrics/board"
 BOARD = {

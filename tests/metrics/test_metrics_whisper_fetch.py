@@ -12,6 +12,8 @@ from hypothesis import strategies as st
 
 from cthulhu.metrics.whisper_fetch import Corrupt, fetch
 
+pytestmark = pytest.mark.thorough
+
 NOW = 1_800_000_000
 ARCHIVES = [(10, 60), (60, 120), (900, 24)]
 RETENTION = 900 * 24

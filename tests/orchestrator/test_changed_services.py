@@ -12,6 +12,8 @@ from tests.fixtures.orchestrator.model import Model, empty_disk
 
 from .test_deployment import daemons, with_specs
 
+pytestmark = pytest.mark.thorough
+
 WEB = {"service_type": "rgw", "service_id": "web", "placement": {"hosts": ["n1", "n2"]}}
 
 

@@ -10,6 +10,8 @@ from tests.fixtures.orchestrator.declared import declared_model
 
 from .crush_model import CrushModel
 
+pytestmark = pytest.mark.thorough
+
 
 def declare(model: CrushModel, **given: dict[str, str]) -> list[str]:
     """Returns the plan."""

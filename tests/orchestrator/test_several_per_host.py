@@ -13,6 +13,8 @@ from cthulhu.orchestrator.pending_changes import pending_changes
 
 from .placing import Placing
 
+pytestmark = pytest.mark.thorough
+
 
 def gateways(model: Placing, each: int, port: int = 8000, **more: Any) -> list[str]:
     return model.place("rgw.s3", f"n1 count-per-host:{each}", rgw_frontend_port=port, **more)

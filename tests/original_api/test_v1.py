@@ -13,7 +13,7 @@ from tests.fixtures.web.fake_cthulhu import FSID, FakeCthulhu, Scripted
 from tests.fixtures.web.in_process import client_of
 from tests.fixtures.web.metrics_world import now, write
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 V1 = f"/api/v1/cluster/{FSID}"
 RPC = f"/v1/cluster/{FSID}"

@@ -14,7 +14,7 @@ from tests.fixtures.web.fake_cthulhu import FSID, FakeCthulhu
 from tests.fixtures.web.in_process import CLUSTER
 from tests.fixtures.web.metrics_world import STEP, C, now, write
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 URL = f"{CLUSTER}/preview"
 

@@ -21,7 +21,7 @@ from tests.fixtures.web.fake_cthulhu import FSID, FakeCthulhu
 from tests.fixtures.web.in_process import client_of, make_user
 from tests.fixtures.web.metrics_world import RPC, STEP, C, script, write
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 URL = "/metrics/prometheus"
 CLUSTER = {"cluster": FSID}

@@ -8,7 +8,7 @@ from calamari_ctl import main as ctl
 from calamari_rest.models import AuditRecord
 from tests.fixtures.web.fake_cthulhu import FSID, REQUEST_ID
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 CLUSTER = f"/v1/cluster/{FSID}"
 

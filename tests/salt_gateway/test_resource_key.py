@@ -9,6 +9,8 @@ import pytest
 from cthulhu.errors import Conflict, GatewayError, GatewayUnavailable, Invalid, NotFound
 from tests.fixtures.service.rpc_calls import Service, messages
 
+pytestmark = pytest.mark.thorough
+
 
 class Keys:
     """In the place of the salt gateway, which is a process of its own with tests of its own."""

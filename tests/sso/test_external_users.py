@@ -16,7 +16,7 @@ from tests.fixtures.web.in_process import client_of
 from .scripted_provider import ScriptedProvider
 from .site import JSON, ME, Site, refusal_of, role_of
 
-pytestmark = pytest.mark.usefixtures("web_in_process")
+pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 TOKENS = "/api/v2/auth/token"
 

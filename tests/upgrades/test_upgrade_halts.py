@@ -8,6 +8,8 @@ from cthulhu.orchestrator.reconciler import decide
 
 from .upgrading import Upgrading
 
+pytestmark = pytest.mark.thorough
+
 
 def just_restarted(name: str) -> Upgrading:
     model = Upgrading().begin()
@@ -19,7 +21,6 @@ def just_restarted(name: str) -> Upgrading:
 
 @pytest.mark.parametrize("name", ["mgr.n1", "osd.0", "mds.home.n2", "rgw.web"])
 @pytest.mark.parametrize(("state", "words"), [("stopped", "does not run"), ("error", "has failed")])
-@pytest.mark.thorough
 def test_at_one_that_crashes_however_its_host_reports_that(
     name: str, state: str, words: str
 ) -> None:

@@ -17,6 +17,8 @@ from tests.fixtures.orchestrator.model import ModelHost
 
 from .upgrading import Upgrading
 
+pytestmark = pytest.mark.thorough
+
 NEW = "20.2.4"
 CIPHER = "Setting auth_service_cipher to aes256k"
 
