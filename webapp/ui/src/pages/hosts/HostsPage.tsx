@@ -12,7 +12,7 @@ import { useCan, useCanWrite } from "@/components/useCan";
 import { ForeignNote } from "@/orchestrator/ForeignNote";
 import { useManagedHostSheets } from "@/orchestrator/hostSheets";
 import { useForeignOrchestrator, useOrchestrated, useOwnOrchestrator } from "@/orchestrator/useOrchestrated";
-import { AddHost } from "./AddHost";
+import { AddHost } from "@/hosts/AddHost";
 import { HostsTab } from "./HostsTab";
 import { KeysTab } from "./KeysTab";
 import { MonsTab } from "./MonsTab";

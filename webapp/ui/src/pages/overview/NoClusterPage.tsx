@@ -12,8 +12,8 @@ import { useIsLimited } from "@/components/useCan";
 import { Connect } from "@/connections/Connect";
 import { Doctor } from "@/doctor/Doctor";
 import { waitingDoctor } from "@/doctor/queries";
+import { AddHost } from "@/hosts/AddHost";
 import { KeysCard } from "./KeysCard";
-import { AddHost } from "../hosts/AddHost";
 import classes from "./Overview.module.css";
 import { Problems } from "./Problems";
 
