@@ -231,7 +231,10 @@ class Reporter:
                 pause = max(PG_SUMMARY_PAUSE, PG_SUMMARY_SHARE * min(self._pg_costs))
                 self._pg_earliest = now + pause
                 creating = b"unknown" in fetched.raw or b"creating" in fetched.raw
-                if creating and self._pg_earliest < self._poll_pgs_until:
+                # A new manager lacks the OSDs' reports. The monitors keep the last states meanwhile,
+                # so their status will not change when the reports arrive.
+                lacks_reports = b"unknown" in fetched.raw and "unknown" not in dict(states)
+                if lacks_reports or (creating and self._pg_earliest < self._poll_pgs_until):
                     self._pg_key, self.due = None, self._pg_earliest
                 return fetched
             # Retry just after the next keepalive, so that the wait does not make the cluster stale
