@@ -30,6 +30,7 @@ class Watch:
         self.time = 1000.0
         self.dump_seconds = 0.0
         self.dumps = 0
+        self.dumped_state = "active+clean"
         self.states: list[dict[str, Any]] = []
         monkeypatch.setattr(reporter, "time", SimpleNamespace(monotonic=lambda: self.time))
         monkeypatch.setattr(maps, "config", lambda *_: None)
@@ -49,7 +50,7 @@ class Watch:
             raise CommandError(errno.ETIMEDOUT, "timed out")
         self.time += self.dump_seconds
         self.dumps += 1
-        row = {"pgid": "1.0", "state": "active+clean", "acting": [0]}
+        row = {"pgid": "1.0", "state": self.dumped_state, "acting": [0]}
         return json.dumps({"pg_stats": [row]}).encode()
 
     def report(self, after: float = 0.0) -> dict[str, Any]:
@@ -98,6 +99,17 @@ def test_the_pgs_are_stale_until_a_manager_answers_again(watch: Watch, listed: b
     watch.report(after=7)
     assert watch.stale(*OF_PGS) == {"false"}
     assert (watch.cluster["pg_summary_stale"], watch.cluster["pg_summary_age"]) == (False, None)
+
+
+def test_a_new_manager_is_asked_again_until_it_has_the_reports(watch: Watch) -> None:
+    watch.states = [{"state_name": "active+clean", "count": 1}]
+    watch.report()
+    watch.dumped_state = "unknown"
+    watch.report(after=600)
+    assert watch.cluster["client_io"] != "ok"
+    watch.dumped_state = "active+clean"
+    watch.report(after=5)
+    assert watch.cluster["client_io"] == "ok"
 
 
 def test_the_age_is_that_of_the_last_answer_even_if_cthulhu_has_missed_it(watch: Watch) -> None:
