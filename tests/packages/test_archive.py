@@ -7,7 +7,6 @@ import re
 import shlex
 import shutil
 import sys
-import zlib
 from pathlib import Path
 
 import pytest
@@ -33,7 +32,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.timeout(2400)]
 
 RELEASE_2_3_0 = "25da0c36"
 HOME = "/home/ann/.local/share/calamari"
-WITH_LOGINS = ("systemd-sysv", "dbus", "libpam-systemd", "polkitd")
+WITH_LOGINS = ("systemd-sysv", "dbus", "libpam-systemd", "polkitd", "xz-utils")
 
 
 @pytest.fixture(scope="module")
@@ -140,8 +139,10 @@ def test_it_serves_a_new_cluster_from_a_bare_root_without_a_network(
         graph = "/graphite/render?from=-1h&target=ceph.cluster.*.df.*"
         assert processes.wait_until(lambda: admin.get(f"{graph}&format=json").json(), 180, 2)
         assert admin.get(graph).content.startswith(b"\x89PNG")
-        streams = admin.get(f"{graph}&format=pdf").content.split(b"\nstream\n")[1:]
-        assert any(b"DejaVuSans" in zlib.decompressobj().decompress(part) for part in streams)
+        # Without a font, all letters would be the same box
+        empty = "/graphite/render?target=constantLine(1)&from=1700000000&until=1700003600&title="
+        narrow, wide, again = (admin.get(empty + text).content for text in ("ii", "WW", "WW"))
+        assert narrow != wide == again
         assert server.end() == 0
     for log in (bare_root / HOME.lstrip("/") / "log").glob("*.log"):
         assert "Traceback" not in log.read_text(), log.read_text()[-4000:]
