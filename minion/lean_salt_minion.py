@@ -12,6 +12,7 @@ import os
 import sys
 from typing import Any
 
+import salt.crypt
 import salt.loader.lazy
 import salt.minion
 import salt.scripts
@@ -40,6 +41,22 @@ def main() -> None:
     loader = salt.loader.lazy.LazyLoader
     load = loader._load
     loader._load = lambda self, key: key != "timezone.get_offset" and load(self, key)
+    # A job creates a dozen loaders, and the constructor of each lists all modules twice
+    list_modules = loader._refresh_file_mapping
+
+    def list_modules_from_second_call(self: Any) -> None:
+        if "file_mapping" in vars(self):
+            list_modules(self)
+        else:
+            self.file_mapping = {}
+
+    loader._refresh_file_mapping = list_modules_from_second_call
+
+    # Each channel to the master would validate the minion's RSA key again, about 30 times in a sync
+    # of the agent. The cache is by the key's text, so a new key takes effect as before.
+    private_key = salt.crypt.PrivateKey
+    private_key.from_str = staticmethod(functools.lru_cache(1)(private_key.from_str))
+
     # Each job would read the metadata of all installed packages again
     points = salt.utils.entrypoints
     points.iter_entry_points = functools.lru_cache(None)(points.iter_entry_points)
