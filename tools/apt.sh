@@ -1,4 +1,4 @@
-# Sourced by the scripts that install Debian packages on this machine.
+# Sourced by the scripts that fetch or install Debian packages on this machine.
 
 # Run a command that calls apt-get, and again while another apt holds a lock. apt's own
 # DPkg::Lock::Timeout covers neither its lists nor its downloads.
@@ -18,4 +18,25 @@ when_apt_is_free() {
   done
   [ -z "$errors" ] || printf '%s\n' "$errors" >&2
   return $status
+}
+
+# fetch_private_lists SUITE DIR: give apt the lists of that suite of Debian, and the status of a machine
+# on which nothing is installed. Use them with APT_CONFIG=DIR/conf.
+fetch_private_lists() {
+  local suite=$1 apt=$2 mirror
+  mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' | grep '/debian/*$' | sed -n 1p)
+  mkdir -p "$apt"/{state/lists/partial,cache/archives/partial}
+  touch "$apt/status"
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $suite main" >"$apt/sources.list"
+  cat >"$apt/conf" <<END
+Dir::State "$apt/state";
+Dir::State::status "$apt/status";
+Dir::Cache "$apt/cache";
+Dir::Etc::sourcelist "$apt/sources.list";
+Dir::Etc::sourceparts "/dev/null";
+Dir::Etc::preferencesparts "/dev/null";
+Acquire::Languages "none";
+APT::Sandbox::User "root";
+END
+  APT_CONFIG=$apt/conf apt-get update -qq
 }

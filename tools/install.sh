@@ -117,9 +117,7 @@ build_guest_image() {
 fetch_ceph_20() {
   [ "$(id -u)" = 0 ] && [ ! -e /var/cache/calamari/forky/suite ] || return 0
   say "Fetching Ceph 20"
-  # Without mount namespaces the script cannot run what it has unpacked. Those tests need none.
-  tools/newer-ceph.sh forky /var/cache/calamari/forky >/dev/null || true
-  [ -e /var/cache/calamari/forky/suite ] || say "Ceph 20 could not be fetched"
+  tools/newer-ceph.sh forky /var/cache/calamari/forky >/dev/null || say "Ceph 20 could not be fetched"
 }
 
 # -- the virtual environment ----------------------------------------------------------------------

@@ -14,6 +14,7 @@
 # About 450 MB, fetched once: a second call takes a second. To remove it all: rm -r DIR.
 # Needs root, apt, unshare, and a merged /usr, which Debian 12 has.
 set -euo pipefail
+. "$(dirname "$0")/apt.sh"
 [ $# -ge 2 ] || { sed -n '2,/^set/{/^set/d;s/^# \?//;p}' "$0" >&2; exit 2; }
 suite=$1
 mkdir -p "$2"
@@ -27,28 +28,8 @@ files='./usr/*'
 programs=(ceph ceph-mon ceph-mgr ceph-osd ceph-mds ceph-authtool ceph-conf monmaptool osdmaptool crushtool
   rados rbd rbd-mirror radosgw radosgw-admin ceph-volume ceph-bluestore-tool)
 
-# apt with lists and a status of its own: those of a machine on which nothing is installed
-fetch_lists() {
-  local mirror
-  mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' | grep '/debian/*$' | sed -n 1p)
-  mkdir -p "$apt"/{state/lists/partial,cache/archives/partial}
-  touch "$apt/status"
-  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $suite main" >"$apt/sources.list"
-  cat >"$apt/conf" <<END
-Dir::State "$apt/state";
-Dir::State::status "$apt/status";
-Dir::Cache "$apt/cache";
-Dir::Etc::sourcelist "$apt/sources.list";
-Dir::Etc::sourceparts "/dev/null";
-Dir::Etc::preferencesparts "/dev/null";
-Acquire::Languages "none";
-APT::Sandbox::User "root";
-END
-  APT_CONFIG=$apt/conf apt-get update -qq
-}
-
 fetch() {
-  fetch_lists
+  fetch_private_lists "$suite" "$apt"
   APT_CONFIG=$apt/conf apt-get install -qq -y --download-only --no-install-recommends "${packages[@]}" \
     rbd-mirror >/dev/null
 }
@@ -57,7 +38,7 @@ fetch() {
 add_rbd_mirror() {
   local version
   version=$("$dir/bin/ceph-mon" --version | cut -d ' ' -f 3)
-  fetch_lists
+  fetch_private_lists "$suite" "$apt"
   (cd "$apt" && APT_CONFIG=$apt/conf apt-get download -qq rbd-mirror)
   if [[ $(dpkg-deb --field "$apt"/rbd-mirror_*.deb Version) = "$version"[+-]* ]]; then
     dpkg-deb --extract "$apt"/rbd-mirror_*.deb "$apt/files"

@@ -7,6 +7,7 @@
 # which use this machine's library. About 40 MB, fetched once. Needs root and apt. Run the interpreter
 # with LD_LIBRARY_PATH=DIR/root/libraries.
 set -euo pipefail
+. "$(dirname "$0")/apt.sh"
 [ $# = 1 ] || { sed -n '2,/^set/{/^set/d;s/^# \?//;p}' "$0" >&2; exit 2; }
 mkdir -p "$1"
 dir=$(cd "$1" && pwd)
@@ -15,24 +16,8 @@ root=$dir/root apt=$dir/apt
 packages=(python3.9-minimal libpython3.9-minimal libpython3.9-stdlib python3.9-venv python3-distutils
   python-pip-whl python3-rados libssl1.1 libffi7 libmpdec3)
 
-# apt with lists and a status of its own
 fetch() {
-  local mirror
-  mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' | grep '/debian/*$' | sed -n 1p)
-  mkdir -p "$apt"/{state/lists/partial,cache}
-  touch "$apt/status"
-  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror bullseye main" >"$apt/sources.list"
-  cat >"$apt/conf" <<END
-Dir::State "$apt/state";
-Dir::State::status "$apt/status";
-Dir::Cache "$apt/cache";
-Dir::Etc::sourcelist "$apt/sources.list";
-Dir::Etc::sourceparts "/dev/null";
-Dir::Etc::preferencesparts "/dev/null";
-Acquire::Languages "none";
-APT::Sandbox::User "root";
-END
-  APT_CONFIG=$apt/conf apt-get update -qq
+  fetch_private_lists bullseye "$apt"
   (cd "$apt" && APT_CONFIG=$apt/conf apt-get download -qq "${packages[@]}")
 }
 
