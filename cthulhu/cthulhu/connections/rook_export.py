@@ -54,7 +54,9 @@ def rook_export_in(text: str, field_name: str) -> RookExport | None:
     parts: dict[str, str] = {}
     for part, value in list(_shell_parts(lines)) or _json_parts(lines, field_name):
         if parts.setdefault(part, value) != value:
-            message = f"Rook's export has several values for {_describe(part)}: paste one export"
+            message = (
+                f"Rook's export has several values for {_name_in_export(part)}: paste one export"
+            )
             raise Invalid(message, field=field_name)
     export = RookExport(**parts)
     if export.fsid and not is_fsid(export.fsid):
@@ -67,13 +69,13 @@ def rook_export_in(text: str, field_name: str) -> RookExport | None:
 def unusable_part(part: str, field_name: str) -> Invalid:
     """Return the error for a member of RookExport that is missing or damaged."""
     return Invalid(
-        f"Rook's export has no valid {_describe(part)}: paste the whole output of "
+        f"Rook's export has no valid {_name_in_export(part)}: paste the whole output of "
         "create-external-cluster-resources.py",
         field=field_name,
     )
 
 
-def _describe(part: str) -> str:
+def _name_in_export(part: str) -> str:
     resource, member = _RESOURCE_MEMBERS[part]
     return f"{_VARIABLES[part]} (in JSON, {member} of {resource})"
 

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import ctypes.util
 import os
-import re
 import shutil
 import subprocess
 import sys
@@ -17,8 +16,9 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from calamari_agent.connections import confine
-from calamari_agent.protocol.connections import CLIENT_PROGRAMS, CLIENT_PYTHON, NEW_CEPHX
+from calamari_agent.protocol.connections import CLIENT_PROGRAMS, CLIENT_PYTHON, has_new_cephx
 from calamari_agent.protocol.distributions import install_command
+from cthulhu.cluster.releases import numbers, version_in
 
 FETCHED = Path(sys.prefix, "ceph-client")
 CHOICE = "CALAMARI_CEPH_CLIENT"
@@ -50,7 +50,7 @@ def prefers_system() -> bool:
         return True
     is_complete = _installed("rados.*.so") and all(map(shutil.which, CLIENT_PROGRAMS))
     version = _version()
-    return bool(is_complete and version and _reads_new_keys(version))
+    return bool(is_complete and version and has_new_cephx(numbers(version)))
 
 
 def use_bundled() -> bool:
@@ -77,7 +77,13 @@ def activate(bindings: Path) -> None:
 def limitations(home: Path) -> Iterator[str]:
     """Say in sentences what the active client cannot do. The server starts all the same."""
     yield from missing_packages()
-    if (version := _version()) and not _reads_new_keys(version):
+    version = _version()
+    if not version and (program := shutil.which("rados")):
+        yield (
+            f"`{program} --version` gives no version, so this Ceph client may be broken, or too "
+            "old for a new cluster. Calamari's archive has its own: docs/serve.md"
+        )
+    if version and not has_new_cephx(numbers(version)):
         yield (
             f"The client of Ceph {version} cannot read keys of the type aes256k, so it cannot "
             "connect to a cluster that was created with Ceph 19.2.6, 20.2.4 or later. Calamari's "
@@ -126,14 +132,7 @@ def _version() -> str | None:
         said = subprocess.check_output(["rados", "--version"], text=True, timeout=60)
     except (OSError, subprocess.SubprocessError):
         return None
-    found = re.match(r"ceph version (\d+\.\d+\.\d+)", said)
-    return found[1] if found else None
-
-
-def _reads_new_keys(version: str) -> bool:
-    numbers = [int(part) for part in version.split(".")]
-    first = NEW_CEPHX.get(numbers[0], NEW_CEPHX[max(NEW_CEPHX)])
-    return numbers >= [int(part) for part in first.split(".")]
+    return version_in(said)
 
 
 def _prepend_to_path(directory: Path) -> None:

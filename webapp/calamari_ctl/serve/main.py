@@ -105,7 +105,9 @@ def _serve(home: Home, options: argparse.Namespace) -> None:
 
 def _install_service(home: Home, options: argparse.Namespace) -> None:
     # A mistake must not stop a server that runs
-    address = _checked_address(home, options)
+    home.require_own()
+    stored = home.load_settings() if home.settings.exists() else None
+    address = _check_options(options, stored)
     installed = service.Service(home)
     installed.require_no_other_at(address)
     installed.enable_lingering()
@@ -131,10 +133,8 @@ def _print_login(home: Home, config: Config) -> None:
     home.first_password.unlink(missing_ok=True)
 
 
-def _checked_address(home: Home, options: argparse.Namespace) -> Address:
-    """Check the options and the stored settings, and return the address to listen on."""
-    home.require_own()
-    config = home.load_settings() if home.settings.exists() else None
+def _check_options(options: argparse.Namespace, config: Config | None) -> Address:
+    """Check the options against the stored settings, and return the address to listen on."""
     stored = Address.of(config.web_bind if config else FIRST_BIND)
     address = Address(options.listen or stored.ip, options.port or stored.port)
     # The stored port may be in use by this directory's own service
@@ -156,7 +156,7 @@ def _configured(home: Home, options: argparse.Namespace) -> Iterator[Config]:
     """Claim the server's directories for the block, and store the options in its settings."""
     with home.claimed():
         config = home.load_settings()
-        address = _checked_address(home, options)
+        address = _check_options(options, config)
         was_killed = home.claim_run_dir(config)
         try:
             if was_killed:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from calamari_agent.protocol.connections import NEW_CEPHX
+from calamari_agent.protocol.connections import has_new_cephx
 
 from ..reports import DaemonReport
 from ..snapshot import ClusterSnapshot, HostState
@@ -30,8 +30,7 @@ CIPHER = ROTATED + "service cipher"
 
 
 def is_asked_for(version: str) -> bool:
-    first = NEW_CEPHX.get(numbers(version)[0], max(NEW_CEPHX.values(), key=numbers))
-    return numbers(version) >= numbers(first)
+    return has_new_cephx(numbers(version))
 
 
 def is_due(snapshot: ClusterSnapshot, daemon: DaemonReport, version: str) -> bool:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
+from collections.abc import Sequence
 
 MINION_PREFIX = "calamari-server-"
 CONF, KEYRING = "ceph.conf", "keyring"
@@ -24,6 +25,12 @@ _MINION_ID = re.compile(MINION_PREFIX + "[0-9a-f]{12}")
 _ONE = r"(?:v[12]:|any:)?(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9][A-Za-z0-9._-]*)(?::(\d+))?(?:/\d+)?"
 _ADDRESS = re.compile(_ONE)
 _MONITOR = re.compile(r"\[(?:v[12]|any):(?:[^][]|\[[^][]*\])*\]|[^\s,;]+")
+
+
+def has_new_cephx(version: Sequence[int]) -> bool:
+    """Tell whether this version of Ceph knows keys of the type aes256k."""
+    first = NEW_CEPHX.get(version[0], NEW_CEPHX[max(NEW_CEPHX)])
+    return list(version) >= [int(part) for part in first.split(".")]
 
 
 def is_servers_minion(minion_id: str) -> bool:
