@@ -90,7 +90,7 @@ sim: install
 
 # tests/README.md describes the targets for tests. The linters run while the daemons start.
 test check: install-test
-	@tools/lint.sh & $(PYTEST) --report=build/tests/$@.jsonl $(SELECTION) $(ARGS); tests=$$?; \
+	@nice tools/lint.sh & $(PYTEST) --report=build/tests/$@.jsonl $(SELECTION) $(ARGS); tests=$$?; \
 	  wait $$! || { echo "Linting failed: make lint"; exit 1; }; exit $$tests
 
 .PHONY: check release-check test-due test-suite test-status test-times test-cause test-soak

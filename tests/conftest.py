@@ -16,16 +16,11 @@ import hypothesis
 import pytest
 from django.db.models.signals import post_migrate
 from hypothesis.internal.conjecture import providers
-from xdist.remote import Producer
-from xdist.scheduler import LoadFileScheduling
 
-from tests.suites.declarations import RACK_PREFIX
+from calamari_demo import ports
 
 FAST = "not slow and not thorough and not long"
 WHOLLY_SLOW = re.compile(r"^pytestmark = (\[\n)?.*pytest\.mark\.(slow|thorough)\b", re.MULTILINE)
-ON_THE_RACK = f"/{RACK_PREFIX}"
-FIRST_ON_THE_STACK = "tests/docs/"
-"""The reference shows the replies of a server on which no other test has left anything."""
 ALLOCATIONS_PER_GARBAGE_COLLECTION = 50_000
 """With Python's 700, collecting takes most of the time of a test that decodes a large recording."""
 
@@ -38,6 +33,7 @@ if Path(sys.prefix, "bin/node").exists():  # the machine has none that is new en
 pytest_plugins = [
     "tests.fixtures.optional",  # before anything imports Ceph's bindings
     "tests.suites.selection",
+    "tests.suites.scheduling",
     "tests.suites.measuring",
     "tests.suites.skips",
     "tests.fixtures.ceph",
@@ -71,6 +67,14 @@ def short_path() -> Iterator[Path]:
         yield Path(directory)
 
 
+@pytest.fixture
+def port() -> Iterator[int]:
+    """Claim three free ports, and give the first."""
+    band = ports.claim_band(3)
+    yield band.start
+    band.release()
+
+
 @pytest.fixture(autouse=True)
 def _no_log_handler_outlives_its_stream() -> Iterator[None]:
     """calamari-ctl sets up logging again, with the stderr that `capsys` closes after the test. Each
@@ -94,8 +98,9 @@ def _agent_is_hashed_once() -> Iterator[None]:
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Keep Hypothesis from parsing all of Calamari for constants to try, in `make test-fast`."""
-    if config.getoption("markexpr") == FAST:
+    """Keep Hypothesis from parsing all of Calamari for constants to try, except in the longer
+    tiers. Each worker would do that, and Hypothesis has no setting for it."""
+    if config.getoption("markexpr").endswith("not long"):
         providers.is_local_module_file = lambda _path: False
 
 
@@ -133,35 +138,10 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    on_stack = {item.path for item in items if "ceph" in item.fixturenames}
-
-    def position(item: pytest.Item) -> int:
-        """The rack takes longest. A worker's stack uses CPU even when it is idle, so it starts after
-        all tests that can do without it."""
-        if ON_THE_RACK in item.nodeid:
-            return 0
-        if item.path not in on_stack:
-            return 1
-        return 2 if item.nodeid.startswith(FIRST_ON_THE_STACK) else 3
-
-    items.sort(key=position)
     if config.getoption("second_try"):
         for item in items:
             if item.get_closest_marker("slow"):
                 item.add_marker(pytest.mark.flaky(reruns=1))
-
-
-@pytest.hookimpl(optionalhook=True)
-def pytest_xdist_make_scheduler(config: pytest.Config, log: Producer) -> LoadFileScheduling | None:
-    """`--dist loadfile` gives whole files to the workers, and here all files of the rack as one."""
-    return RackTogether(config, log) if config.getoption("dist") == "loadfile" else None
-
-
-class RackTogether(LoadFileScheduling):
-    """The rack is the most expensive fixture: one worker starts it."""
-
-    def _split_scope(self, nodeid: str) -> str:
-        return ON_THE_RACK if ON_THE_RACK in nodeid else super()._split_scope(nodeid)
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)

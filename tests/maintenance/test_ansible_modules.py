@@ -27,17 +27,25 @@ def test_info_reads_a_list_and_names_a_typo(calamari, reader):
     assert '"code": "not_found"' in reader.output
 
 
-def test_a_host_is_reserved_and_released_once(calamari, reader, writer):
-    ceph, path = calamari.cluster, calamari.cluster_path("host_reservation")
-    options, before = {"cluster": calamari.fsid, "host": "node2"}, calamari.admin.rows(path)
+def test_check_mode_reserves_no_host(calamari, reader):
+    path = calamari.cluster_path("host_reservation")
+    before = calamari.admin.rows(path)
+    options = {"cluster": calamari.fsid, "host": "node2"}
     assert reader.module("host_reservation", options, "--check") == 1
     assert calamari.admin.rows(path) == before
-    assert [writer.module("host_reservation", options) for _ in range(2)] == [1, 0]
+
+
+@pytest.mark.parametrize("changes", [[1], [1, 0]], ids=["plain", "repeated"])
+def test_a_host_is_reserved_and_released_once(calamari, writer, changes):
+    ceph = calamari.cluster
+    path = calamari.cluster_path("host_reservation")
+    options = {"cluster": calamari.fsid, "host": "node2"}
+    assert [writer.module("host_reservation", options) for _ in changes] == changes
     assert ceph.command("osd dump")["crush_node_flags"] == {"node2": ["noout"]}
     ceph.stop_daemon("osd.1")
     ceph.start_daemon("osd.1")
     options |= {"state": "released", "finished": True}
-    assert [writer.module("host_reservation", options) for _ in range(2)] == [1, 0]
+    assert [writer.module("host_reservation", options) for _ in changes] == changes
     assert ceph.command("osd dump")["crush_node_flags"] == {}
     assert calamari.admin.rows(path)[0]["state"] == "complete"
 

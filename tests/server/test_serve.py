@@ -13,7 +13,7 @@ import pytest
 
 from calamari_ctl.serve.children import ControlFiles
 from calamari_ctl.serve.programs import PROGRAMS
-from calamari_demo import ports, processes
+from calamari_demo import processes
 from calamari_demo.api_client import ApiClient
 from calamari_demo.rack.switch import Switch
 from cthulhu.config import Config
@@ -21,13 +21,6 @@ from tests.container.running import Browser
 from tests.fixtures.served import served
 
 CALAMARI = str(Path(sys.executable).with_name("calamari"))
-
-
-@pytest.fixture
-def port():
-    band = ports.claim_band(1)
-    yield band.start
-    band.release()
 
 
 def refusal(*words):
