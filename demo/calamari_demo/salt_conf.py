@@ -37,7 +37,7 @@ def write_config(directory: Path, kind: str, settings: Mapping[str, Any]) -> Non
     (directory / kind).write_text(yaml.safe_dump(main, sort_keys=False))
 
 
-def _places(directory: Path, kind: str) -> dict[str, Any]:
+def _shared_settings(directory: Path, kind: str) -> dict[str, Any]:
     return {
         "root_dir": str(directory),
         "conf_file": str(directory / kind),
@@ -47,13 +47,15 @@ def _places(directory: Path, kind: str) -> dict[str, Any]:
         "pidfile": str(directory / f"{kind}.pid"),
         "log_file": str(directory / f"{kind}.log"),
         "user": getpass.getuser(),
+        # Salt would run `lvm vgs`, which reads the disks of the real machine
+        "disable_grains": ["lvm"],
     }
 
 
 def master_settings(directory: Path, address: str, publish_port: int) -> dict[str, Any]:
     """The master serves only the states: minions load the agent from the source tree."""
     return {
-        **_places(directory, "master"),
+        **_shared_settings(directory, "master"),
         "interface": address,
         "publish_port": publish_port,
         "ret_port": publish_port + 1,
@@ -68,7 +70,7 @@ def minion_settings(
 ) -> dict[str, Any]:
     """`agent` is the minion's `calamari:` section (docs/dev/agent.md)."""
     return {
-        **_places(directory, "minion"),
+        **_shared_settings(directory, "minion"),
         "id": host.fqdn,
         "master": master,
         "publish_port": publish_port,
