@@ -39,6 +39,8 @@ for_python=(python3-venv python3-dev gcc libc6-dev libldap-dev libsasl2-dev)
 packages=(libcairo2 fonts-dejavu-core)
 [[ $kind = server || $kind = package ]] || packages+=(ceph-mon ceph-mgr ceph-osd ceph-common ceph-mgr-modules-core
   python3-rados python3-ceph-argparse)
+# `systemctl reload calamari-web` runs /bin/kill
+case $kind in server | test) packages+=(procps) ;; esac
 # For connections. ceph-base has crushtool and osdmaptool.
 [ "$kind" != server ] || packages+=(python3-rados ceph-common ceph-base)
 case $kind in hosts | test) packages+=(udev iproute2 rbd-mirror nfs-ganesha nfs-ganesha-ceph nfs-ganesha-rgw
