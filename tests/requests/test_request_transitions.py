@@ -17,6 +17,7 @@ from cthulhu.orchestrator.host_runner import HostNote, PreliminaryCall
 from cthulhu.persistence.models import UserRequestRecord
 from cthulhu.remote import jobs
 from cthulhu.requests import collection, driver, journalled_runner, runner
+from cthulhu.requests.kind import OsdMapModifying
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.pool_expectations import PoolExists
 from cthulhu.requests.user_request import TRANSITIONS, IllegalTransition, State, UserRequest
@@ -348,3 +349,12 @@ def test_a_slow_job_that_salt_does_not_list_is_waited_for_and_not_repeated(
     world.wait_for(lambda: world.minion.executed)
     assert world.finish(request) is COMPLETE
     assert len(world.minion.journal) == 1
+
+
+def test_a_request_completes_only_when_the_map_with_its_effect_is_stored(world, monkeypatch):
+    """On a busy server, other greenlets run between the arrival of a map and its events."""
+    monkeypatch.setattr("cthulhu.cluster.monitor.emit_changes", lambda *_: gevent.sleep(0.3))
+    plan = msgspec.structs.replace(CREATE, kind=OsdMapModifying.name)
+    assert world.finish(submit(world, plan)) is State.COMPLETE
+    world.restart()
+    assert "p" in world.monitor.view.osd_map.pool_by_name

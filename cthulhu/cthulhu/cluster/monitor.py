@@ -119,6 +119,8 @@ class ClusterMonitor:
         self._was_stale = False
         self._persisted: dict[SyncType, float] = {}
         self._to_persist: set[SyncType] = set()
+        self._maps_in_progress: set[Event] = set()
+        """One for each map that readers see, but that cannot be stored before its events."""
         self.view.why_stale = self.why_stale
         self._derived = self._derived_state()
 
@@ -379,10 +381,16 @@ class ClusterMonitor:
         self.store_maps()
 
     def store_maps(self) -> None:
-        """Store the maps deferred to the next tick. Called before a request completes, so that its
-        effect is in the maps after a crash, too."""
+        """Store the maps deferred to the next tick."""
         for sync_type in list(self._to_persist):
             self._store_map(self.sync_objects.get(sync_type))
+
+    def store_visible_maps(self) -> None:
+        """Store every map that readers have seen, which may yield. A request calls this before it
+        completes, so that its effect is in the maps after a crash, too."""
+        for processed in list(self._maps_in_progress):
+            processed.wait()
+        self.store_maps()
 
     def wait_for_change(self, timeout: float) -> None:
         """Sleep until a map or a contact of this cluster changes, at most `timeout` seconds."""
@@ -497,7 +505,13 @@ class ClusterMonitor:
             pause()
         if self.sync_objects.accept(new):
             self._behind.pop(kind, None)
-            self._on_new_map(old, new, summary, places, pause)
+            processed = Event()
+            self._maps_in_progress.add(processed)
+            try:
+                self._on_new_map(old, new, summary, places, pause)
+            finally:
+                self._maps_in_progress.remove(processed)
+                processed.set()
         return True
 
     def _on_new_map(

@@ -194,7 +194,9 @@ class CephadmRunner(SeparateRunner):
     def _verify(self) -> None:
         verdict = self._look(self._finish)
         if isinstance(verdict, Done):
-            self._cluster.store_maps()
+            self._cluster.store_visible_maps()
+            if self.request.finished:  # it was cancelled meanwhile
+                return
             remark = f" ({verdict.remark})" if verdict.remark else ""
             self._move(Phase.COMPLETE, status=f"Completed successfully{remark}")
         elif isinstance(verdict, Failed):

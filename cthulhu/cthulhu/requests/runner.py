@@ -120,7 +120,9 @@ class Runner(JournalledRunner):
         while self.request.state is State.VERIFYING:
             verdict = self._verdict(self._kind)
             if isinstance(verdict, Done):
-                self._cluster.store_maps()
+                self._cluster.store_visible_maps()
+                if self.request.finished:  # it was cancelled meanwhile
+                    return
                 remark = f" ({verdict.remark})" if verdict.remark else ""
                 self._move(State.COMPLETE, status=f"Completed successfully{remark}")
             elif isinstance(verdict, Failed):
