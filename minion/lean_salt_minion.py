@@ -52,7 +52,7 @@ def main() -> None:
 
     loader._refresh_file_mapping = list_modules_from_second_call
 
-    # Each channel to the master would validate the minion's RSA key again, about 30 times in a sync
+    # Each channel to the master would validate the minion's RSA key again, many times in a sync
     # of the agent. The cache is by the key's text, so a new key takes effect as before.
     private_key = salt.crypt.PrivateKey
     private_key.from_str = staticmethod(functools.lru_cache(1)(private_key.from_str))

@@ -17,7 +17,7 @@ from xdist.remote import Producer
 from xdist.scheduler import LoadFileScheduling
 from xdist.workermanage import WorkerController
 
-from .declarations import RACK_PREFIX
+from .declarations import RACK_PREFIX, file_of
 
 ON_THE_RACK = f"/{RACK_PREFIX}"
 FIRST_ON_THE_STACK = "tests/docs/"
@@ -40,23 +40,19 @@ def pytest_configure_node(node: WorkerController) -> None:
 
 @pytest.hookimpl(trylast=True)  # after the selection: a file's quick tests need no stack
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    on_stack = {_file_of(item) for item in items if "ceph" in item.fixturenames}
+    on_stack = {file_of(item.nodeid) for item in items if "ceph" in item.fixturenames}
 
     def position(item: pytest.Item) -> int:
         """Put the rack first, because it takes longest. A single process starts its stack last."""
         if ON_THE_RACK in item.nodeid:
             return 0
-        if _file_of(item) not in on_stack:
+        if file_of(item.nodeid) not in on_stack:
             return 1
         return 2 if item.nodeid.startswith(FIRST_ON_THE_STACK) else 3
 
     items.sort(key=position)
     if listing := getattr(config, "workerinput", {}).get("stack_files"):
         Path(listing).write_text("\n".join(on_stack))
-
-
-def _file_of(item: pytest.Item) -> str:
-    return item.nodeid.partition("::")[0]
 
 
 @pytest.hookimpl(optionalhook=True)
