@@ -358,3 +358,14 @@ def test_a_request_completes_only_when_the_map_with_its_effect_is_stored(world, 
     assert world.finish(submit(world, plan)) is State.COMPLETE
     world.restart()
     assert "p" in world.monitor.view.osd_map.pool_by_name
+
+
+def test_a_request_can_be_cancelled_just_as_that_map_is_stored(world, monkeypatch, caplog):
+    def cancel_after_the_events(*_):
+        gevent.sleep(0.3)
+        gevent.spawn(world.requests.cancel, request)
+
+    monkeypatch.setattr("cthulhu.cluster.monitor.emit_changes", cancel_after_the_events)
+    request = submit(world, msgspec.structs.replace(CREATE, kind=OsdMapModifying.name))
+    assert world.finish(request) is State.CANCELLED
+    assert "Internal error" not in caplog.text

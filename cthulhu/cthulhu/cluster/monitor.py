@@ -33,6 +33,7 @@ from .health_log import HealthLog
 from .health_verdict import health_verdict
 from .manager_contact import Doubt
 from .map_events import emit_changes, emit_contact
+from .map_writer import MapWriter
 from .queries import QueryClient
 from .servers import OsdPlaces, ServerMonitor
 from .statistics import Statistics
@@ -44,8 +45,6 @@ log = logging.getLogger(__name__)
 
 LEADER_FIRST = 1.0
 """Seconds to wait for the leader's host to push a version that another host announced."""
-PERSIST_EVERY = 10.0
-"""Minimum seconds between two stored versions of a map; a busy cluster has several a second."""
 
 
 class _Derived(NamedTuple):
@@ -77,7 +76,6 @@ class ClusterMonitor:
         on_change: Callable[[str], None] = lambda _: None,
     ) -> None:
         self.fsid = fsid
-        self._config = config
         self._store = store
         self._stream = stream
         self._eventer = eventer
@@ -85,6 +83,7 @@ class ClusterMonitor:
         self._jobs = jobs
         self._resources_of = resources_of
         self.sync_objects = SyncObjects()
+        self.map_writer = MapWriter(fsid, self.sync_objects, store, config)
         self.last_error: str | None = None
         requirements = self._require_connection, self._require_manager
         asker = QueryClient(fsid, name, jobs, self._query_minion, lambda: self.error, *requirements)
@@ -117,10 +116,6 @@ class ClusterMonitor:
         self._changed = Event()
         self._late = False
         self._was_stale = False
-        self._persisted: dict[SyncType, float] = {}
-        self._to_persist: set[SyncType] = set()
-        self._maps_in_progress: set[Event] = set()
-        """One for each map that readers see, but that cannot be stored before its events."""
         self.view.why_stale = self.why_stale
         self._derived = self._derived_state()
 
@@ -378,19 +373,7 @@ class ClusterMonitor:
         """Store everything that a restart needs."""
         if self._confirmed:
             self._store.later(table.touch, self.fsid, self.view.conf_name, self.update_time)
-        self.store_maps()
-
-    def store_maps(self) -> None:
-        """Store the maps deferred to the next tick."""
-        for sync_type in list(self._to_persist):
-            self._store_map(self.sync_objects.get(sync_type))
-
-    def store_visible_maps(self) -> None:
-        """Store every map that readers have seen, which may yield. A request calls this before it
-        completes, so that its effect is in the maps after a crash, too."""
-        for processed in list(self._maps_in_progress):
-            processed.wait()
-        self.store_maps()
+        self.map_writer.store_deferred()
 
     def wait_for_change(self, timeout: float) -> None:
         """Sleep until a map or a contact of this cluster changes, at most `timeout` seconds."""
@@ -505,13 +488,8 @@ class ClusterMonitor:
             pause()
         if self.sync_objects.accept(new):
             self._behind.pop(kind, None)
-            processed = Event()
-            self._maps_in_progress.add(processed)
-            try:
+            with self.map_writer.processing():
                 self._on_new_map(old, new, summary, places, pause)
-            finally:
-                self._maps_in_progress.remove(processed)
-                processed.set()
         return True
 
     def _on_new_map(
@@ -545,30 +523,5 @@ class ClusterMonitor:
         )
         self._publish_derived()
         pause()
-        if emit_changes(self._eventer, self.view, old, new, pause):
-            # After a crash the old map would repeat these events, so store the new one at once, but
-            # after the events, so that none is lost.
-            self._to_persist.add(new.type)
-            gevent.spawn(self.store_maps)
-        else:
-            self._persist(new)
-
-    def _persist(self, new: SyncObject) -> None:
-        """Store it now, or at the next tick if one of its type was just stored."""
-        now = time.monotonic()
-        if now - self._persisted.get(new.type, -PERSIST_EVERY) < PERSIST_EVERY:
-            self._to_persist.add(new.type)
-        else:
-            self._store_map(new)
-
-    def _store_map(self, new: SyncObject) -> None:
-        self._persisted[new.type] = time.monotonic()
-        self._to_persist.discard(new.type)
-        self._store.later(
-            table.keep,
-            self.fsid,
-            str(new.type),
-            str(new.version),
-            new.raw,
-            self._config.cluster_map_retention,
-        )
+        has_events = emit_changes(self._eventer, self.view, old, new, pause)
+        self.map_writer.add(new, has_events)

@@ -194,11 +194,7 @@ class CephadmRunner(SeparateRunner):
     def _verify(self) -> None:
         verdict = self._look(self._finish)
         if isinstance(verdict, Done):
-            self._cluster.store_visible_maps()
-            if self.request.finished:  # it was cancelled meanwhile
-                return
-            remark = f" ({verdict.remark})" if verdict.remark else ""
-            self._move(Phase.COMPLETE, status=f"Completed successfully{remark}")
+            self._complete(verdict)
         elif isinstance(verdict, Failed):
             self._fail("not_effective", verdict.message)
         else:

@@ -120,11 +120,7 @@ class Runner(JournalledRunner):
         while self.request.state is State.VERIFYING:
             verdict = self._verdict(self._kind)
             if isinstance(verdict, Done):
-                self._cluster.store_visible_maps()
-                if self.request.finished:  # it was cancelled meanwhile
-                    return
-                remark = f" ({verdict.remark})" if verdict.remark else ""
-                self._move(State.COMPLETE, status=f"Completed successfully{remark}")
+                self._complete(verdict)
             elif isinstance(verdict, Failed):
                 self._fail("not_effective", verdict.message)
             else:
@@ -133,6 +129,14 @@ class Runner(JournalledRunner):
                 if verdict.wants is not None:
                     self._cluster.ensure_version(*verdict.wants, self.request.record.minion_id)
                 self._cluster.wait_for_change(driver.RETRY)
+
+    def _complete(self, done: Done) -> None:
+        """Store the maps and complete the request, so that they show its effect after a crash."""
+        self._cluster.map_writer.store_visible()
+        if self.request.finished:  # it was cancelled meanwhile
+            return
+        remark = f" ({done.remark})" if done.remark else ""
+        self._move(State.COMPLETE, status=f"Completed successfully{remark}")
 
     def _verdict(self, kind: Kind) -> Verdict:
         try:
