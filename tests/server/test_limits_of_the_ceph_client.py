@@ -24,7 +24,9 @@ def warnings_with(tmp_path, monkeypatch):
     [("18.2.7", True), ("19.2.10", False), ("20.2.3-1.el9", True), ("20.2.4", False)],
 )
 def test_a_client_that_cannot_read_new_keys_is_named(warnings_with, version, is_too_old):
-    assert ("aes256k" in warnings_with(f"echo ceph version {version}")) == is_too_old
+    assert (
+        "aes256k" in warnings_with(f"echo Using image 1.2.3; echo ceph version {version}")
+    ) == is_too_old
 
 
 def test_a_client_that_does_not_start_is_named(warnings_with):

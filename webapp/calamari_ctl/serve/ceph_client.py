@@ -132,7 +132,9 @@ def _version() -> str | None:
         said = subprocess.check_output(["rados", "--version"], text=True, timeout=60)
     except (OSError, subprocess.SubprocessError):
         return None
-    return version_in(said)
+    # A wrapper may print other numbers first, such as the tag of its container image
+    _, _, rest = said.partition("ceph version ")
+    return version_in(rest)
 
 
 def _prepend_to_path(directory: Path) -> None:
