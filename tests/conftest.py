@@ -15,7 +15,6 @@ from pathlib import Path
 import hypothesis
 import pytest
 from django.db.models.signals import post_migrate
-from hypothesis.internal.conjecture import providers
 
 from calamari_demo import ports
 
@@ -95,13 +94,6 @@ def _agent_is_hashed_once() -> Iterator[None]:
         keeper = partial(AgentKeeper, shipped=cache(shipped_version))
         patch.setattr("cthulhu.manager.AgentKeeper", keeper)
         yield
-
-
-def pytest_configure(config: pytest.Config) -> None:
-    """Keep Hypothesis from parsing all of Calamari for constants to try, except in the longer
-    tiers. Each worker would do that, and Hypothesis has no setting for it."""
-    if config.getoption("markexpr").endswith("not long"):
-        providers.is_local_module_file = lambda _path: False
 
 
 def pytest_sessionstart() -> None:
