@@ -171,7 +171,7 @@ archive:
 # Starts the tests' stack, and rewrites the pages that differ from the API
 .PHONY: docs
 docs: install-test
-	@CALAMARI_WRITE_REFERENCE=1 $(PYTHON) -m pytest -q tests/docs $(ARGS)
+	@CALAMARI_WRITE_REFERENCE=1 $(PYTHON) -m pytest -q -m '' tests/docs $(ARGS)
 
 # Records the interfaces and stored data of the release NAME: later ones are tested against them
 .PHONY: release-set
