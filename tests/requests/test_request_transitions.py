@@ -361,11 +361,11 @@ def test_a_request_completes_only_when_the_map_with_its_effect_is_stored(world, 
 
 
 def test_a_request_can_be_cancelled_just_as_that_map_is_stored(world, monkeypatch, caplog):
-    def cancel_after_the_events(*_):
-        gevent.sleep(0.3)
+    def cancel_meanwhile():
         gevent.spawn(world.requests.cancel, request)
+        gevent.sleep(0)
 
-    monkeypatch.setattr("cthulhu.cluster.monitor.emit_changes", cancel_after_the_events)
+    monkeypatch.setattr(world.monitor.map_writer, "store_visible", cancel_meanwhile)
     request = submit(world, msgspec.structs.replace(CREATE, kind=OsdMapModifying.name))
     assert world.finish(request) is State.CANCELLED
     assert "Internal error" not in caplog.text
