@@ -89,8 +89,12 @@ sim: install
 	@exec $(PYTHON) -m calamari_sim.stack --port $(PORT) $(ARGS)
 
 # tests/README.md describes the targets for tests. The linters run while the daemons start.
+# In a new clone, one process compiles the tests first, because each worker would compile them all.
+COLLECTED = .venv/.stamp-collected
 test check: install-test
-	@nice tools/lint.sh & $(PYTEST) --report=build/tests/$@.jsonl $(SELECTION) $(ARGS); tests=$$?; \
+	@nice tools/lint.sh & \
+	  [ -e $(COLLECTED) ] || { $(PYTHON) -m pytest --collect-only -qq >/dev/null; touch $(COLLECTED); }; \
+	  $(PYTEST) --report=build/tests/$@.jsonl $(SELECTION) $(ARGS); tests=$$?; \
 	  wait $$! || { echo "Linting failed: make lint"; exit 1; }; exit $$tests
 
 .PHONY: check release-check test-due test-suite test-status test-times test-cause test-soak

@@ -109,12 +109,6 @@ Run this as root, or install them: apt-get install --no-install-recommends ${mis
   when_apt_is_free without_services apt-get install -y -q --no-install-recommends -o Dpkg::Use-Pty=0 "${missing[@]}"
 }
 
-# For tests/fixtures/systemd. Where this fails, their fixture says why: it tries again, or skips them.
-build_guest_image() {
-  [ "$(id -u)" = 0 ] && unshare --mount true 2>/dev/null || return 0
-  tests/fixtures/systemd/image.sh >/dev/null || say "The image for tests/fixtures/systemd could not be built"
-}
-
 # Its osdmaptool judges the model of CRUSH (tests/movement). Where this fails, those tests try again.
 fetch_ceph_20() {
   [ "$(id -u)" = 0 ] && [ ! -e /var/cache/calamari/forky/suite ] || return 0
@@ -289,10 +283,7 @@ install_packages "${for_python[@]}"
 ) &
 environment=$!
 install_packages "${packages[@]}"
-[ "$kind" != test ] || fetch_ceph_20 &
-newer_ceph=$!
-[ "$kind" != test ] || build_guest_image
-wait $newer_ceph
+[ "$kind" != test ] || fetch_ceph_20
 wait $environment
 "$venv/bin/python" tools/link_packages.py "$kind"
 [ "$kind" != bench ] || install_node_tool bench/lighthouse
