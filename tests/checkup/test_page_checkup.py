@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-from datetime import UTC, datetime
-from urllib.parse import quote
-
 import pytest
 from playwright.sync_api import expect
 
@@ -16,19 +13,10 @@ pytestmark = pytest.mark.slow
 FLAG = "flag_left_on:noout.osd.1"
 
 
-@pytest.fixture
-def before(calamari: Calamari):
-    """The time before a flag is set with Ceph's own command."""
-    moment = quote(datetime.now(UTC).isoformat())
-    calamari.cluster.command("osd set-group", flags="noout", who=["osd.1"])
-    yield moment
-    calamari.cluster.command("osd unset-group", flags="noout", who=["osd.1"])
-
-
 def test_a_finding_is_accepted_and_fixed_and_its_cause_is_in_the_history(
-    ui: Ui, calamari: Calamari, before
+    ui: Ui, calamari: Calamari, time_before_noout
 ) -> None:
-    ui.open(f"osds?tab=past&at={before}")
+    ui.open(f"osds?tab=past&at={time_before_noout}")
     expect(ui.card("What has changed since")).to_contain_text('["noout"]')
     expect(ui.row("osd.2")).to_contain_text("up, in")
     ui.open("osds?tab=past&at=2020-01-01T00:00:00Z")
@@ -48,7 +36,7 @@ def test_a_finding_is_accepted_and_fixed_and_its_cause_is_in_the_history(
 
 
 @pytest.mark.parametrize("page", ["health", "osds", "pools", "crush", "configuration"])
-def test_the_tabs_are_accessible(ui: Ui, before, page) -> None:
-    ui.open("health?tab=checkup" if page == "health" else f"{page}?tab=past&at={before}")
+def test_the_tabs_are_accessible(ui: Ui, time_before_noout, page) -> None:
+    ui.open("health?tab=checkup" if page == "health" else f"{page}?tab=past&at={time_before_noout}")
     expect(ui.page.get_by_role("table").last).to_be_visible(timeout=30_000)
     States.judge(ui.page, page)

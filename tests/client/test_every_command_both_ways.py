@@ -335,6 +335,7 @@ def normal(call):
     return call.method, call.path, query, body
 
 
+@pytest.mark.slow
 def test_both_programs_send_and_print_the_same(cthulhu, act_as, typed, monkeypatch, tmp_path):
     config = tmp_path / "calamari.conf"
     config.write_text(
