@@ -46,10 +46,21 @@ class UpgradePath(msgspec.Struct, forbid_unknown_fields=True):
     source: str
 
 
+class UnrepairedFault(msgspec.Struct, forbid_unknown_fields=True):
+    first: str
+    last_verified: str
+    """Later versions are assumed to have the fault too."""
+    source: str
+
+    def affects(self, version: str) -> bool:
+        return numbers(version) >= numbers(self.first)
+
+
 class Known(msgspec.Struct, forbid_unknown_fields=True):
     reviewed: date
     recommended: dict[int, str]
     end_of_life: EndOfLife
+    faulty_ok_to_stop: UnrepairedFault
     advisories: list[Advisory]
     paths: list[UpgradePath]
 

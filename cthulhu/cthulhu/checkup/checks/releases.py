@@ -11,7 +11,7 @@ from ...cluster.maps import MonMap
 from ...cluster.osd_map import OsdMap
 from ...cluster.releases import name_of, numbers, version_in
 from ..check import DOCS, ERROR, INFO, WARNING, Found, Unknown, check
-from ..facts import Options, Today, Versions
+from ..facts import Managers, Options, Today, Versions
 
 RELEASES = f"{DOCS}releases/"
 UNRECORDED = "17.2.5"
@@ -80,6 +80,45 @@ def release_end_of_life(versions: Versions, today: Today) -> Iterator[Found]:
     for release in sorted({numbers(it)[0] for it in versions.running}):
         if sentence := advisories.end_of_life(release, today.date):
             yield Found(sentence, "", str(release), remedy=_upgrade(versions, today))
+
+
+@check(
+    WARNING,
+    "Ceph's own check can allow a stop that blocks I/O",
+    "These steps rely on `ceph osd ok-to-stop`, and can leave PGs inactive: cephadm's `upgrade`, "
+    "`host ok-to-stop`, `host maintenance enter`, `daemon stop` and `daemon restart`; Rook's "
+    "updates of OSDs; and Proxmox VE's stops and rolling restarts of OSDs.",
+    RELEASES,
+)
+def release_allows_unsafe_stops(
+    versions: Versions, _managers: Managers
+) -> Iterator[Found | Unknown]:
+    """Find managers with a faulty `osd ok-to-stop`, including standbys.
+
+    Requiring `Managers` leaves the check out for a saved report, which has no managers."""
+    manager_versions = versions.by_type.get("mgr")
+    if not manager_versions:
+        yield Unknown("No manager has reported its version")
+        return
+    fault = advisories.known().faulty_ok_to_stop
+    affected = [version for version in manager_versions if fault.affects(version)]
+    if not affected:
+        return
+    oldest = min(affected, key=numbers)
+    evidence = (
+        f"A manager runs Ceph {oldest}. In {fault.first} to {fault.last_verified}, "
+        "`ceph osd ok-to-stop` overlooks a PG unless the PG's last OSD is among those to stop"
+    )
+    if numbers(oldest) > numbers(fault.last_verified):
+        evidence += f". The fault is not verified for {oldest}, but Calamari knows of no repair"
+    yield Found(
+        evidence,
+        "Ask `calamari osd ok-to-stop` before you stop OSDs, and reserve a host with "
+        "`calamari host with` before you take it down. Under cephadm, upgrade the OSDs of one host "
+        "at a time (`--hosts`), when `calamari host ok-to-stop` agrees. Under Rook, set "
+        "`storage.osdMaxUpdatesInParallel` to 1 and `upgradeOSDRequiresHealthyPGs` to true.",
+        source=fault.source,
+    )
 
 
 @check(
