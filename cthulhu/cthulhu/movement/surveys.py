@@ -35,6 +35,7 @@ AFTER_FAILURE = 15.0
 """The same after one that has failed, as long as readers are told that the last is outdated."""
 DUTY = 10
 """Readers of a big cluster get a survey until it is this many times as old as it took."""
+MAP_HAS_CHANGED = "The OSD map has changed since the analysis"
 
 
 @dataclass
@@ -70,8 +71,9 @@ class Surveys:
         hooks.on_tick.append(self._tick)
 
     def current(self, view: ClusterView) -> tuple[Surveyed, bool]:
-        """With whether it is stale, because a new one takes long or the cluster does not answer.
-        Raises as `calculator.calculate` if there is none."""
+        """Return the cluster's survey and whether it is stale, after making a new one if that is due.
+
+        A stale survey has unknown verdicts. Raises as `calculator.calculate` if there is none."""
         latest = view.state(Latest)
         if latest.found is not None and (why := _doubt(view)):
             return _outdated(latest.found, why), True
@@ -89,6 +91,8 @@ class Surveys:
         assert latest.found is not None
         if why := latest.failure or ("" if is_fresh else "A new analysis is running"):
             return _outdated(latest.found, why), True
+        if latest.epoch != view.version(SyncType.OSD_MAP):
+            return _outdated(latest.found, MAP_HAS_CHANGED), True
         return latest.found, False
 
     def last_known(self, view: ClusterView) -> Surveyed | str:
@@ -101,11 +105,7 @@ class Surveys:
             gevent.spawn(self._in_background, view)
         if latest.found is None:
             return doubt or latest.failure or "The capacity has not been analysed yet"
-        why = (
-            doubt
-            or latest.failure
-            or ("" if is_same else "The OSD map has changed since the analysis")
-        )
+        why = doubt or latest.failure or ("" if is_same else MAP_HAS_CHANGED)
         return _outdated(latest.found, why) if why else latest.found
 
     def days_until_unsafe(self, view: ClusterView) -> tuple[float | None, datetime | None, str]:

@@ -1,0 +1,73 @@
+"""An analysis gives verdicts only for the OSD map from which it was made."""
+
+from __future__ import annotations
+
+from unittest.mock import Mock
+
+import msgspec
+import pytest
+
+from calamari_api.resources.capacity import CapacityRow
+from calamari_api.resources.failure_domain import FailureDomainRow
+from calamari_api.verdict import Verdict
+from cthulhu.movement import calculator
+from cthulhu.movement.messages import Surveyed
+from cthulhu.movement.surveys import Latest, Surveys
+
+SLOW_ANALYSIS_SECONDS = 30
+
+
+def row_with(row_type, **values):
+    blanks = {field.name: None for field in msgspec.structs.fields(row_type)}
+    return row_type(**(blanks | values))
+
+
+@pytest.fixture
+def calculate(monkeypatch):
+    capacity = row_with(CapacityRow, host_verdict=Verdict.ok(), survives_host=True, heals_host=True)
+    host = row_with(FailureDomainRow, verdict=Verdict.ok())
+    calculate = Mock(return_value=Surveyed(capacity, [host]))
+    monkeypatch.setattr(calculator, "calculate", calculate)
+    monkeypatch.setattr(calculator, "doubt_of", lambda view: "")
+    return calculate
+
+
+@pytest.fixture
+def view():
+    view = Mock(fsid="fsid")
+    view.state.return_value = Latest()
+    view.version.return_value = 1
+    view.why_stale.return_value = ""
+    return view
+
+
+@pytest.fixture
+def surveys(tmp_path):
+    return Surveys(Mock(whisper_path=tmp_path), list, lambda fsid: b"")
+
+
+def test_a_slow_analysis_is_kept_without_verdicts_after_a_map_change(surveys, view, calculate):
+    surveys.current(view)
+    view.state(Latest).cost = SLOW_ANALYSIS_SECONDS
+    assert surveys.current(view) == (calculate.return_value, False)
+
+    view.version.return_value = 2
+    survey, is_stale = surveys.current(view)
+    assert is_stale
+    assert survey.capacity.survives_host is None
+    assert survey.capacity.heals_host is None
+    assert survey.capacity.host_verdict.is_unknown
+    assert survey.domains[0].verdict.is_unknown
+    assert calculate.call_count == 1
+
+
+def test_a_map_change_during_an_analysis_leaves_the_verdicts_to_the_next(surveys, view, calculate):
+    def change_map(*arguments):
+        view.version.return_value = 2
+        return calculate.return_value
+
+    calculate.side_effect = change_map
+    survey, is_stale = surveys.current(view)
+    assert is_stale
+    assert survey.capacity.host_verdict.is_unknown
+    assert surveys.current(view) == (calculate.return_value, False)
