@@ -28,7 +28,7 @@ CANNOT_CHECK = _code("cannot_check", "A check cannot be made now, so its result 
 NO_QUORUM = _code("no_quorum", "The monitors would lose their quorum.")
 NO_MANAGER = _code("no_manager", "No manager would be left.")
 NO_MDS = _code("no_mds", "No MDS could take over a rank, so a file system would stop.")
-NO_GATEWAY = _code("no_gateway", "No daemon of an S3, NFS or iSCSI service would be left.")
+NO_GATEWAY = _code("no_gateway", "No daemon of a gateway service or an ingress would be left.")
 PGS_INACTIVE = _code("pgs_inactive", "PGs could fall below `min_size`, and stop serving I/O.")
 UPGRADE_RUNNING = _code("upgrade_running", "cephadm is upgrading, and may stop other daemons.")
 OTHER_CLUSTER = _code("other_cluster", "Daemons of another cluster would keep running on the host.")
@@ -46,6 +46,7 @@ LAST_ADMIN_HOST = _code("last_admin_host", "cephadm would have no host with the 
 NAMED_IN_PLACEMENT = _code("named_in_placement", "A service's placement names the drained host.")
 NOT_ENCRYPTED = _code("not_encrypted", "An encrypted OSD could be replaced by a plain one.")
 FORMATS_DISKS = _code("formats_disks", "An OSD service of cephadm would format empty disks.")
+GATEWAY_DOWN = _code("gateway_down", "cephadm refuses the stop because a gateway is already down.")
 DROPS_SECRET = _code(
     "drops_secret", "The new spec lacks a certificate or secret of the stored one."
 )

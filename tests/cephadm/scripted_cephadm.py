@@ -54,7 +54,7 @@ class Cephadm(MonClient):
         self.replies["mon metadata"] = [0, [{"name": "ceph1"}], ""]
         self.mapped: list[list[Any]] = []
         self.dry_runs: list[dict[str, Any]] = []
-        self.plan: dict[str, list[str]] = {"add": [], "remove": []}
+        self.plan: dict[str, Any] = {"add": [], "remove": []}
         self.dry_run_error: tuple[int, bytes, str] | None = None
         self.minion = MINION
         self.hangs = False
@@ -97,6 +97,16 @@ class Cephadm(MonClient):
 
     def osd(self, number: int) -> dict[str, Any]:
         return self.maps["osd_map"]["osds"][number]
+
+    def bucket(self, name: str) -> dict[str, Any] | None:
+        nodes = self.maps["osd_map"]["tree"]["nodes"]
+        return next((node for node in nodes if node["name"] == name), None)
+
+    def add_bucket(self, name: str, children: list[int]) -> None:
+        nodes = self.maps["osd_map"]["tree"]["nodes"]
+        number = -100 - len(nodes)
+        nodes.append({"id": number, "name": name, "type": "host", "children": children})
+        self.changed()
 
     def add_gateways(self, *hosts: str) -> None:
         for host in hosts:
@@ -303,6 +313,10 @@ class Cephadm(MonClient):
         match prefix.split()[1:]:
             case ["daemon"] | ["daemon", "redeploy"]:
                 self.scheduled.append((given.get("action", "redeploy"), given["name"]))
+            case ["host", "maintenance", "enter"] if self._lacks_bucket(given["hostname"]):
+                for daemon in self._daemons_on(given["hostname"]):
+                    self.set_running(daemon["daemon_name"], False)
+                return -errno.EIO, "", f"Unable to set the osds on {given['hostname']} to noout"
             case ["host", "maintenance", verb]:
                 self.host(given["hostname"])["status"] = "maintenance" * (verb == "enter")
                 flags = {given["hostname"]: ["noout"]} if verb == "enter" else {}
@@ -332,6 +346,13 @@ class Cephadm(MonClient):
             case _:
                 return -errno.EINVAL, "", f"no handler for {prefix}"
         return -(self.fails_with or 0), "", "timed out" if self.fails_with else ""
+
+    def _daemons_on(self, host: str) -> list[dict[str, Any]]:
+        return [daemon for daemon in self.replies["orch ps"][1] if daemon["hostname"] == host]
+
+    def _lacks_bucket(self, host: str) -> bool:
+        has_osds = any(daemon["daemon_type"] == "osd" for daemon in self._daemons_on(host))
+        return has_osds and self.bucket(host.partition(".")[0]) is None
 
     def _now(self) -> str:
         self._ticks += 1

@@ -145,6 +145,38 @@ def test_a_reservation_uses_the_maintenance_and_keeps_an_earlier_flag(cluster: T
     cephadm_shell(cluster.first, "ceph osd unset-group noout ceph2")
 
 
+def test_a_bucket_with_another_name_than_its_host_leaves_no_daemon_stopped(
+    cluster: TwoHosts,
+) -> None:
+    cluster.settle()
+    daemons = cluster.get("/host/ceph2")["daemons"]
+    starts = [cluster.starts(cluster.second, daemon) for daemon in daemons]
+    cephadm_shell(
+        cluster.first,
+        """ceph config set osd osd_crush_update_on_start false
+        ceph osd crush rename-bucket ceph2 ceph2-hdd
+        if ceph osd set-group noout ceph2; then exit 1; fi""",
+    )
+    remedy = "ceph osd crush add-bucket ceph2 host"
+    assert remedy in cluster.refusal("/host/ceph2/enter_maintenance")["detail"]
+    assert remedy in cluster.refusal("/host/ceph2/enter_maintenance", force=True)["detail"]
+    assert remedy in cluster.refusal("host_reservation", host="ceph2")["detail"]
+    assert all(cluster.is_active(cluster.second, daemon) for daemon in daemons)
+    assert [cluster.starts(cluster.second, daemon) for daemon in daemons] == starts
+
+    cephadm_shell(cluster.first, remedy)
+    entered = cluster.finish(cluster.change("post", "/host/ceph2/enter_maintenance"))
+    assert "ceph osd set-group noout osd.1 osd.2" in entered["status"]
+    cluster.finish(cluster.change("post", "/host/ceph2/exit_maintenance"))
+    assert all(cluster.is_active(cluster.second, daemon) for daemon in daemons)
+    cephadm_shell(
+        cluster.first,
+        """ceph osd crush rm ceph2
+        ceph osd crush rename-bucket ceph2-hdd ceph2
+        ceph config rm osd osd_crush_update_on_start""",
+    )
+
+
 def test_an_osd_is_replaced_on_another_disk(cluster: TwoHosts) -> None:
     cluster.settle()
     old, (old_disk, _, new_disk) = cluster.get("osd/1")["uuid"], cluster.second.disks

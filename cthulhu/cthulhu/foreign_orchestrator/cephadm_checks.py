@@ -27,13 +27,13 @@ _RISK_OF_LAST = {
     "grafana": risks.NO_MONITORING,
     "prometheus": risks.NO_MONITORING,
     "rbd-mirror": risks.NO_MIRRORING,
-    "nvmeof": risks.NO_GATEWAY,
 }
+_COUNTED_GATEWAYS = ("iscsi", "nvmeof", "smb")
 _ALL_CHECKS_SINCE = 20
 
 
 def of_stop(state: State, names: Collection[str]) -> Iterator[Objection]:
-    """Like cephadm, it counts the daemons of a type in the whole cluster."""
+    """Yield cephadm's objections to a stop. It counts the daemons of a type in the whole cluster."""
     stopping = [daemon for daemon in state.daemons if daemon.name in names]
     staying = {
         daemon.type
@@ -41,14 +41,32 @@ def of_stop(state: State, names: Collection[str]) -> Iterator[Objection]:
         if daemon.name not in names and state.state_of(daemon) == "running"
     }
     has_ingress = {"haproxy", "keepalived"} <= staying
+    disconnecting = ("nfs", "smb") if has_ingress else ("nfs", "smb", "rgw")
     for kind in sorted({daemon.type for daemon in stopping}):
         own = _names(stopping, kind)
         if kind in _RISK_OF_LAST and kind not in staying:
             what = f"Without {named(own)}, no {kind} daemon would be running"
             yield Objection(_RISK_OF_LAST[kind], what, own)
-        elif kind in staying and (kind == "nfs" or (kind == "rgw" and not has_ingress)):
+        elif kind in staying and kind in disconnecting:
             what = f"The clients of {named(own)} would lose their connections"
             yield Objection(risks.CLIENTS_DISCONNECTED, what, own)
+        if kind in _COUNTED_GATEWAYS:
+            yield from _of_gateways_down(state, kind, own)
+
+
+def _of_gateways_down(state: State, kind: str, stopping: list[str]) -> Iterator[Objection]:
+    """Yield the objection that cephadm has to a stop although every service stays served."""
+    gateways = [daemon for daemon in state.daemons if daemon.type == kind]
+    running = {daemon.name for daemon in gateways if state.state_of(daemon) == "running"}
+    if running and running.issubset(stopping):
+        return  # the admission check reports `no_gateway`
+    down = sorted(daemon.name for daemon in gateways if daemon.name not in running)
+    # cephadm also subtracts those stopping daemons that do not run
+    has_spare = len(running) > len(stopping)
+    if not has_spare or (kind == "iscsi" and down):
+        what = f"cephadm refuses to stop {named(stopping)} while {named(down)} is down"
+        awaited = [name for name in down if name not in stopping]
+        yield Objection(risks.GATEWAY_DOWN, what, [*stopping, *down], named(awaited))
 
 
 def of_maintenance(state: State, names: Collection[str]) -> Iterator[Objection]:

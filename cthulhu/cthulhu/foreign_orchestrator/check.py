@@ -20,6 +20,7 @@ from ..orchestrator.snapshot import ClusterSnapshot, HostState
 from ..orchestrator.snapshot_builder import mon_states
 from ..orchestrator.versions import numbers
 from ..persistence.orchestrator import DesiredCluster, DesiredHost
+from .gateway_services import GatewayServices
 from .state import Daemon, Host, State
 
 CEPH_TYPES = (
@@ -47,7 +48,7 @@ class Check:
         names = {name for group in groups for name in group}
         if not names:
             return []
-        found = []
+        found = list(GatewayServices(self.state, self.absent, self.reserved).objections(groups))
         if (upgrade := self.state.upgrade) and not upgrade.is_paused:
             what = "cephadm is upgrading the cluster, and restarts daemons without this check"
             found.append(Objection(UPGRADE_RUNNING, what, (), "the upgrade to end or to be paused"))

@@ -25,8 +25,13 @@ from ..orchestrator.refusal import Objection
 from . import osd_services
 from .inventory import Inventory
 from .state import Daemon, Host, Service, State, named
+from .surplus import Surplus
 
 MOST_DISKS_NAMED = 100
+ADDRESS_OPTIONS = ("networks", "bind_addrs", "virtual_ip", "virtual_ips_list")
+"""cephadm removes a service's daemons from the hosts that have no address to match these."""
+DEFAULT_COUNTS = {"ingress": 2, "rgw": 2, "iscsi": 1, "nfs": 1, "nvmeof": 1, "smb": 1}
+"""The gateways that cephadm keeps for a spec without a placement."""
 
 
 class _Preview(msgspec.Struct):
@@ -46,6 +51,10 @@ class Effect:
     """The hosts, as far as they are known."""
     least_added: int = 0
     removes: list[Daemon] = field(default_factory=list)
+    surplus: Surplus = field(default_factory=Surplus)
+    """The daemons that go besides those of `removes`."""
+    changes_addresses: bool = False
+    """Any of its daemons may be replaced or removed, and no dry run says which."""
     disks: list[tuple[str, Device]] = field(default_factory=list)
     """Those that may be formatted, each with its host."""
     scanned: list[str] = field(default_factory=list)
@@ -97,8 +106,13 @@ def _of_spec(state: State, disks: Inventory, service: Service, preview: _Preview
         effect = Effect(name, notes=["The service is unmanaged, so no daemon is changed"])
     elif service.type == "osd":
         effect = _on_disks(service, state.hosts, disks)
+        effect.warnings += _of_unknown_hosts(state, service)
     elif preview.add is None:
         effect = _on_daemons(state, service, state.hosts)
+        effect.warnings += _of_unknown_hosts(state, service)
+        if objection := _of_changed_addresses(state, service):
+            effect.warnings.append(objection)
+            effect.changes_addresses = True
     else:
         removes = [state.daemon(each) for each in preview.remove]
         effect = Effect(name, adds=preview.add, least_added=len(preview.add), removes=removes)
@@ -112,12 +126,40 @@ def _of_spec(state: State, disks: Inventory, service: Service, preview: _Preview
     return effect
 
 
+def _of_unknown_hosts(state: State, service: Service) -> list[Objection]:
+    unknown = [name for name in service.listed_hosts if not state.host_in_any_case(name)]
+    if not unknown:
+        return []
+    what = f"The placement of {service.name} names {named(unknown)}, which cephadm does not list"
+    if service.type == "osd":
+        what += ". Any empty disk that fits may be formatted there"
+        return [Objection(FORMATS_DISKS, what, unknown, known=False)]
+    return [Objection(CANNOT_CHECK, what, unknown, known=False)]
+
+
+def _of_changed_addresses(state: State, service: Service) -> Objection | None:
+    if not state.of(service.name):
+        return None
+    stored = state.service_by_name.get(service.name, Service({}))
+    given = [option for option in ADDRESS_OPTIONS if service.sets(option) or stored.sets(option)]
+    changed = [name for name in given if service.options.get(name) != stored.options.get(name)]
+    if not changed:
+        return None
+    what = (
+        f"The spec changes {named(changed)} of {service.name}. cephadm removes the daemons from"
+        " every host without an address in that network, and Calamari cannot tell which hosts have one"
+    )
+    about = [f"{service.name}.{option}" for option in changed]
+    return Objection(CANNOT_CHECK, what, about, known=False)
+
+
 def of_hosts(state: State, disks: Inventory, changed: Sequence[Host]) -> list[Effect]:
     """On the services that fit other hosts once these have their new labels."""
     after = [*(state.host_by_name | {host.name: host for host in changed}).values()]
     found = []
     for service in (each for each in state.services if each.is_managed):
-        old, new = (_fitting(service, hosts) for hosts in (state.hosts, after))
+        old = _fitting(state, service, state.hosts)
+        new = _fitting(state, service, after)
         if old == new and new is not None:
             continue
         if service.type == "osd":
@@ -128,22 +170,27 @@ def of_hosts(state: State, disks: Inventory, changed: Sequence[Host]) -> list[Ef
     return found
 
 
-def _fitting(service: Service, hosts: Sequence[Host]) -> list[str] | None:
-    return service.fitting(host for host in hosts if not host.draining)
+def _fitting(state: State, service: Service, hosts: Sequence[Host]) -> list[str] | None:
+    # One host too many is the safe error for disks, but it would hide the removal of a daemon
+    ignore_case = service.type == "osd" or state.ignores_case
+    schedulable = [host for host in hosts if not host.draining]
+    return service.fitting(schedulable, ignore_case)
 
 
 def _on_daemons(state: State, service: Service, hosts: Sequence[Host]) -> Effect:
-    name, fitting = service.name, _fitting(service, hosts)
+    name = service.name
+    fitting = _fitting(state, service, hosts)
     placement = service.options.get("placement") or {}
     if fitting is None or not isinstance(placement, dict):
         what = f"Calamari cannot read the placement of {name}, so its daemons may move unchecked"
         return Effect(name, warnings=[Objection(CANNOT_CHECK, what, [name], known=False)])
     if not fitting and not placement.get("hosts"):
         return Effect(name, notes=["Its placement fits no host, so cephadm changes no daemon"])
-    daemons = [daemon for daemon in state.of(name) if daemon.type != "keepalived"]
-    kept = [daemon.host for daemon in daemons if daemon.host in fitting]
+    daemons = [daemon for daemon in _counted_daemons(state, service) if daemon.host in fitting]
+    kept = [daemon.host for daemon in daemons]
     free = [host for host in fitting if host not in kept]
-    count = placement.get("count") if placement else len(kept) or 1
+    default_count = DEFAULT_COUNTS.get(service.type, len(kept) or 1)
+    count = placement.get("count") if placement else default_count
     missing = count - len(kept) if isinstance(count, int) else len(free)
     effect = Effect(name, removes=[each for each in state.of(name) if each.host not in fitting])
     effect.least_added = max(0, min(missing, len(free)))
@@ -151,9 +198,29 @@ def _on_daemons(state: State, service: Service, hosts: Sequence[Host]) -> Effect
         effect.adds = free
     elif missing > 0:
         effect.notes.append(f"cephadm chooses {missing} of these hosts: {named(free)}")
-    elif missing < 0:
-        effect.notes.append(f"cephadm removes {-missing} of the daemons on {named(kept)}")
+    if not isinstance(count, int):
+        count = len(set(kept)) * int(placement.get("count_per_host") or 1)
+    if len(daemons) > count:
+        _add_surplus(effect, daemons, len(daemons) - count)
     return effect
+
+
+def _counted_daemons(state: State, service: Service) -> list[Daemon]:
+    """Return the daemons that `count` refers to. A keepalived usually accompanies an haproxy."""
+    uncounted_type = "haproxy" if service.sets("keepalive_only") else "keepalived"
+    return [daemon for daemon in state.of(service.name) if daemon.type != uncounted_type]
+
+
+def _add_surplus(effect: Effect, candidates: Sequence[Daemon], count: int) -> None:
+    effect.surplus = Surplus([daemon.name for daemon in candidates], count)
+    hosts = [daemon.host for daemon in candidates]
+    effect.notes.append(f"cephadm removes {count} of the daemons on {named(hosts)}")
+    if not effect.surplus.can_be_checked:
+        what = (
+            f"cephadm has too many ways to choose {count} daemons of {effect.service} for all to be"
+            " checked: lower the count in smaller steps, or list the hosts"
+        )
+        effect.warnings.append(Objection(CANNOT_CHECK, what, [effect.service], known=False))
 
 
 def _on_disks(service: Service, hosts: Sequence[Host], disks: Inventory) -> Effect:

@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
 from calamari_api.risks import CANNOT_CHECK
 
 from ..cluster.monitor import ClusterMonitor
+from ..cluster.osd_map import OsdMap
 from ..cluster.sync_objects import SyncType
-from ..errors import Conflict
+from ..errors import ClusterUnavailable, Conflict
 from ..orchestrator.live_state import osd_ids
 from ..orchestrator.refusal import Objection
+from ..remote.jobs import JobFailed, NoAnswer
 from ..requests.kind import Done, Failed, Verdict, Waiting
 from . import cephadm_checks, osd_progress
 from .check import is_in_maps
@@ -26,6 +28,8 @@ class EnterMaintenance(Step, tag="enter_maintenance"):
         if why := state.host(self.host).why_unavailable:
             raise Conflict(why)
         _require_no_others(state, self.host, self.interrupts)
+        if why := why_maintenance_would_fail(_current_osd_map(monitor), state, self.host):
+            raise Conflict(why)
 
     def objections(
         self, monitor: ClusterMonitor, state: State, disks: Inventory
@@ -46,11 +50,17 @@ class EnterMaintenance(Step, tag="enter_maintenance"):
             return Waiting(f"Waiting for {named(left)} to be marked down")
         observed.monitor.refresh(SyncType.OSD_MAP)
         osd_map = observed.monitor.view.osd_map
-        has_osds = any(daemon.type == "osd" for daemon in daemons)
-        flags = osd_map.flag_names | osd_map.flags_of_part("host", short(self.host))
-        if has_osds and "noout" not in flags:
+        unprotected = osds_without_noout(osd_map, osd_ids(daemon.name for daemon in daemons))
+        if not unprotected:
+            return Done()
+        bucket = short(self.host)
+        if "noout" not in osd_map.flags_of_part("host", bucket):
             return Done("cephadm has not set noout, so Ceph will mark the host's OSDs out")
-        return Done()
+        names = " ".join(f"osd.{osd}" for osd in unprotected)
+        return Done(
+            f"cephadm's noout covers only the CRUSH bucket {bucket}, so Ceph will mark the host's"
+            f" other OSDs out: run `ceph osd set-group noout {names}`, and unset it afterwards"
+        )
 
 
 class ExitMaintenance(Step, tag="exit_maintenance"):
@@ -178,6 +188,54 @@ class StopDraining(Step, tag="stop_draining"):
         if removed := [osd for osd in self.osds if osd not in osd_map.osd_by_id]:
             remarks.append(f"already removed: {names_of(removed)}")
         return Done("; ".join(remarks))
+
+
+def why_maintenance_would_fail(osd_map: OsdMap, state: State, host: str) -> str:
+    """Return why cephadm could not set noout for this host, or an empty string.
+
+    cephadm stops the daemons first. After the failure it has recorded no maintenance that could be
+    ended, so they stay stopped. A forced maintenance begins, but its end fails in the same way.
+    """
+    bucket = short(host)
+    has_osds = any(daemon.type == "osd" for daemon in state.on(host))
+    if not has_osds or bucket in osd_map.bucket_types:
+        return ""
+    return (
+        f"The CRUSH map has no bucket {bucket}, so cephadm would stop the daemons of {host}, fail to"
+        " set noout, and leave them stopped. Add an empty bucket, which moves no data, and try"
+        f" again: `ceph osd crush add-bucket {bucket} host`"
+    )
+
+
+def osds_without_noout(osd_map: OsdMap, osds: Iterable[int]) -> list[int]:
+    """Return those OSDs that get noout from neither the cluster, a bucket, a class nor themselves."""
+    if "noout" in osd_map.flag_names:
+        return []
+    flagged_buckets = {
+        node.id
+        for node in osd_map.tree.nodes
+        if "noout" in osd_map.flags_of_part("host", node.name)
+    }
+
+    def has_noout(osd: int) -> bool:
+        if "noout" in osd_map.flags_of_part("osd", str(osd)):
+            return True
+        node = osd_map.osd_node_by_id.get(osd)
+        if node and "noout" in osd_map.flags_of_part("class", node.device_class):
+            return True
+        # Ceph follows only one path of an OSD that has several
+        paths = osd_map.ancestry.get(osd, [])
+        return bool(paths) and all(flagged_buckets.intersection(path) for path in paths)
+
+    return [osd for osd in osds if not has_noout(osd)]
+
+
+def _current_osd_map(monitor: ClusterMonitor) -> OsdMap:
+    try:
+        monitor.refresh(SyncType.OSD_MAP)
+    except (NoAnswer, JobFailed) as error:
+        raise ClusterUnavailable(f"The OSD map cannot be read: {error}") from error
+    return monitor.view.osd_map
 
 
 def unlisted_daemons(monitor: ClusterMonitor, state: State, host: str) -> list[Objection]:

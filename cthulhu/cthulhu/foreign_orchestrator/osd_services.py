@@ -19,7 +19,7 @@ ROLES = ("data_devices", "db_devices", "wal_devices")
 
 def applies_to(service: Service, host: Host) -> bool:
     takes_disks = service.type == "osd" and service.options.get("data_devices") != NO_DISK
-    return takes_disks and not service.unmanaged and service.fitting([host]) != []
+    return takes_disks and not service.unmanaged and service.fitting([host], ignore_case=True) != []
 
 
 def may_take(service: Service, disk: Device, role: str = "data_devices") -> bool:
@@ -31,7 +31,9 @@ def may_take(service: Service, disk: Device, role: str = "data_devices") -> bool
         # The inventory does not say where a link such as /dev/disk/by-path/… leads
         return any(path == disk.path or path.startswith("/dev/disk/") for path in selection.classes)
     logic = str(service.options.get("filter_logic", "AND")).upper()
-    return any(refusal(selection, logic, each) is None for each in _as_compared(disk))
+    # `refusal` rejects ZFS volumes and network disks by their paths, but cephadm takes them
+    variants = _as_compared(replace(disk, path=""))
+    return any(refusal(selection, logic, variant) is None for variant in variants)
 
 
 def formatted(service: Service, disks: Sequence[Device]) -> Iterator[Device]:

@@ -53,6 +53,8 @@ class ForeignServices(ForeignResource):
             has_osds = identifier.startswith("osd.")
             command = plans.orch("rm", {"service_name": identifier}, force=has_osds)
             headline = f"Removing the service {identifier}"
+            if identifier.startswith("iscsi."):
+                headline += " and the configuration of its targets"
             plan = plans.plan_of(step, headline, [self.name, identifier], command)
             return self.cluster.submit(check, plan, caller)
 

@@ -24,17 +24,27 @@ from .inventory import Inventory
 from .osd_progress import below_host, names_of
 from .state import NEW_LABEL, PAUSED, Host, State, named, short
 from .steps import Observation, Step
+from .surplus import Surplus, possible_removals
 
 UNTIL_ACTIVATED = (NEW_LABEL, NO_SCHEDULE)
 INDISPENSABLE = ("mon", "mgr")
 
 
 class DesiredChange(Step, kw_only=True):
-    """`interrupts` are the daemons that go."""
+    """`interrupts` are the daemons that go, and those among which cephadm chooses."""
 
     expected: dict[str, int] = {}
     """For each service, the least number of new daemons."""
     scanned: list[str] = []
+    surpluses: dict[str, Surplus] = {}
+    """By service."""
+    readdressed: list[str] = []
+    """The services of `Effect.changes_addresses`."""
+
+    @property
+    def certain_removals(self) -> list[str]:
+        candidates = {name for surplus in self.surpluses.values() for name in surplus.candidates}
+        return [name for name in self.interrupts if name not in candidates]
 
     @property
     def removes(self) -> bool:
@@ -50,6 +60,15 @@ class DesiredChange(Step, kw_only=True):
         self.interrupts = [daemon.name for effect in found for daemon in effect.removes]
         self.expected = {effect.service: effect.least_added for effect in found}
         self.scanned = sorted({host for effect in found for host in effect.scanned})
+        self.readdressed = [effect.service for effect in found if effect.changes_addresses]
+        self.surpluses = {
+            effect.service: effect.surplus for effect in found if effect.surplus.count
+        }
+        for surplus in self.surpluses.values():
+            self.interrupts += surplus.candidates
+
+    def stopping(self) -> Sequence[Sequence[str]]:
+        return possible_removals(self.certain_removals, self.surpluses.values())
 
     def to_scan(self) -> list[str]:
         return self.scanned
@@ -63,8 +82,11 @@ class DesiredChange(Step, kw_only=True):
     ) -> list[Objection]:
         found = self.effects(monitor, state, disks)
         going = {daemon.name for effect in found for daemon in effect.removes}
-        if others := sorted(going.difference(self.interrupts)):
+        if others := sorted(going.difference(self.certain_removals)):
             raise Conflict(f"cephadm would now also remove {named(others)}: try again")
+        for effect in found:
+            if effect.surplus.count and effect.surplus != self.surpluses.get(effect.service):
+                raise Conflict(f"The daemons of {effect.service} have changed: try again")
         return [objection for effect in found for objection in effect.objections()]
 
     def baseline(self, observed: Observation) -> dict[str, Any]:
@@ -89,7 +111,7 @@ class DesiredChange(Step, kw_only=True):
                 each.name for each in state.of(name) if started.get(each.name) == str(each.started)
             }
             new = [each for each in state.of(name) if each.name not in old]
-            left += sorted(old.intersection(self.interrupts))
+            left += self._awaited_removals(name, old)
             if missing := max(least, len(new)) - sum(map(observed.serves, new)):
                 lacking.append(f"{missing} more of {name}")
             error = service.error if (service := state.service_by_name.get(name)) else ""
@@ -97,13 +119,26 @@ class DesiredChange(Step, kw_only=True):
                 errors.append(error)
             errors += [f"{each.name} has failed" for each in new if state.state_of(each) == "error"]
         if not (left or lacking):
-            return Done()
+            return Done(self._remark())
         work = f"start {named(lacking)}" if lacking else f"remove {named(left)}"
         if errors:
             return Failed(f"cephadm has stored the change, but could not {work}: {named(errors)}")
         if observed.is_overdue and not left:
             return Done(f"the change is stored, but cephadm has yet to {work}")
         return observed.waiting(f"cephadm to {work}")
+
+    def _awaited_removals(self, service: str, old_daemons: set[str]) -> list[str]:
+        """Describe what cephadm has yet to remove of a service."""
+        awaited = sorted(old_daemons.intersection(self.certain_removals))
+        surplus = self.surpluses.get(service, Surplus())
+        if count := surplus.count_left(old_daemons):
+            awaited.append(f"{count} of {service}")
+        return awaited
+
+    def _remark(self) -> str:
+        if not self.readdressed:
+            return ""
+        return f"cephadm may still replace or remove the daemons of {named(self.readdressed)}"
 
 
 class ApplySpecs(DesiredChange, tag="apply", kw_only=True):
@@ -160,8 +195,8 @@ class AddHost(DesiredChange, tag="add_host", kw_only=True):
 
     def require(self, monitor: ClusterMonitor, state: State) -> None:
         super().require(monitor, state)
-        if self.host in state.host_by_name:
-            raise Conflict(f"cephadm already has the host {self.host}", field="name")
+        if existing := state.host_in_any_case(self.host):
+            raise Conflict(f"cephadm already has the host {existing.name}", field="name")
         if daemons := _unlisted_daemons(monitor, self.host):
             raise Conflict(
                 f"{self.host} already runs {named(daemons)}, which cephadm would remove unless a"
@@ -169,15 +204,16 @@ class AddHost(DesiredChange, tag="add_host", kw_only=True):
             )
 
     def is_stored(self, observed: Observation) -> bool:
-        return self.host in observed.state.host_by_name
+        return observed.state.host_in_any_case(self.host) is not None
 
     def verdict(self, observed: Observation) -> Verdict:
-        if NEW_LABEL not in self.labels or not self.is_stored(observed):
+        host = observed.state.host_in_any_case(self.host)
+        if NEW_LABEL not in self.labels or host is None:
             return super().verdict(observed)
-        disks = inventory.read(observed.monitor.view, [self.host])
-        if not (disks.scanned_at(self.host) or observed.is_overdue):
-            return observed.waiting(f"cephadm to list the disks of {self.host}", self.host)
-        activation = ChangeHost(host=self.host, removed=list(UNTIL_ACTIVATED))
+        disks = inventory.read(observed.monitor.view, [host.name])
+        if not (disks.scanned_at(host.name) or observed.is_overdue):
+            return observed.waiting(f"cephadm to list the disks of {host.name}", host.name)
+        activation = ChangeHost(host=host.name, removed=list(UNTIL_ACTIVATED))
         found = activation.effects(observed.monitor, observed.state, disks)
         risks = [objection.what for effect in found for objection in effect.objections()]
         return Done("; then ".join(["it gets no daemons until you activate it", *risks]))

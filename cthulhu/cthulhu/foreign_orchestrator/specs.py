@@ -8,7 +8,7 @@ from typing import Any
 import msgspec
 from msgspec.structs import replace
 
-from calamari_agent.protocol.orchestrator import APPLY, service_name
+from calamari_agent.protocol.orchestrator import APPLY, TYPES_WITHOUT_ID, service_name
 from calamari_api.inputs import UNSET
 from calamari_api.resources.service_file import AppliedSpecRow, ServiceFileInput
 from calamari_api.resources.service_plan import ServicePlanInput, ServicePlanRow
@@ -27,6 +27,7 @@ from .plans import APPLY_WORDS, plan_of
 from .resource import Call, ForeignResource
 from .spec_steps import ApplySpecs, stored_at
 from .state import named
+from .surplus import possible_removals
 
 Spec = dict[str, Any]
 MOST_SPECS = 100
@@ -61,7 +62,8 @@ class ForeignPlans(_PostOnly):
             )
             for effect in found:
                 going = [daemon.name for daemon in effect.removes]
-                effect.warnings += check.objections([going], removing=True)
+                groups = possible_removals(going, [effect.surplus])
+                effect.warnings += check.objections(groups, removing=True)
         return [effect.row() for effect in found]
 
 
@@ -75,6 +77,8 @@ def read(entries: Sequence[Any], field: str) -> list[Spec]:
         if why := _why_invalid(spec):
             raise Invalid(why, field=field)
         spec = {name: value for name, value in spec.items() if name not in ("status", "events")}
+        if spec["service_type"] in TYPES_WITHOUT_ID:
+            spec.pop("service_id", None)
         name = spec["service_name"] = service_name(spec)
         try:
             found[name] = msgspec.to_builtins(spec, str_keys=True)

@@ -6,6 +6,7 @@ import re
 from collections import Counter
 from collections.abc import Iterable
 from datetime import datetime
+from fnmatch import fnmatchcase
 from functools import cached_property, partial
 from typing import Any
 
@@ -25,6 +26,7 @@ from ..orchestrator.versions import numbers
 PAUSED = "cephadm is paused, and would do this whenever it is resumed: resume it first"
 NEW_LABEL = "_calamari_new"
 """Beside `_no_schedule`, on a host that waits for its disks to be confirmed."""
+_CASE_IGNORED_SINCE = 21
 _STATES = {1: "running", 2: "starting", 0: "stopped", -1: "error"}
 named = partial(listed, most=LISTED)
 
@@ -123,15 +125,26 @@ class Service(msgspec.Struct):
     def sets(self, *options: str) -> bool:
         return any(self.options.get(name) for name in options)
 
-    def fitting(self, hosts: Iterable[Host]) -> list[str] | None:
-        """Those that its placement allows; None if that cannot be read, as a later Ceph may have more
-        fields."""
+    def fitting(self, hosts: Iterable[Host], ignore_case: bool = False) -> list[str] | None:
+        """Return the hosts that its placement allows, or None if the placement cannot be read, as a
+        later Ceph may have more fields."""
         try:
             placement = PlacementSpec.from_json(self.spec.get("placement") or {})
             specs = [HostSpec(hostname=host.name, labels=host.labels) for host in hosts]
         except SpecInvalid:
             return None
+        if ignore_case:
+            return [host.hostname for host in specs if _fits_in_any_case(placement, host)]
         return placement.filter_matching_hostspecs(specs)
+
+    @property
+    def listed_hosts(self) -> list[str]:
+        """The hosts that its placement lists; empty if the placement cannot be read."""
+        try:
+            placement = PlacementSpec.from_json(self.spec.get("placement") or {})
+        except SpecInvalid:
+            return []
+        return [host.hostname for host in placement.hosts]
 
     def names_host(self, host: str) -> bool:
         """Whether its placement lists the host, perhaps as `host:network=name`."""
@@ -191,6 +204,14 @@ class State(msgspec.Struct, dict=True):
             raise NotFound.of("host", name)
         return self.host_by_name[name]
 
+    def host_in_any_case(self, name: str) -> Host | None:
+        return next((host for host in self.hosts if host.name.lower() == name.lower()), None)
+
+    @cached_property
+    def ignores_case(self) -> bool:
+        """Whether cephadm may turn the names in hosts and placements into lower case."""
+        return self.may_be_at_least(_CASE_IGNORED_SINCE)
+
     def daemon(self, name: str) -> Daemon:
         """Raises NotFound."""
         if name not in self.daemon_by_name:
@@ -243,6 +264,19 @@ class State(msgspec.Struct, dict=True):
             for key in (("host", daemon.host), ("service", daemon.service)):
                 found.setdefault(key, []).append(daemon)
         return found
+
+
+def _fits_in_any_case(placement: PlacementSpec, host: HostSpec) -> bool:
+    name = host.hostname.lower()
+    if placement.hosts:
+        return any(entry.hostname.lower() == name for entry in placement.hosts)
+    if placement.label and placement.label not in host.labels:
+        return False
+    if not placement.host_pattern or placement.fits_pattern(host.hostname):
+        return True
+    if placement.pattern_type == "regex":
+        return bool(re.match(placement.host_pattern, name, re.IGNORECASE))
+    return fnmatchcase(name, placement.host_pattern.lower())
 
 
 def order_of(name: str) -> tuple[str, int, str]:

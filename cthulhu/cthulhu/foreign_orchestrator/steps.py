@@ -26,7 +26,7 @@ from ..orchestrator.refusal import Objection
 from ..orchestrator.reports import ACTIVE
 from ..requests.kind import Done, Failed, Verdict, Waiting
 from ..requests.user_request import UserRequest
-from . import cephadm_checks, inventory, osd_progress
+from . import cephadm_checks, gateway_services, inventory, osd_progress
 from .check import is_in_maps
 from .inventory import Inventory
 from .state import PAUSED, Daemon, State
@@ -131,8 +131,9 @@ class Step(msgspec.Struct, kw_only=True):
     def to_list(self, state: State) -> set[str]:
         """The hosts whose daemons cephadm has to list again right before the step. No map shows
         whether the other gateways of a service still run."""
-        gateways = [it for it in _known(state, self.interrupts) if it.type in GATEWAYS]
-        return {peer.host for it in gateways for peer in state.of(it.service)}
+        types = (*GATEWAYS, *gateway_services.DAEMON_TYPES)
+        gateways = [daemon for daemon in _known(state, self.interrupts) if daemon.type in types]
+        return {peer.host for gateway in gateways for peer in state.of(gateway.service)}
 
     def to_scan(self) -> list[str]:
         """The hosts whose disks cephadm has to scan again right before the step."""

@@ -21,6 +21,7 @@ memory if it is not. The last one stands for several services."""
 NO_PLAN = ("osd", "ingress")
 """The dry run validates these, but that of OSDs has no result yet, and that of an ingress ignores the
 daemons that exist."""
+NVMEOF_DEFAULT_POOL = ".nvmeof"
 
 
 def preview(client: MonClient, arguments: Arguments) -> list[dict[str, Any]]:
@@ -32,14 +33,38 @@ def preview(client: MonClient, arguments: Arguments) -> list[dict[str, Any]]:
         kind, is_same = spec["service_type"], _flat(spec) == _flat(known)
         row: dict[str, Any] = {"unchanged": is_same, "drops": _dropped(spec, known)}
         # cephadm exports a spec for OSDs that have none, and does not accept it back
-        if kind not in NO_DRY_RUN and not (is_same and kind == "osd"):
+        if _has_harmless_dry_run(spec) and not (is_same and kind == "osd"):
             plans = _send(client, spec, dry_run=True, format="json")
             if not isinstance(plans, list):
                 raise CommandError(errno.EIO, "cephadm's dry run has not answered with JSON")
             if kind not in NO_PLAN:
+                _require_same_name(spec, plans[-1])
                 row |= {name: plans[-1][name] for name in ("add", "remove")}
         found.append(row)
     return found
+
+
+def _has_harmless_dry_run(spec: Mapping[str, Any]) -> bool:
+    """Tell whether cephadm's dry run of this spec leaves the cluster as it is.
+
+    After Ceph 20, a dry run creates the default pool of NVMe-oF, and deletes the inline certificate
+    of a service that is to use a reference.
+    """
+    options = _flat(spec)
+    if spec["service_type"] in NO_DRY_RUN:
+        return False
+    if spec["service_type"] == "nvmeof" and options.get("pool") in (None, "", NVMEOF_DEFAULT_POOL):
+        return False
+    return options.get("certificate_source") != "reference"
+
+
+def _require_same_name(spec: Mapping[str, Any], plan: Mapping[str, Any]) -> None:
+    """Raise CommandError if cephadm would store the spec as another service than the checked one."""
+    name = service_name(spec)
+    planned_name = plan.get("service_name", name)
+    if planned_name != name:
+        why = f"{name}: cephadm calls this service {planned_name}. Correct or remove service_id"
+        raise CommandError(errno.EINVAL, why)
 
 
 def apply(client: MonClient, arguments: Arguments) -> Any:

@@ -14,6 +14,16 @@ RUN = "calamari orch run"
 PREVIEW = "calamari orch preview"
 APPLY = "calamari orch apply"
 
+TYPES_WITHOUT_ID = (
+    *("mon", "mgr", "crash", "agent", "rbd-mirror", "cephfs-mirror", "ceph-exporter"),
+    *("alertmanager", "alloy", "grafana", "loki", "node-exporter", "prometheus", "promtail"),
+    *("elasticsearch", "jaeger-agent", "jaeger-collector", "jaeger-query"),
+    *("mgmt-gateway", "node-proxy", "oauth2-proxy", "snmp-gateway"),
+)
+"""cephadm discards the `service_id` of these service types."""
+
 
 def service_name(spec: Mapping[str, Any]) -> str:
+    if spec.get("service_type") in TYPES_WITHOUT_ID:
+        return str(spec["service_type"])
     return ".".join(str(spec[part]) for part in ("service_type", "service_id") if spec.get(part))

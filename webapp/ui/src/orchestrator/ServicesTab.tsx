@@ -72,12 +72,19 @@ function Services({
   const can = useCan();
   const types = useQuery({ ...orchestrator.types(), enabled: managed }).data?.data;
   const hosts = useQuery({ ...orchestrator.hosts(fsid), enabled: managed }).data?.data;
+  const foreign = state !== undefined && isForeign(state);
   const sheets = useMemo(
     () =>
       managed && types && hosts
-        ? serviceSheets(fsid, { types, hosts, taken: new Set(rows.filter(hasSpec).map(({ id }) => id)) }, t, can)
+        ? serviceSheets(
+            fsid,
+            { types, hosts, taken: new Set(rows.filter(hasSpec).map(({ id }) => id)) },
+            t,
+            can,
+            foreign,
+          )
         : undefined,
-    [fsid, managed, types, hosts, rows, t, can],
+    [fsid, managed, types, hosts, rows, t, can, foreign],
   );
   const mayAdd = sheets !== undefined && can("orchestrator", "create");
   useCommands(

@@ -25,7 +25,13 @@ const NEW = {
   db: "",
 };
 
-export function serviceSheets(fsid: string, choices: Choices, t: TFunction<"orchestrator">, can: Can) {
+export function serviceSheets(
+  fsid: string,
+  choices: Choices,
+  t: TFunction<"orchestrator">,
+  can: Can,
+  foreign: boolean,
+) {
   const headlineOf = (service: string) => t("service.headline", { service });
   /** The daemons to deploy and remove, updated whenever the spec changes. */
   const preview = (actions: readonly Action[], signal: AbortSignal) =>
@@ -69,10 +75,12 @@ export function serviceSheets(fsid: string, choices: Choices, t: TFunction<"orch
 
   const remove = (service: ServiceRow, returnTo: Focus) => {
     const isOsds = service.type === "osd";
+    const deletesTargets = foreign && service.type === "iscsi";
+    const consequence = deletesTargets ? "service.remove.iscsi" : "service.remove.text";
     openSheet({
       actions: [removeService(fsid, service.id)],
       title: t("service.remove.title", { service: service.id }),
-      text: t(isOsds ? "service.remove.osds" : "service.remove.text", {
+      text: t(isOsds ? "service.remove.osds" : consequence, {
         daemons: service.daemons.join(", ") || t("host.noDaemons"),
       }),
       button: t("service.remove.button"),
@@ -80,7 +88,7 @@ export function serviceSheets(fsid: string, choices: Choices, t: TFunction<"orch
       desiredState: true,
       danger: !isOsds,
       typed: isOsds ? undefined : service.id,
-      always: service.running > 0,
+      always: service.running > 0 || deletesTargets,
       returnTo,
     });
   };
