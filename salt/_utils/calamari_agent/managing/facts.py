@@ -7,24 +7,25 @@ import json
 import os
 import platform
 import re
-from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
 from .. import programs
+from ..settings import Settings
+from . import pending_reboot
 from .standalone.supervisor import boot_mark
 
 DMI = Path("/sys/class/dmi/id")
 
 
-def gather(hostname: str) -> dict[str, Any]:
+def gather(settings: Settings) -> dict[str, Any]:
     memory = _fields("/proc/meminfo", r"^(\w+):\s+(\d+) kB$")
     processors = _text("/proc/cpuinfo")
     models = re.findall(r"^model name\s*: (.*)$", processors, re.MULTILINE)
     system = _fields("/etc/os-release", r"^(\w+)=[\"']?([^\"'\n]*)")
     cores = set(re.findall(r"^physical id\s*: (\d+)$", processors, re.MULTILINE))
     return {
-        "hostname": hostname,
+        "hostname": settings.hostname,
         "arch": platform.machine(),
         "kernel": platform.release(),
         "operating_system": system.get("PRETTY_NAME", "unknown"),
@@ -40,18 +41,8 @@ def gather(hostname: str) -> dict[str, Any]:
         "memory_available_kb": int(memory.get("MemAvailable", 0)),
         "system_uptime": float((_text("/proc/uptime") or "0").split()[0]),
         "boot_id": boot_mark(),
-        "needs_reboot": _needs_reboot(),
+        "needs_reboot": pending_reboot.is_needed(settings),
     }
-
-
-def _needs_reboot() -> bool:
-    """Debian's packages leave a file, but its kernels do only with unattended-upgrades."""
-    booted_at = programs.started_at(1)
-    kernels = Path("/boot").glob("vmlinuz-*")
-    with suppress(FileNotFoundError):  # a kernel is just being replaced
-        is_old = any(kernel.lstat().st_ctime > booted_at for kernel in kernels)
-        return is_old or Path("/run/reboot-required").exists()
-    return True
 
 
 def addresses() -> dict[str, Any]:

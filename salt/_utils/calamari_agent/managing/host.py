@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import TextIO
 
 from .. import ceph_conf, mon_client
 from ..protocol.problems import MANAGE, AgentError, refusal
@@ -76,12 +77,13 @@ class Host:
             )
 
     @contextmanager
-    def lock(self, what: str) -> Iterator[None]:
-        """Hold an exclusive lock on `what`, released on process exit. Raises AgentError
-        (`busy`)."""
+    def lock(self, what: str, timeout: float | None = None) -> Iterator[TextIO]:
+        """Hold an exclusive lock on `what`, and yield its file. The lock lasts as long as any
+        process has that file open. Raises AgentError (`busy`)."""
+        timeout = timeout or LOCK_TIMEOUT
         directory = files.make_directory(self.settings.make_state_dir() / "locks")
         with (directory / what.replace("/", "-")).open("w") as file:
-            deadline = time.monotonic() + LOCK_TIMEOUT
+            deadline = time.monotonic() + timeout
             while True:
                 try:
                     fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -90,12 +92,12 @@ class Host:
                     if time.monotonic() > deadline:
                         raise refusal(
                             "busy",
-                            f"Another operation has held the lock on {what} for {LOCK_TIMEOUT:g} s",
+                            f"Another operation has held the lock on {what} for {timeout:g} s",
                             "Wait until it has finished (`ps` on the host shows it), and try again",
                             errno.EBUSY,
                         ) from None
                 time.sleep(0.1)
-            yield
+            yield file
 
     def confs(self) -> list[ceph_conf.ClusterConf]:
         """The clusters that this host knows."""

@@ -7,32 +7,38 @@ restarts and enables no daemon.
 from __future__ import annotations
 
 import errno
-import json
 import os
 import re
+import shlex
 import shutil
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from pathlib import Path
 from typing import Any
 
-from .. import programs
 from ..protocol.hosts import is_of_ceph
 from ..protocol.problems import AgentError, refusal
 from ..settings import Settings
-from . import files, tools
+from . import detached, files, package_database, pending_reboot, tools
 from .host import Host
 from .inputs import TypeNames, Version
 from .types import TYPES
 
-DATABASES = ("/var/lib/dpkg/status", "/var/lib/rpm/rpmdb.sqlite", "/var/lib/rpm/Packages")
 POLICY = Path("/usr/sbin/policy-rc.d")
 POLICY_TEXT = """\
 #!/bin/sh
 # Written by Calamari: no service starts while its process {pid} installs packages.
 [ -d /proc/{pid} ] && exit 101
 exit 0
+"""
+UPDATE_POLICY_TEXT = """\
+#!/bin/sh
+# Written by Calamari: no service restarts while its update holds this lock, so a reboot is needed.
+flock --shared --nonblock --conflict-exit-code 101 {lock} true
+[ $? = 101 ] || exit 0
+touch {marker}
+exit 101
 """
 PRESET = Path("/run/systemd/system-preset/00-calamari.preset")
 PRESET_TEXT = """\
@@ -63,23 +69,13 @@ def installed(settings: Settings) -> dict[str, str]:
     """Installed versions (`{"ceph-mon": "16.2.15"}`) of the packages that daemon types need. Cached
     until the host's package database changes."""
     names = sorted(names_of(list(TYPES)))
-    mark = [names, *(os.stat(path).st_mtime_ns for path in DATABASES if os.path.exists(path))]
-    place = settings.make_state_dir() / "packages.json"
-    try:
-        kept = json.loads(place.read_text())
-        if kept["mark"] == mark:
-            return dict(kept["packages"])
-    except (OSError, ValueError, KeyError):
-        pass
     if shutil.which("dpkg-query"):
         args = ["dpkg-query", "-W", "-f=${Package} ${Version} ${db:Status-Status}\n"]
     else:
         args = ["rpm", "-q", "--qf", "%{NAME} %{VERSION} installed\n"]
-    output = programs.run([*args, *names])["out"]
+    output = package_database.query(settings, "packages", [*args, *names])
     rows = [line.split() for line in output.splitlines()]
-    found = {row[0]: upstream(row[1]) for row in rows if row[2:] == ["installed"]}
-    programs.replace(place, json.dumps({"mark": mark, "packages": found}))
-    return found
+    return {row[0]: upstream(row[1]) for row in rows if row[2:] == ["installed"]}
 
 
 def with_debian_names(packages: dict[str, str]) -> dict[str, str]:
@@ -133,20 +129,41 @@ def install(host: Host, types: TypeNames, version: Version | None = None) -> dic
 
 
 def update_others(host: Host) -> dict[str, Any]:
-    """Updates every package that is not built from Ceph's source, and removes none. Ceph's own
-    would make OSDs newer than the monitors at the next boot."""
-    with host.lock("packages"):
-        if shutil.which("apt-get"):
-            _apt_get("-o", "APT::Update::Error-Mode=any", "update")
-            with _preferring("release a=now", ABOVE_ALL_PINS) as pinned, _no_services():
-                _finish_interrupted(pinned)
-                _apt_get(*pinned, "--with-new-pkgs", "upgrade")
-        else:
-            rows = tools.run("rpm", "-qa", "--qf", "%{SOURCERPM} %{NAME}\n")
-            held = re.findall(r"^ceph-\d\S* (\S+)$", rows, re.MULTILINE)
-            excluded = [f"--exclude={name}" for name in held]
-            tools.run("dnf", "-y", "--refresh", *excluded, "upgrade", limit=LIMIT)
-    return {"packages": installed(host.settings)}
+    """Update every package that is not built from Ceph's source, and remove none. Ceph's own
+    would make OSDs newer than the monitors at the next boot.
+
+    `held_back` names the other packages that stay old, such as those that need a newer Ceph library.
+    """
+    # The package manager of an interrupted job may still hold the lock
+    with host.lock("packages", timeout=LIMIT) as lock:
+        update = _update_with_apt if shutil.which("apt-get") else _update_with_dnf
+        held_back = update(detached.Runner(host, lock))
+        pending_reboot.note_replaced_code()
+    return {"packages": installed(host.settings), "held_back": sorted(held_back)}
+
+
+def _update_with_apt(runner: detached.Runner) -> set[str]:
+    """Run the update, and return the names of the packages that apt has held back."""
+    _apt_get("-o", "APT::Update::Error-Mode=any", "update")
+    lock_path = shlex.quote(runner.lock.name)
+    policy = UPDATE_POLICY_TEXT.format(lock=lock_path, marker=pending_reboot.OWN_MARKER)
+    with _preferring("release a=now", ABOVE_ALL_PINS) as pinned, _no_services(policy):
+        _finish_interrupted(pinned)
+        output = _apt_get(*pinned, "--with-new-pkgs", "upgrade", run=runner.run)
+    kept_back = re.search(r"have been kept back:\n((?: .*\n)+)", output)
+    return set(kept_back[1].split()) if kept_back else set()
+
+
+def _update_with_dnf(runner: detached.Runner) -> set[str]:
+    """Run the update, and return the names of the packages that dnf has held back."""
+    rows = tools.run("rpm", "-qa", "--qf", "%{SOURCERPM} %{NAME}\n")
+    ceph_packages = re.findall(r"^ceph-\d\S* (\S+)$", rows, re.MULTILINE)
+    dnf = ["dnf", "-y", *(f"--exclude={name}" for name in ceph_packages)]
+    # With RHEL's `best=True`, one package that needs a newer Ceph would fail the whole update
+    runner.run(*dnf, "--refresh", "--nobest", "upgrade", limit=LIMIT)
+    output = tools.run(*dnf, "-q", "repoquery", "--upgrades", "--qf", "held %{name}\n", limit=LIMIT)
+    # Plugins print to the same output
+    return set(re.findall(r"^held (\S+)$", output, re.MULTILINE))
 
 
 def numbers(version: str) -> list[int]:
@@ -176,7 +193,8 @@ def _apt(types: Sequence[str], version: str | None, there: dict[str, str]) -> No
     offered = in_sources(names_of(types))
     _require_offered(types, offered, version, there)
     names = ["--no-install-recommends", *(name for name in names_of(types) if name in offered)]
-    with _pinned(version) as pinned, _no_services():
+    policy = POLICY_TEXT.format(pid=os.getpid())
+    with _pinned(version) as pinned, _no_services(policy):
         _finish_interrupted(pinned)
         _apt_get(*pinned, "install", *names)
 
@@ -189,14 +207,14 @@ def _finish_interrupted(pinned: Sequence[str]) -> None:
         _apt_get(*pinned, "--no-remove", "--fix-broken", "install")
 
 
-def _apt_get(*args: str) -> None:
-    """apt itself waits only for dpkg's lock, not for those of its lists and downloads."""
+def _apt_get(*args: str, run: Callable[..., str] = tools.run) -> str:
+    """Run apt-get when its locks are free, and return its output. apt itself waits only for dpkg's
+    lock, not for those of its lists and downloads."""
     options = ["-o", f"DPkg::Lock::Timeout={LOCK_LIMIT}", "-o", "Dpkg::Options::=--force-confold"]
     deadline = time.monotonic() + LOCK_LIMIT
     while True:
         try:
-            tools.run("apt-get", "-q", "-y", *options, *args, limit=LIMIT, more=APT_ENVIRONMENT)
-            return
+            return run("apt-get", "-q", "-y", *options, *args, limit=LIMIT, more=APT_ENVIRONMENT)
         except AgentError as error:
             if "Could not get lock" not in error.problem["message"] or time.monotonic() > deadline:
                 raise
@@ -256,13 +274,13 @@ def _preferring(pin: str, priority: int) -> Iterator[list[str]]:
 
 
 @contextmanager
-def _no_services() -> Iterator[None]:
+def _no_services(policy: str) -> Iterator[None]:
     """Keep packages from starting services. The host's own policy-rc.d stays in force; ours has no
-    effect once this process has exited."""
+    effect if a killed job leaves it behind."""
     if POLICY.exists() and "Written by Calamari" not in POLICY.read_text():
         yield
         return
-    files.write(POLICY, POLICY_TEXT.format(pid=os.getpid()), mode=0o755)
+    files.write(POLICY, policy, mode=0o755)
     try:
         yield
     finally:

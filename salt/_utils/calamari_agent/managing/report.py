@@ -43,7 +43,7 @@ def of(host: Host, found: daemons.Found | None = None) -> Report:
         "sent_at": began,
         **facts.addresses(),
         "public_key": _public_key(settings),
-        "facts": facts.gather(settings.hostname),
+        "facts": facts.gather(settings),
         "runs_units_by": host.units.kind,
         "ceph_version": programs.ceph_version(settings),
         "packages": packages.with_debian_names(packages.installed(settings)),

@@ -6,7 +6,7 @@ import errno
 from collections.abc import Mapping, Sequence
 
 from .. import programs
-from ..protocol.problems import refusal
+from ..protocol.problems import AgentError, refusal
 from . import files
 
 
@@ -36,13 +36,17 @@ def run(
     if done["status"] and done["status"] not in accepted:
         hidden = [text.replace(secret, "…") if secret else text for text in (*args, done["err"])]
         message = last_lines(hidden.pop() or done["out"], done["status"])
-        raise refusal(
-            "program_failed",
-            f"`{shown(hidden)}` failed: {message}",
-            "Run the command on the host to see its full output",
-            errno.EIO,
-        )
+        raise failure(hidden, message)
     return str(done["out"])
+
+
+def failure(args: Sequence[str], message: str) -> AgentError:
+    return refusal(
+        "program_failed",
+        f"`{shown(args)}` failed: {message}",
+        "Run the command on the host to see its full output",
+        errno.EIO,
+    )
 
 
 def shown(args: Sequence[str]) -> str:
