@@ -1,7 +1,9 @@
 namespace: calamari
 name: ceph
-version: 1.0.0
+version: 1.1.0
 readme: README.md
 authors: [The Calamari developers]
 description: Cluster specs, host reservations and facts through Calamari's REST API
 license: [LGPL-2.1-or-later]
+repository: https://github.com/ceph/calamari
+tags: [infrastructure, linux, storage, ceph]

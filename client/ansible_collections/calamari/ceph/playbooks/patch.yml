@@ -6,17 +6,15 @@
   any_errors_fatal: true
   gather_facts: false
   vars:
-    calamari_reservation: &reservation
+    calamari_reservation:
       cluster: "{{ calamari_cluster }}"
       host: "{{ calamari_host | default(inventory_hostname) }}"
       reason: patching
+    # If the inventory lists localhost, Ansible would choose a Python without calamari_client
+    calamari_python: "{{ hostvars['localhost'].ansible_python_interpreter | default(ansible_playbook_python) }}"
   tasks:
-    - name: Wait until the cluster can do without the host
-      delegate_to: localhost
-      become: false
-      calamari.ceph.host_reservation:
-        <<: *reservation
-        accept_risks: "{{ calamari_accept_risks | default([]) }}"
+    - name: Reserve the host
+      ansible.builtin.import_tasks: tasks/reserve.yml
 
     - name: Update and reboot the host
       ansible.builtin.include_tasks: "{{ calamari_tasks | default('tasks/apt.yml') }}"
@@ -24,7 +22,12 @@
     - name: Wait until its daemons are back and their PGs have recovered
       delegate_to: localhost
       become: false
+      vars:
+        ansible_connection: local
+        ansible_python_interpreter: "{{ calamari_python }}"
       calamari.ceph.host_reservation:
-        <<: *reservation
+        cluster: "{{ calamari_reservation.cluster }}"
+        host: "{{ calamari_reservation.host }}"
+        reason: "{{ calamari_reservation.reason }}"
         state: released
         finished: true

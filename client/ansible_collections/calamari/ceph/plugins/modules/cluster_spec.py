@@ -31,6 +31,24 @@ options:
     elements: str
     default: []
 """
+EXAMPLES = """
+- name: Apply a spec that adds OSDs
+  calamari.ceph.cluster_spec:
+    name: prod
+    spec: "{{ lookup('ansible.builtin.file', 'prod.yaml') }}"
+    accept_risks: [formats_disk]
+"""
+RETURN = """
+plan:
+  description: The steps that are not done yet, with their C(headline) and C(risks).
+  returned: success, or if a risk is not accepted
+  type: list
+  elements: dict
+notes:
+  description: The server's remarks on the plan.
+  returned: success
+  type: list
+"""
 OPTIONS = {
     "name": {"required": True},
     "spec": {"type": "raw", "required": True},

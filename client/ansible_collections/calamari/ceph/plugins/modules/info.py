@@ -26,6 +26,24 @@ options:
     type: dict
     default: {}
 """
+EXAMPLES = """
+- name: List the OSDs that are down
+  calamari.ceph.info:
+    cluster: prod
+    path: osd
+    query: {up: "false"}
+  register: down_osds
+"""
+RETURN = """
+data:
+  description: The object at the path, or the rows of a list.
+  returned: success
+  type: raw
+stale:
+  description: Whether C(data) is only the last known state.
+  returned: success
+  type: bool
+"""
 OPTIONS = {"path": {"required": True}, "cluster": {}, "query": {"type": "dict", "default": {}}}
 
 
