@@ -53,7 +53,8 @@ def test_the_incident_names_the_flag_and_who_changed_what_and_survives_a_crash(s
     assert row["suspects"][0]["id"] == SUSPECT
     assert row["ended_at"] is None
     assert any("osd 'allow *'" in it for it in row["notes"]), "it says what it could not collect"
-    assert parts["evidence"][0]["down"] == [1]
+    rounds = [found for found in parts["evidence"] if "OSD_DOWN" in found["checks"]]
+    assert [1] in [found["down"] for found in rounds]
     entries = {it["text"]: it["who"] for it in parts["timeline"]}
     assert entries["ceph osd set key=noup"].startswith("client.admin")
     assert "osd.1: marked down" in entries

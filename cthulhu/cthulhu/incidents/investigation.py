@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 import time
 from collections.abc import Callable, Container
+from contextlib import suppress
 from dataclasses import dataclass
 
 import gevent
@@ -16,10 +17,13 @@ from calamari_api.resources.incident import SavedGraph, TimelineEntry
 
 from ..base.clock import from_epoch
 from ..cluster.monitor import ClusterMonitor
+from ..cluster.sync_objects import SyncType
 from ..config import Config
+from ..errors import CalamariError
 from ..events.eventer import Eventer, Severity
 from ..persistence import incidents as table
 from ..persistence.store import Store
+from ..remote.jobs import JobFailed, NoAnswer
 from . import attempts, diagnosis, graphs
 from .anonymous import names_in, names_of_suspects
 from .background_work import BackgroundWork
@@ -41,6 +45,7 @@ WITH_A_STEP = 30
 FIRST_KEPT, LAST_KEPT = 20, 4
 MOST_EVENTS = 3
 MOST_GAPS = 12
+MAP_WAIT_SECONDS = 5.0
 
 
 @dataclass(frozen=True)
@@ -130,6 +135,7 @@ class Investigation:
 
     def _round(self) -> None:
         cluster, incident, timeline = self._cluster, self.incident, self._restored()
+        self._await_osd_map()
         layout, latency = Layout(cluster.view.osd_map), self._latency.of_osds(time.time())
         suspected = [osd for it in incident.suspects for osd in it.osds[:4]]
         offers = filter(None, (incident.offer, *(it.offer for it in incident.attempts)))
@@ -161,6 +167,13 @@ class Investigation:
         self._announce()
         self._save({f"{ROUND}{place}": found, TIMELINE: timeline.entries, GRAPHS: self._graphs})
         timeline.add_old_log(cluster)
+
+    def _await_osd_map(self) -> None:
+        """Fetch the OSD map for the first round: the health check may have arrived before it."""
+        if self.incident.rounds or self._cluster.stale:
+            return
+        with suppress(CalamariError, NoAnswer, JobFailed), gevent.Timeout(MAP_WAIT_SECONDS, False):
+            self._cluster.refresh(SyncType.OSD_MAP)
 
     def _update_graphs(self, found: Round, latency_order: list[int]) -> None:
         incident, view, now = self.incident, self._cluster.view, int(found.when)
