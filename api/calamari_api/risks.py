@@ -8,7 +8,7 @@ still refuses, even if it is of the same kind.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Annotated
+from typing import Annotated, Any
 
 import msgspec
 
@@ -30,7 +30,8 @@ NO_MANAGER = _code("no_manager", "No manager would be left.")
 NO_MDS = _code("no_mds", "No MDS could take over a rank, so a file system would stop.")
 NO_GATEWAY = _code("no_gateway", "No daemon of a gateway service or an ingress would be left.")
 PGS_INACTIVE = _code("pgs_inactive", "PGs could fall below `min_size`, and stop serving I/O.")
-UPGRADE_RUNNING = _code("upgrade_running", "cephadm is upgrading, and may stop other daemons.")
+UPGRADE_RUNNING = _code("upgrade_running", "An upgrade restarts daemons, in an order of its own.")
+NODOWN = _code("nodown", "With the flag `nodown`, clients would wait for OSDs that have stopped.")
 OTHER_CLUSTER = _code("other_cluster", "Daemons of another cluster would keep running on the host.")
 CLUSTER_ALIVE = _code("cluster_alive", "The cluster that would be given up still reports.")
 RISKY_VERSION = _code("risky_version", "The version of Ceph has a known bug, or is not maintained.")
@@ -134,6 +135,16 @@ class AcceptsRisks(Input, kw_only=True):
     @property
     def override(self) -> Override:
         return Override(getattr(self, "force", False) is True, tuple(self.accept_risks))
+
+
+class AffectsAvailability(AcceptsRisks, kw_only=True):
+    """The base of changes to pools, OSDs, CRUSH and flags, which may stop I/O."""
+
+    def given(self) -> dict[str, Any]:
+        """Return the values to set. The accepted risks are not among them."""
+        found = super().given()
+        found.pop("accept_risks", None)
+        return found
 
 
 def override_of(arguments: AcceptsRisks | None) -> Override:

@@ -13,25 +13,37 @@ BEFORE_RELEASE = "queued", "preparing", GRANTED
 POLL_INTERVAL = 1.0
 
 
+def may_go_down(row: dict[str, Any]) -> bool:
+    verdict = row.get("verdict", {"state": "ok"})
+    return row["state"] == GRANTED and verdict["state"] in ("ok", "warning")
+
+
 def wait_for(
     state: str,
     read: Callable[[], dict[str, Any]],
     timeout: float | None,
     say: Callable[[str], None] = lambda line: None,
+    check: Callable[[], dict[str, Any]] | None = None,
 ) -> dict[str, Any]:
-    """The reservation once it is GRANTED or COMPLETE. The server may restart meanwhile. Raises
-    CommandError if it will not get there or has expired, and OutcomeUnknown after `timeout`."""
+    """Return the reservation once it is COMPLETE, or is GRANTED and its host may go down.
+
+    The server may restart meanwhile. Raises CommandError if it will not get there or has expired,
+    and OutcomeUnknown after `timeout`.
+    """
     began, said = time.monotonic(), ""
     while True:
         try:
             row = read()
+            # An older server has neither the verdict nor the check
+            if check and "verdict" in row and may_go_down(row):
+                row = check()
         except (Unreachable, Unavailable) as error:
             status = str(error)
         else:
             status, about = row["status"], f"The reservation of {row['host']}"
             if row["is_overdue"]:
                 raise CommandError(f"{about} has expired. {status}", code="conflict")
-            if row["state"] == state:
+            if may_go_down(row) if state == GRANTED else row["state"] == state:
                 return row
             if row["ended_at"] or (state == GRANTED and row["state"] not in BEFORE_RELEASE):
                 raise CommandError(f"{about} is {row['state']}. {status}", code="conflict")

@@ -14,7 +14,7 @@ from .cluster.servers import ServerMonitor
 from .cluster.sync_objects import SyncType
 from .config import Config
 from .errors import GatewayError, GatewayUnavailable
-from .events.eventer import Eventer
+from .events.eventer import Eventer, Severity
 from .events.keys import KeyWatch
 from .events.salt_bus import SaltBus
 from .events.stream import Stream
@@ -23,6 +23,8 @@ from .persistence.store import Store
 from .remote.gateway import Gateway
 from .remote.jobs import Jobs
 from .requests.collection import RequestCollection
+from .work.of_requests import RequestsAsWork
+from .work.register import Register
 
 log = logging.getLogger(__name__)
 
@@ -59,6 +61,11 @@ class Core:
         self.cluster, self.clusters = clusters.get, clusters.all
         self.forget_cluster = clusters.forget
         self.requests = RequestCollection(store, stream, eventer, self.gateway, jobs, clusters.get)
+        self.work = Register(store)
+        self.work.on_change.append(self._announce_work)
+        self.work.on_pause.append(self._announce_pause)
+        RequestsAsWork(self.work, self.requests).register()
+        hooks.on_restore.append(self.work.load)
         hooks.on_forget_cluster.append(self.requests.forget_cluster)
         hooks.subscribe("salt/job/*/ret/*", lambda jid, _, data: jobs.on_return(jid, data))
         hooks.subscribe("salt/minion/*/*", lambda minion_id, *_: jobs.on_start(minion_id))
@@ -79,6 +86,15 @@ class Core:
         self.hooks.on_start()
         self.eventer.on_start()
         gevent.spawn(self._tick_forever)
+
+    def _announce_work(self, fsid: str) -> None:
+        if cluster := self.cluster_table.find(fsid):
+            cluster.view.announce(["work", "work_pause", "flag"])
+
+    def _announce_pause(self, fsid: str) -> None:
+        if cluster := self.cluster_table.find(fsid):
+            sentence = self.work.pauses.of(fsid) or "All work is resumed"
+            self.eventer.emit(Severity.INFO, f"{cluster.name}: {sentence}", fsid=fsid)
 
     def _on_gap(self) -> None:
         """Waiting jobs poll the job cache, and the next heartbeat announces missed maps."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from .availability.guard import ChangeGuard
 from .checkup.checkups import Checkups
 from .config import Config
 from .connections.keeper import ConnectionKeeper
@@ -13,6 +14,7 @@ from .declared.registry import Registry
 from .fleet.labels import Labels
 from .fleet.overview import Fleet
 from .foreign_orchestrator.clusters import ForeignClusters
+from .foreign_orchestrator.listed_work import CephadmWork
 from .history.history import History
 from .incidents.incidents import Incidents
 from .maintenance.keeper import MaintenanceKeeper
@@ -25,6 +27,7 @@ from .monitoring.alerts.measures import (
     RESERVATION_OVERDUE,
     STALLED,
     UNSAFE,
+    UNSAFE_GRANTS,
     WITHOUT_CONTACT,
     QuotaMeasure,
     Sampled,
@@ -34,7 +37,6 @@ from .monitoring.archiving.housekeeper import Housekeeper
 from .monitoring.health import muting
 from .monitoring.notifications.notifier import Notifier
 from .monitoring.plugins.monitor import PluginMonitor
-from .movement.holds import FLAG
 from .movement.movements import Movements
 from .movement.surveys import Surveys
 from .orchestrator.engine import Engine
@@ -43,7 +45,7 @@ from .orchestrator.package_versions import Sources
 from .orchestrator.stops import Stops
 from .provisioning.agents import AgentKeeper
 from .provisioning.diamond import DiamondKeeper
-from .rados.flags.keeper import FlagKeeper
+from .rados.holds.keeper import Holds
 from .rados.pools import kinds as pool_kinds
 from .standby.lease import Lease
 from .standby.servers import ManagementServers
@@ -58,6 +60,7 @@ from .storage.subvolumes import kinds as subvolume_kinds
 from .storage.usage.load.watch import LoadWatch
 from .storage.usage.quotas import Quotas
 from .storage.used_by import finders
+from .work.stalls import Stalls
 
 
 class Manager(Core):
@@ -83,7 +86,9 @@ class Manager(Core):
         self.housekeeper = Housekeeper(config, eventer, servers, self.clusters)
         self.agents = AgentKeeper(self.jobs, eventer, server_of=servers.of_minion)
         self.plugins = PluginMonitor(config.plugin_path, self.jobs, servers.agents_in_contact)
-        self.flags = FlagKeeper(store, eventer, requests, self.cluster)
+        self.holds = Holds(store, eventer, requests, self.cluster, self.work)
+        self.guard = ChangeGuard(self.work, requests)
+        self.stalls = Stalls(self.work)
         self.hosts = HostInventory(store, servers, self.jobs, self.gateway)
         self.diamond = DiamondKeeper(config, self.jobs, eventer, self.hosts, self.agents)
         self.diamond.servers = lambda: self.management_servers.addresses
@@ -92,10 +97,20 @@ class Manager(Core):
         )
         self.sources = Sources(self.jobs)
         self.orchestrator = Engine(
-            store, self.hosts, requests, self.cluster_table, self.stream, self.flags, self.sources
+            store,
+            self.hosts,
+            requests,
+            self.cluster_table,
+            self.stream,
+            self.holds,
+            self.guard,
+            self.sources,
         )
         self.foreign = ForeignClusters(store, self.orchestrator)
-        self.maintenance = MaintenanceKeeper(store, eventer, self.foreign, self.flags)
+        self.maintenance = MaintenanceKeeper(store, eventer, self.foreign)
+        self.maintenance.after_pass.append(
+            lambda fsid: self.alerts.evaluate_now(self.cluster(fsid), UNSAFE_GRANTS)
+        )
         self.stops = Stops(store, self.hosts, requests)
         self.modules = Modules(config, store, eventer, self.orchestrator)
         self.declared = Registry(store, eventer, self.orchestrator)
@@ -106,6 +121,8 @@ class Manager(Core):
             eventer,
             requests,
             self.cluster,
+            self.holds,
+            self.guard,
             # Through the resource, which knows the cluster's orchestrator
             lambda *call: resources["osd_removal"].create(self, *call),
             lambda fsid: {row.osd for row in resources["osd_removal"].list(self, fsid, {})},
@@ -121,18 +138,18 @@ class Manager(Core):
             self.alerts,
             self.checkups,
             self.incidents,
-            self.movements,
             self.surveys,
-            requests,
+            self.work,
         )
         for kinds in (pool_kinds, rbd_kinds, cephfs_kinds, subvolume_kinds, nfs_kinds, s3_kinds):
             kinds.register(requests)
         muting.register(requests)
         finders.register()
+        CephadmWork(self.foreign).register()
         # A feature comes after those that it depends on
         for feature in (
             self.connections,
-            *(self.notifier, self.alerts, self.housekeeper, self.agents, self.plugins, self.flags),
+            *(self.notifier, self.alerts, self.housekeeper, self.agents, self.plugins, self.holds),
             *(self.orchestrator, self.stops, self.modules, self.declared, self.diamond),
             *(self.rbd_schedules, self.mirrors, self.load, self.quotas, self.management_servers),
             *(ScheduleWatch(eventer, self.clusters), self.movements, self.surveys),
@@ -142,11 +159,11 @@ class Manager(Core):
             feature.register(self.hooks)
 
     def _intended_flags(self, fsid: str) -> list[str]:
-        held = [
-            it.id for it, hold in self.flags.holds(fsid).items() if hold.reason or hold.expires_at
+        return [
+            flag.id
+            for flag, hold in self.holds.flags(fsid).items()
+            if hold.owner and (hold.owner.reason or hold.owner.expires_at)
         ]
-        is_pinning = any(FLAG in record.holds for record in self.movements.all(fsid))
-        return [*held, "norebalance"] if is_pinning else held
 
     def _sampled(self, fsid: str, measure: QuotaMeasure) -> Sampled | None:
         if measure == FINDING:
@@ -155,13 +172,19 @@ class Manager(Core):
             return without_contact(self.cluster(fsid))
         if measure == RESERVATION_OVERDUE:
             return self.maintenance.overdue(fsid)
+        if measure == UNSAFE_GRANTS:
+            return self.maintenance.unsafe(fsid)
         if measure == UNSAFE:
             days, when, why = self.surveys.days_until_unsafe(self.cluster(fsid).view)
             values = {fsid: NEVER if days is None else days} if when else {}
             return Sampled([fsid], values, {fsid: when} if when else {}, reasons={fsid: why})
         if measure not in (STALLED, MIRROR_OVERDUE):
             return self.quotas.values(fsid, measure)
-        late = self.orchestrator.stalls(fsid) if measure == STALLED else self.mirrors.delays(fsid)
+        late = (
+            self.orchestrator.stalls(fsid) | self.stalls.of(fsid)
+            if measure == STALLED
+            else self.mirrors.delays(fsid)
+        )
         if late is None:
             return None
         minutes = {about: it.minutes for about, it in late.items() if it}

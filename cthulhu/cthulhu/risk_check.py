@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from calamari_api.risks import Override, Risk
+from calamari_client.risks import advised
 
 from .errors import CalamariError, Conflict
 
@@ -29,7 +30,7 @@ class RiskCheck:
         risks = [risk for risk, _, _ in self._remaining]
         _, error, field = self._remaining[0]
         details = ". ".join(risk.detail.removesuffix(".") for risk in risks)
-        codes = ", ".join(dict.fromkeys(risk.code for risk in risks))
+        codes = ", ".join(advised((risk.code, risk.accept) for risk in risks))
         advice = f"To proceed anyway, add to accept_risks: {codes}"
         raise error(f"{beginning}{details}. {advice}", field=field, risks=risks)
 

@@ -20,11 +20,11 @@ import msgspec
 from msgspec.structs import replace
 
 from calamari_agent import live_state
+from cthulhu.availability.live_state import LiveState
 from cthulhu.cluster.crush import Crush, CrushBucket, CrushItem, CrushRule, CrushType
 from cthulhu.cluster.osd_map import OsdMap, Pool, Tree, TreeNode
 from cthulhu.orchestrator.admission import Admission
 from cthulhu.orchestrator.disruptions import GRACE, Disruptions
-from cthulhu.orchestrator.live_state import LiveState
 from cthulhu.orchestrator.reconciler import decide
 from cthulhu.orchestrator.snapshot import ClusterSnapshot
 from cthulhu.orchestrator.steps.step import Step, on_daemon

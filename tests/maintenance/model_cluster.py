@@ -10,14 +10,14 @@ from contextlib import contextmanager, suppress
 from types import SimpleNamespace
 
 import msgspec
+from cthulhu.maintenance.records import Reservation, Series
+from cthulhu.maintenance.table import Table
 
+from cthulhu.availability.live_state import LiveState, Pg, PoolLimits, osd_ids
 from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.errors import ClusterUnavailable
 from cthulhu.maintenance import daemons, rebooting, reserving
 from cthulhu.maintenance.daemons import Daemon, Running
-from cthulhu.maintenance.records import Reservation, Series
-from cthulhu.maintenance.table import Table
-from cthulhu.orchestrator.live_state import LiveState, Pg, PoolLimits, osd_ids
 from cthulhu.orchestrator.snapshot import ClusterSnapshot
 from cthulhu.persistence import maintenance as rows
 from cthulhu.persistence.orchestrator import DesiredCluster

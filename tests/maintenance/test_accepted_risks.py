@@ -7,10 +7,10 @@ from dataclasses import replace
 import pytest
 
 from calamari_api.risks import Override
+from cthulhu.availability.live_state import PENDING
 from cthulhu.errors import Conflict
 from cthulhu.orchestrator import host_runner
 from cthulhu.orchestrator.admission import Admission
-from cthulhu.orchestrator.live_state import PENDING
 from cthulhu.persistence import orchestrator as stored
 from tests.fixtures.orchestrator.model import FSID
 from tests.fixtures.service.fake_hosts import wait_for

@@ -7,9 +7,9 @@ from dataclasses import replace
 import msgspec
 import pytest
 
+from cthulhu.availability.live_state import Pg, PoolLimits
 from cthulhu.orchestrator.admission import Admission
 from cthulhu.orchestrator.disruptions import NEVER
-from cthulhu.orchestrator.live_state import Pg, PoolLimits
 from cthulhu.orchestrator.reconciler import decide
 
 from .lagging import Placed

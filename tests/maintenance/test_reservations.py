@@ -6,9 +6,9 @@ from collections import Counter
 from random import Random
 
 import pytest
+from cthulhu.maintenance.records import Series, Turn
 
 from calamari_api.resources.rolling_reboot import RollingRebootCreate
-from cthulhu.maintenance.records import Series, Turn
 from cthulhu.rados.flags.scopes import ScopedFlag
 
 from .model_cluster import FSID, HOSTS, Model

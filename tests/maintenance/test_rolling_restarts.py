@@ -7,7 +7,7 @@ from dataclasses import replace
 import msgspec
 import pytest
 
-from cthulhu.orchestrator.live_state import Pg, PoolLimits
+from cthulhu.availability.live_state import Pg, PoolLimits
 from cthulhu.orchestrator.reconciler import decide
 from cthulhu.orchestrator.steps.interruptions import LIMIT
 from cthulhu.persistence.orchestrator import Upgrade

@@ -7,6 +7,7 @@ from types import SimpleNamespace
 from typing import Any, cast
 
 import pytest
+from cthulhu.rados.flags.keeper import FlagKeeper
 
 from cthulhu.base.clock import now
 from cthulhu.cluster.monitor import ClusterMonitor
@@ -14,7 +15,6 @@ from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import Invalid, MissingCap, NotFound
 from cthulhu.persistence import flags as table
 from cthulhu.rados.flags import keeper as module
-from cthulhu.rados.flags.keeper import FlagKeeper
 from cthulhu.rados.flags.scopes import ScopedFlag, flags_in, validated_flag
 from cthulhu.requests.collection import RequestCollection
 from cthulhu.requests.factory import input_of

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Iterator
-
-import msgspec
 
 from calamari_client.commands.parsers import Parser
 from cthulhu.config import Config
 
+from . import stored_work
 from .common import SURE, add_command
 from .errors import CommandError
 from .server import cthulhu_runs, database_name, require_no_other_server, wait_for_stopping_services
@@ -23,7 +21,9 @@ def clear(options: argparse.Namespace, config: Config) -> None:
     from cthulhu.persistence import models
 
     print(f"This clears {database_name(config)}")
-    unfinished = list(_unfinished())
+    unfinished = [
+        line for lines in stored_work.unfinished(config).lines.values() for line in lines.values()
+    ]
     for line in unfinished:
         print(f"  Not finished: {line}")
     if not options.yes_i_am_sure:
@@ -55,32 +55,6 @@ def clear(options: argparse.Namespace, config: Config) -> None:
                 continue
             count, _ = model._default_manager.all().delete()
             print(f"Dropped {count} rows of {model._meta.db_table}")
-
-
-def _unfinished() -> Iterator[str]:
-    """The work whose settings in Ceph only Calamari's records can restore."""
-    from cthulhu.movement.record import Record
-    from cthulhu.persistence import flags, models, movements
-    from cthulhu.rados.flags.scopes import ScopedFlag
-
-    for data in movements.load()[0]:
-        record = msgspec.convert(data, Record, str_keys=True)
-        if not record.has_ended:
-            sentences = [record.headline, *(hold.label for hold in record.holds)]
-            yield f"a movement in cluster {record.fsid}. {'. '.join(sentences)}"
-    for hold in flags.load():
-        if hold.expires_at:
-            label = ScopedFlag(hold.flag, hold.scope, hold.target).label
-            yield f"the flag {label} of cluster {hold.fsid}, which is to be unset when it expires"
-    for cluster in models.WantedClusterRecord.objects.all():
-        if cluster.upgrade:
-            yield f"the upgrade of cluster {cluster.fsid} to Ceph {cluster.upgrade['version']}"
-    for host in models.WantedHostRecord.objects.all():
-        if host.maintenance or host.stopped:
-            yield f"the maintenance of {host.name}, whose daemons are stopped"
-    for removal in models.OsdRemovalRecord.objects.all():
-        what = "replacement" if removal.replace else "removal"
-        yield f"the {what} of osd.{removal.osd_id} in cluster {removal.fsid}"
 
 
 def add_commands(parser: Parser) -> None:

@@ -15,7 +15,7 @@ from cthulhu.base import installation
 from cthulhu.config import Config
 from cthulhu.persistence.database import database_settings
 
-from . import backup
+from . import backup, stored_work
 from .common import SURE, add_command
 from .database import use_database
 from .errors import CommandError
@@ -88,6 +88,11 @@ def restore(options: argparse.Namespace, config: Config) -> None:
         else:
             _require_own_or_unused(target, present)
         _announce(target)
+        replaced = (
+            _work_in(config)
+            if database_name(target.config) == database_name(config)
+            else stored_work.Unfinished()
+        )
         if not options.yes_i_am_sure:
             raise CommandError("This replaces the server's database and keys. Add --yes-i-am-sure")
         if cthulhu_runs(target.config):
@@ -95,7 +100,10 @@ def restore(options: argparse.Namespace, config: Config) -> None:
         require_stopped(target.config)
         connection.close()
         _write(target, scratch, dump)
-    hand_over(target.config)
+    try:
+        stored_work.pause_after_restore(config, replaced)
+    finally:
+        hand_over(target.config)
     if installation.is_served(config.path):
         print(f"Restored. Now {installation.how_to('start', config.path)}")
     else:
@@ -176,6 +184,18 @@ def _announce(target: Installation) -> None:
     print(f"  {database_name(target.config)}")
     for name, path in target.files.items():
         print(f"  {LABELS[name]} {path}", flush=True)
+
+
+def _work_in(config: Config) -> stored_work.Unfinished:
+    """Read and name the work that the present database has."""
+    try:
+        found = stored_work.unfinished(config)
+    except Exception:  # a restore must replace a database that is empty, or damaged in any way
+        return stored_work.Unfinished()
+    for lines in found.lines.values():
+        for line in lines.values():
+            print(f"  the record of {line}")
+    return found
 
 
 def _write(target: Installation, scratch: Path, dump: Path) -> None:

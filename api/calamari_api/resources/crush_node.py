@@ -10,6 +10,7 @@ from calamari_api.common import AT
 from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import CRUSH_NAME
 from calamari_api.inputs import MAX_INT32, UNSET, Input, Int32, Name, Unset, between, matching
+from calamari_api.risks import AffectsAvailability
 from calamari_api.scopes import Scope
 
 
@@ -52,7 +53,7 @@ class CrushItemInput(Input):
     """This value is ignored"""
 
 
-class CrushNodeUpdate(Input):
+class CrushNodeUpdate(AffectsAvailability):
     name: Annotated[Name, matching(CRUSH_NAME)] | Unset = UNSET
     bucket_type: Name | Unset = UNSET
     items: list[CrushItemInput] | Unset = UNSET
@@ -71,7 +72,7 @@ class CrushNodeCreate(CrushNodeUpdate, kw_only=True):
     """Id of the parent bucket; if omitted, the bucket is a root"""
 
 
-class CrushNodeMove(Input):
+class CrushNodeMove(AffectsAvailability):
     to: CrushParent
     """The new parent bucket"""
 
@@ -81,7 +82,7 @@ class CrushNodeRename(Input):
     """New name of the bucket"""
 
 
-class CrushNodeReweight(Input):
+class CrushNodeReweight(AffectsAvailability):
     weight: Annotated[float, between(0.0, 65535.0)]
     """New CRUSH weight of each OSD below the bucket"""
 

@@ -22,6 +22,7 @@ from calamari_api.inputs import (
     matching,
 )
 from calamari_api.resources.pool import TYPES
+from calamari_api.risks import AffectsAvailability
 from calamari_api.scopes import Scope
 
 _BY_STEPS = ("steps", "min_size", "max_size", "ruleset")
@@ -95,7 +96,7 @@ class StepInput(Input):
     """Type of the buckets that a choose step selects"""
 
 
-class CrushRuleUpdate(Input):
+class CrushRuleUpdate(AffectsAvailability):
     name: Annotated[Name, matching(CRUSH_NAME)] | Unset = UNSET
     ruleset: Annotated[int, at_most(255)] | Unset = UNSET
     """Id of the rule, which cannot be changed"""
@@ -125,6 +126,7 @@ class CrushRuleCreate(CrushRuleUpdate, kw_only=True):
     """Erasure code profile from which Ceph derives the steps"""
 
     def check(self) -> None:
+        super().check()
         given = self.given()
         needed: tuple[str, ...] = ("type", "steps")
         refused: tuple[str, ...] = ()

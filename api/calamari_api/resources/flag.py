@@ -12,7 +12,6 @@ from calamari_api.inputs import (
     BLANK,
     TEN_YEARS,
     UNSET,
-    Input,
     InvalidInput,
     Name,
     Seconds,
@@ -20,6 +19,7 @@ from calamari_api.inputs import (
     at_most,
     between,
 )
+from calamari_api.risks import AffectsAvailability
 from calamari_api.scopes import Scope
 
 SCOPES = ("cluster", "host", "bucket", "class", "osd")
@@ -47,7 +47,7 @@ class FlagRow(msgspec.Struct):
     """While it is setting or unsetting, the request is still running"""
 
 
-class FlagCreate(Input):
+class FlagCreate(AffectsAvailability):
     flag: Annotated[str, at_most(32)]
     """Name of the flag: any flag of `ceph osd set` for the cluster, and noup, nodown, noin or noout
     for other scopes"""
@@ -61,6 +61,7 @@ class FlagCreate(Input):
     """Time at which Calamari unsets the flag"""
 
     def check(self) -> None:
+        super().check()
         if self.expires_in and self.expires_at:
             raise InvalidInput.of("expires_in", "Give either expires_in or expires_at, not both")
 

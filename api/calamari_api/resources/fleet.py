@@ -9,7 +9,7 @@ import msgspec
 from calamari_api.clusters import LABEL
 from calamari_api.declaration import Resource
 from calamari_api.formats import Time, one_of
-from calamari_api.resources import capacity, finding, incident, movement
+from calamari_api.resources import capacity, finding, incident, movement, work
 from calamari_api.scopes import Scope
 from calamari_api.verdict import Verdict
 
@@ -22,6 +22,7 @@ TOPICS = (
     "finding",
     "connection",
     "movement",
+    "work",
     "request",
 )
 
@@ -67,7 +68,7 @@ class FleetRow(msgspec.Struct, kw_only=True):
     """When they were calculated"""
 
 
-_PARTS = capacity.RESOURCE, finding.RESOURCE, incident.RESOURCE, movement.RESOURCE
+_PARTS = capacity.RESOURCE, finding.RESOURCE, incident.RESOURCE, movement.RESOURCE, work.RESOURCE
 _SCOPES = {scope for part in _PARTS for scope in (part.scope, *part.combines) if scope}
 
 RESOURCE = Resource(

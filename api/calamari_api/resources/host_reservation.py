@@ -7,11 +7,12 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.declaration import CREATE, DELETE, NEVER, UPDATE, Operation, Resource
+from calamari_api.declaration import ALWAYS, CREATE, DELETE, NEVER, UPDATE, Operation, Resource
 from calamari_api.formats import FSID, HOST, Time, Uuid, one_of
 from calamari_api.inputs import BLANK, Input, Seconds, at_most, between, matching
 from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
+from calamari_api.verdict import Verdict
 
 HostName = Annotated[str, matching(HOST)]
 Duration = Annotated[Seconds, between(1, 30 * 86400)]
@@ -37,12 +38,17 @@ class HostReservationRow(msgspec.Struct, kw_only=True):
     `complete` when the daemons are back and their PGs have recovered"""
     status: str
     """What it waits for, or how it has ended"""
+    verdict: Verdict
+    """Whether the host may go down now. It may with `ok` and `warning`. It is `unknown` unless the
+    reservation is granted, and was checked within the last 15 s"""
+    sees_reboot: bool
+    """False under cephadm, whose maintenance restarts the daemons even without a reboot"""
     reason: str
     user: str
     daemons: list[str]
-    """Those that ran on the host when its turn came"""
+    """Those that have run on the host since its turn came"""
     flags: list[str]
-    """The flags that it has set and will unset"""
+    """The flags that Calamari keeps set for it, and unsets when nothing needs them any more"""
     created_at: Time
     granted_at: Time | None
     expires_at: Time | None
@@ -103,6 +109,9 @@ RESOURCE = Resource(
             NEVER,
             HostRelease,
             replies=_ROW,
+        ),
+        "check": Operation(
+            "Check again whether the host may go down", UPDATE, ALWAYS, replies=_ROW
         ),
         "extend": Operation("Give the host more time", UPDATE, NEVER, HostExtension, replies=_ROW),
         "cancel": Operation(

@@ -19,7 +19,7 @@ from calamari_api.declaration import (
 from calamari_api.formats import Time, one_of
 from calamari_api.inputs import UNSET, Input, Int32, InvalidInput, Unset, between, matching
 from calamari_api.resources.crush_node import CrushParent
-from calamari_api.risks import AcceptsRisks
+from calamari_api.risks import AcceptsRisks, AffectsAvailability
 from calamari_api.scopes import Scope
 from calamari_api.verdict import Verdict
 
@@ -108,13 +108,14 @@ class SafeToDestroyRow(msgspec.Struct):
 
 
 class OkToStopRow(msgspec.Struct):
-    """Whether all data stays available while these OSDs are stopped."""
+    """Whether all data stays available while these OSDs and all reserved hosts are stopped. Both
+    Ceph and Calamari must agree. The lists of PGs are Ceph's, and may be incomplete."""
 
     osds: list[int]
     """The OSDs checked"""
     ok_to_stop: bool
     reason: str | None
-    """The mgr's reason if they must not be stopped"""
+    """Why they must not be stopped"""
     verdict: Verdict
     """`unknown` if the mgr lacks current reports; `ok_to_stop` is then false"""
     num_ok_pgs: int | None = None
@@ -133,7 +134,7 @@ class OkToStopRow(msgspec.Struct):
     """PGs that would become more degraded"""
 
 
-class OsdUpdate(Input):
+class OsdUpdate(AffectsAvailability):
     up: bool | Unset = UNSET
     """Set it to false to mark the OSD down. A running OSD comes back up by itself"""
     reweight: Annotated[float, between(0.0, 1.0)] | Unset = UNSET
@@ -161,7 +162,7 @@ class OsdEnd(AcceptsRisks):
     """Proceed even if Ceph reports that data would be lost"""
 
 
-class OsdMove(Input):
+class OsdMove(AffectsAvailability):
     to: CrushParent
     """The destination CRUSH bucket. The OSD keeps its weight, and stays there when it restarts"""
 

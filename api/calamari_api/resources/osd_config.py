@@ -5,7 +5,8 @@ from __future__ import annotations
 import msgspec
 
 from calamari_api.declaration import UPDATE, WITH_KEY, Operation, Resource
-from calamari_api.inputs import UNSET, Input, Unset
+from calamari_api.inputs import UNSET, Unset
+from calamari_api.risks import AffectsAvailability
 from calamari_api.scopes import Scope
 
 
@@ -32,7 +33,7 @@ class OsdConfigRow(msgspec.Struct):
     """Suspend deep scrubbing"""
 
 
-class OsdConfigUpdate(Input):
+class OsdConfigUpdate(AffectsAvailability):
     pause: bool | Unset = UNSET
     noup: bool | Unset = UNSET
     nodown: bool | Unset = UNSET

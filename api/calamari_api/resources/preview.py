@@ -56,7 +56,8 @@ class Preview(msgspec.Struct):
     pgs_undersized: int
     """Remapped PGs that lose a replica because CRUSH finds no other OSD"""
     pgs_below_min_size: int
-    """Remapped PGs that fall below min_size and stop serving I/O"""
+    """PGs that fall below min_size and stop serving I/O: remapped ones, and those of a pool whose
+    min_size is raised. For the latter, reserved hosts count as down"""
     pgs_staying: int
     """PGs that keep a replica on an OSD that it should leave, because CRUSH finds no other"""
     fullest_after: Fullest | None

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import re
+import shlex
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -13,6 +14,7 @@ from typing import Any
 from ..connection import Reply
 from ..errors import ApiError, ClientError, Invalid
 from ..operations import Entry, operation_of, resources
+from ..risks import advised
 from . import arguments as given
 from .arguments import Argument, argument, local, switch
 from .asking import without_advice
@@ -202,8 +204,8 @@ class Command:
         if isinstance(problem, ApiError) and problem.risks:
             if not any("accept_risks" in each.fields for each in self.all_arguments):
                 return printable(without_advice(problem))
-            codes = dict.fromkeys(risk["code"] for risk in problem.risks)
-            options = " ".join(f"{ACCEPT_RISK.word} {code}" for code in codes)
+            codes = advised((risk["code"], risk["accept"]) for risk in problem.risks)
+            options = " ".join(f"{ACCEPT_RISK.word} {shlex.quote(code)}" for code in codes)
             return printable(f"{without_advice(problem)}. To do it anyway, add {options}")
         detail = printable(self._in_own_words(detail))
         about = next((it for it in self.all_arguments if problem.field in it.fields), None)

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import argparse
 import shutil
-from contextlib import suppress
+import signal
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from typing import Any
 
 from ..errors import ClientError, CommandError
-from ..reservations import COMPLETE, GRANTED, wait_for
+from ..reservations import COMPLETE, GRANTED, may_go_down, wait_for
 from .arguments import argument, switch
 from .calls import FSID, Calls
 from .command import command, perform
@@ -21,18 +24,40 @@ CONNECTION_LOST = 255
 
 
 def _wait(calls: Calls, state: str, identifier: str) -> Row:
-    row = wait_for(state, lambda: calls.read(RESERVATION, identifier), calls.timeout, calls.say)
+    row = wait_for(
+        state,
+        lambda: calls.read(RESERVATION, identifier),
+        calls.timeout,
+        calls.say,
+        check=lambda: calls.send(RESERVATION, "check", identifier).data,
+    )
     calls.say(row["status"])
     calls.results = [row]
     return row
 
 
+@contextmanager
+def _ending_like_ctrl_c() -> Iterator[None]:
+    """Turn SIGTERM and SIGHUP into KeyboardInterrupt, unless they are ignored, as by nohup."""
+    names = ("SIGTERM", "SIGHUP") if threading.current_thread() is threading.main_thread() else ()
+    numbers = [getattr(signal, name) for name in names if hasattr(signal, name)]
+    numbers = [number for number in numbers if signal.getsignal(number) == signal.SIG_DFL]
+    for number in numbers:
+        signal.signal(number, signal.default_int_handler)
+    try:
+        yield
+    finally:
+        for number in numbers:
+            signal.signal(number, signal.SIG_DFL)
+
+
 def _granted(options: argparse.Namespace, calls: Calls) -> Row:
-    """One that nobody waits for any more is withdrawn."""
+    """Reserve the host, and wait until it may go down. If the wait ends, it is withdrawn."""
     identifier = calls.send(RESERVATION, "create", fields=options.fields).data["id"]
     try:
-        return _wait(calls, GRANTED, identifier)
-    except (KeyboardInterrupt, ClientError):
+        with _ending_like_ctrl_c():
+            return _wait(calls, GRANTED, identifier)
+    except (KeyboardInterrupt, ClientError, OSError):  # the terminal may be gone
         with suppress(ClientError):
             calls.send(RESERVATION, "release", identifier, {"finished": True})
         raise
@@ -48,7 +73,7 @@ def _create(options: argparse.Namespace, calls: Calls) -> Any:
 def _with_host(options: argparse.Namespace, calls: Calls) -> None:
     import subprocess  # it would slow every start
 
-    words = options.words[options.words[:1] == ["--"] :]
+    words = options.words[1:] if options.words[:1] == ["--"] else options.words
     if not words or shutil.which(words[0]) is None:
         problem = f"There is no program {words[0]}" if words else "The command is missing"
         raise CommandError(f"{problem}. Write: host with HOST -- COMMAND ...", code="invalid")
@@ -63,6 +88,11 @@ def _with_host(options: argparse.Namespace, calls: Calls) -> None:
         raise CommandError(f"{str(error) or 'Interrupted'}. {kept}") from None
     if status and (options.finished or status != CONNECTION_LOST):
         raise CommandError(f"The command has ended with the status {status}. {kept}")
+    if status and not (row.get("sees_reboot", True) or options.accept_255):
+        raise CommandError(
+            f"The command has ended with the status {status}. Under cephadm, Calamari cannot tell a "
+            f"reboot from a failure of ssh; --accept-255 takes it for a reboot. {kept}"
+        )
     calls.send(RESERVATION, "release", row["id"], {"finished": options.finished})
     _wait(calls, COMPLETE, row["id"])
 
@@ -77,10 +107,21 @@ def _by_host(options: argparse.Namespace, calls: Calls) -> Any:
             detail = f"{options.id} has several reservations. Choose one: {', '.join(ids)}"
             raise CommandError(detail, code="ambiguous")
         options.id = ids[0]
+    if options.shared.operation == "check":
+        return _check(calls, options.id)
     done = perform(options, calls)
     if options.shared.operation == "release" and options.wait:
         _wait(calls, COMPLETE, options.id)
     return done
+
+
+def _check(calls: Calls, identifier: str) -> Row:
+    row: Row = calls.send(RESERVATION, "check", identifier).data
+    calls.changed = False
+    if not may_go_down(row):
+        raise CommandError(f"{row['host']} may not go down now. {row['status']}", code="conflict")
+    tell(row["status"])
+    return row
 
 
 def _newest(calls: Calls) -> Row:
@@ -114,9 +155,10 @@ SUBJECTS = (
         command("create", "create", HOST, switch("--no-wait", "Return before it is granted"),
                 help="Reserve a host, and wait until it may go down", run=_create, says=STATE),
         command("release", "release", switch("--wait", "Wait until the host is back"), run=_by_host, says=STATE),
-        *(command(verb, verb, run=_by_host, says=STATE) for verb in ("extend", "cancel"))]),
+        *(command(verb, verb, run=_by_host, says=STATE) for verb in ("check", "extend", "cancel"))]),
     Subject("host", RESERVATION, id=False, commands=[
         command("with", "create", HOST, switch("--finished", "No reboot is pending when the command ends"),
+                switch("--accept-255", "Under cephadm, take the exit status 255 of ssh for a reboot"),
                 passes_on=True, run=_with_host,
                 help="Reserve a host, run the command after --, and wait until the host is back")]),
     Subject("reboot", SERIES, help="Update and reboot managed hosts without an outage", id=False, commands=[

@@ -32,6 +32,7 @@ from . import (
     subvolume,
     usage,
     watching,
+    work,
 )
 from .calls import Calls
 from .output import DOCUMENTS, print_document, tell, verdict_text
@@ -40,6 +41,7 @@ FAILED, CHANGED, NOT_KNOWN, INTERRUPTED = judging.FAILED, 3, judging.NOT_KNOWN, 
 """Exit statuses; argparse has 2."""
 MODULES = (
     fleet,
+    work,
     monitoring,
     connections,
     layout,

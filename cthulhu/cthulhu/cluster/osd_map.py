@@ -10,6 +10,7 @@ from typing import Any
 
 import msgspec
 
+from ..base.host_names import is_same_host
 from .crush import ONE, Crush, CrushRule
 
 REPLICATED, ERASURE = 1, 3
@@ -211,6 +212,33 @@ class OsdMap(msgspec.Struct, dict=True):
             return frozenset(osd.state if osd else ()) & PART_FLAGS
         flags = self.device_class_flags if scope == "class" else self.crush_node_flags
         return frozenset(flags.get(target, ()))
+
+    def flags_of_osd(self, osd_id: int) -> frozenset[str]:
+        """Return all flags that apply to an OSD, wherever they are set."""
+        found = self.flag_names | self.flags_of_part("osd", str(osd_id))
+        if node := self.osd_node_by_id.get(osd_id):
+            found |= self.flags_of_part("class", node.device_class)
+        for name, flags in self.crush_node_flags.items():
+            if any(self.bucket_ids.get(name) in path for path in self.ancestry.get(osd_id, ())):
+                found = found.union(flags)
+        return found
+
+    def osds_on(self, host: str) -> list[int]:
+        """Return the OSDs that last ran on a machine, whatever CRUSH calls their host."""
+        by_host = self._osds_by_hostname
+        return [osd for name in by_host if is_same_host(name, host) for osd in by_host[name]]
+
+    @cached_property
+    def _osds_by_hostname(self) -> dict[str, list[int]]:
+        found: dict[str, list[int]] = {}
+        for metadata in self.osd_metadata:
+            if metadata.id in self.osd_by_id:
+                found.setdefault(metadata.hostname, []).append(metadata.id)
+        return found
+
+    @cached_property
+    def bucket_ids(self) -> dict[str, int]:
+        return {node.name: node.id for node in self.tree.nodes if node.id < 0}
 
     @cached_property
     def bucket_types(self) -> dict[str, str]:

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple, TypeVar, cast
 
+from calamari_api.verdict import Verdict
+
 from ..errors import ClusterUnavailable
 from .connected import Connected
 from .health_log import HealthLog
@@ -65,6 +67,10 @@ class ClusterView:
         """Why this map may be out of date; None while it is current."""
         self.endpoints: Callable[[str], list[Endpoint]] = lambda _: []
         """Of the daemons of this type that Calamari has deployed."""
+        self.check_stop: Callable[[Sequence[int]], Verdict] = lambda _: Verdict.unknown(
+            "The cluster cannot be queried"
+        )
+        """Asks the admission check whether these OSDs may stop."""
         self._caches: dict[str, QueryCache[Any, Any]] = {}
         self._states: dict[type, Any] = {}
 

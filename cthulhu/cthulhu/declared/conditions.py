@@ -59,7 +59,7 @@ def conditions(
         _when(
             "Updating", todo if version > 1 and not ends and not bootstrap.is_due(snapshot) else []
         ),
-        _when("Progressing", [] if snapshot.cluster.paused else todo),
+        _when("Progressing", [] if snapshot.paused else todo),
         ready,
         _when("Ignored", list(_ignored(snapshot))),
         *rows,
@@ -129,7 +129,7 @@ def _problems(snapshot: ClusterSnapshot, left: Sequence[PlannedRow], part: str) 
 
 
 def _ignored(snapshot: ClusterSnapshot) -> Iterator[Reason]:
-    if snapshot.cluster.paused:
+    if snapshot.paused:
         yield "", "The orchestrator is paused"
     for host in snapshot.hosts.values():
         if not host.desired.clusters:

@@ -73,7 +73,7 @@ class SpecController:
         target = self.desired_snapshot(snapshot)
         is_new = not desired_state.is_applied(snapshot, self.row)
         begun = target.cluster.annotations.items() - snapshot.cluster.annotations.items()
-        if is_new or (self.document.cluster.drift == "repair" and not snapshot.cluster.paused):
+        if is_new or (self.document.cluster.drift == "repair" and not snapshot.paused):
             for message in [] if is_new else self._repairable(snapshot, target):
                 self._eventer.emit(
                     Severity.INFO, f"{self.row.name}: {message}; repairing it", fsid=snapshot.fsid
@@ -92,7 +92,7 @@ class SpecController:
         if is_new or cluster.policy != target.cluster.policy:
             cluster.policy = target.cluster.policy
             self._engine.desired.save_cluster(cluster)
-        if not cluster.paused and not without_maps.is_due(snapshot):
+        if not snapshot.paused and not without_maps.is_due(snapshot):
             self._remove_dropped_hosts(cluster)
         if snapshot.current:
             self._config.check()

@@ -118,7 +118,7 @@ def _removed(snapshot: ClusterSnapshot, target: ClusterSnapshot, hosts: Set[str]
 
 def _notes(target: ClusterSnapshot) -> Iterator[str]:
     """Where the steps are not all that the spec asks for."""
-    if target.cluster.paused:
+    if target.paused:
         yield "The orchestrator is paused: no step starts until it is resumed"
     for applied in (each for each in target.services if each.is_managed):
         if applied.spec.service_type != "osd":

@@ -15,6 +15,7 @@ from gevent.lock import RLock
 from calamari_api.resources.cluster_spec import CallerRights
 from calamari_api.resources.host import HostUpdate
 from calamari_api.resources.orchestrator import StartUpgrade
+from calamari_api.resources.work import Kind
 
 from ..base.clock import now
 from ..base.hooks import Hooks
@@ -36,6 +37,8 @@ from ..persistence.orchestrator import Declaration, DesiredCluster, Policy
 from ..persistence.store import Store
 from ..requests.caller import Caller
 from ..requests.user_request import UserRequest
+from ..work.claims import Work
+from ..work.register import Source
 from . import limits, validation
 from .controller import SpecController
 from .desired_state import APPLIED
@@ -76,6 +79,10 @@ class Registry:
     def register(self, hooks: Hooks) -> None:
         hooks.on_restore.append(self.restore)
         hooks.on_start.append(self.start)
+        source = Source(
+            Kind.DECLARED_STORAGE, self._list, self.engine.desired.fsids, has_claims=False
+        )
+        self.engine.work.sources.append(source)
         self.engine.requests.on_end.append(self._on_end)
         hooks.on_cluster_added.append(lambda _: self.name_clusters())
         self.engine.on_drop.append(self.release)
@@ -97,6 +104,10 @@ class Registry:
     def start(self) -> None:
         for controller in self._controllers.values():
             controller.storage.start()
+
+    def _list(self, fsid: str) -> list[Work]:
+        own = [controller for controller in self.all() if controller.row.fsid == fsid]
+        return [work for controller in own for work in controller.storage.work()]
 
     def all(self) -> list[SpecController]:
         return [self._controllers[name] for name in sorted(self._controllers)]

@@ -7,9 +7,10 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 
 from calamari_agent.protocol.connections import OLD_CLIENT
-from calamari_api.resources import capacity, movement
+from calamari_api.resources import capacity
 from calamari_api.resources.finding import FindingRow
 from calamari_api.resources.fleet import TOPICS, Attention, FleetRow
+from calamari_api.resources.work import Kind, State
 from calamari_api.scopes import Scope
 from calamari_api.verdict import Verdict
 
@@ -24,10 +25,9 @@ from ..monitoring.alerts.measures import FINDING, WITHOUT_CONTACT
 from ..monitoring.alerts.messages import measure_of
 from ..monitoring.alerts.mutes import id_of
 from ..monitoring.alerts.watch import AlertWatch
-from ..movement.movements import Movements
 from ..movement.surveys import Surveys
 from ..persistence.alerts import Alert, Rule
-from ..requests.collection import RequestCollection
+from ..work.register import Register
 from . import sentences
 from .labels import Labels
 
@@ -42,6 +42,7 @@ _FURTHER = {
     "alert": "Further alerts",
     "finding": "Further findings",
     "connection": "Further problems of the connection",
+    "work": "Further work",
     "request": "Further running requests",
 }
 
@@ -55,9 +56,8 @@ class Fleet:
     alerts: AlertWatch
     checkups: Checkups
     incidents: Incidents
-    movements: Movements
     surveys: Surveys
-    requests: RequestCollection
+    work: Register
 
     def rows(self, clusters: Sequence[ClusterMonitor], hidden: Collection[str]) -> list[FleetRow]:
         """The worst first."""
@@ -137,12 +137,16 @@ class Fleet:
                 yield Attention("connection", urgency, problem.message)
 
     def _of_work(self, cluster: ClusterMonitor, hidden: Collection[str]) -> Iterator[Attention]:
-        for record in () if movement.RESOURCE.scope in hidden else self.movements.all(cluster.fsid):
-            if not record.has_ended:
-                yield Attention("movement", "info", f"{record.headline}: {record.status}")
-        for request in () if Scope.TASK in hidden else self.requests.under_way(cluster.fsid):
-            if not request.finished:
-                yield Attention("request", "info", request.record.headline, request.id)
+        pause = self.work.pauses.of(cluster.fsid)
+        if pause and Scope.ORCHESTRATOR not in hidden:
+            yield Attention("work", "warning" if pause.after_restore else "info", str(pause))
+        for work in self.work.of(cluster.fsid, hidden):
+            urgency = "warning" if work.state is State.NEEDS_PERSON else "info"
+            text = f"{work.headline}: {work.status}" if work.status else work.headline
+            if work.kind is Kind.REQUEST:
+                yield Attention("request", urgency, work.headline, work.object)
+            else:
+                yield Attention("movement" if work.kind is Kind.MOVEMENT else "work", urgency, text)
 
 
 def _of_ceph(cluster: ClusterMonitor) -> Iterator[Attention]:

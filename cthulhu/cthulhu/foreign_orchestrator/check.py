@@ -7,12 +7,12 @@ from dataclasses import dataclass, field, replace
 
 from calamari_api.risks import UPGRADE_RUNNING
 
+from ..availability import live_state
+from ..availability.live_state import LiveState, osd_ids
 from ..base.clock import now
 from ..cluster.monitor import ClusterMonitor
-from ..orchestrator import live_state
 from ..orchestrator.admission import Admission
 from ..orchestrator.disruptions import NEVER
-from ..orchestrator.live_state import LiveState, osd_ids
 from ..orchestrator.prerequisites import NO_LEVELDB
 from ..orchestrator.refusal import Objection
 from ..orchestrator.reports import DaemonReport, HostReport
@@ -20,6 +20,7 @@ from ..orchestrator.snapshot import ClusterSnapshot, HostState
 from ..orchestrator.snapshot_builder import mon_states
 from ..orchestrator.versions import numbers
 from ..persistence.orchestrator import DesiredCluster, DesiredHost
+from ..work.claims import Claims
 from .gateway_services import GatewayServices
 from .state import Daemon, Host, State
 
@@ -38,7 +39,13 @@ class Check:
     state: State
     absent: Collection[str]
     """The daemons that requests interrupt, or may still interrupt."""
-    reserved: Mapping[str, str] = field(default_factory=dict)
+    claims: Claims = field(default_factory=Claims)
+
+    @property
+    def reserved(self) -> Mapping[str, str]:
+        """Return the daemons of reserved hosts, each with its host."""
+        hosts = filter(self.claims.reservation_of, self.state.host_by_name)
+        return {daemon.name: host for host in hosts for daemon in self.state.on(host)}
 
     def objections(
         self, groups: Sequence[Sequence[str]], removing: bool = False
@@ -57,9 +64,7 @@ class Check:
         running = {name for name in names if self._may_run(live, name)}
         snapshot = snapshot_of(self.monitor, self.state, running)
         disrupted = dict.fromkeys(self.absent, NEVER)
-        admission = Admission(
-            replace(snapshot, live=live, disrupted=disrupted, reserved=self.reserved)
-        )
+        admission = Admission(replace(snapshot, live=live, disrupted=disrupted, claims=self.claims))
         return found + [each for group in groups for each in admission.objections(group, removing)]
 
     def _may_run(self, live: LiveState, name: str) -> bool:

@@ -9,7 +9,6 @@ from dataclasses import dataclass
 from typing import TypeVar
 
 import gevent
-from gevent.lock import RLock
 
 from calamari_agent.protocol.orchestrator import CEPHADM
 
@@ -52,7 +51,6 @@ ADMITTED = "admitted"
 
 class _Shared:
     def __init__(self) -> None:
-        self.lock = RLock()
         self.doubted: set[tuple[int, bool, int]] = set()
         """OSDs whose state in the map has made us ask cephadm to look again."""
 
@@ -146,7 +144,7 @@ class ForeignCluster:
     def checking(self, own: UserRequest | None = None) -> Iterator[Check]:
         """The check, with the present state. No other step is admitted until the block ends, by
         which time what it has admitted must be stored. `own` does not count against itself."""
-        lock = self.monitor.view.state(_Shared).lock
+        lock = self.engine.work.lock(self.fsid)
         if not lock.acquire(timeout=LOCK_WAIT):
             raise NoReply(f"Another change is being checked, and {self.backend} has not answered")
         try:
@@ -154,7 +152,7 @@ class ForeignCluster:
             absent = self._absent(own)
             found = state.read(self.monitor.view)
             found.require("hosts", "daemons")
-            yield Check(self.monitor, found, absent, self.engine.snapshots.reserved(self.fsid))
+            yield Check(self.monitor, found, absent, self.engine.work.claims(self.fsid))
         finally:
             lock.release()
 

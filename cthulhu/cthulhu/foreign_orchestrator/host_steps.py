@@ -7,11 +7,11 @@ from typing import Any
 
 from calamari_api.risks import CANNOT_CHECK
 
+from ..availability.live_state import osd_ids
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.osd_map import OsdMap
 from ..cluster.sync_objects import SyncType
 from ..errors import ClusterUnavailable, Conflict
-from ..orchestrator.live_state import osd_ids
 from ..orchestrator.refusal import Objection
 from ..remote.jobs import JobFailed, NoAnswer
 from ..requests.kind import Done, Failed, Verdict, Waiting

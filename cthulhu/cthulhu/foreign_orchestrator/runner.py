@@ -16,8 +16,8 @@ from uuid import UUID, uuid5
 
 import gevent
 
+from ..availability import live_state
 from ..errors import CalamariError, Conflict, NoReply, NotFound
-from ..orchestrator import live_state
 from ..orchestrator.engine import RESOURCES
 from ..orchestrator.refusal import Refusal
 from ..remote.jobs import JobFailed, NoAnswer
@@ -109,6 +109,8 @@ class CephadmRunner(SeparateRunner):
     def _prepare(self) -> bool:
         """Raises unless the step may be sent now, by what has just been read."""
         step = self._step
+        if step.rolls and (pause := self._foreign.engine.work.pauses.of(self._cluster.fsid)):
+            raise NotNow(str(pause))
         self._await_daemons()
         if hosts := step.to_scan():
             self._await_new(hosts, "disks", lambda again: self._scans(hosts, again))

@@ -14,10 +14,10 @@ import msgspec
 
 from calamari_agent.protocol.orchestrator import STATE
 
+from ..availability import live_state
 from ..cluster.command_output import typed
 from ..cluster.view import ClusterView
 from ..errors import ClusterUnavailable, Conflict, NotFound, listed
-from ..orchestrator import live_state
 from ..orchestrator.admission import LISTED
 from ..orchestrator.snapshot import NO_SCHEDULE
 from ..orchestrator.specs import HostSpec, PlacementSpec, SpecInvalid

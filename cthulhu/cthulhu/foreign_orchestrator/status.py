@@ -15,6 +15,7 @@ from ..orchestrator.actions.clusters import work_rows
 from ..orchestrator.prerequisites import NO_LEVELDB
 from ..requests.caller import Caller
 from ..requests.plan import Command
+from ..work.claims import VERSION, HeldByWork
 from .check import CEPH_TYPES, Check, snapshot_of
 from .cluster import ForeignCluster, in_progress
 from .clusters import ForeignClusters
@@ -125,6 +126,8 @@ class ForeignStatus(ForeignResource):
         """cephadm's own check does not know of the stops that it has only scheduled."""
         if state.paused:
             raise Conflict(PAUSED)
+        if holder := self.cluster.engine.work.claims(self.cluster.fsid).holder_of(VERSION):
+            raise HeldByWork(f"{holder.holding(VERSION)}. Wait for that work, or end it")
         for request, step in self.cluster.steps():
             if step.interrupts:
                 raise in_progress(request)

@@ -16,12 +16,12 @@ import msgspec
 
 from calamari_api.risks import Override
 
+from ..availability import live_state
+from ..availability.live_state import LiveState
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.sync_objects import SyncType
 from ..errors import Conflict
-from ..orchestrator import live_state
 from ..orchestrator.admission import GATEWAYS
-from ..orchestrator.live_state import LiveState
 from ..orchestrator.refusal import Objection
 from ..orchestrator.reports import ACTIVE
 from ..requests.kind import Done, Failed, Verdict, Waiting

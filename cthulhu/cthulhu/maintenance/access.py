@@ -2,38 +2,36 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import cached_property
 from typing import Any
 
 import msgspec
 
 from calamari_agent.protocol.checks import MAPPED_DAEMONS
-from calamari_agent.protocol.orchestrator import CEPHADM
-from calamari_api.resources.daemon import Interruption
+from calamari_agent.protocol.orchestrator import CEPHADM, ROOK
 from calamari_api.resources.request import RequestListedRow
+from calamari_api.verdict import Verdict
 
+from ..availability import live_state
+from ..base.host_names import is_same_host
 from ..cluster.command_output import typed
+from ..cluster.deployment_tool import deployment_tool
 from ..cluster.sync_objects import SyncType
 from ..errors import ClusterUnavailable, Conflict, NotFound
 from ..foreign_orchestrator import state
-from ..foreign_orchestrator.cluster import ForeignCluster
 from ..foreign_orchestrator.clusters import ForeignClusters
-from ..foreign_orchestrator.host_steps import EnterMaintenance
-from ..foreign_orchestrator.hosts import ForeignHosts
-from ..orchestrator import live_state
-from ..orchestrator.engine import Engine
-from ..orchestrator.refusal import Objection
+from ..orchestrator.refusal import Objection, admission_row
+from ..orchestrator.safety_checks import Reading
 from ..orchestrator.steps.step import on_host
-from ..rados.flags.keeper import FlagKeeper
-from ..rados.flags.scopes import ScopedFlag
 from ..remote.jobs import JobFailed, NoAnswer
 from ..requests.caller import Caller
+from ..work.claims import Claims
 from . import daemons
-from .daemons import Daemon, Running, is_same_host
-from .records import Reservation
+from .daemons import Daemon, Running
+from .under_cephadm import UnderCephadm
 
 
 class _Mapped(msgspec.Struct):
@@ -42,131 +40,132 @@ class _Mapped(msgspec.Struct):
     active_manager: str
 
 
-@dataclass
 class ClusterAccess:
     """One is made for each pass. Its methods raise CalamariError."""
 
-    fsid: str
-    engine: Engine
-    foreign: ForeignClusters
-    flags: FlagKeeper
-
-    def __post_init__(self) -> None:
-        self._monitor = self.engine.cluster_of(self.fsid)
+    def __init__(self, fsid: str, foreign: ForeignClusters) -> None:
+        self.fsid = fsid
+        self.engine = foreign.engine
+        self._foreign = foreign
+        self._monitor = self.engine.cluster_of(fsid)
+        self.view = self._monitor.view
 
     @cached_property
-    def cephadm(self) -> ForeignCluster | None:
-        found = self.foreign.of(self.fsid)
-        return found if found and found.backend == CEPHADM else None
+    def cephadm(self) -> UnderCephadm | None:
+        found = self._foreign.of(self.fsid)
+        return UnderCephadm(found) if found and found.backend == CEPHADM else None
 
+    @property
+    def is_under_rook(self) -> bool:
+        found = self._foreign.of(self.fsid)
+        return (found.backend if found else deployment_tool(self.view.servers, self.fsid)) == ROOK
+
+    # Daemons
+
+    @cached_property
     def running(self) -> Running:
-        """By the maps as they are now. An orchestrator knows its gateways and other daemons better."""
-        view = self._monitor.view
-        mapped = typed(view.asker.ask([(MAPPED_DAEMONS, {})], resume=False)[0], _Mapped)
+        """Read the daemons from Ceph's maps. An orchestrator knows its gateways and others better."""
+        mapped = typed(self.view.asker.ask([(MAPPED_DAEMONS, {})], resume=False)[0], _Mapped)
         try:
             self._monitor.refresh(SyncType.OSD_MAP)
         except (NoAnswer, JobFailed) as error:
             raise ClusterUnavailable(f"The OSD map cannot be read: {error}") from error
-        osd_map, (hosts, deployed) = view.osd_map, self._deployed()
-        found = [daemon for daemon in deployed if daemon.type not in live_state.TYPES]
-        found += [
+        osd_map = self.view.osd_map
+        hosts, states = self._deployed()
+        found = [
             daemon
-            for daemon in (*mapped.daemons, *daemons.osds_of(osd_map))
-            if daemon.type in live_state.TYPES
-            or not any(is_same_host(daemon.host, h) for h in hosts)
+            for daemon in states
+            if states[daemon] == "running" and daemon.type not in live_state.TYPES
         ]
-        known = frozenset([*hosts, *(each.hostname for each in osd_map.osd_metadata)])
-        return Running(found, mapped.monitors, mapped.active_manager, osd_map, known)
+        for daemon in (*mapped.daemons, *daemons.osds_of(osd_map)):
+            is_listed = (is_same_host(daemon.host, host) for host in hosts)
+            if daemon.type in live_state.TYPES or not any(is_listed):
+                found.append(daemon)
+        return Running(
+            found,
+            mapped.monitors,
+            mapped.active_manager,
+            osd_map,
+            idle_hosts=frozenset([*hosts, *(osd.hostname for osd in osd_map.osd_metadata)]),
+            deployed=frozenset(daemon.name for daemon in states),
+        )
 
-    def _deployed(self) -> tuple[list[str], list[Daemon]]:
+    def _deployed(self) -> tuple[list[str], dict[Daemon, str]]:
+        """Return the orchestrator's hosts, and the state of each of its daemons."""
         if self.cephadm:
-            listed = state.read(self._monitor.view)
+            listed = state.read(self.view)
             listed.require("hosts", "daemons")
-            return [*listed.host_by_name], [
-                Daemon(each.name, each.host, 0, each.service or "")
-                for each in listed.daemons
-                if listed.state_of(each) == "running"
-            ]
+            return [*listed.host_by_name], {
+                Daemon(daemon.name, daemon.host, 0, daemon.service or ""): listed.state_of(daemon)
+                for daemon in listed.daemons
+            }
         snapshot = self.engine.snapshot(self.fsid)
-        return [*snapshot.hosts], [
-            Daemon(each.name, host.name, 0, each.service or "")
-            for host, each in snapshot.all_daemons()
-            if host.state_of(each) == "running"
-        ]
+        return [*snapshot.hosts], {
+            Daemon(daemon.name, host.name, 0, daemon.service or ""): host.state_of(daemon)
+            for host, daemon in snapshot.all_daemons()
+        }
+
+    def read_again(self) -> None:
+        """Forget `running`, so that its next use queries the cluster."""
+        vars(self).pop("running", None)
+
+    def fail_active_manager(self) -> None:
+        name = self.running.active_manager.removeprefix("mgr.")
+        self.read_again()
+        self.view.asker.ask([("mgr fail", {"who": name})], resume=False)
+
+    # The admission check
 
     @contextmanager
-    def checking(self, running: Running, host: str) -> Iterator[list[Objection]]:
-        """Why the host may not go down. No other step is admitted until the block ends."""
+    def checking(self, host: str, is_alone: bool = False) -> Iterator[list[Objection]]:
+        """Yield why the host may not go down. No other step is admitted until the block ends.
+
+        With `is_alone`, other reservations do not count.
+        """
         if self.cephadm:
-            with self.cephadm.changing() as check:
-                name = _name_in(check.state, host)
-                names = [daemon.name for daemon in check.state.on(name)]
-                step = EnterMaintenance(host=name, interrupts=names)
-                self.cephadm.require(check, step)
-                yield self.cephadm.objections(check, step)
+            with self.cephadm.checking(host, is_alone) as found:
+                yield found
             return
-        reconciler = self.engine.reconciler(self.fsid)
-        reading = reconciler.safety_checks.read(daemon.name for daemon in running.on(host))
-        with reconciler.passing:
-            snapshot = reading.into(self.engine.full_snapshot(self.fsid))
-            others = {n: of for n, of in snapshot.reserved.items() if not is_same_host(of, host)}
-            yield daemons.objections(replace(snapshot, reserved=others), running, host)
+        stopping = self.running.on(host)
+        reading = self.read_live_state(stopping)
+        with self.engine.work.lock(self.fsid):
+            yield self.objections(host, stopping, reading, is_alone)
 
-    def why_not_recovered(self, names: Iterable[str]) -> str:
-        view = self._monitor.view
-        return daemons.why_not_recovered(live_state.read(view, names), view.osd_map)
+    def read_live_state(self, stopping: Collection[Daemon]) -> Reading:
+        checks = self.engine.reconciler(self.fsid).safety_checks
+        return checks.read(daemon.name for daemon in stopping)
 
-    def fail_manager(self, name: str) -> None:
-        command = "mgr fail", {"who": name.removeprefix("mgr.")}
-        self._monitor.view.asker.ask([command], resume=False)
+    def objections(
+        self, host: str, stopping: Collection[Daemon], reading: Reading, is_alone: bool = False
+    ) -> list[Objection]:
+        snapshot = reading.into(self.engine.full_snapshot(self.fsid))
+        claims = Claims() if is_alone else snapshot.claims.without_host(host)
+        found = daemons.objections(replace(snapshot, claims=claims), self.running, stopping)
+        return found + daemons.gaps(self.running)
 
-    # Flags
-
-    def is_changing(self, flag: ScopedFlag) -> bool:
-        under_way = self.engine.requests.under_way(self.fsid)
-        return any(request.plan.about == ["flag", flag.id] for request in under_way)
-
-    def reason_of(self, flag: ScopedFlag) -> str | None:
-        hold = self.flags.hold(self.fsid, flag)
-        return hold.reason if hold else None
-
-    def set_flag(self, flag: ScopedFlag, reason: str, user: str) -> None:
-        self.flags.set(self.fsid, flag, reason, None, Caller(user=user))
-
-    def unset_flag(self, flag: ScopedFlag, user: str) -> None:
-        self.flags.unset(self.fsid, flag, Caller(user=user))
-
-    # cephadm
-
-    def maintenance(self, reservation: Reservation, is_wanted: bool) -> str:
-        """Enters or ends cephadm's maintenance. Returns what that waits for; empty once it is so."""
-        cephadm = self.cephadm
-        if cephadm is None:
-            raise Conflict("cephadm is no longer the orchestrator of this cluster")
-        for request, step in cephadm.steps():
-            if request.plan.about[0] == "host" and is_same_host(step.host, reservation.host):
-                return f"{request.plan.headline}: {request.record.status}"
-        listed = state.read(self._monitor.view)
-        listed.require("hosts")
-        host = listed.host(_name_in(listed, reservation.host))
-        if host.maintenance if is_wanted else not host.why_unavailable:
-            return ""
-        command = "enter_maintenance" if is_wanted else "exit_maintenance"
-        given = Interruption(accept_risks=reservation.accepted)
-        ForeignHosts(cephadm).apply(host.name, command, given, Caller(user=reservation.user))
-        return f"Waiting for cephadm to {'stop' if is_wanted else 'start'} the daemons"
+    def check_stop(self, osds: Sequence[int]) -> Verdict:
+        """Return whether these OSDs may stop."""
+        osd_map = self.view.osd_map
+        running = Running(daemons.osds_of(osd_map), [], "", osd_map)
+        stopping = [Daemon(f"osd.{osd}", "") for osd in osds]
+        reading = self.read_live_state(stopping)
+        if live := reading.live:
+            stopping = [Daemon(f"osd.{osd}", "") for osd in osds if osd in live.up_from]
+        snapshot = reading.into(self.engine.full_snapshot(self.fsid))
+        found = daemons.objections(snapshot, running, stopping)
+        return admission_row([objection.risk for objection in found]).verdict
 
     # Managed hosts
 
     def facts_of(self, host: str) -> dict[str, Any]:
-        """Empty while it does not report."""
+        """Return the facts of a host; none while it does not report."""
         desired = self.engine.hosts.peek(host)
         known = self.engine.hosts.state_of(desired) if desired else None
         return known.report.facts if known and known.online and known.report else {}
 
     def request(self, identifier: str) -> RequestListedRow | None:
         with suppress(NotFound):
-            return self.engine.requests.get(identifier)
+            return self.engine.requests.get(identifier) if identifier else None
         return None
 
     def submit(
@@ -181,7 +180,3 @@ class ClusterAccess:
     def cancel(self, identifier: str) -> None:
         with suppress(NotFound):
             self.engine.requests.cancel(identifier)
-
-
-def _name_in(listed: state.State, host: str) -> str:
-    return next((name for name in listed.host_by_name if is_same_host(name, host)), host)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass, replace
 from functools import cached_property
 
@@ -11,18 +11,18 @@ import msgspec
 
 from calamari_api.risks import CANNOT_CHECK
 
+from ..availability import live_state
+from ..availability.live_state import LiveState, osd_ids
 from ..base.clock import now
+from ..base.host_names import is_same_host
 from ..cluster.osd_map import OsdMap
-from ..foreign_orchestrator.state import named, short
-from ..orchestrator import live_state
+from ..foreign_orchestrator.state import named
 from ..orchestrator.admission import Admission
-from ..orchestrator.live_state import LiveState, osd_ids
-from ..orchestrator.pg_availability import PgAvailability
+from ..orchestrator.disruptions import NEVER
 from ..orchestrator.refusal import Objection
 from ..orchestrator.reports import DaemonReport, HostReport
 from ..orchestrator.snapshot import ClusterSnapshot, HostState
 from ..persistence.orchestrator import DesiredHost
-from ..rados.flags.scopes import ScopedFlag
 
 
 class Daemon(msgspec.Struct, array_like=True, frozen=True):
@@ -38,12 +38,6 @@ class Daemon(msgspec.Struct, array_like=True, frozen=True):
         return self.name.partition(".")[0]
 
 
-def is_same_host(one: str, other: str) -> bool:
-    """Daemons and orchestrators name a host with or without its domain."""
-    one, other = one.lower(), other.lower()
-    return one == other or one == short(other) or short(one) == other
-
-
 @dataclass(frozen=True)
 class Running:
     """The daemons that run at one moment."""
@@ -55,6 +49,8 @@ class Running:
     osd_map: OsdMap
     idle_hosts: frozenset[str] = frozenset()
     """Further hosts that are known, although nothing may run there."""
+    deployed: frozenset[str] = frozenset()
+    """The daemons that an orchestrator lists, whether or not they run."""
 
     @cached_property
     def by_name(self) -> dict[str, Daemon]:
@@ -72,7 +68,7 @@ class Running:
         return [daemon for daemon in self.daemons if is_same_host(daemon.host, host)]
 
     def missing(self, before: Iterable[Daemon], gateways: dict[str, int]) -> list[str]:
-        """Without those that an operator has given up, and gateways that have moved elsewhere."""
+        """Return which of them are not back, unless they were given up or have moved elsewhere."""
         gone = (daemon for daemon in before if daemon.name not in self.by_name)
         return [daemon.name for daemon in gone if not self._is_excused(daemon, gateways)]
 
@@ -86,47 +82,44 @@ class Running:
 
 
 def osds_of(osd_map: OsdMap) -> list[Daemon]:
-    """The metadata names the machine, even where a CRUSH host stands for something else."""
-    hosts = {each.id: each.hostname for each in osd_map.osd_metadata}
-    return [Daemon(f"osd.{o.id}", hosts.get(o.id, ""), o.up_from) for o in osd_map.osds if o.up]
+    """Return the OSDs that are up. Their metadata names the machine, whatever CRUSH calls it."""
+    hosts = {metadata.id: metadata.hostname for metadata in osd_map.osd_metadata}
+    up = [osd for osd in osd_map.osds if osd.up]
+    return [Daemon(f"osd.{osd.id}", hosts.get(osd.id, ""), osd.up_from) for osd in up]
 
 
-def noout_for(osd_map: OsdMap, daemons: Iterable[Daemon]) -> list[ScopedFlag]:
-    """The flag of each CRUSH host that has only OSDs of these, and else that of each OSD. So an OSD
-    that had failed before is still marked out."""
-    own, flags = {*osd_ids(daemon.name for daemon in daemons)}, []
-    out = {osd.id for osd in osd_map.osds if not osd.in_}
-    for node in osd_map.tree.nodes:
-        children = {*node.children}
-        if node.type == "host" and children & own and children <= own | out:
-            flags.append(ScopedFlag("noout", "host", node.name))
-            own -= children
-    return flags + [ScopedFlag("noout", "osd", str(osd)) for osd in sorted(own)]
-
-
-def objections(snapshot: ClusterSnapshot, running: Running, host: str) -> list[Objection]:
-    """The admission check on what runs. Of `snapshot`, it takes what is known to be absent."""
-    stopped = {
-        daemon.name: known
-        for there, daemon in snapshot.all_daemons()
-        if daemon.type in live_state.TYPES and not is_same_host(there.name, host)
-        if (known := "stopped" if there.desired.maintenance else daemon.state) != "running"
+def objections(
+    snapshot: ClusterSnapshot, running: Running, stopping: Collection[Daemon]
+) -> list[Objection]:
+    """Run the admission check on what Ceph's maps show. `snapshot` adds what is known to be absent."""
+    names = {daemon.name for daemon in stopping}
+    states = {
+        daemon.name: "stopped" if host.desired.maintenance else daemon.state
+        for host, daemon in snapshot.all_daemons()
+        if daemon.type in live_state.TYPES and daemon.name not in names
     }
-    by_host = defaultdict[str, list[DaemonReport]](list)
-    for each in running.daemons:
-        kind, _, own = each.name.partition(".")
-        state = stopped.get(each.name, "running")
-        by_host[each.host].append(DaemonReport(snapshot.fsid, kind, own, each.service, state=state))
-    hosts = {
-        name: HostState(
-            DesiredHost(name, name, "", now(), ""), HostReport(name, daemons=tuple(reports)), True
-        )
-        for name, reports in by_host.items()
-    }
-    names = [daemon.name for daemon in running.on(host)]
-    found = Admission(replace(snapshot, hosts=hosts, osd_map=running.osd_map)).objections(names)
-    if unplaced := [daemon.name for daemon in by_host.get("", ())]:
-        what = f"It is not known on which host {named(unplaced)} runs"
+    reports = defaultdict[str, list[DaemonReport]](list)
+    for daemon in {daemon.name: daemon for daemon in (*stopping, *running.daemons)}.values():
+        kind, _, identifier = daemon.name.partition(".")
+        state = states.get(daemon.name, "running")
+        report = DaemonReport(snapshot.fsid, kind, identifier, daemon.service, state=state)
+        reports[daemon.host].append(report)
+    hosts = {}
+    for name, own in reports.items():
+        desired = DesiredHost(name, name, "", now(), "")
+        hosts[name] = HostState(desired, HostReport(name, daemons=tuple(own)), online=True)
+    # A daemon that has started between the two queries may be on a reserved host
+    newcomers = _names_in(snapshot.live) - running.by_name.keys() if snapshot.live else set()
+    disrupted = {**snapshot.disrupted, **dict.fromkeys(newcomers, NEVER)}
+    snapshot = replace(snapshot, hosts=hosts, osd_map=running.osd_map, disrupted=disrupted)
+    return Admission(snapshot).objections(sorted(names))
+
+
+def gaps(running: Running) -> list[Objection]:
+    """Return why it is not known what runs on a host."""
+    found = []
+    if unplaced := [daemon.name for daemon in running.daemons if not daemon.host]:
+        what = f"The host of {named(unplaced)} is not known"
         found.append(Objection(CANNOT_CHECK, what, unplaced, known=False))
     if not running.active_manager:
         what = "No manager is active, so the gateways are not known"
@@ -134,11 +127,7 @@ def objections(snapshot: ClusterSnapshot, running: Running, host: str) -> list[O
     return found
 
 
-def why_not_recovered(live: LiveState, osd_map: OsdMap) -> str:
-    """Of the OSDs that `live` was read for."""
-    if live.unknown_pgs:
-        return f"Waiting for the statistics of {live.unknown_pgs} PGs"
-    availability = PgAvailability(live, osd_map, set())
-    own = (pg for pg in live.pgs if pg.epoch is not None)
-    count = sum(not availability.has_recovered(pg, live.osds) for pg in own)
-    return f"Waiting for {count} PGs to recover" if count else ""
+def _names_in(live: LiveState) -> set[str]:
+    serving = [name for _, names in live.mds_ranks for name in names]
+    by_type = {"mon": live.quorum, "mgr": live.mgrs, "mds": [*serving, *live.mds_standbys]}
+    return {f"{kind}.{name}" for kind, names in by_type.items() for name in names}

@@ -8,18 +8,21 @@ from pathlib import Path
 
 from calamari_api.resources.rolling_reboot import HostStage
 
+from ..availability.pg_availability import bucket_of
+from ..base.host_names import is_same_host
 from ..errors import Conflict, Invalid
 from ..orchestrator.actions.lookup import NotManaged
-from ..orchestrator.pg_availability import bucket_of
 from ..orchestrator.reports import ACTIVE
 from ..orchestrator.snapshot import ClusterSnapshot, HostState
 from ..orchestrator.steps.interruptions import domain_type
-from .daemons import is_same_host
-from .records import Turn
+from .series import Turn
 
 
 def turns(snapshot: ClusterSnapshot, names: Sequence[str]) -> list[Turn]:
-    """Without `names`, hosts that cannot take part are skipped. Raises Invalid, Conflict."""
+    """Order the hosts by failure domain.
+
+    Without `names`, it takes all, and skips those that cannot take part. Raises Invalid, Conflict.
+    """
     if not snapshot.hosts:
         raise NotManaged(
             f"{snapshot.name} has no managed hosts. To patch others, use `calamari host with`"
@@ -38,9 +41,8 @@ def turns(snapshot: ClusterSnapshot, names: Sequence[str]) -> list[Turn]:
 
 
 def _why_not(snapshot: ClusterSnapshot, host: HostState) -> str:
-    daemons = [
-        each for each in (host.report.daemons if host.report else ()) if each.state in ACTIVE
-    ]
+    reported = host.report.daemons if host.report else ()
+    daemons = [daemon for daemon in reported if daemon.state in ACTIVE]
     if _runs_this_server(host):
         return f"{host.name} runs Calamari: reserve it, and reboot it yourself"
     if any(daemon.fsid != snapshot.fsid for daemon in daemons):
@@ -49,15 +51,16 @@ def _why_not(snapshot: ClusterSnapshot, host: HostState) -> str:
 
 
 def _runs_this_server(host: HostState) -> bool:
-    """In a container, the server has another name, but the boot id of its host's kernel."""
-    report, own = host.report, Path("/proc/sys/kernel/random/boot_id").read_text().strip()
+    # In a container, the server has another name, but the boot id of its host's kernel
+    report = host.report
+    own = Path("/proc/sys/kernel/random/boot_id").read_text().strip()
     if report and report.runs_units_by == "systemd" and own in str(report.facts.get("boot_id")):
         return True
     return is_same_host(host.name, socket.gethostname())
 
 
 def _domain_of(snapshot: ClusterSnapshot, host: HostState) -> str:
-    """The bucket that is the failure domain of all its OSDs, or else the host itself."""
+    """Return the bucket that is the failure domain of all its OSDs, or else the host itself."""
     osd_map = snapshot.osd_map
     osds = [int(daemon.id) for daemon in host.daemons(snapshot.fsid) if daemon.type == "osd"]
     if osd_map is None:

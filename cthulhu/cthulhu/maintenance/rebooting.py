@@ -2,21 +2,23 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from uuid import uuid4
 
 from calamari_api.resources.host_reservation import State
 from calamari_api.resources.rolling_reboot import HostStage
+from calamari_api.risks import UPGRADE_RUNNING
 
-from ..base.clock import from_epoch
 from ..errors import CalamariError
-from ..movement import windows
 from . import reserving
-from .records import Reservation, Series, Turn
+from .grants import allows_stop
+from .reservation import Reservation
+from .series import Series, Turn
 
-FOR_UPDATE = 7200
-"""Seconds that a host is reserved for, until its reboot."""
+UPDATE_TIMEOUT_SECONDS = 7200
+"""A host is reserved for this long, until its reboot."""
 REASON = "rolling reboot"
 
 
@@ -28,8 +30,14 @@ class Pass:
     reserving: reserving.Pass
     save: Callable[[Series], None]
 
+    def __post_init__(self) -> None:
+        self._cluster = self.reserving.cluster
+        self._pauses = self._cluster.engine.work.pauses
+
     def run(self) -> None:
         series = self.series
+        if self._pauses.is_restored(series.fsid) and not series.cancelled:
+            return
         left = [turn for turn in series.turns if not turn.is_over]
         for turn in left:
             if turn.domain == left[0].domain or series.cancelled:
@@ -37,10 +45,12 @@ class Pass:
                     self._step(turn)
                 except CalamariError as error:
                     turn.status = f"Trying again: {error.detail}"
-        open_ids = {each.id for each in self.reservations.values() if not each.ended_at}
+        open_ids = {
+            key for key, reservation in self.reservations.items() if not reservation.ended_at
+        }
         is_over = all(turn.is_over and turn.reservation not in open_ids for turn in series.turns)
         if is_over and (series.cancelled or not series.halted):
-            series.ended_at = self.reserving.clock()
+            series.ended_at = time.time()
         self.save(series)
 
     def _step(self, turn: Turn) -> None:
@@ -58,28 +68,36 @@ class Pass:
         elif turn.stage is HostStage.RESERVING:
             self._await_grant(turn, reservation)
         elif turn.stage is HostStage.UPDATING:
-            self._update(turn, reservation)
+            self._update(turn)
         else:
             self._reboot(turn, reservation)
 
     @property
     def _why_stopped(self) -> str:
-        series = self.series
-        return series.cancelled or ("Halted" if series.halted else "Paused" * series.paused)
+        if self.series.cancelled:
+            return self.series.cancelled
+        if self.series.halted:
+            return "Halted"
+        if self.series.paused:
+            return "Paused"
+        return str(self._pauses.of(self.series.fsid) or "")
 
     @property
     def _why_held(self) -> str:
-        given, now = self.series.given, from_epoch(self.reserving.clock())
-        is_open = windows.is_open(given.windows, given.time_zone, now)
-        return self._why_stopped or ("" if is_open else "Waiting for the next time window")
+        if self._why_stopped or self.series.is_window_open():
+            return self._why_stopped
+        return "Waiting for the next time window"
 
     def _begin(self, turn: Turn) -> None:
-        given, facts = self.series.given, self.reserving.cluster.facts_of(turn.host)
-        self._release(turn)
+        given = self.series.given
+        facts = self._cluster.facts_of(turn.host)
+        self._release(turn)  # of an attempt that was interrupted
         if self.series.cancelled:
             self._move(turn, HostStage.SKIPPED, self.series.cancelled)
-        elif why := self._why_held or ("" if facts.get("boot_id") else _silent(turn)):
-            turn.status = why
+        elif self._why_held:
+            turn.status = self._why_held
+        elif not facts.get("boot_id"):
+            turn.status = _why_silent(turn)
         elif given.only_if_needed and not (given.update_packages or facts["needs_reboot"]):
             self._move(turn, HostStage.SKIPPED, "It needs no reboot")
         else:
@@ -92,11 +110,12 @@ class Pass:
             id=turn.reservation,
             fsid=self.series.fsid,
             user=self.series.user,
-            created_at=self.reserving.clock(),
+            created_at=time.time(),
             host=turn.host,
             reason=REASON,
-            accepted=self.series.given.accept_risks,
-            expires_in=FOR_UPDATE,
+            # An upgrade that was started after the series waits for its end
+            accepted=[*self.series.given.accept_risks, UPGRADE_RUNNING],
+            expires_in=UPDATE_TIMEOUT_SECONDS,
         )
         self.reserving.save(reservation)
 
@@ -107,21 +126,21 @@ class Pass:
         elif reservation.state is State.GRANTED:
             self._move(turn, HostStage.UPDATING, "The host is reserved")
 
-    def _update(self, turn: Turn, reservation: Reservation) -> None:
-        given, cluster = self.series.given, self.reserving.cluster
+    def _update(self, turn: Turn) -> None:
+        given = self.series.given
         if given.update_packages and (turn.request or not self._why_stopped):
-            request = cluster.request(turn.request) if turn.request else None
+            request = self._cluster.request(turn.request)
             if request is None:
                 self._submit(turn, "update_packages", f"Updating the packages of {turn.host}")
             if request is None or not request.completed_at:
                 return
             if request.phase != "complete":
                 self._halt(f"The update of {turn.host} has failed: {request.error_message}")
-        facts = cluster.facts_of(turn.host)
+        facts = self._cluster.facts_of(turn.host)
         if why := self._why_held:
             self._move(turn, HostStage.WAITING, why)
         elif not facts.get("boot_id"):
-            turn.status = _silent(turn)
+            turn.status = _why_silent(turn)
         elif given.only_if_needed and not facts["needs_reboot"]:
             self._move(turn, HostStage.RETURNING, "It needs no reboot")
         else:
@@ -129,9 +148,8 @@ class Pass:
             self._move(turn, HostStage.REBOOTING, "Checking the cluster again")
 
     def _reboot(self, turn: Turn, reservation: Reservation) -> None:
-        cluster = self.reserving.cluster
-        request = cluster.request(turn.request) if turn.request else None
-        if cluster.facts_of(turn.host).get("boot_id") not in (None, turn.boot_id):
+        request = self._cluster.request(turn.request)
+        if self._cluster.facts_of(turn.host).get("boot_id") not in (None, turn.boot_id):
             turn.rebooted = True
             self._move(turn, HostStage.RETURNING, "The host has rebooted")
         elif request is None:
@@ -139,48 +157,69 @@ class Pass:
         elif request.completed_at and request.phase != "complete":
             # The shutdown itself can make the job fail, so the host stays reserved
             turn.status = f"The order to reboot has failed: {request.error_message}"
-        if turn.stage is HostStage.REBOOTING and reservation.overdue_by(self.reserving.clock()):
+        if turn.stage is HostStage.REBOOTING and reservation.overdue_by():
             self._halt(f"{turn.host} has not reported a new boot in time. {turn.status}")
-            turn.request = "" if request and request.completed_at else turn.request
+            if request and request.completed_at:
+                turn.request = ""  # so that resuming sends the order again
+        if turn.stage is HostStage.REBOOTING and turn.is_ordered and self.series.cancelled:
+            turn.status = (
+                "It was told to reboot, and stays reserved until it has. If no reboot is coming, "
+                f"run `calamari reservation cancel {turn.host}`"
+            )
 
     def _send_reboot(self, turn: Turn, reservation: Reservation) -> None:
-        """An update can take long, so the cluster is checked again."""
+        """Order the reboot if the host may still go down: an update can take long."""
         if self._why_held and not turn.is_ordered:
             self._move(turn, HostStage.WAITING, self._why_held)
-        elif why := self._why_held or self.reserving.why_not_clear(reservation) or self._why_held:
-            turn.status = why
-        else:
-            reservation.expires_at = self.reserving.clock() + self.series.given.return_within
-            self.reserving.save(reservation)
-            turn.is_ordered = True
-            self._submit(turn, "reboot", f"Rebooting {turn.host}", boot_id=turn.boot_id)
+            return
+        status = self._why_held or self._check_again(reservation)
+        # An operator may have stepped in during the check
+        if status := status or self._why_held:
+            turn.status = status
+            return
+        reservation.expires_at = time.time() + self.series.given.return_within
+        self.reserving.save(reservation)
+        turn.is_ordered = True
+        self._submit(turn, "reboot", f"Rebooting {turn.host}", boot_id=turn.boot_id)
+
+    def _check_again(self, reservation: Reservation) -> str:
+        """Prepare the host once more, and return why it may not go down."""
+        if why := self.reserving.why_another_is_overdue(reservation):
+            return why
+        self.reserving.note_start(reservation)
+        if status := self.reserving.move_manager_away(reservation):
+            return status
+        self.reserving.grants.check(self._cluster, [reservation])
+        verdict = self.reserving.grants.verdict(reservation)
+        return "" if allows_stop(verdict) else verdict.reason
 
     def _await_return(self, turn: Turn, reservation: Reservation) -> None:
         self._release(turn)
-        turn.status = reservation.row(self.reserving.clock()).status
+        turn.status = reservation.shown_status(self.reserving.grants.verdict(reservation))
         if reservation.state is State.COMPLETE:
             self._move(turn, HostStage.DONE, turn.status if turn.rebooted else "It needs no reboot")
-        elif reservation.overdue_by(self.reserving.clock()):
+        elif reservation.overdue_by():
             self._halt(f"{turn.host} has not returned in time. {turn.status}")
 
     def _lose(self, turn: Turn) -> None:
         why = f"Somebody has ended the reservation of {turn.host}"
         if turn.request:
-            self.reserving.cluster.cancel(turn.request)
+            self._cluster.cancel(turn.request)
         self._halt(why)
         self._move(turn, HostStage.SKIPPED, why)
 
     def _release(self, turn: Turn) -> None:
         reservation = self.reservations.get(turn.reservation)
         if reservation and not (reservation.released_at or reservation.ended_at):
-            reservation.released_at, reservation.is_finished = self.reserving.clock(), True
+            reservation.release(finished=True)
             self.reserving.save(reservation)
 
     def _submit(self, turn: Turn, function: str, headline: str, **arguments: str) -> None:
-        turn.request, turn.status = turn.request or str(uuid4()), headline
+        turn.request = turn.request or str(uuid4())
+        turn.status = headline
         self.save(self.series)
-        cluster, user = self.reserving.cluster, self.series.user
-        cluster.submit(turn.request, turn.host, function, headline, user, **arguments)
+        user = self.series.user
+        self._cluster.submit(turn.request, turn.host, function, headline, user, **arguments)
 
     def _halt(self, why: str) -> None:
         self.series.halted = self.series.halted or why
@@ -190,5 +229,5 @@ class Pass:
         self.save(self.series)
 
 
-def _silent(turn: Turn) -> str:
+def _why_silent(turn: Turn) -> str:
     return f"Waiting for {turn.host} to report its boot id"

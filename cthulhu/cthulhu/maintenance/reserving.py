@@ -1,30 +1,50 @@
-"""One pass over the reservations of a cluster. Each step can be repeated after a crash."""
+"""One pass over the reservations of a cluster. Each step can be repeated after a crash.
+
+The method of each state returns the reservation's status. The `_why_…` methods change nothing, and
+return an empty text if nothing is in the way.
+"""
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from functools import cached_property
+from functools import partial
 
 from calamari_api.resources.host_reservation import State
+from calamari_api.resources.work import Kind
+from calamari_api.risks import UPGRADE_RUNNING
 
-from ..errors import CalamariError
-from ..foreign_orchestrator.state import named
-from ..orchestrator.disruptions import GRACE
-from ..orchestrator.refusal import Refusal
+from ..availability.effects import effects_of, layout_of_new_pool, relevant
+from ..availability.live_state import osd_ids
+from ..availability.worst_case import WorstCase, layouts_of
+from ..base.host_names import is_same_host
+from ..errors import CalamariError, Conflict
+from ..foreign_orchestrator.state import named, short
+from ..orchestrator.refusal import Objection, Refusal
+from ..rados.flags.scopes import ScopedFlag
+from ..requests.caller import Caller
+from ..work.claims import VERSION, Claims
+from . import returning
 from .access import ClusterAccess
-from .daemons import Running, is_same_host, noout_for
-from .records import Reservation
+from .grants import Grants
+from .noout import covered_by, noout_for, noout_for_each
+from .reservation import Reservation, override_of
+from .returning import PG_STATS_DELAY_SECONDS
+from .under_cephadm import UnderCephadm
 
-SHUTDOWN = 90.0
-"""Seconds after a release in which a reboot may yet begin: `shutdown -r` waits for a minute. Daemons
-that have restarted prove nothing before that, because a package update may have restarted them."""
-REPORTS = 12.0
-"""Seconds until the PG statistics show an OSD that has come up."""
-PREPARATION = 120.0
-"""Seconds after which one that the admission check refuses again makes way for others."""
-MOST_CHECKS = 4
-"""Queued reservations that one pass checks, because each check queries the manager."""
+PREPARATION_TIMEOUT_SECONDS = 120.0
+"""After this time, a reservation that cannot be granted makes way for others."""
+CEPHADM_RETRY_SECONDS = 300.0
+MAX_CHECKS_PER_PASS = 4
+"""Of queued reservations, because each check queries the manager."""
+
+
+def objections_of_upgrade(claims: Claims) -> list[Objection]:
+    """Return why no host may reboot during an upgrade."""
+    what = "A reboot could start daemons on the new version out of order"
+    upgrades = [work for work, _ in claims.held_as(VERSION) if work.kind is Kind.UPGRADE]
+    return [Objection(UPGRADE_RUNNING, what, (), f"{work.name} to end") for work in upgrades]
 
 
 @dataclass
@@ -32,35 +52,32 @@ class Pass:
     cluster: ClusterAccess
     reservations: Sequence[Reservation]
     """Those that have not ended, oldest first."""
+    grants: Grants
     save: Callable[[Reservation], None]
-    clock: Callable[[], float]
     has_failed: bool = False
 
-    @cached_property
-    def _running(self) -> Running:
-        return self.cluster.running()
+    def __post_init__(self) -> None:
+        self._fsid = self.cluster.fsid
+        self._holds = self.cluster.engine.holds
+        self._work = self.cluster.engine.work
 
-    def run(self, first_check: int = 0) -> None:
-        """The oldest queued reservation is always checked, and the others in turns."""
-        queued = [each for each in self.reservations if _is_waiting(each)]
-        start = 1 + first_check % max(1, len(queued) - 1)
-        chosen = [*queued[:1], *queued[start:], *queued[1:start]][:MOST_CHECKS]
-        for each in [*(each for each in self.reservations if not _is_waiting(each)), *chosen]:
-            try:
-                each.status = self._step(each)
-            except CalamariError as error:
-                each.status, self.has_failed = f"Trying again: {error.detail}", True
-            self.save(each)
+    def run(self, number: int) -> None:
+        """Advance the reservations. The pass's `number` decides which queued ones have their turn."""
+        queued = []
+        for reservation in self.reservations:
+            if reservation.state is State.QUEUED and not reservation.is_ending:
+                queued.append(reservation)
+            else:
+                self._advance(reservation)
+        granted = [reservation for reservation in self.reservations if reservation.is_granted]
+        self.grants.check(self.cluster, granted)
+        start = 1 + number * (MAX_CHECKS_PER_PASS - 1) % max(1, len(queued) - 1)
+        oldest_first = [*queued[:1], *queued[start:], *queued[1:start]]
+        for reservation in oldest_first[:MAX_CHECKS_PER_PASS]:
+            self._advance(reservation)
 
-    def _step(self, each: Reservation) -> str:
-        """Returns its status."""
-        is_released = each.released_at is not None
-        if is_released and each.granted_at is None and not each.in_maintenance:
-            each.cancelled = each.cancelled or "It was released before it was granted"
-        if each.cancelled and each.state is not State.RESTORING:
-            self._move(each, State.RESTORING)
-        elif is_released and each.state in (State.PREPARING, State.GRANTED):
-            self._move(each, State.RETURNING)
+    def _advance(self, reservation: Reservation) -> None:
+        self._follow_caller(reservation)
         steps = {
             State.QUEUED: self._admit,
             State.PREPARING: self._prepare,
@@ -68,187 +85,302 @@ class Pass:
             State.RETURNING: self._await_return,
             State.RESTORING: self._restore,
         }
-        return steps[each.state](each)
+        try:
+            status = self._why_paused(reservation) or steps[reservation.state](reservation)
+        except CalamariError as error:
+            status = f"Trying again: {error.detail}"
+            self.has_failed = True
+        reservation.status = status
+        self.save(reservation)
 
-    def _admit(self, each: Reservation) -> str:
-        if why := self._unset_flags(each) or self._why_not_its_turn(each):
+    def _follow_caller(self, reservation: Reservation) -> None:
+        """Change the state after a release or a cancellation."""
+        was_usable = reservation.granted_at is not None or reservation.in_maintenance
+        if reservation.released_at and not was_usable and not reservation.cancelled:
+            reservation.cancelled = "It was released before it was granted"
+        if reservation.cancelled and reservation.state is not State.RESTORING:
+            self._move(reservation, State.RESTORING, reservation.cancelled)
+        elif reservation.released_at and reservation.state in (State.PREPARING, State.GRANTED):
+            self._move(reservation, State.RETURNING, "Released")
+
+    def _why_paused(self, reservation: Reservation) -> str:
+        pause = self._work.pauses.of(self._fsid)
+        if pause is None or reservation.cancelled:
+            return ""
+        is_before_grant = reservation.state in (State.QUEUED, State.PREPARING)
+        return str(pause) if is_before_grant or pause.after_restore else ""
+
+    def _move(self, reservation: Reservation, state: State, status: str) -> str:
+        reservation.move(state)
+        reservation.status = status
+        reservation.needs_person = False
+        self.save(reservation)
+        return status
+
+    # Queued
+
+    def _admit(self, reservation: Reservation) -> str:
+        self._holds.release(self._fsid, reservation.holder.work)  # of an earlier preparation
+        if time.time() < reservation.retry_at:
+            return reservation.status
+        if why := self._why_not_its_turn(reservation):
             return why
-        with self.cluster.checking(self._running, each.host) as found:
-            if refusal := Refusal.of(found, each.override):
+        daemons = self.cluster.running.on(reservation.host)
+        override = override_of(reservation.accepted, (daemon.name for daemon in daemons))
+        with self.cluster.checking(reservation.host) as found:
+            found = [*objections_of_upgrade(self._work.claims(self._fsid)), *found]
+            if refusal := Refusal.of(found, override):
+                is_alone = not any(other.holds_host for other in self.reservations)
+                is_lasting = any(objection.is_lasting for objection in refusal.objections)
+                reservation.needs_person = is_alone and is_lasting
                 return str(refusal)
-            each.daemons = self._running.on(each.host)
-            self._move(each, State.PREPARING)
-        return "Preparing the host"
+            reservation.daemons = daemons
+            return self._move(reservation, State.PREPARING, "Preparing the host")
 
-    def _why_not_its_turn(self, each: Reservation) -> str:
+    def _why_not_its_turn(self, reservation: Reservation) -> str:
+        if why := self.why_another_is_overdue(reservation):
+            return why
         for other in self.reservations:
-            if other is each or not other.holds_host:
-                continue
-            if other.overdue_by(self.clock()):
-                return f"Waiting for {other.host}, whose reservation has expired"
-            if is_same_host(other.host, each.host):
+            if other.holds_host and is_same_host(other.host, reservation.host):
                 return f"Waiting for the reservation of {other.host} by {other.user} to end"
             # Two at once could pass the active manager back and forth
             if other.state is State.PREPARING:
                 return f"Waiting until {other.host} is prepared"
         return ""
 
-    def _prepare(self, each: Reservation) -> str:
-        if self.cluster.cephadm:
-            why = self._enter_maintenance(each)
-        else:
-            why = self._set_flags(each) or self.why_not_clear(each)
-            if why and self.clock() - each.since > PREPARATION:
-                self._move(each, State.QUEUED)
-        if why or each.cancelled or each.released_at:
-            return why or "Withdrawing"
-        each.granted_at = self.clock()
-        each.expires_at = each.granted_at + each.expires_in
-        self._move(each, State.GRANTED)
-        return f"{each.host} may go down"
-
-    def why_not_clear(self, each: Reservation) -> str:
-        """Why the host may not go down at this moment. It moves the active manager away."""
-        running = self._running
+    def why_another_is_overdue(self, reservation: Reservation) -> str:
         for other in self.reservations:
-            if other is not each and other.overdue_by(self.clock()):
+            if other is not reservation and other.overdue_by():
                 return f"Waiting for {other.host}, whose reservation has expired"
-        with self.cluster.checking(running, each.host) as found:
-            if refusal := Refusal.of(found, each.override):
-                return str(refusal)
-            known = {daemon.name: daemon for daemon in (*each.daemons, *running.on(each.host))}
-            each.daemons, each.gateways = [*known.values()], dict(running.gateways)
-            each.stopped = []
-            self.save(each)
-        reserved = {
-            d.name for other in self.reservations if other.holds_host for d in other.daemons
-        }
-        spare = [d for d in running.daemons if d.type == "mgr" and d.name not in reserved]
-        if running.active_manager in reserved and spare:
-            self.cluster.fail_manager(running.active_manager)
-            del self._running
+        return ""
+
+    # Preparing
+
+    def _prepare(self, reservation: Reservation) -> str:
+        cephadm = self.cluster.cephadm
+        if cephadm and reservation.in_maintenance:
+            return self._await_maintenance(reservation, cephadm)
+        self.note_start(reservation)
+        self._keep_flags(reservation)
+        status = self._await_earlier_changes(reservation)
+        status = status or self._holds.why_pending(self._fsid, reservation.holder.work)
+        status = status or self.why_another_is_overdue(reservation)
+        if not status and cephadm:
+            return self._enter_maintenance(reservation, cephadm)
+        status = status or self.move_manager_away(reservation) or self._grant_if_safe(reservation)
+        is_late = time.time() - reservation.since > PREPARATION_TIMEOUT_SECONDS
+        if reservation.state is State.PREPARING and is_late:
+            self._move(reservation, State.QUEUED, status)
+        return status
+
+    def note_start(self, reservation: Reservation) -> None:
+        """Note what runs before the host goes down, to recognize its restart and its return."""
+        running = self.cluster.running
+        # A manager leaves the map for a moment when it hands over
+        known = [daemon for daemon in reservation.daemons if daemon.type in ("mgr", "osd", "mon")]
+        if reservation.granted_at:
+            known = reservation.daemons
+        by_name = {daemon.name: daemon for daemon in (*known, *running.on(reservation.host))}
+        reservation.daemons = list(by_name.values())
+        reservation.gateways = dict(running.gateways)
+        reservation.stopped = []
+        self.save(reservation)
+
+    def _await_earlier_changes(self, reservation: Reservation) -> str:
+        """Wait for what was admitted before the claim, and until the PG statistics show it."""
+        osd_map = self.cluster.view.osd_map
+        new_pool = partial(layout_of_new_pool, self.cluster.view)
+        for request in self.cluster.engine.requests.under_way(self._fsid):
+            is_on_host = is_same_host(str(request.plan.note.get("host")), reservation.host)
+            is_earlier = request.record.requested_at.timestamp() <= reservation.since
+            # Ceph changes the number of PGs for hours after the command
+            commands = [] if request.results else relevant(request.plan.commands)
+            if is_earlier and (is_on_host or effects_of(osd_map, commands, new_pool)):
+                reservation.remapped_at = time.time()
+                return f"Waiting for the request '{request.plan.headline}'"
+        worst = WorstCase(osd_map, self._work.claims(self._fsid).absent_osds(osd_map))
+        exposed = [name for name, pool in layouts_of(osd_map).items() if worst.could_stop(pool)]
+        for name in exposed:
+            pool = osd_map.pool_by_name[name]
+            if pool.pgp_num != pool.pgp_num_goal:
+                reservation.remapped_at = time.time()
+                return f"Waiting until pool {name} has its new number of PGs"
+        quiet = time.time() - max(reservation.since, reservation.remapped_at)
+        is_early = quiet < PG_STATS_DELAY_SECONDS
+        return "Waiting for new PG statistics" if exposed and is_early else ""
+
+    def move_manager_away(self, reservation: Reservation) -> str:
+        """Make a manager on another host the active one. Return what that waits for."""
+        running = self.cluster.running
+        claims = self._work.claims(self._fsid)
+        managers = [daemon for daemon in running.daemons if daemon.type == "mgr"]
+        spare = [daemon.name for daemon in managers if not claims.reservation_of(daemon.host)]
+        if spare and running.active_manager and running.active_manager not in spare:
+            self.cluster.fail_active_manager()
             return f"Waiting for another manager to take over from {running.active_manager}"
         # A manager restarts when it hands over, which must not pass for the host's reboot
-        restarting = [d.name for d in each.daemons if d.type == "mgr" and d not in running.daemons]
+        own = [daemon for daemon in reservation.daemons if daemon.type == "mgr"]
+        restarting = [daemon.name for daemon in own if daemon not in managers]
         return f"Waiting for {named(restarting)} to be a standby" if restarting else ""
 
-    def _enter_maintenance(self, each: Reservation) -> str:
-        """cephadm's request has its own check and handover, and cephadm sets noout."""
-        if not each.in_maintenance:
-            osd_map = self._running.osd_map
-            each.flags_of_others = [
-                f for f in noout_for(osd_map, each.daemons) if f.is_set(osd_map)
-            ]
-            each.in_maintenance, each.gateways = True, dict(self._running.gateways)
-            self.save(each)
-        return self.cluster.maintenance(each, True)
+    def _grant_if_safe(self, reservation: Reservation) -> str:
+        override = override_of(reservation.accepted, reservation.daemon_names)
+        with self.cluster.checking(reservation.host) as found:
+            if refusal := Refusal.of(found, override):
+                return str(refusal)
+            self.grants.note_grant(reservation, found)
+            return self._grant(reservation)
 
-    def _watch(self, each: Reservation) -> str:
-        down = self._note_stops(each)
-        return (
-            f"Waiting for the release; {named(down)} is down"
-            if down
-            else f"{each.host} may go down"
+    def _grant(self, reservation: Reservation) -> str:
+        if reservation.is_ending:
+            return "Withdrawing"
+        reservation.granted_at = time.time()
+        reservation.expires_at = reservation.granted_at + reservation.expires_in
+        return self._move(reservation, State.GRANTED, f"{reservation.host} may go down")
+
+    def _enter_maintenance(self, reservation: Reservation, cephadm: UnderCephadm) -> str:
+        """Ask cephadm to stop the daemons. That request has its own check and handover."""
+        host = cephadm.host(reservation.host)
+        flag = ScopedFlag("noout", "host", short(host.name))
+        reservation.flags_of_others = [flag] if flag.is_set(self.cluster.running.osd_map) else []
+        reservation.in_maintenance = True
+        reservation.request = ""
+        self.save(reservation)
+        try:
+            cephadm.send("enter_maintenance", host, reservation)
+        except Conflict as error:
+            return self._await_maintenance(reservation, cephadm, error.detail)
+        return self._await_maintenance(reservation, cephadm)
+
+    def _await_maintenance(
+        self, reservation: Reservation, cephadm: UnderCephadm, refusal: str = ""
+    ) -> str:
+        if request := cephadm.request_on(reservation.host):
+            reservation.request = request.id
+            return f"{request.plan.headline}: {request.record.status}"
+        if cephadm.host(reservation.host).maintenance:
+            self.cluster.read_again()
+            return self._grant(reservation)
+        if ended := self.cluster.request(reservation.request):
+            refusal = ended.error_message or ended.status
+        reservation.in_maintenance = False
+        reservation.flags_of_others = []
+        if not refusal:  # it was never submitted
+            return self._move(reservation, State.QUEUED, "Queued")
+        reservation.retry_at = time.time() + CEPHADM_RETRY_SECONDS
+        status = f"The maintenance has not begun, and is tried again later: {refusal}"
+        return self._move(reservation, State.QUEUED, status)
+
+    # Granted
+
+    def _watch(self, reservation: Reservation) -> str:
+        down = self._note_daemons(reservation)
+        self._keep_flags(reservation)
+        if down:
+            return f"Waiting for the release; {named(down)} {'are' if down[1:] else 'is'} down"
+        return f"{reservation.host} may go down"
+
+    def _note_daemons(self, reservation: Reservation) -> list[str]:
+        """Note the daemons that have started or stopped on the host. Return those that are down."""
+        running = self.cluster.running
+        known = reservation.daemon_names
+        new = [daemon for daemon in running.on(reservation.host) if daemon.name not in known]
+        down = [name for name in known if name not in running.by_name]
+        reservation.daemons = [*reservation.daemons, *new]
+        reservation.stopped = sorted(
+            {*reservation.stopped, *down, *(daemon.name for daemon in new)}
         )
-
-    def _note_stops(self, each: Reservation) -> list[str]:
-        down = [daemon.name for daemon in each.daemons if daemon.name not in self._running.by_name]
-        each.stopped = sorted({*each.stopped, *down})
         return down
 
-    def _await_return(self, each: Reservation) -> str:
-        running, waited = self._running, self.clock() - (each.released_at or 0.0)
-        self._note_stops(each)
-        may_go_down = not each.is_finished and waited < SHUTDOWN
-        if each.in_maintenance:
-            if may_go_down:
-                return f"Waiting for {SHUTDOWN:.0f} s, in which a reboot may begin"
-            if why := self.cluster.maintenance(each, False):
-                return why
-            each.in_maintenance, each.granted_at = False, each.granted_at or each.since
-        why = ""
-        if missing := running.missing(each.daemons, each.gateways):
-            why = f"Waiting for {named(missing)} to be back"
-        elif (same := self._not_restarted(each)) and not each.is_finished:
-            why = (
-                f"Waiting for {each.host} to reboot: {named(same)} has not restarted. If no reboot "
-                "is coming, release it as finished"
+    def _keep_flags(self, reservation: Reservation) -> None:
+        """Hold noout for the OSDs that have run. One that had failed alone is still marked out."""
+        osd_map = self.cluster.view.osd_map
+        osds = set(osd_ids(reservation.daemon_names))
+        if not osds:
+            osds = {osd for osd in osd_map.osds_on(reservation.host) if osd_map.osd_by_id[osd].in_}
+        # Rook unsets the flags of buckets, and leaves those of OSDs alone
+        holds = self._holds.of(self._fsid, reservation.holder.work)
+        if self.cluster.is_under_rook or any(hold.overridden_at for hold in holds):
+            reservation.flags_each_osd = True
+        if self.cluster.cephadm:
+            bucket = short(reservation.host)
+            if reservation.is_granted and "noout" not in osd_map.flags_of_part("host", bucket):
+                reservation.flags_each_osd = True
+            flags = noout_for_each(osd_map, osds - covered_by(osd_map, bucket))
+        else:
+            flags = noout_for(osd_map, osds)
+        if reservation.flags_each_osd:
+            flags = noout_for_each(osd_map, osds)
+        self._holds.keep(self._fsid, reservation.holder, flags)
+
+    # Returning
+
+    def _await_return(self, reservation: Reservation) -> str:
+        self._note_daemons(reservation)
+        self._keep_flags(reservation)
+        if reservation.in_maintenance and (status := self._exit_maintenance(reservation)):
+            return status
+        running = self.cluster.running
+        if status := returning.why_not_back(reservation, running, self.cluster.view):
+            reservation.back_at = None
+        else:
+            status = self._await_recovery(reservation)
+        if not status:
+            reservation.outcome = returning.outcome_of(reservation, running, self.cluster.view)
+            self._move(reservation, State.RESTORING, reservation.outcome)
+            return self._restore(reservation)
+        is_recovering = bool(reservation.pgs_to_recover) or reservation.back_at is None
+        flags = returning.hindering_flags(reservation, running.osd_map) if is_recovering else []
+        reservation.needs_person = bool(flags)
+        return f"{status}. These flags may prevent that: {', '.join(flags)}" if flags else status
+
+    def _exit_maintenance(self, reservation: Reservation) -> str:
+        """Ask cephadm to start the daemons. Return what that waits for."""
+        cephadm = self.cluster.cephadm
+        if returning.may_still_go_down(reservation):
+            return (
+                f"Waiting for {returning.REBOOT_GRACE_SECONDS:.0f} s, in which a reboot may begin"
             )
-        elif may_go_down or (same and waited < GRACE):
-            why = f"Waiting to see that {each.host} stays up"
-        each.back_at = None if why else each.back_at or self.clock()
-        if each.back_at is None:
-            return why
-        osds = [d.name for d in each.daemons if d.type == "osd" and d.name in running.by_name]
-        if osds and self.clock() - each.back_at < REPORTS:
-            return "Waiting for new PG statistics"
-        if osds and (why := self.cluster.why_not_recovered(osds)):
-            return why
-        self._move(each, State.RESTORING)
-        return self._restore(each)
+        if cephadm is None:
+            raise Conflict("cephadm is no longer the orchestrator of this cluster")
+        if request := cephadm.request_on(reservation.host):
+            return f"{request.plan.headline}: {request.record.status}"
+        host = cephadm.host(reservation.host)
+        if host.why_unavailable:
+            cephadm.send("exit_maintenance", host, reservation)
+            return "Waiting for cephadm to start the daemons"
+        reservation.in_maintenance = False
+        reservation.granted_at = reservation.granted_at or reservation.since
+        return ""
 
-    def _not_restarted(self, each: Reservation) -> list[str]:
-        """A monitor's restart can only be watched, and is missed while cthulhu is down. So OSDs
-        stand for their whole host."""
-        has_osds = any(daemon.type == "osd" for daemon in each.daemons)
-        return [
-            daemon.name
-            for daemon in each.daemons
-            if daemon.start or not has_osds
-            if daemon.name not in each.stopped and self._running.by_name.get(daemon.name) == daemon
-        ]
-
-    def _restore(self, each: Reservation) -> str:
-        if why := self._unset_flags(each):
-            return why
-        for flag in each.flags_of_others:
-            if not flag.is_set(self._running.osd_map):
-                self.cluster.set_flag(flag, "It was set before cephadm's maintenance", each.user)
-        each.status = each.cancelled or "The host is back, and its PGs have recovered"
-        if each.in_maintenance:
-            each.status += f". {each.host} may still be in cephadm's maintenance"
-        elif not each.cancelled and (lost := self._note_stops(each)):
-            each.status += f". {named(lost)} no longer runs there"
-        self._move(each, State.CANCELLED if each.cancelled else State.COMPLETE)
-        return each.status
-
-    def _set_flags(self, each: Reservation) -> str:
-        osd_map = self._running.osd_map
-        wanted = noout_for(osd_map, [*each.daemons, *self._running.on(each.host)])
-        unset = [flag for flag in wanted if not flag.is_set(osd_map)]
-        new = [flag for flag in unset if not self.cluster.is_changing(flag)]
-        each.flags = [*dict.fromkeys([*each.flags, *new])]
-        self.save(each)
-        for flag in new:
-            self.cluster.set_flag(flag, _reason_of(each), each.user)
-        return f"Setting {unset[0].label}" if unset else ""
-
-    def _unset_flags(self, each: Reservation) -> str:
-        """One that somebody has set again, with a reason of their own, is no longer ours."""
-        if not each.flags:
+    def _await_recovery(self, reservation: Reservation) -> str:
+        reservation.back_at = reservation.back_at or time.time()
+        daemons = self.cluster.running.on(reservation.host)
+        osds = [daemon.name for daemon in daemons if daemon.type == "osd"]
+        if not osds:
             return ""
-        # First, because a request may end while the map is on its way
-        changing = [flag for flag in each.flags if self.cluster.is_changing(flag)]
-        osd_map = self.cluster.running().osd_map
-        ours = [
-            flag
-            for flag in each.flags
-            if flag not in changing and flag.is_set(osd_map)
-            if self.cluster.reason_of(flag) == _reason_of(each)
-        ]
-        for flag in ours:
-            self.cluster.unset_flag(flag, each.user)
-        each.flags = [*changing, *ours]
-        return f"Unsetting {each.flags[0].label}" if each.flags else ""
+        if time.time() - reservation.back_at < PG_STATS_DELAY_SECONDS:
+            return "Waiting for new PG statistics"
+        count, unknown = returning.count_unrecovered(self.cluster.view, osds)
+        reservation.pgs_to_recover = count
+        if unknown:
+            return f"Waiting for the statistics of {unknown} PGs"
+        return f"Waiting for {count} PGs to recover" if count else ""
 
-    def _move(self, each: Reservation, state: State) -> None:
-        each.move(state, self.clock())
-        self.save(each)
+    # Restoring
 
-
-def _is_waiting(each: Reservation) -> bool:
-    return each.state is State.QUEUED and not (each.cancelled or each.released_at or each.flags)
-
-
-def _reason_of(each: Reservation) -> str:
-    return f"The host is reserved: {each.reason}" if each.reason else "The host is reserved"
+    def _restore(self, reservation: Reservation) -> str:
+        self._holds.release(self._fsid, reservation.holder.work)
+        if why := self._holds.why_pending(self._fsid, reservation.holder.work):
+            return why
+        for flag in reservation.flags_of_others:
+            if not flag.is_set(self.cluster.running.osd_map):
+                reason = "It was set before cephadm's maintenance"
+                self._holds.set_flag(self._fsid, flag, reason, None, Caller(user=reservation.user))
+        self.grants.forget(reservation)
+        if not reservation.cancelled:
+            return self._move(reservation, State.COMPLETE, reservation.outcome or "It has ended")
+        status = reservation.cancelled
+        if reservation.in_maintenance:
+            status += f". {reservation.host} may still be in cephadm's maintenance"
+        return self._move(reservation, State.CANCELLED, status)

@@ -27,7 +27,7 @@ def checks(engine: Engine, fsid: str) -> dict[str, Any]:
         for host, daemon in snapshot.all_daemons()
         if host.online and daemon.state == "error"
     ]
-    paused = ["Run `ceph orch resume` to continue"] if snapshot.cluster.paused else []
+    paused = ["Run `ceph orch resume` to continue"] if snapshot.paused else []
     return {
         code: {
             "severity": "warning",
@@ -50,7 +50,7 @@ def status(engine: Engine, fsid: str, url: str, error: str) -> dict[str, Any]:
         "version": __version__,
         "url": url,
         "trouble": error,
-        "paused": engine.cluster(fsid).paused,
+        "paused": engine.work.pauses.of(fsid) is not None,
         "hosts": len(servers),
         "problems": {server.hostname: found for server in servers if (found := _problems(server))},
         "working": [request.plan.headline for request in engine.requests.under_way(fsid)],

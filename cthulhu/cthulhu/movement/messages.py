@@ -132,6 +132,8 @@ class Released(Writes, kw_only=True):
     shortfall: str = ""
     """Why Ceph's report of the PGs does not show the goal."""
     remarks: list[str] = []
+    pgs_held_back: int = 0
+    """They would depend on hosts that may go down."""
     bytes_on_drained: int = 0
     """It falls while they delete the PGs that have left them."""
     paced: Paced | None = None
@@ -169,6 +171,8 @@ class Release(msgspec.Struct, tag=True, kw_only=True):
     added: list[int] = []
     pools: list[int] = []
     """Those that get another rule."""
+    absent: list[int] = []
+    """The OSDs of hosts that may go down."""
     pace_memory: bytes | None = None
     """If given, the pace is automatic, and `per_osd` does not count. It is empty at first."""
     clock: float = 0.0

@@ -8,24 +8,30 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import TypeVar
 
+import gevent
 from gevent.event import Event
 
 from calamari_api.resources.movement import Stage
 from calamari_api.resources.movement_plan import BALANCE
 
+from ..availability.guard import ChangeGuard
 from ..base.clock import now
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.osd_map import OsdMap
 from ..cluster.sync_objects import SyncType
 from ..config import Config
-from ..errors import CalamariError, Conflict, Invalid, NotFound
+from ..errors import CalamariError, Conflict, Invalid, NotFound, listed
+from ..rados.holds.hold import Hold
+from ..rados.holds.keeper import Holds
+from ..rados.holds.settings import Autoscaler, Flag, Option, Setting
 from ..rados.osds import safety
 from ..remote.jobs import JobFailed, NoAnswer
 from ..requests.collection import RequestCollection
+from ..work.claims import HeldByWork
 from . import calculator, holds, messages, new_osds, outcome
 from .adopting import adopt, plan_input
 from .messages import Changes, Evaluation, Released, Task, Writes
-from .record import Hold, Record
+from .record import Record
 from .sender import NotExecuted, Sender
 from .throttle import Throttle
 from .time_limit import PATIENCE, TimeLimit
@@ -50,6 +56,8 @@ class Dependencies:
 
     config: Config
     requests: RequestCollection
+    holds: Holds
+    guard: ChangeGuard
     cluster_of: Callable[[str], ClusterMonitor]
     ledger_of: Callable[[str], bytes]
     save: Callable[[Record, bytes | None], None]
@@ -65,7 +73,9 @@ class Movement:
 
     def __init__(self, record: Record, dependencies: Dependencies) -> None:
         self.record, self._dependencies = record, dependencies
-        self._sender = Sender(record, dependencies.requests, lambda: self._cluster)
+        self._sender = Sender(
+            record, dependencies.requests, dependencies.guard, lambda: self._cluster
+        )
         self._throttle = Throttle(dependencies.config)
         self._pace_memory = b""
         """It is not stored: after a restart, the pace learns again."""
@@ -95,7 +105,10 @@ class Movement:
             try:
                 self._sender.await_earlier()
                 # With the flag set, the map may have changed: without pins, all would move at once
-                must_pin = record.stage is Stage.PINNING and holds.FLAG in record.holds
+                must_pin = record.stage is Stage.PINNING and holds.NOREBALANCE in self._settings
+                if why := self._why_paused(must_pin):
+                    self._wait(why, LONGEST_PAUSE)
+                    continue
                 if record.ending and record.stage is not Stage.RESTORING and not must_pin:
                     self._enter(Stage.RESTORING, "Restoring the settings")
                 stages[record.stage]()
@@ -114,13 +127,15 @@ class Movement:
 
     def _start(self) -> None:
         record, view = self.record, self._cluster.view
-        wanted = [*holds.of_balancer(calculator.read(view)), *holds.of_autoscaler(self._osd_map())]
+        wanted: list[Setting] = [holds.BALANCER] if calculator.read(view).is_balancer_on else []
+        wanted += holds.of_autoscaler(self._osd_map())
         if not record.given.new_osds:
             self._take(wanted)
             is_balance = record.given.kind == BALANCE
             self._enter(Stage.MOVING if is_balance else Stage.PINNING, "Reading the cluster")
             return
-        self._take([*wanted, *holds.of_initial_weight(view), *holds.of_replacements(view.osd_map)])
+        wanted += holds.of_replacements(new_osds.awaiting_disks(view.osd_map))
+        self._take([*wanted, holds.INITIAL_WEIGHT])
         osd_map = self._osd_map()
         old = [osd for osd in osd_map.osds if new_osds.has_booted(osd)]
         record.uuids = {osd.id: osd.uuid for osd in old}
@@ -129,8 +144,8 @@ class Movement:
 
     def _await_osds(self) -> None:
         record, view = self.record, self._cluster.view
-        if holds.of_replacements(view.osd_map):  # an OSD has been destroyed meanwhile
-            self._take(holds.of_replacements(self._osd_map()))
+        # An OSD may have been destroyed meanwhile
+        self._take(holds.of_replacements(new_osds.awaiting_disks(view.osd_map)))
         osd_map, count = view.osd_map, record.given.new_osds
         new, unpaced = new_osds.arrived(record, osd_map), new_osds.not_held_back(record, osd_map)
         if missing := [warning for warning in unpaced if warning not in record.warnings]:
@@ -161,7 +176,9 @@ class Movement:
         known = self._calculate(messages.Remember(), messages.Remembered)
         # Backfills that are running are held back at any time; a change waits for a good moment
         why = known.hindrance or self._why_held()
-        if why and record.early and holds.FLAG not in record.holds:
+        if not why and record.early and (risk := self._sender.why_not_now(record.early)):
+            why = f"Waiting, because {risk}"
+        if why and record.early and holds.NOREBALANCE not in self._settings:
             self._wait(why, RETRY if known.hindrance else LONGEST_PAUSE)
             return
         deadline = time.monotonic() + PATIENCE
@@ -172,13 +189,17 @@ class Movement:
             self._begin_to_move()
             return
         self._say("Pinning the PGs where they are")
-        self._take(holds.of_flag(self._osd_map()))
+        self._osd_map()
+        self._take([holds.NOREBALANCE])
+        postponed = Changes()
         if record.early and not record.ending:
             try:
                 self._sender.change(record.early)
+            except HeldByWork:  # an attempt before a crash may still need its pins
+                postponed = record.early
             except (Conflict, NotExecuted) as error:  # a part of it may have been made
                 self._end(Stage.FAILED, str(error))
-        record.early = Changes()
+        record.early = postponed
         self._save()
         while True:
             writes = self._calculate(messages.Pin(known.home), Writes)
@@ -187,14 +208,20 @@ class Movement:
                 break
             self._sender.upmaps("Pinning", writes.entries)
         record.note_unpinned(writes.unpinned)
-        self._begin_to_move()
+        if postponed:
+            self._keep([setting for setting in self._settings if setting != holds.NOREBALANCE])
+        else:
+            self._begin_to_move()
 
     def _begin_to_move(self) -> None:
-        self._give_back([hold for hold in self.record.holds if hold.kind in holds.UNTIL_PINNED])
+        self._keep(
+            [setting for setting in self._settings if not isinstance(setting, Flag | Option)]
+        )
         self._enter(Stage.MOVING, "Reading the cluster")
 
     def _release(self) -> None:
         record, given, view = self.record, self.record.given, self._cluster.view
+        self._take([])  # after a restore, the settings have to be made again
         began, states = time.monotonic(), self._versions()
         reading = calculator.read(view)
         if reading.is_balancer_on:
@@ -205,6 +232,7 @@ class Movement:
             return
         self._throttle.update(view, given.max_latency_ms, record.pgs_moving)
         held = self._why_held()
+        absent = self._sender.absent_osds()
         spent = record.bytes_released - record.bytes_before_round
         job = messages.Release(
             balances=given.kind == BALANCE,
@@ -219,11 +247,13 @@ class Movement:
             drained=outcome.drained(record.wanted),
             added=outcome.filled(record.wanted),
             pools=list(record.wanted.rules),
+            absent=sorted(absent),
         )
         found = calculator.run(
             Task(job, reading, self._dependencies.ledger_of(record.fsid)), Released
         )
-        if record.ending or held != self._why_held():  # an operator has stepped in meanwhile
+        if record.ending or held != self._why_held() or self._sender.absent_osds() - absent:
+            # An operator has stepped in meanwhile
             return
         cost = time.monotonic() - began
         self._count(found)
@@ -242,9 +272,10 @@ class Movement:
             # PGs peer after each release, which is not worth a status of its own
             is_usual = found.is_peering and time.monotonic() - self._released_at < PEERING
             waits = held or ("" if is_usual else found.hindrance)
-            self._say(waits or found.blocked or self._progress())
+            waits = waits or self._why_held_back(found)
+            self._say(waits or found.blocked or self._progress(), bool(waits or found.blocked))
             self._released_at = time.monotonic() if found.entries else self._released_at
-            self._sender.upmaps("Releasing", found.entries)
+            self._sender.upmaps("Releasing", found.entries, absent)
             # A PG without data moves without a visible change of its state
             can_wait = not found.entries and not is_usual and bool(waits or found.bytes_moving)
             longest = LONGEST_PAUSE if can_wait else RETRY
@@ -290,7 +321,7 @@ class Movement:
     def _rest(self, status: str) -> None:
         """Between two rounds of continuous balancing."""
         record = self.record
-        self._give_back([hold for hold in record.holds if hold.kind == holds.AUTOSCALER])
+        self._keep([setting for setting in self._settings if not isinstance(setting, Autoscaler)])
         record.bytes_before_round, record.plan = record.bytes_released, record.plan + 1
         if record.stage is Stage.MOVING:
             record.move(Stage.IDLE)
@@ -301,7 +332,7 @@ class Movement:
         if record.differences is None:
             record.differences = self._differences()
             self._save()
-        self._give_back(record.holds)
+        self._keep([])
         stage, why = record.ending or (Stage.FAILED, "")
         if record.is_removal_sent and self._dependencies.has_removal_begun(record):
             why = why if stage is Stage.COMPLETE else f"{why}, but the removal had begun"
@@ -327,14 +358,34 @@ class Movement:
         try:
             osd_map = self._osd_map()
         except (CalamariError, NoAnswer, JobFailed):
-            if record.holds:
+            if self._holds:
                 raise
             return ["The cluster does not answer, so its weights and rules are not known"]
-        return outcome.differences(record, osd_map, (record.ending or (Stage.FAILED, ""))[0])
+        end, _ = record.ending or (Stage.FAILED, "")
+        return outcome.differences(record, osd_map, end, holds.turns_balancer_on(self._holds))
+
+    def _why_paused(self, must_pin: bool = False) -> str:
+        """Return the cluster's pause. A cancellation goes on, and so does pinning once it has begun."""
+        pause = self._dependencies.holds.work.pauses.of(self.record.fsid)
+        if pause is None:
+            return ""
+        if must_pin:
+            return str(pause) if pause.after_restore else ""
+        end, _ = self.record.ending or (None, "")
+        return "" if end is Stage.CANCELLED else str(pause)
+
+    def _why_held_back(self, found: Released) -> str:
+        if found.pgs_moving or not found.pgs_held_back:
+            return ""
+        claims = self._dependencies.holds.work.claims(self.record.fsid)
+        holders = listed([work.name for work, _ in claims.absences], 3)
+        return f"Waiting for {holders}: {found.pgs_held_back} PGs would depend on hosts that may go down"
 
     def _why_held(self) -> str:
         if self.record.paused:
             return "Paused"
+        if why := self._why_paused():
+            return why
         return "Waiting for the next time window" if self.record.is_window_closed else ""
 
     def _gives_up(self, found: Released) -> bool:
@@ -394,20 +445,25 @@ class Movement:
         view = self._cluster.view
         return view.version(SyncType.PG_SUMMARY), view.version(SyncType.OSD_MAP)
 
-    def _take(self, wanted: list[Hold]) -> None:
-        if wanted:
-            self.record.holds = list(dict.fromkeys([*self.record.holds, *wanted]))
-            self._save()
-            self._sender.together(
-                "Changing settings", holds.to_take(wanted, self._cluster.view.osd_map)
-            )
+    @property
+    def _holds(self) -> list[Hold]:
+        return self._dependencies.holds.of(self.record.fsid, self.record.holder.work)
 
-    def _give_back(self, held: list[Hold]) -> None:
-        if held:
-            self._osd_map()
-            self._sender.together("Restoring settings", holds.to_restore(held, self._cluster.view))
-            self.record.holds = [it for it in self.record.holds if it not in held]
-            self._save()
+    @property
+    def _settings(self) -> list[Setting]:
+        return self._dependencies.holds.settings_of(self.record.fsid, self.record.holder.work)
+
+    def _take(self, wanted: list[Setting]) -> None:
+        self._keep([*self._settings, *wanted])
+
+    def _keep(self, settings: list[Setting]) -> None:
+        """Hold exactly these settings, and wait until Ceph shows that. Raises NotExecuted."""
+        self._dependencies.holds.keep(self.record.fsid, self.record.holder, settings)
+        while pending := [hold for hold in self._holds if hold.is_pending]:
+            for hold in pending:
+                if hold.failure:
+                    raise NotExecuted(hold.status)
+            gevent.sleep(0.1)
 
     def _osd_map(self) -> OsdMap:
         """As it is now."""
@@ -425,16 +481,18 @@ class Movement:
 
     def _enter(self, stage: Stage, status: str) -> None:
         self.record.move(stage)
+        self.record.is_waiting = False
         self.record.status = status
         self._save()
 
-    def _say(self, status: str) -> None:
+    def _say(self, status: str, is_waiting: bool = False) -> None:
         if status != self.record.status:
             self.record.status = status
+            self.record.is_waiting = is_waiting
             self._save()
 
     def _wait(self, status: str, seconds: float) -> None:
-        self._say(status)
+        self._say(status, is_waiting=True)
         self._woken.wait(seconds)
 
     def _save(self, ledger: bytes | None = None) -> None:

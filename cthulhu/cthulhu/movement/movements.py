@@ -13,22 +13,35 @@ import msgspec
 from django.db import Error as DatabaseError
 from gevent.lock import Semaphore
 
-from calamari_api.resources.movement import AUTOMATIC, FIXED, MovementCreate, MovementUpdate, Stage
+from calamari_api.resources.movement import (
+    AUTOMATIC,
+    FIXED,
+    MovementCreate,
+    MovementRow,
+    MovementUpdate,
+    Stage,
+)
 from calamari_api.resources.movement_plan import BALANCE, TAKE_OVER, MovementPlanInput
 from calamari_api.resources.osd_removal import OsdRemovalCreate
+from calamari_api.resources.work import Kind
 
+from ..availability.guard import ChangeGuard
 from ..base.clock import now
 from ..base.hooks import Hooks
 from ..cluster.monitor import ClusterMonitor
 from ..config import Config
-from ..errors import Conflict, NotFound, listed
+from ..errors import CalamariError, Conflict, NotFound, listed
 from ..events.eventer import Eventer, Severity
 from ..persistence import movements as table
 from ..persistence.store import Store
+from ..rados.holds.keeper import Holds
 from ..requests.caller import Caller
 from ..requests.collection import RequestCollection
+from ..work.claims import OSD, Claim, HeldByWork, Work
+from ..work.register import Source
 from . import calculator, outcome, surveys, windows
 from .adopting import adopt, plan_input
+from .listed_work import work_of
 from .messages import Evaluate, Evaluation
 from .movement import Dependencies, Movement
 from .record import Record
@@ -54,14 +67,19 @@ class Movements:
         eventer: Eventer,
         requests: RequestCollection,
         cluster_of: Callable[[str], ClusterMonitor],
+        holds: Holds,
+        guard: ChangeGuard,
         remove: Remove,
         removing: Removing,
     ) -> None:
         self._store, self._eventer, self._cluster_of = store, eventer, cluster_of
         self._remove, self._removing = remove, removing
+        self._holds = holds
         self._dependencies = Dependencies(
             config,
             requests,
+            holds,
+            guard,
             cluster_of,
             self.ledger_of,
             self._save,
@@ -76,7 +94,9 @@ class Movements:
         self._calculations = Semaphore(2)
 
     def register(self, hooks: Hooks) -> None:
-        hooks.on_restore.append(self._restore)
+        source = Source(Kind.MOVEMENT, self._list, self._records.keys, [self._restore])
+        self._holds.work.sources.append(source)
+        self._holds.work.on_change.append(self._on_claims)
         hooks.on_start.append(self._resume)
 
     def _restore(self) -> None:
@@ -101,6 +121,16 @@ class Movements:
                 return record
         raise NotFound.of(RESOURCE, identifier)
 
+    def row(self, record: Record) -> MovementRow:
+        return record.row(self._holds.of(record.fsid, record.holder.work))
+
+    def _list(self, fsid: str) -> list[Work]:
+        records = [record for record in self._records.get(fsid, ()) if not record.has_ended]
+        osd_map = None
+        with suppress(CalamariError):
+            osd_map = self._cluster_of(fsid).view.osd_map if records else None
+        return [work_of(record, self._holds, osd_map) for record in records]
+
     def ledger_of(self, fsid: str) -> bytes:
         return self._ledgers.get(fsid, b"")
 
@@ -108,7 +138,13 @@ class Movements:
         """Raises Invalid, and what `calculator.calculate` raises."""
         view = self._cluster_of(fsid).view
         with self._calculations:
-            return calculator.calculate(view, Evaluate(goal), self.ledger_of(fsid), Evaluation)
+            found = calculator.calculate(view, Evaluate(goal), self.ledger_of(fsid), Evaluation)
+        if hosts := [absence.host for _, absence in self._holds.work.claims(fsid).absences]:
+            warning = (
+                f"{listed(hosts, 5)} may go down. What could then stop I/O waits for the return"
+            )
+            found.plan.warnings = [*found.plan.warnings, warning]
+        return found
 
     def start(
         self,
@@ -124,7 +160,7 @@ class Movements:
         if not (given.pace or given.backfills_per_osd or given.max_latency_ms):
             given = msgspec.structs.replace(given, pace=AUTOMATIC)
         with self._starting[fsid]:
-            self.require_none(fsid, "A cluster has one at a time")
+            self._require_none(fsid)
             record = Record(
                 id=str(uuid4()),
                 fsid=fsid,
@@ -138,6 +174,7 @@ class Movements:
             if given.new_osds and not evaluation.plan.lacks_upmaps:  # they may make it possible
                 evaluation.plan.refusal, evaluation.plan.risks = None, []
             adopt(record, evaluation, cluster.view.osd_map)
+            self._require_no_removal(record)
             self._store.run(table.add, record.id, fsid, record.started_at, _json(record), KEPT)
             self._records[fsid] = [record, *self._records[fsid][: KEPT - 1]]
             self._run(record)
@@ -147,12 +184,20 @@ class Movements:
         cluster.view.announce([RESOURCE])
         return record
 
-    def require_none(self, fsid: str, why: str) -> None:
-        """Raises Conflict while one is running."""
+    def _require_no_removal(self, record: Record) -> None:
+        """Raise HeldByWork if the movement would fill an OSD that is being removed."""
+        claims = self._holds.work.claims(record.fsid)
+        for osd in outcome.filled(record.wanted):
+            claim = Claim(OSD, str(osd))
+            if holder := claims.holder_of(claim):
+                raise HeldByWork(f"{holder.holding(claim)}. Wait for that work, or end it")
+
+    def _require_none(self, fsid: str) -> None:
         if running := self._running.get(fsid):
             headline = running.record.headline
             raise Conflict(
-                f"A movement has not ended: {headline}. {why}, so wait for it or cancel it"
+                f"A movement has not ended: {headline}. A cluster has one at a time, so wait for "
+                "it or cancel it"
             )
 
     def update(self, record: Record, change: MovementUpdate) -> None:
@@ -176,7 +221,15 @@ class Movements:
         for name, value in fields.items():
             setattr(record, name, value)
         self._save(record, None)
-        if running := self._running.get(record.fsid):
+        self._wake(record.fsid)
+
+    def _on_claims(self, fsid: str) -> None:
+        running = self._running.get(fsid)
+        if running and running.record.is_waiting:
+            running.wake()
+
+    def _wake(self, fsid: str) -> None:
+        if running := self._running.get(fsid):
             running.wake()
 
     def _run(self, record: Record) -> None:
@@ -185,6 +238,7 @@ class Movements:
         def run() -> None:
             movement.run()
             del self._running[record.fsid]
+            self._holds.work.on_change(record.fsid)
             severity = Severity.WARNING if record.stage is Stage.FAILED else Severity.INFO
             message = f"{str(record.stage).capitalize()}: {record.headline} ({record.status})"
             self._eventer.emit(severity, message, fsid=record.fsid)

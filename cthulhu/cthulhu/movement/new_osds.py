@@ -66,3 +66,8 @@ def left_out(record: Record, osd_map: OsdMap) -> list[str]:
         for how, osds in groups.items()
         if osds
     ]
+
+
+def awaiting_disks(osd_map: OsdMap) -> list[int]:
+    """Return the destroyed OSDs that keep their weight. Ceph marks the next disk in when it boots."""
+    return [osd.id for osd in osd_map.osds if not has_booted(osd) and has_weight(osd, osd_map)]

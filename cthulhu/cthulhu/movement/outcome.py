@@ -13,7 +13,7 @@ from ..cluster.osd_map import OsdMap
 from ..errors import listed
 from . import new_osds
 from .messages import Changes
-from .record import BALANCER, Record
+from .record import Record
 
 ROUNDING = 2
 """By which a CRUSH weight that Ceph reports may differ from the one that was set."""
@@ -83,8 +83,10 @@ def why_not_in_map(record: Record, osd_map: OsdMap) -> str:
     return listed(sentences, 5)
 
 
-def differences(record: Record, osd_map: OsdMap, end: Stage) -> list[str]:
-    """For the last status. `record` must still have its holds."""
+def differences(
+    record: Record, osd_map: OsdMap, end: Stage, turns_balancer_on: bool = False
+) -> list[str]:
+    """Return for the last status how the cluster differs from the start and the request."""
     found = [*_of_osds(record, osd_map, end), *_of_pools(record, osd_map, end)]
     if record.given.new_osds:
         found += new_osds.left_out(record, osd_map)
@@ -94,7 +96,7 @@ def differences(record: Record, osd_map: OsdMap, end: Stage) -> list[str]:
             found.append(f"Ceph has not confirmed that {names(unconfirmed)} can be removed")
         if record.pgs_left and record.checked_at:
             found.append(f"{record.pgs_left} PGs have not moved")
-    if BALANCER in record.holds:
+    if turns_balancer_on:
         found += _of_balancer(record, end)
     return found
 

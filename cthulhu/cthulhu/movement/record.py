@@ -17,10 +17,14 @@ from calamari_api.resources.movement import (
     Stage,
 )
 from calamari_api.resources.osd_removal import OsdRemovalCreate
+from calamari_api.resources.work import Kind
 from calamari_api.verdict import Verdict
 
 from ..base.clock import iso, now
+from ..rados.holds.hold import Hold, Holder
+from ..work.claims import work_id
 from . import windows
+from .holds import label_of, turns_balancer_on
 from .messages import MOST_NAMED, Changes
 
 ENDS: Final = frozenset({Stage.COMPLETE, Stage.FAILED, Stage.CANCELLED})
@@ -32,19 +36,6 @@ NEXT: Final = {
     Stage.IDLE: {Stage.MOVING, Stage.RESTORING},
     Stage.RESTORING: ENDS,
 }
-
-
-class Hold(msgspec.Struct, frozen=True):
-    """A flag or setting that the movement has changed, or is about to."""
-
-    kind: str
-    label: str
-    before: str | None = None
-    pool: int | None = None
-    osd: int | None = None
-
-
-BALANCER: Final = Hold("balancer", "Ceph's balancer is off")
 
 
 class Record(msgspec.Struct, kw_only=True):
@@ -70,6 +61,8 @@ class Record(msgspec.Struct, kw_only=True):
     started_at: datetime
     stage: Stage = Stage.STARTING
     status: str = "Starting"
+    is_waiting: bool = False
+    """Something keeps it from going on, which `status` names."""
     paused: bool = False
     ending: tuple[Stage, str] | None = None
     """The end that it is on its way to, and why."""
@@ -95,7 +88,6 @@ class Record(msgspec.Struct, kw_only=True):
     """It begins when the OSDs are empty."""
     is_removal_sent: bool = False
     """Then it may have begun."""
-    holds: list[Hold] = []
     warnings: list[str] = []
     unpinned: list[str] = []
     pgs_unpinned: int = 0
@@ -115,6 +107,10 @@ class Record(msgspec.Struct, kw_only=True):
     automatic: AutomaticPace | None = None
     seconds_of_work: float | None = None
     """As the automatic pace expects them."""
+
+    @property
+    def holder(self) -> Holder:
+        return Holder(work_id(Kind.MOVEMENT, self.id), self.user, self.headline)
 
     @property
     def is_automatic(self) -> bool:
@@ -164,7 +160,7 @@ class Record(msgspec.Struct, kw_only=True):
             return None
         return round(windows.time_to_work(self.given.windows, self.given.time_zone, now(), work))
 
-    def row(self) -> MovementRow:
+    def row(self, holds: Sequence[Hold] = ()) -> MovementRow:
         given = self.given
         moved = max(0, self.bytes_released - (self.bytes_moving - self.bytes_of_others))
         left = self.bytes_left + self.bytes_moving
@@ -196,7 +192,7 @@ class Record(msgspec.Struct, kw_only=True):
             time_zone=given.time_zone,
             max_latency_ms=given.max_latency_ms,
             latency_ms=self.latency_ms,
-            holds=[hold.label for hold in self.holds],
-            turns_balancer_on=BALANCER in self.holds,
+            holds=[label_of(hold) for hold in holds if hold.has_changed_value],
+            turns_balancer_on=turns_balancer_on(holds),
             warnings=self.warnings,
         )

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 
 import gevent
 
 from calamari_agent.protocol.movement import TOGETHER, UPMAPS
 
+from ..availability.guard import ChangeGuard
 from ..cluster.crush import ONE
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.queries import Command
@@ -17,6 +19,7 @@ from ..requests.caller import Caller
 from ..requests.collection import RequestCollection
 from ..requests.plan import Plan
 from ..requests.user_request import State, UserRequest
+from ..work.claims import HeldByWork
 from .messages import Changes, Pairs
 from .record import Record
 
@@ -35,23 +38,48 @@ class Sender:
     is it certain that no command arrives after a later one. Each raises NotExecuted."""
 
     def __init__(
-        self, record: Record, requests: RequestCollection, cluster: Callable[[], ClusterMonitor]
+        self,
+        record: Record,
+        requests: RequestCollection,
+        guard: ChangeGuard,
+        cluster: Callable[[], ClusterMonitor],
     ) -> None:
-        self._record, self._requests, self._cluster = record, requests, cluster
+        self._record = record
+        self._requests = requests
+        self._guard = guard
+        self._cluster = cluster
 
     def await_earlier(self) -> None:
         """Those from before a restart."""
         while self._under_way():
             gevent.sleep(0.1)
 
-    def together(
-        self, headline: str, commands: list[Command], osds: Mapping[int, str] = {}
-    ) -> None:
-        if commands:
-            given = {"commands": commands, "osds": {str(osd): uuid for osd, uuid in osds.items()}}
-            self._execute(headline, (TOGETHER, given), is_routine=False)
+    def absent_osds(self) -> set[int]:
+        claims = self._guard.work.claims(self._record.fsid)
+        return claims.absent_osds(self._cluster().view.osd_map)
+
+    def why_not_now(self, changes: Changes) -> str:
+        """Return which grant the changes could break: not every PG can be pinned."""
+        with suppress(Conflict):  # `change` reports it
+            risks = self._guard.risks(self._cluster().view, self._commands(changes))
+            return ". ".join(risk.detail for risk in risks)
+        return ""
 
     def change(self, changes: Changes) -> None:
+        """Change weights and rules. Raises HeldByWork before anything is sent, and Conflict."""
+        commands = self._commands(changes)
+        uuids = self._record.uuids
+        osds = {
+            str(osd): uuids.get(osd, "") for osd in (*changes.crush_weights, *changes.reweights)
+        }
+        command = TOGETHER, {"commands": commands, "osds": osds}
+        with self._guard.admitting(
+            self._cluster().view, commands, work_id=self._record.holder.work
+        ):
+            request = self._submit("Changing weights and rules", command, is_routine=False)
+        self._await(request)
+
+    def _commands(self, changes: Changes) -> list[Command]:
         pools = self._cluster().view.osd_map.pool_by_id
         rules = self._cluster().view.osd_map.rule_by_id
         if changes.rules.keys() - pools.keys() or {*changes.rules.values()} - rules.keys():
@@ -74,22 +102,24 @@ class Sender:
             )
             for pool, rule in changes.rules.items()
         ]
-        uuids = self._record.uuids
-        osds = {osd: uuids.get(osd, "") for osd in (*changes.crush_weights, *changes.reweights)}
-        self.together("Changing weights and rules", commands, osds)
+        return commands
 
-    def upmaps(self, verb: str, entries: Mapping[str, tuple[Pairs, Pairs]]) -> None:
+    def upmaps(
+        self, verb: str, entries: Mapping[str, tuple[Pairs, Pairs]], absent: set[int] | None = None
+    ) -> None:
+        """Write upmaps. Raises HeldByWork if more OSDs may go down than the `absent` of their plan."""
         cluster, listed = self._cluster(), list(entries.items())
         for first in range(0, len(listed), BATCH):
             part = dict(listed[first : first + BATCH])
             until = max(time.time(), cluster.clock_of(cluster.command_minion() or "")) + VALID
-            self._execute(
-                f"{verb} {len(part)} PGs",
-                (UPMAPS, {"entries": part, "until": until}),
-                is_routine=True,
-            )
+            command = UPMAPS, {"entries": part, "until": until}
+            with self._guard.work.lock(self._record.fsid):
+                if absent is not None and self.absent_osds() - absent:
+                    raise HeldByWork("Another host has been reserved")
+                request = self._submit(f"{verb} {len(part)} PGs", command, is_routine=True)
+            self._await(request)
 
-    def _execute(self, what: str, command: Command, *, is_routine: bool) -> None:
+    def _submit(self, what: str, command: Command, *, is_routine: bool) -> UserRequest:
         record = self._record
         plan = Plan(
             kind="osd_map",
@@ -100,9 +130,14 @@ class Sender:
         )
         self._requests.submit(record.fsid, plan, Caller(user=record.user))
         (request,) = self._under_way()
+        return request
+
+    def _await(self, request: UserRequest) -> None:
         self.await_earlier()
         if request.state is not State.COMPLETE:
-            raise NotExecuted(f"{what} has not worked: {request.record.error_message}")
+            raise NotExecuted(
+                f"{request.plan.headline} has not worked: {request.record.error_message}"
+            )
 
     def _under_way(self) -> list[UserRequest]:
         about = [RESOURCE, self._record.id]

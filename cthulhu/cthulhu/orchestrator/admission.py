@@ -19,17 +19,18 @@ from collections.abc import Collection, Iterable, Iterator
 from calamari_api import risks
 from calamari_api.risks import NOTHING_ACCEPTED, Override
 
+from ..availability import live_state
+from ..availability.live_state import LiveState, osd_ids
+from ..availability.pg_availability import PgAvailability
 from ..errors import listed
 from ..requests.plan import Plan
-from . import live_state
 from .disruptions import ACCEPTED, BACK_AFTER, CHECKED, NEVER, interrupted_by, is_rolling
-from .live_state import LiveState, osd_ids
-from .pg_availability import PgAvailability
 from .refusal import Objection, Refusal
 from .reports import ACTIVE
 from .snapshot import ClusterSnapshot
 
 GATEWAYS = ("rgw", "nfs", "iscsi")
+RECOVERY = "peering, recovery and new PG statistics"
 LISTED = 5
 """The most names in a message."""
 
@@ -40,6 +41,7 @@ class Admission:
     def __init__(self, snapshot: ClusterSnapshot) -> None:
         self._snapshot = snapshot
         self._daemons = {daemon.name: (host, daemon) for host, daemon in snapshot.all_daemons()}
+        self._absent = snapshot.claims.absent_daemons(snapshot.osd_map)
         self._admitted: set[str] = set()
         self._availability: PgAvailability | None = None
 
@@ -82,6 +84,7 @@ class Admission:
             for kind in (*live_state.TYPES, *GATEWAYS)
         }
         found = list(self._gateways({name for kind in GATEWAYS for name in by_type[kind]}))
+        found += self._flags(by_type["osd"])
         queried, live = self.to_query(running), self._snapshot.live
         if not queried:
             return found
@@ -118,8 +121,11 @@ class Admission:
         host, daemon = self._daemons.get(name, (None, None))
         if host and host.desired.maintenance:
             return f"{host.name} is in maintenance"
-        if name in self._snapshot.reserved:
-            return f"{self._snapshot.reserved[name]} is reserved"
+        if host and host.name in self._snapshot.reserved_hosts:
+            return f"{host.name} is reserved"
+        if home := self._absent.get(name):
+            is_reserved = self._snapshot.claims.reservation_of(home)
+            return f"{home} is reserved" if is_reserved else f"{home} is in maintenance"
         if daemon and daemon.state != "running":
             return "failed" if daemon.state == "error" else daemon.state
         if name in self._admitted or self._epoch(name) <= self._snapshot.disrupted.get(name, -1):
@@ -238,6 +244,13 @@ class Admission:
         applied = self._snapshot.service(self._daemons[name][1].service or "")
         return applied is not None and applied.service.deleting
 
+    def _flags(self, names: set[str]) -> list[Objection]:
+        osd_map = self._snapshot.osd_map
+        osds = [osd for osd in osd_ids(names) if osd_map and "nodown" in osd_map.flags_of_osd(osd)]
+        kept_up = [f"osd.{osd}" for osd in osds]
+        what = f"With the flag nodown, clients would wait for {_listed(kept_up)}: unset it first"
+        return [Objection(risks.NODOWN, what, kept_up)] if kept_up else []
+
     def _pg_statistics(self, live: LiveState, names: set[str]) -> Objection | None:
         if not (names and live.unknown_pgs):
             return None
@@ -248,7 +261,7 @@ class Admission:
         if not names:
             return None
         if self._availability is None:
-            known = {*self._of_type("osd"), *self._snapshot.disrupted, *self._snapshot.reserved}
+            known = {*self._of_type("osd"), *self._snapshot.disrupted, *self._absent}
             absent = filter(self._why_absent, known)
             self._availability = PgAvailability(live, self._snapshot.osd_map, set(osd_ids(absent)))
         availability, osds = self._availability, set(osd_ids(names))
@@ -260,12 +273,17 @@ class Admission:
         pools = _listed([f"{name} ({count})" for name, count in counts.items()])
         what = f"Without {_listed(names)}, I/O could stop on {len(inactive)} PGs: {pools}"
         about = {*names, *(f"pool {name}" for name in counts)}
+        is_brief = all(availability.is_only_peering(pg, osds) for pg in inactive)
+        if is_brief:
+            return Objection(risks.PGS_INACTIVE, what, about, RECOVERY, is_brief=True)
+        if all(availability.fails_only_at_target(pg, osds) for pg in inactive):
+            what += ", once their backfill has ended"
         if missing := [f"osd.{osd}" for osd in availability.missing_osds(inactive) - osds]:
             return self._short_of(risks.PGS_INACTIVE, what, about, missing, "down")
         if all(map(availability.is_whole, inactive)):
             what += ". They would be below min_size, although no OSD is missing"
             return Objection(risks.PGS_INACTIVE, what, about)
-        return Objection(risks.PGS_INACTIVE, what, about, "peering, recovery and new PG statistics")
+        return Objection(risks.PGS_INACTIVE, what, about, RECOVERY)
 
 
 def _type(name: str) -> str:

@@ -19,14 +19,11 @@ from ..persistence.orchestrator import (
     OsdRemoval,
 )
 from ..persistence.store import Store
-from ..rados.flags.keeper import FlagKeeper
-from ..rados.flags.scopes import ScopedFlag
-from ..requests.caller import Caller
+from ..rados.holds.keeper import Holds
 from ..requests.user_request import State, UserRequest
 from .hosts import HostInventory
 from .snapshot import AppliedSpec
 from .specs import ServiceSpec
-from .steps.maintenance import REASON
 from .steps.step import UPGRADE
 
 log = logging.getLogger(__name__)
@@ -35,7 +32,7 @@ log = logging.getLogger(__name__)
 class DesiredState:
     """It is saved before a call returns. The listeners must not block."""
 
-    def __init__(self, store: Store, hosts: HostInventory, flags: FlagKeeper) -> None:
+    def __init__(self, store: Store, hosts: HostInventory, holds: Holds) -> None:
         self.hosts = hosts
         self.on_save = Listeners[[str]]()
         """Anything of this cluster was saved."""
@@ -45,7 +42,8 @@ class DesiredState:
         self.on_finish = Listeners[[list[str]]]()
         """An upgrade, annotation or daemon action of these clusters was dropped."""
         self._store = store
-        self._flags = flags
+        self.holds = holds
+        self.work = holds.work
         self._clusters: dict[str, DesiredCluster] = {}
         self._services: dict[tuple[str, str], AppliedSpec] = {}
         self._removals: dict[tuple[str, int], OsdRemoval] = {}
@@ -63,6 +61,9 @@ class DesiredState:
                 log.error("The service %s cannot be read: %s", service.name, error)
         for removal in self._store.run(table.load, OsdRemoval):
             self._removals[removal.fsid, removal.osd_id] = removal
+
+    def fsids(self) -> list[str]:
+        return sorted(self._clusters)
 
     def clusters(self) -> list[DesiredCluster]:
         return [self._clusters[fsid] for fsid in sorted(self._clusters)]
@@ -161,12 +162,6 @@ class DesiredState:
             else:
                 self.hosts.save(item)
 
-    def set_flag(self, fsid: str, place: ScopedFlag, value: bool, caller: Caller) -> None:
-        if value:
-            self._flags.set(fsid, place, REASON, None, caller)
-        else:
-            self._flags.unset(fsid, place, caller)
-
     def keep_mon_number(self, fsid: str, number: int) -> None:
         """Reserve the monitor's name, whether or not its deployment succeeds."""
         cluster = self.cluster(fsid)
@@ -181,7 +176,8 @@ class DesiredState:
         for removal in self.removals(fsid):
             self._store.run(table.drop, removal)
             del self._removals[fsid, removal.osd_id]
-        self._flags.forget_cluster(fsid)
+        self.holds.forget_cluster(fsid)
+        self.work.pauses.resume(fsid)
         if (cluster := self._clusters.pop(fsid, None)) is not None:
             self._store.run(table.drop, cluster)
         for host in self.hosts.all(fsid):
@@ -197,6 +193,7 @@ class DesiredState:
         if upgrade and request.state is not State.COMPLETE and request.plan.about[1:] == [UPGRADE]:
             why = request.record.error_message or request.record.status
             upgrade["paused"] = f"{request.plan.headline}: {why}"
+            upgrade["paused_by"] = ""
             self._store.later(table.save, self.cluster(fsid))
 
     def _change(self, fsid: str) -> None:

@@ -8,26 +8,30 @@ from functools import partial
 
 import gevent
 
+from ..availability.guard import ChangeGuard
 from ..base.hooks import Hooks, Listeners
 from ..cluster.clusters import Clusters
 from ..events.stream import Stream
 from ..persistence import requests as journal
 from ..persistence.store import Store
-from ..rados.flags.keeper import FlagKeeper
+from ..rados.holds.keeper import Holds
 from ..requests.collection import RequestCollection
 from ..requests.user_request import State, UserRequest
+from ..work.stalls import Stall
 from .admission_gate import AdmissionGate
 from .desired import DesiredState
-from .disruptions import GRACE
+from .disruptions import GRACE, interrupted_by
 from .endpoints import endpoints_of
 from .host_runner import KIND, HostRunner
 from .hosts import HostInventory
+from .listed_work import ListedWork
 from .package_versions import Sources
 from .reconciler import Reconciler
 from .snapshot import ClusterSnapshot
 from .snapshot_builder import SnapshotBuilder
+from .steps import maintenance
+from .steps.step import Wait
 from .unmanaged_hosts import with_unmanaged
-from .waits import Stall
 
 RESOURCES = ["cluster_spec", "daemon", "disk", "host", "orchestrator", "osd_removal", "service"]
 NOTIFY_INTERVAL = 1.0
@@ -37,6 +41,9 @@ BOOTSTRAP = "bootstrap"
 
 
 class Engine:
+    maintenance_mode: maintenance.Mode
+    """`MaintenanceKeeper` sets it."""
+
     def __init__(
         self,
         store: Store,
@@ -44,7 +51,8 @@ class Engine:
         requests: RequestCollection,
         monitors: Clusters,
         stream: Stream,
-        flags: FlagKeeper,
+        holds: Holds,
+        guard: ChangeGuard,
         sources: Sources,
     ) -> None:
         self.hosts = hosts
@@ -52,7 +60,10 @@ class Engine:
         self.monitors = monitors
         self.sources = sources
         self.cluster_of = monitors.get
-        self.desired = DesiredState(store, hosts, flags)
+        self.holds = holds
+        self.guard = guard
+        self.work = holds.work
+        self.desired = DesiredState(store, hosts, holds)
         self.cluster, self.services = self.desired.cluster, self.desired.services
         self.annotate = self.desired.annotate
         self.snapshots = SnapshotBuilder(self.desired, requests, monitors)
@@ -76,7 +87,10 @@ class Engine:
         self.desired.on_finish.append(self.wake)
 
     def register(self, hooks: Hooks) -> None:
-        hooks.on_restore.extend([self.hosts.restore, self.restore])
+        ListedWork(self.desired, self.waits).register()
+        self.work.on_change.append(lambda fsid: self.wake([fsid]))
+        self.guard.interrupted = self._interrupted
+        hooks.on_restore.append(self._load_disruptions)
         hooks.on_start.append(self.start)
         hooks.on_cluster_added.append(self._offer_endpoints)
         hooks.on_cluster_change.append(lambda fsid: self.wake([fsid]))
@@ -91,9 +105,11 @@ class Engine:
     def _offer_endpoints(self, fsid: str) -> None:
         self.cluster_of(fsid).view.endpoints = lambda kind: endpoints_of(self.snapshot(fsid), kind)
 
-    def restore(self) -> None:
-        """Load the desired state. The reconcilers begin with `start`."""
-        self.desired.restore()
+    def _interrupted(self, fsid: str) -> list[str]:
+        names = (interrupted_by(request.plan) for request in self.requests.under_way(fsid))
+        return [name for name in names if name]
+
+    def _load_disruptions(self) -> None:
         for record in self._store.run(journal.ended_within, GRACE, KIND):
             self.snapshots.disruptions.on_end(UserRequest(record))
 
@@ -121,6 +137,10 @@ class Engine:
     def full_snapshot(self, fsid: str) -> ClusterSnapshot:
         """The snapshot with the cluster's unmanaged hosts, for lists."""
         return with_unmanaged(self.snapshot(fsid), self.hosts.servers)
+
+    def waits(self, fsid: str) -> list[Wait]:
+        """Return what the last pass was waiting for. It starts no reconciler."""
+        return self._reconcilers[fsid].waits if fsid in self._reconcilers else []
 
     def stalls(self, fsid: str) -> dict[str, Stall | None]:
         """See `Waits.stalls`. A cluster without managed hosts has none."""

@@ -16,13 +16,14 @@ from functools import cache
 
 import gevent
 from gevent.event import Event
-from gevent.lock import RLock
 
+from ..availability.guard import why_not_now
 from ..base.backoff import backoff
 from ..base.yielding import Pause, Yielder, no_yield
 from ..errors import MissingCap
 from ..requests.caller import Caller
 from ..requests.user_request import State, UserRequest
+from ..work.claims import HOST, Claim
 from .admission import Admission
 from .disruptions import interrupted_by, is_rolling
 from .host_runner import KIND
@@ -51,7 +52,7 @@ from .steps import (
     upgrade,
     without_maps,
 )
-from .steps.step import Finding, Finished, Step, Wait
+from .steps.step import Finding, Finished, Holding, Step, Wait
 from .waits import ANNOTATION, Waits
 
 log = logging.getLogger(__name__)
@@ -113,7 +114,7 @@ class Reconciler:
         self.failures: dict[str, StepFailure] = {}
         self.done: set[str] = set()
         self.safety_checks = SafetyChecks(lambda: snapshots.monitors.get(fsid).view, self.wake)
-        self.passing = RLock()
+        self.passing = snapshots.desired.work.lock(fsid)
         """Held during a pass. Holding it elsewhere keeps steps from starting."""
         self._snapshots = snapshots
         self._desired, self._requests = snapshots.desired, snapshots.requests
@@ -198,7 +199,7 @@ class Reconciler:
 
     def _pass(self) -> None:
         snapshot = self.safety_checks.reading.into(self.snapshot())
-        if snapshot.cluster.paused:
+        if snapshot.paused:
             self._record([Wait("", "The orchestrator is paused", intended=True)])
             return
         grace_left = self._started + STARTUP_GRACE - time.monotonic()
@@ -214,18 +215,18 @@ class Reconciler:
             )
         self._record(waits)
         for done in finished:
-            self._desired.finish(self.fsid, done.item)
+            if isinstance(done, Holding):
+                self._desired.holds.keep(self.fsid, done.holder, done.settings)
+            else:
+                self._desired.finish(self.fsid, done.item)
         for step in steps:
             if step.mon_number is not None:
                 self._desired.keep_mon_number(self.fsid, step.mon_number)
             if step.annotate_first is not None:
                 self._desired.annotate(self.fsid, *step.annotate_first)
             log.info("%s: %s", snapshot.name, step.plan.headline)
-            if step.flag is not None:
-                self._desired.set_flag(self.fsid, *step.flag, CALAMARI)
-            else:
-                step.plan.note = {**step.plan.note, SUBJECT: step.about}
-                self._requests.submit(self.fsid, step.plan, CALAMARI)
+            step.plan.note = {**step.plan.note, SUBJECT: step.about}
+            self._requests.submit(self.fsid, step.plan, CALAMARI)
 
 
 def _subject(request: UserRequest) -> str:
@@ -238,28 +239,30 @@ def _subject(request: UserRequest) -> str:
 
 def decide(
     snapshot: ClusterSnapshot, pause: Pause = no_yield
-) -> tuple[list[Step], list[Wait], list[Finished]]:
+) -> tuple[list[Step], list[Wait], list[Finished | Holding]]:
     """The steps to start: none that is running, in backoff or refused by the admission check; one
     per host and one of all rolling work, except for OSDs that restart together."""
     steps: list[Step] = []
     waits: list[Wait] = []
-    finished: list[Finished] = []
+    finished: list[Finished | Holding] = []
     busy = set(snapshot.in_progress.values()) - {""}
     restarting: set[str] = set()
     begun = set(snapshot.in_progress)
     admission = cache(lambda: Admission(snapshot))
     batch: str | None = None
     queued: dict[tuple[str, str], None] = {}
-    absent = {access.why_unavailable(snapshot.hosts[name]) for name in snapshot.in_maintenance}
+    absent = {access.why_unavailable(snapshot.hosts[name]) for name in snapshot.absent_hosts}
     for finding in _findings(snapshot, pause):
         if isinstance(finding, Wait):
             waits.append(replace(finding, intended=True) if finding.why in absent else finding)
-        elif isinstance(finding, Finished):
+        elif isinstance(finding, Finished | Holding):
             finished.append(finding)
         elif finding.key in begun:
             continue
         elif finding.key in snapshot.failures:
             waits.append(Wait(finding.about, snapshot.failures[finding.key]))
+        elif why := _why_held(snapshot, finding, steps):
+            waits.append(Wait(finding.about, why, intended=True))
         elif finding.host in busy:
             queued[finding.about, finding.host] = None
         else:
@@ -280,6 +283,17 @@ def decide(
                 (restarting if rolling else busy).add(finding.host)
     waits += [Wait(it, f"Another step runs on {host} first", queued=True) for it, host in queued]
     return steps, waits, finished
+
+
+def _why_held(snapshot: ClusterSnapshot, step: Step, chosen: list[Step]) -> str:
+    """Return which other work keeps a step from running. That work has an alert of its own."""
+    claims = snapshot.claims
+    if not claims.work:
+        return ""
+    if step.host and not step.is_maintenance and (holder := claims.reservation_of(step.host)):
+        return holder.awaited_for(Claim(HOST, step.host))
+    earlier = [command for other in chosen for command in other.plan.commands]
+    return why_not_now(snapshot.osd_map, claims, step.plan.commands, earlier)
 
 
 def _findings(snapshot: ClusterSnapshot, pause: Pause) -> Iterator[Finding]:

@@ -27,11 +27,18 @@ class Objection:
     """No daemon is missing: the cluster has none to spare."""
     pending: bool = False
     """The cluster is about to be asked. Accepting this would skip all other rules."""
+    is_brief: bool = False
+    """Only peering is in the way."""
 
     @property
     def risk(self) -> Risk:
         detail = f"{self.what}. Waiting for {self.waiting_for}" if self.waiting_for else self.what
         return Risk.of(self.code, detail, self.about)
+
+    @property
+    def is_lasting(self) -> bool:
+        """Return whether waiting would not help."""
+        return self.known and not self.waiting_for
 
     def is_lifted_by(self, override: Override) -> bool:
         return override.force if self.pending else override.accepts(self.risk)

@@ -12,11 +12,11 @@ from gevent.event import Event
 from calamari_api.resources.osd import SafeToDestroyRow
 from calamari_api.verdict import Verdict
 
+from ..availability import live_state
+from ..availability.live_state import PENDING, LiveState
 from ..cluster.view import ClusterView
 from ..errors import CalamariError
 from ..rados.osds.safety import safe_to_destroy
-from . import live_state
-from .live_state import PENDING, LiveState
 from .snapshot import ClusterSnapshot
 
 CHECK_INTERVAL = 3.0

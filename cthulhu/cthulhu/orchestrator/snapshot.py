@@ -8,10 +8,12 @@ from functools import cached_property
 
 from calamari_api.resources.osd import SafeToDestroyRow
 
+from ..availability.live_state import LiveState
 from ..cluster.maps import Health, MdsMap, PgSummary
 from ..cluster.osd_map import Osd, OsdMap
 from ..persistence.orchestrator import DesiredCluster, DesiredHost, DesiredService, OsdRemoval
-from .live_state import LiveState
+from ..rados.holds.hold import Hold
+from ..work.claims import Claims
 from .reports import DaemonReport, HostReport
 from .specs import ServiceSpec
 
@@ -127,8 +129,9 @@ class ClusterSnapshot:
     """The `safe-to-destroy` results of OSDs that are being removed."""
     disrupted: Mapping[str, int] = field(default_factory=dict)
     """See `Disruptions.of`."""
-    reserved: Mapping[str, str] = field(default_factory=dict)
-    """The daemons of reserved hosts, each with its host."""
+    claims: Claims = field(default_factory=Claims)
+    holds: Sequence[Hold] = ()
+    paused: bool = False
     live: LiveState | None = None
     """For the admission check; None until a step needs it."""
     live_error: str = ""
@@ -145,6 +148,18 @@ class ClusterSnapshot:
     def in_maintenance(self) -> frozenset[str]:
         """Hosts in maintenance: their daemons do not count, though some may still run."""
         return frozenset(name for name, host in self.hosts.items() if host.desired.maintenance)
+
+    @cached_property
+    def reserved_hosts(self) -> frozenset[str]:
+        return frozenset(name for name in self.hosts if self.claims.reservation_of(name))
+
+    @property
+    def absent_hosts(self) -> frozenset[str]:
+        """Return the hosts that may be down on purpose."""
+        return self.in_maintenance | self.reserved_hosts
+
+    def holds_of(self, work: str) -> list[Hold]:
+        return [hold for hold in self.holds if hold.concerns(work)]
 
     @property
     def unclean_pgs(self) -> int:

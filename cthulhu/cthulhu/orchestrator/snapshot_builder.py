@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
+from copy import copy
 from typing import Any
 
 from ..cluster.clusters import Clusters
@@ -27,7 +28,6 @@ class SnapshotBuilder:
         self.requests = requests
         self.monitors = monitors
         self.disruptions = Disruptions()
-        self.reserved: Callable[[str], dict[str, str]] = lambda fsid: {}
         self.contributed: dict[str, Callable[[DesiredCluster], Any]] = {}
         """Fields of ClusterSnapshot that other features supply."""
 
@@ -38,6 +38,11 @@ class SnapshotBuilder:
         hosts = {host.name: inventory.state_of(host) for host in inventory.all(fsid)}
         mons = [(h.name, d) for h in hosts.values() for d in h.daemons(fsid) if d.type == "mon"]
         under_way = self.requests.under_way(fsid)
+        claims = desired.work.claims(fsid)
+        # The time for which a monitor was away on purpose does not count towards its replacement
+        for host, daemon in mons:
+            if hosts[host].desired.maintenance or claims.reservation_of(host):
+                out_since.pop(daemon.id, None)
         facts["name"] = "ceph"
         try:
             cluster = self.monitors.get(fsid)
@@ -69,7 +74,9 @@ class SnapshotBuilder:
             removals=desired.removals(fsid),
             version=min((d.version for _, d in mons if d.version), key=numbers, default=None),
             disrupted=self.disruptions.of(fsid, under_way),
-            reserved=self.reserved(fsid),
+            claims=claims,
+            holds=[copy(hold) for hold in desired.holds.table.of(fsid)],
+            paused=desired.work.pauses.of(fsid) is not None,
             in_progress={
                 str(request.plan.note.get("step") or " ".join(request.plan.about)): str(
                     request.plan.note.get("host") or ""

@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from ..base.clock import from_epoch, iso
+from ..work.stalls import Stall
 from .steps.step import Wait
 
 ANNOTATION = "waits"
@@ -46,11 +47,6 @@ class Waiting(NamedTuple):
     @property
     def why(self) -> str:
         return "; ".join(self.reasons)
-
-
-class Stall(NamedTuple):
-    minutes: float
-    why: str
 
 
 class Waits:

@@ -147,30 +147,6 @@ class HealthMuteRecord(models.Model):
         ]
 
 
-class FlagHoldRecord(models.Model):
-    """Why an OSD flag is set and until when, which Ceph does not record."""
-
-    fsid = models.CharField(max_length=36)
-    flag = models.CharField(max_length=32)
-    scope = models.CharField(max_length=16)
-    target = models.CharField(max_length=255)
-    """Name of the CRUSH bucket or device class, id of the OSD, empty for the whole cluster."""
-    reason = models.TextField()
-    set_by = models.CharField(max_length=150)
-    since = models.DateTimeField()
-    expires_at = models.DateTimeField(null=True)
-    set_request = models.CharField(max_length=36)
-    unset_request = models.CharField(max_length=36, null=True)
-
-    class Meta:
-        db_table = "cthulhu_flag_hold"
-        constraints = [
-            models.UniqueConstraint(
-                fields=["fsid", "flag", "scope", "target"], name="one_hold_per_flag"
-            )
-        ]
-
-
 class NotificationTargetRecord(models.Model):
     """A notification target and its delivery state (`notifications.worker`)."""
 
@@ -305,7 +281,6 @@ class WantedClusterRecord(models.Model):
     """The desired state of a cluster whose daemons Calamari deploys."""
 
     fsid = models.CharField(max_length=36, primary_key=True)
-    paused = models.BooleanField()
     mons_made = models.IntegerField()
     """The number of mon names allocated so far; none is reused."""
     errands = models.JSONField(default=list)
@@ -443,8 +418,8 @@ class MovementRecord(models.Model):
         db_table = "cthulhu_movement"
 
 
-class MaintenanceRecord(models.Model):
-    """A reservation of a host, or a rolling reboot; `data` is its struct of `maintenance`."""
+class WorkRecord(models.Model):
+    """A reservation, rolling reboot, hold or pause; `data` is its `work.table.Stored`."""
 
     id = models.CharField(max_length=36, primary_key=True)
     kind = models.CharField(max_length=32)

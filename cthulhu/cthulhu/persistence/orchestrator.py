@@ -84,6 +84,8 @@ class Upgrade(TypedDict):
     limit: int | None
     paused: str
     """The reason; empty while it runs."""
+    paused_by: NotRequired[str]
+    """The user who has paused it; empty after a failure."""
 
 
 class Policy(TypedDict, total=False):
@@ -123,7 +125,6 @@ class Declaration:
 @dataclass
 class DesiredCluster:
     fsid: str
-    paused: bool = False
     mons_made: int = 0
     daemon_actions: list[DaemonAction] = field(default_factory=list)
     annotations: dict[str, str] = field(default_factory=dict)

@@ -72,6 +72,8 @@ class RequestCollection:
         self._cluster_of = cluster_of
         self.on_end = Listeners[[UserRequest]]()
         """Called for each request that has ended, with any outcome. Must not block."""
+        self.why_held: Callable[[UserRequest], str] = lambda _: ""
+        """Why a request may not begin or resume yet."""
         self._active: dict[str, _Active] = {}
         self._slots: dict[str, Semaphore] = {}
         """By cluster: the free job slots."""
@@ -284,6 +286,9 @@ class RequestCollection:
         return self.drivers[plan.kind]
 
     def _run(self, request: UserRequest, runner: Driver) -> None:
+        while why := self.why_held(request):
+            self._set_status(request, why)
+            gevent.sleep(1)
         while not request.finished:
             try:
                 runner.run()

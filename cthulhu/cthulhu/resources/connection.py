@@ -6,9 +6,12 @@ from typing import Any
 
 from calamari_agent.protocol.conf_files import AES, key_type
 from calamari_api.resources.connection import ConnectionCreate, ConnectionRow, ConnectionUpdate
+from calamari_api.resources.work import Kind
 from calamari_api.verdict import Verdict
 from cthulhu.base.clock import iso
 from cthulhu.cluster.health_verdict import health_verdict
+from cthulhu.cluster.monitor import ClusterMonitor
+from cthulhu.errors import Conflict
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions.clusters import forget
 from cthulhu.persistence.connections import Connection
@@ -47,12 +50,9 @@ class ConnectionResource(ServiceResource):
         """The cluster stays if an agent on one of its hosts has reported."""
         cluster = manager.cluster_table.find(identifier)
         has_agents = any(each.managed for each in manager.servers.servers(identifier))
-        # A movement cannot end without contact, and a lost cluster must remain removable
+        # Work cannot end without contact, and a lost cluster must remain removable
         if cluster and not has_agents and not cluster.stale:
-            manager.movements.require_none(identifier, "Its settings could not be restored")
-            manager.maintenance.require_none(identifier, "Its flags could not be unset")
-            if not cluster.read_only:
-                manager.flags.require_no_expiry(identifier, "It would stay set for ever")
+            _require_no_work(manager, cluster)
         manager.connections.delete(identifier)
         if manager.cluster_table.find(identifier) and not has_agents:
             forget(manager.orchestrator, identifier)
@@ -70,6 +70,16 @@ class ConnectionResource(ServiceResource):
         if command != "check":
             return super().apply(manager, fsid, identifier, command, arguments, caller)
         return Result(200, _row(manager, manager.connections.check(identifier)))
+
+
+def _require_no_work(manager: Manager, cluster: ClusterMonitor) -> None:
+    for work in manager.work.of(cluster.fsid):
+        # With a read-only key, a flag would not be unset anyway
+        if work.needs_ending and not (cluster.read_only and work.kind is Kind.SETTING):
+            raise Conflict(
+                f"{work.name} has not ended. Its settings could not be restored without the "
+                "connection, so wait for it or end it"
+            )
 
 
 def _row(manager: Manager, connection: Connection) -> ConnectionRow:

@@ -7,28 +7,28 @@ from datetime import datetime, timedelta
 
 from calamari_api.inputs import TEN_YEARS
 from calamari_api.resources.flag import FlagCreate, FlagRow
-from cthulhu.base.clock import iso, now
+from cthulhu.base.clock import from_epoch, iso, now
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Invalid, MethodNotAllowed
 from cthulhu.manager import Manager
-from cthulhu.persistence.flags import FlagHold
 from cthulhu.rados.flags.scopes import ScopedFlag, flags_in, validated_flag
+from cthulhu.rados.holds.hold import PERSON, Hold
 from cthulhu.requests.detail import command_lines
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.bases import ListedResource
 
 
 class FlagResource(ListedResource):
-    """The flags in the OSD map, with FlagKeeper's records of them."""
+    """The flags in the OSD map, with their holds."""
 
     maps = (SyncType.OSD_MAP,)
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[FlagRow]:
         view, fsid = _view(manager, fsid)
-        holds = manager.flags.holds(fsid)
+        holds = manager.holds.flags(fsid)
         in_map = list(flags_in(view.osd_map, manager.config.crush_host_type))
-        waiting = [p for p, hold in holds.items() if p not in in_map and _is_pending(manager, hold)]
+        waiting = [flag for flag, hold in holds.items() if flag not in in_map and _is_coming(hold)]
         return [_row(scoped, holds.get(scoped), scoped in in_map) for scoped in [*in_map, *waiting]]
 
     def create(
@@ -37,23 +37,22 @@ class FlagResource(ListedResource):
         """Set a flag, or replace the reason and expiry of one that is set."""
         view, fsid = _view(manager, fsid)
         scoped = _requested(manager, view, body)
-        reason, expires_at = body.reason, _expiry(body)
-        hold = manager.flags.hold(fsid, scoped)
-        if (
-            hold is not None
-            and hold.unset_request is None
-            and (hold.reason, hold.expires_at) == (reason, expires_at)
-            and scoped.is_set(view.osd_map)
-        ):
+        expires_at = _expiry(body)
+        hold = manager.holds.flags(fsid).get(scoped)
+        person = hold.holder(PERSON) if hold else None
+        wanted = body.reason, expires_at.timestamp() if expires_at else None
+        if person and (person.reason, person.expires_at) == wanted and scoped.is_set(view.osd_map):
             return Result(304)
         view.asker.minion()
-        return Result.accepted(manager.flags.set(fsid, scoped, reason, expires_at, caller))
+        with manager.guard.admitting(view, scoped.plan(True, view.name).commands, body.override):
+            request = manager.holds.set_flag(fsid, scoped, body.reason, expires_at, caller)
+        return Result.accepted(request)
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
         view, fsid = _view(manager, fsid)
         row = self.get(manager, fsid, identifier)
         view.asker.minion()
-        return Result.accepted(manager.flags.unset(fsid, ScopedFlag.of_id(row.id), caller))
+        return Result.accepted(manager.holds.unset_flag(fsid, ScopedFlag.of_id(row.id), caller))
 
     def commands_for(
         self,
@@ -83,23 +82,25 @@ def _view(manager: Manager, fsid: str | None) -> tuple[ClusterView, str]:
     return manager.cluster(fsid).view, fsid
 
 
-def _is_pending(manager: Manager, hold: FlagHold) -> bool:
-    return hold.unset_request is None and manager.flags.is_pending(hold)
+def _is_coming(hold: Hold) -> bool:
+    return bool(hold.request) and not hold.is_restoring
 
 
-def _row(scoped: ScopedFlag, hold: FlagHold | None, in_map: bool) -> FlagRow:
+def _row(scoped: ScopedFlag, hold: Hold | None, in_map: bool) -> FlagRow:
     state = "set" if in_map else "setting"
-    if hold is not None and hold.unset_request is not None:
+    if hold and hold.request and hold.is_restoring:
         state = "unsetting"
+    # Work may hold a flag that was set outside Calamari
+    owner = hold.owner if hold and hold.has_changed_value else None
     return FlagRow(
         id=scoped.id,
         flag=scoped.flag,
         scope=scoped.scope,
         target=scoped.target or None,
-        set_by=hold.set_by if hold else None,
-        reason=(hold.reason or None) if hold else None,
-        expires_at=iso(hold.expires_at) if hold else None,
-        since=iso(hold.since) if hold else None,
+        set_by=owner.user if owner else None,
+        reason=(owner.reason or None) if owner else None,
+        expires_at=iso(from_epoch(owner.expires_at)) if owner and owner.expires_at else None,
+        since=iso(from_epoch(owner.since)) if owner else None,
         state=state,
     )
 

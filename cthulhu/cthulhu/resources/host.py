@@ -77,9 +77,9 @@ class HostResource(CtlResource):
             case "stop_draining":
                 hosts.stop_draining(manager.orchestrator, host, caller)
             case "enter_maintenance":
-                hosts.enter_maintenance(manager.orchestrator, host, override_of(arguments), caller)
+                manager.maintenance.mode.enter(host, override_of(arguments), caller)
             case "exit_maintenance":
-                hosts.exit_maintenance(manager.orchestrator, host)
+                manager.maintenance.mode.exit(host)
             case "activate":  # only a host of cephadm waits for this
                 pass
             case "give_up":

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import time
-
 from calamari_api.inputs import Input
 from calamari_api.resources.host_reservation import (
     HostExtension,
@@ -20,12 +18,13 @@ from cthulhu.resources.shared.ctl_commands import CtlResource
 class HostReservationResource(ListedResource, CtlResource):
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[HostReservationRow]:
         stored = manager.maintenance.reservations.as_stored(manager.cluster(fsid or "").fsid)
-        return [each.row(time.time()) for each in stored]
+        return [manager.maintenance.row(reservation) for reservation in stored]
 
     def create(
         self, manager: Manager, fsid: str | None, given: HostReservationCreate, caller: Caller
     ) -> Result:
-        return Result(201, manager.maintenance.reserve(fsid or "", given, caller).row(time.time()))
+        reservation = manager.maintenance.reserve(fsid or "", given, caller)
+        return Result(201, manager.maintenance.row(reservation))
 
     def apply(
         self,
@@ -42,6 +41,8 @@ class HostReservationResource(ListedResource, CtlResource):
             keeper.release(reservation, arguments.finished)
         elif isinstance(arguments, HostExtension):
             keeper.extend(reservation, arguments.expires_in)
+        elif command == "check":
+            keeper.check(reservation)
         elif command == "cancel":
             keeper.cancel(reservation, caller)
         return Result(200, self.get(manager, fsid, identifier))

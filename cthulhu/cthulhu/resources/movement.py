@@ -12,12 +12,14 @@ from cthulhu.resources.shared.ctl_commands import CtlResource
 
 class MovementResource(ListedResource, CtlResource):
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[MovementRow]:
-        return [record.row() for record in manager.movements.all(fsid or "")]
+        return [manager.movements.row(record) for record in manager.movements.all(fsid or "")]
 
     def create(
         self, manager: Manager, fsid: str | None, given: MovementCreate, caller: Caller
     ) -> Result:
-        return Result(201, manager.movements.start(fsid or "", given, caller).row())
+        return Result(
+            201, manager.movements.row(manager.movements.start(fsid or "", given, caller))
+        )
 
     def update(
         self,
@@ -29,7 +31,7 @@ class MovementResource(ListedResource, CtlResource):
     ) -> Result:
         record = manager.movements.get(fsid or "", identifier)
         manager.movements.update(record, change)
-        return Result(200, record.row())
+        return Result(200, manager.movements.row(record))
 
     def apply(
         self,
@@ -45,7 +47,7 @@ class MovementResource(ListedResource, CtlResource):
             manager.movements.cancel(record, caller)
         else:
             manager.movements.pause(record, command == "pause")
-        return Result(200, record.row())
+        return Result(200, manager.movements.row(record))
 
 
 RESOURCE = MovementResource()

@@ -45,7 +45,7 @@ class OrchestratorResource(CtlResource):
         if attributes.max_parallel_osds is not UNSET:
             daemons.set_max_parallel_osds(engine, found, attributes.max_parallel_osds)
         if attributes.paused is not UNSET:
-            clusters.set_paused(engine, found, attributes.paused)
+            clusters.set_paused(engine, found, attributes.paused, caller)
         return Result(200, self.get(manager, fsid, identifier))
 
     def apply(
@@ -100,7 +100,7 @@ def _row(manager: Manager, cluster: DesiredCluster) -> api.OrchestratorRow:
     return api.OrchestratorRow(
         id=cluster.fsid,
         name=snapshot.name,
-        paused=cluster.paused,
+        paused=snapshot.paused,
         max_parallel_osds=limit_of(cluster),
         hosts=len(snapshot.hosts),
         hosts_offline=sum(not host.online for host in snapshot.hosts.values()),

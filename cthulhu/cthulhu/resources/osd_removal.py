@@ -85,7 +85,8 @@ class OsdRemovalResource(_Unpaced):
         names = [f"osd.{osd}" for osd in dict.fromkeys([attributes.osd, *attributes.others])]
         drain = MovementCreate(kind=CHANGE, drain=names, mark_out=attributes.replace)
         removal = msgspec.structs.replace(attributes, paced=False)
-        return Result(200, manager.movements.start(fsid, drain, caller, removal).row())
+        record = manager.movements.start(fsid, drain, caller, removal)
+        return Result(200, manager.movements.row(record))
 
 
 def _find(manager: Manager, fsid: str | None, identifier: str) -> OsdRemoval:

@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from functools import partial
 from typing import Any, cast
 
 import msgspec
 
 from calamari_api.resources.preview import PreviewInput, Warned
+from calamari_api.verdict import Verdict
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.pg_reports import why_figures_are_missing
-from cthulhu.errors import NotFound
+from cthulhu.errors import CalamariError, NotFound
 from cthulhu.manager import Manager
+from cthulhu.orchestrator.refusal import admission_row
 from cthulhu.rados.osds.preview import Sums, build_preview, changes_of, moves_pools
 from cthulhu.requests.plan import Command
 from cthulhu.resource import Caller, ClusterResource, Result, plan_call
@@ -70,7 +73,15 @@ class PreviewResource(PostOnlyResource):
             answer = view.call("ceph.preview", view.fsid, view.conf_name, given, timeout=TIMEOUT)
             sums = typed(answer, Sums)
         missing = why_figures_are_missing(view)
-        return Result(200, build_preview(view.osd_map, changes, sums, uncounted, warnings, missing))
+        preview = build_preview(view.osd_map, changes, sums, uncounted, warnings, missing)
+        if risks := manager.guard.risks(view, commands):
+            verdicts = [admission_row(risks).verdict, preview.verdict]
+            preview.verdict = Verdict.worst(verdicts, if_none="")
+            with suppress(CalamariError):
+                preview.pgs_below_min_size += sum(
+                    manager.guard.stopped_pgs(view, commands).values()
+                )
+        return Result(200, preview)
 
 
 RESOURCE = PreviewResource()

@@ -33,8 +33,10 @@ class RollingRebootResource(ListedResource, CtlResource):
         series = keeper.series.get(fsid or "", identifier)
         if command == "cancel":
             keeper.cancel(series, caller)
+        elif command == "pause":
+            keeper.pause(series)
         else:
-            keeper.pause(series, command == "pause")
+            keeper.resume(series)
         return Result(200, series.row())
 
 

@@ -17,6 +17,7 @@ from gevent.lock import Semaphore
 
 from calamari_api.catalogue import declarations
 from calamari_api.common import AT, RequestAccepted
+from calamari_api.risks import AcceptsRisks, Override
 
 from ..base.yielding import Yielder
 from ..cluster.monitor import ClusterMonitor
@@ -31,6 +32,7 @@ from ..listing.tags import Tag
 from ..manager import Manager
 from ..requests.caller import call_of
 from ..requests.dry_run import dry_run_of
+from ..requests.factory import input_of
 from ..requests.plan import Plan
 from ..resource import Caller, ClusterResource, Fetched, FetchedResource, Query, plan_call, time_of
 from ..wire import AGE, BEHIND, DETAILS, STALE, VERSION, Problem
@@ -303,7 +305,10 @@ class ClusterCalls:
         if resource.takes_json:
             parts = ["cluster", fsid, resource.name, *rest]
             caller = replace(caller, call=call_of(method, parts, attributes))
-        return Answer.of(RequestAccepted(self._manager.requests.submit(fsid, plan, caller)), 202)
+        override = _override_in(resource, method, rest, attributes)
+        with self._manager.guard.admitting(cluster.view, plan.commands, override):
+            request = self._manager.requests.submit(fsid, plan, caller)
+        return Answer.of(RequestAccepted(request), 202)
 
     def _existing(self, cluster: ClusterMonitor, resource: ClusterResource, text: str) -> Any:
         """The id of an existing object. Raises NotFound."""
@@ -432,6 +437,14 @@ def _row_type(resource: ClusterResource) -> type | None:
     declared = declarations().get(resource.name)
     row = declared and (declared.listed or declared.row)
     return row if isinstance(row, type) and issubclass(row, msgspec.Struct) else None
+
+
+def _override_in(
+    resource: ClusterResource, method: str, rest: list[str], attributes: dict[str, Any]
+) -> Override | None:
+    """Return what a call has accepted; None if its input cannot accept risks."""
+    given = input_of(resource.name, method, "".join(rest[2:]), attributes)
+    return given.override if isinstance(given, AcceptsRisks) else None
 
 
 def _versions(cluster: ClusterMonitor, resource: ClusterResource) -> str:

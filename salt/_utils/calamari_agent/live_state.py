@@ -97,17 +97,21 @@ def _rows(answer: Any) -> list[dict[str, Any]]:
 
 
 def _pg(row: Mapping[str, Any], mapped: Iterable[int]) -> list[Any]:
-    """Pool, whether it is active, epoch of the report, its OSDs, and those with all its objects."""
+    """Return the PG's pool, whether it is active, the epoch of the report, its OSDs, those with all
+    its objects, and those that it will have after its backfill."""
     states, complete = row["state"].split("+"), set(row["acting"]) - {NO_OSD}
     if "degraded" in states and "avail_no_missing" in row:
         complete &= {int(str(shard).partition("(")[0]) for shard in row["avail_no_missing"]}
     epoch = row.get("reported_epoch")
+    target = set(row["up"]) - {NO_OSD}
+    is_moving = bool(mapped) and not target <= set(row["acting"])
     return [
         int(row["pgid"].partition(".")[0]),
         "active" in states and "stale" not in states,
         None if epoch is None else int(epoch),
         sorted(set(mapped) - {NO_OSD}),
         sorted(complete),
+        sorted(target) if is_moving else [],
     ]
 
 

@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from datetime import datetime
 from typing import Any
 
 from .mon_client import MonClient
 from .own_commands import Arguments, replying
 from .protocol.checks import MAPPED_DAEMONS
+
+BEACON_GRACE_SECONDS = 15.0
+"""A gateway reports to the manager every 5 s."""
 
 
 def read(client: MonClient, _: Arguments) -> dict[str, Any]:
@@ -36,14 +40,40 @@ def read(client: MonClient, _: Arguments) -> dict[str, Any]:
 
 
 def _gateways(client: MonClient) -> Iterator[list[Any]]:
-    """The service map keeps a gateway for a minute after its end, beside its successor."""
     listed = client.json("service dump")["services"].get("rgw", {}).get("daemons", {})
-    entries = sorted((e for e in listed.values() if isinstance(e, dict)), key=lambda e: e["gid"])
-    newest = {(e["metadata"].get("id", ""), e["metadata"].get("hostname", "")): e for e in entries}
-    for (name, host), entry in newest.items():
+    groups: dict[tuple[str, str], list[tuple[str, Any]]] = {}
+    for key, entry in listed.items():
+        if isinstance(entry, dict):
+            place = entry["metadata"].get("id", ""), entry["metadata"].get("hostname", "")
+            groups.setdefault(place, []).append((key, entry))
+    has_twins = any(len(group) > 1 for group in groups.values())
+    statuses = client.json("service status").get("rgw", {}) if has_twins else {}
+    for (name, host), group in groups.items():
         # Rook gives all gateways of a store the same id
         own = name if host.partition(".")[0] in name.split(".") else f"{name}.{host}"
-        yield [f"rgw.{own}", host, entry["gid"], f"rgw.{entry['metadata'].get('zone_name', '')}"]
+        for number, entry in enumerate(_alive(group, statuses), 1):
+            suffix = f".{number}" if number > 1 else ""
+            service = f"rgw.{entry['metadata'].get('zone_name', '')}"
+            yield [f"rgw.{own}{suffix}", host, entry["gid"], service]
+
+
+def _alive(group: list[tuple[str, Any]], statuses: dict[str, Any]) -> list[Any]:
+    """Return which gateways with one id and host still run, the oldest first.
+
+    The service map keeps a gateway for a minute after its end, beside its successor. So an older
+    one counts only if it has reported since the newest has started, and about as lately.
+    """
+    *older, (newest_key, newest) = sorted(group, key=lambda pair: pair[1]["gid"])
+    beacons = {key: _seconds(statuses.get(key, {}).get("last_beacon")) for key, _ in group}
+    limit = max(_seconds(newest.get("start_stamp")), beacons[newest_key] - BEACON_GRACE_SECONDS)
+    return [*(entry for key, entry in older if beacons[key] > limit), newest]
+
+
+def _seconds(stamp: str | None) -> float:
+    try:
+        return datetime.strptime(stamp or "", "%Y-%m-%dT%H:%M:%S.%f%z").timestamp()
+    except ValueError:
+        return 0.0
 
 
 COMMANDS = {MAPPED_DAEMONS: replying(read)}

@@ -13,13 +13,14 @@ import logging
 import time
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from textwrap import shorten
 
 import gevent
 import msgspec
 from gevent.event import Event
 
+from calamari_api.resources import work as api
 from calamari_api.resources.cluster_spec import PlannedRow
 
 from ...base.backoff import backoff
@@ -31,7 +32,9 @@ from ...orchestrator.pending_changes import pending_changes, stored_plan
 from ...orchestrator.steps import bootstrap, deletion
 from ...persistence.orchestrator import Declaration
 from ...requests.caller import Caller
+from ...requests.plan import Plan
 from ...requests.user_request import State, UserRequest
+from ...work.claims import Claim, HeldByWork, Work
 from .entry import Entry
 from .kinds import KINDS
 from .survey import Difference, survey
@@ -41,6 +44,8 @@ log = logging.getLogger(__name__)
 ANNOTATION = "storage"
 NOTE = "declared"
 """In a request's plan: the key of its object."""
+CEPH_NAMES = {"standby_replay": "allow_standby_replay"}
+"""The settings that Ceph names differently from a spec."""
 MAX_RUNNING = 16
 READ_TIMEOUT = 120.0
 MIN_PAUSE, DRIFT_INTERVAL = 1.0, 60.0
@@ -94,6 +99,8 @@ class StorageController:
         self._progress = Progress()
         self._steps: dict[str, PlannedRow] = {}
         self._waits: dict[str, str] = {}
+        self._held: dict[str, str] = {}
+        """For each object, which other work holds a setting that differs."""
         self._attempts: dict[str, Attempts] = {}
         self._completed = Counter[str]()
         """Requests that have completed since their object was last seen as declared."""
@@ -153,6 +160,27 @@ class StorageController:
             unknown=[f"{key}: {why}" for key, why in self._unknown.items()],
         )
 
+    def work(self) -> list[Work]:
+        """Return what is still to be created or repaired, for the register."""
+        status = self.status()
+        if not (status.left or self._held):
+            return []
+        reasons = [*status.failures, *status.waits, *self._held.values()]
+        state = api.State.WAITING if reasons else api.State.RUNNING
+        is_only_held = self._steps.keys() <= self._held.keys()
+        return [
+            Work(
+                kind=api.Kind.DECLARED_STORAGE,
+                object=self._row.name,
+                headline=f"Storage of the cluster spec {self._row.name}",
+                state=api.State.NEEDS_PERSON if status.failures else state,
+                status=reasons[0] if reasons else status.left[0].headline,
+                user=self._row.changed_by,
+                progress=None if is_only_held else (len(status.left),),
+                needs_ending=False,
+            )
+        ]
+
     def _take_steps(self, plan: Sequence[PlannedRow]) -> None:
         self._steps = {it.storage: it for it in plan if it.storage in self._progress.pending}
 
@@ -204,12 +232,34 @@ class StorageController:
             if key in seen.unknown:
                 self._unknown[key] = seen.unknown[key]
                 self._waits[key] = f"{key}: {seen.unknown[key]}"
-            elif self._is_due(difference := Difference(self._entries[key], seen.found.get(key))):
+                continue
+            difference = self._without_held(Difference(self._entries[key], seen.found.get(key)))
+            if difference and self._is_due(difference):
                 due.append(difference)
         self._save()
         for difference in due:
             if len(self._running()) < MAX_RUNNING:
                 self._begin(view, difference)
+
+    def _without_held(self, difference: Difference) -> Difference | None:
+        """Leave out the settings that other work holds. Return None if nothing else differs."""
+        entry = difference.entry
+        self._held.pop(entry.key, None)
+        if difference.is_settled or not (self._repairs or entry.key in self._progress.pending):
+            return difference
+        claims = self._engine.work.claims(self._row.fsid)
+        settings = dict(entry.settings)
+        for name in difference.changed:
+            claim = Claim(entry.kind, entry.id, CEPH_NAMES.get(name, name))
+            if holder := claims.holder_of(claim):
+                del settings[name]
+                self._held[entry.key] = self._waits[entry.key] = holder.awaited_for(claim)
+        rest = Difference(replace(entry, settings=settings), difference.found)
+        if not rest.is_settled:
+            return rest
+        self._unknown.pop(entry.key, None)
+        self._drift[entry.key] = f"{difference.drift()}. {self._held[entry.key]}"
+        return None
 
     def _blocked(self) -> str:
         """Why nothing is read or changed now."""
@@ -218,7 +268,7 @@ class StorageController:
         snapshot = self._engine.snapshot(self._row.fsid)
         if deletion.is_due(snapshot):
             return "The cluster is being deleted"
-        if snapshot.cluster.paused:
+        if snapshot.paused:
             return "The orchestrator is paused"
         if not self._progress.begun:
             parts = {step.service.partition(".")[0] for step in pending_changes(snapshot)}
@@ -280,7 +330,14 @@ class StorageController:
             self._failed(entry.key, difference.conflict or difference.drift())
         elif not self._blocked():
             plan.note = {**plan.note, NOTE: entry.key}
-            self._engine.requests.submit(self._row.fsid, plan, Caller(user=self._row.changed_by))
+            self._submit(view, entry, plan)
+
+    def _submit(self, view: ClusterView, entry: Entry, plan: Plan) -> None:
+        try:
+            with self._engine.guard.admitting(view, plan.commands, work_id=""):
+                self._engine.requests.submit(view.fsid, plan, Caller(user=self._row.changed_by))
+        except HeldByWork as error:
+            self._waits[entry.key] = f"{entry.key}: {error.detail}"
 
     def _failed(self, key: str, why: str, is_known: bool = True) -> None:
         count = self._attempts[key].count + 1 if key in self._attempts else 1

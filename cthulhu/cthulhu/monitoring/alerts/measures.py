@@ -60,9 +60,18 @@ WITHOUT_CONTACT: Final = QuotaMeasure("cluster", "without_contact", "minutes", "
 RESERVATION_OVERDUE: Final = QuotaMeasure(
     "cluster", "reservation_overdue", "minutes", "Overdue by", None
 )
+UNSAFE_GRANTS: Final = QuotaMeasure("cluster", "unsafe_grants", "hosts", "Not safe", None)
 FINDING: Final = QuotaMeasure("finding", "severity", "level", "Severity", 3)
 """1 for INFO, 2 for WARNING and 3 for ERROR."""
-_OTHERS = STALLED, MIRROR_OVERDUE, UNSAFE, WITHOUT_CONTACT, RESERVATION_OVERDUE, FINDING
+_OTHERS = (
+    STALLED,
+    MIRROR_OVERDUE,
+    UNSAFE,
+    WITHOUT_CONTACT,
+    RESERVATION_OVERDUE,
+    UNSAFE_GRANTS,
+    FINDING,
+)
 MEASURE: Final[Mapping[tuple[str, str], Measure | QuotaMeasure]] = {
     **{(str(it.scope), it.name): it for it in MEASURES},
     **{(it.scope, it.name): it for it in (*_OF_QUOTAS, *_OTHERS)},

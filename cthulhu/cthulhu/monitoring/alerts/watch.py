@@ -172,6 +172,14 @@ class AlertWatch:
         self._evaluations = evaluations  # without those of former rules and clusters
         self._report_unmuted()
 
+    def evaluate_now(self, cluster: ClusterMonitor, measure: QuotaMeasure) -> None:
+        """Evaluate the rules of a measure that cannot wait for the next minute."""
+        for rule in self.rules_of(cluster.fsid):
+            if messages.measure_of(rule) == measure and (
+                sampled := self._sampled(measure, cluster)
+            ):
+                self._evaluate(rule, cluster, sampled)
+
     def _sampled(self, measure: Measure | QuotaMeasure, cluster: ClusterMonitor) -> Sampled | None:
         if isinstance(measure, QuotaMeasure):
             return self._quota_values(cluster.fsid, measure)

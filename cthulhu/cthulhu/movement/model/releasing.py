@@ -96,6 +96,7 @@ def release(layout: Layout, ledger: Ledger, job: Release, load: Load | None = No
         has_arrived=has_arrived,
         shortfall=shortfall,
         remarks=remarks,
+        pgs_held_back=queue.pgs_held_back,
         paced=pacer.result(job.most) if pacer else None,
         bytes_on_drained=round(
             layout.used[[osd for osd in job.drained if osd < len(layout.used)]].sum()
@@ -180,7 +181,8 @@ class _Queue:
         self.bytes_moving = self.bytes_of_others + sum(ledger.under_way.values())
         self._rows = rows = np.array(list(ledger.goal), int)
         goals = [applied(layout.raw[row].tolist(), it, ()) for row, it in ledger.goal.items()]
-        placed = padded(goals, layout.width)
+        self._placed = placed = padded(goals, layout.width)
+        self.pgs_held_back = 0
         is_new = layout.new_in(placed, up[rows], rows) & layout.new_in(placed, acting[rows], rows)
         self._targets = np.where(is_new, placed, NONE)
         self._sources = np.where(layout.new_in(up[rows], placed, rows), up[rows], NONE)
@@ -194,6 +196,8 @@ class _Queue:
         """Returns why nothing can move, if that is so."""
         layout, blocked = self._layout, ""
         most_bytes = layout.sizes * (layout.osd_map.backfillfull_ratio - MARGIN)
+        is_held_back = self._would_depend_on(job.absent)
+        self.pgs_held_back = int(is_held_back.sum())
         for index in self._order():
             row, size = int(self._rows[index]), layout.bytes[self._rows[index]]
             targets = [osd for osd in self._targets[index].tolist() if osd != NONE]
@@ -201,7 +205,7 @@ class _Queue:
             is_free = not targets or layout.is_empty[row]
             if len(self._ledger.written) >= MOST_AT_ONCE or job.most == 0:
                 break
-            if self._runs[row] or row in self._peering:
+            if self._runs[row] or row in self._peering or is_held_back[index]:
                 continue
             if not (is_free or self._has_turn(row, targets, osds, job)):
                 continue
@@ -224,6 +228,14 @@ class _Queue:
         self.bytes_moving += self.bytes_released
         self.bytes_left -= self.bytes_released
         return "" if self._running or self._ledger.written else blocked or self._why_stopped()
+
+    def _would_depend_on(self, absent: list[int]) -> Array:
+        """Return for each waiting PG whether it would be below min_size without these OSDs."""
+        layout = self._layout
+        is_absent = np.isin(self._placed, absent)
+        left = ((self._placed != NONE) & layout.is_up[self._placed] & ~is_absent).sum(axis=1)
+        min_sizes = layout.by_row(pool.min_size for pool in layout.pools)[self._rows]
+        return np.asarray(is_absent.any(axis=1) & (left < min_sizes))
 
     def _why_stopped(self) -> str:
         if not len(rows := np.flatnonzero(self._is_moving & ~self._runs)):

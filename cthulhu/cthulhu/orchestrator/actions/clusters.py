@@ -116,10 +116,12 @@ def drop(engine: Engine, fsid: str) -> None:
         engine.monitors.forget(fsid)
 
 
-def set_paused(engine: Engine, fsid: str, paused: bool) -> None:
-    cluster = engine.cluster(fsid)
-    cluster.paused = paused
-    engine.desired.save_cluster(cluster)
+def set_paused(engine: Engine, fsid: str, paused: bool, caller: Caller) -> None:
+    if not paused:
+        engine.work.pauses.resume(fsid)
+        engine.reconciler(fsid).retry_now()
+    elif not engine.work.pauses.of(fsid):
+        engine.work.pauses.pause(fsid, caller.user)
 
 
 def cancel_all(engine: Engine, fsid: str) -> None:

@@ -1,8 +1,7 @@
-"""Adding, labelling, draining and removing hosts, and maintenance mode."""
+"""Adding, labelling, draining and removing hosts."""
 
 from __future__ import annotations
 
-import json
 from collections.abc import Container, Iterator
 from contextlib import ExitStack, contextmanager
 
@@ -11,7 +10,7 @@ from msgspec.structs import replace
 from calamari_api.inputs import UNSET
 from calamari_api.resources.daemon import AdmissionRow
 from calamari_api.resources.host import HostCreate, HostUpdate
-from calamari_api.risks import NOTHING_ACCEPTED, OTHER_CLUSTER, Override, Risk
+from calamari_api.risks import Risk
 
 from ...base.clock import now
 from ...cluster.server_state import ServerState
@@ -19,16 +18,13 @@ from ...errors import Conflict, GatewayError, GatewayUnavailable, Invalid, NoRep
 from ...persistence.orchestrator import DesiredHost
 from ...remote.jobs import FunctionMissing, JobFailed, NoAnswer
 from ...requests.caller import Caller
-from ...risk_check import require_accepted
 from ..engine import Engine
 from ..refusal import admission_row
-from ..reports import ACTIVE, DaemonReport
 from ..snapshot import NO_SCHEDULE
 from ..specs import HostSpec
 from ..specs.hosts import check_labels, check_location
 from ..steps import locations
 from ..steps.host_removal import osds_on
-from ..steps.maintenance import accepted_key, flags_to_keep, force_key, override_for, user_key
 from ..steps.removals import is_gone
 from ..steps.step import on_host
 from . import osds
@@ -217,70 +213,6 @@ def stop_draining(engine: Engine, host: DesiredHost, caller: Caller, wait: bool 
             osds.stop_removal(engine, removal, caller)
 
 
-def enter_maintenance(
-    engine: Engine, host: DesiredHost, override: Override, caller: Caller
-) -> None:
-    """Raises NotManaged, NotControllable, and Conflict for risks that are not accepted. Repeating
-    it with further risks accepted stops the daemons that the admission check holds back."""
-    if host.maintenance and override == NOTHING_ACCEPTED:
-        return
-    for fsid in host.clusters if host.maintenance else ():
-        earlier = override_for(engine.snapshot(fsid), host.name)
-        accepted = sorted({*earlier.accepted, *override.accepted})
-        override = Override(earlier.force or override.force, tuple(accepted))
-    _daemons_to_stop(engine, host)
-    with _risks_of_stopping(engine, host, override.force) as risks:
-        daemons = _daemons_to_stop(engine, host)
-        risks = [*_risks_to_other_clusters(engine, host), *risks]
-        require_accepted(override, risks, beginning=_cannot_stop(host))
-        _store_override(engine, host, override)
-        for fsid in set(host.clusters) - {fsid for fsid, _ in host.stopped}:
-            snapshot = engine.snapshot(fsid)
-            its = [daemon.name for daemon in daemons if daemon.fsid == fsid]
-            for key in flags_to_keep(snapshot, snapshot.hosts[host.name], its):
-                engine.annotate(fsid, key, "kept")
-        for fsid in {daemon.fsid for daemon in daemons}:
-            engine.annotate(fsid, user_key(host.name), caller.user)
-        # The last maintenance may not have started all of its daemons yet
-        names = [[daemon.fsid, daemon.name] for daemon in daemons]
-        host.stopped = [*host.stopped, *(name for name in names if name not in host.stopped)]
-        host.maintenance = True
-        engine.desired.save_host(host)
-
-
-def _daemons_to_stop(engine: Engine, host: DesiredHost) -> list[DaemonReport]:
-    """The host is about to be switched off, so no daemon may keep running unnoticed."""
-    report = engine.hosts.report(host.minion_id)
-    if report is None or not report.manage:
-        raise NotManaged(f"{host.fqdn}: {MANAGE}")
-    active = [daemon for daemon in report.daemons if daemon.state in ACTIVE]
-    daemons = [daemon for daemon in active if daemon.fsid in host.clusters]
-    if names := [daemon.name for daemon in daemons if not daemon.controllable]:
-        raise NotControllable(
-            f"Calamari cannot stop {', '.join(names)} on {host.name}: it controls its own daemons"
-            " and those in the units of Ceph's packages, not those in containers or started by"
-            " hand. Use what runs them, such as cephadm's `ceph orch host maintenance enter`"
-        )
-    return daemons
-
-
-def _risks_to_other_clusters(engine: Engine, host: DesiredHost) -> list[Risk]:
-    report = engine.hosts.report(host.minion_id)
-    others: dict[str, list[str]] = {}
-    for daemon in report.daemons if report else ():
-        if daemon.state in ACTIVE and daemon.fsid not in host.clusters:
-            others.setdefault(daemon.fsid, []).append(daemon.name)
-    return [
-        Risk.of(
-            OTHER_CLUSTER,
-            f"{', '.join(names)} of cluster {fsid} would keep running, without noout: add"
-            f" {host.name} to that cluster first",
-            [f"{name} of {fsid}" for name in names],
-        )
-        for fsid, names in others.items()
-    ]
-
-
 def check_to_stop(engine: Engine, host: DesiredHost) -> None:
     """Raises Conflict unless all its daemons may stop."""
     if not (row := ok_to_stop(engine, host)).ok_to_stop:
@@ -288,16 +220,16 @@ def check_to_stop(engine: Engine, host: DesiredHost) -> None:
 
 
 def ok_to_stop(engine: Engine, host: DesiredHost) -> AdmissionRow:
-    with _risks_of_stopping(engine, host) as risks:
-        return admission_row(risks, _cannot_stop(host))
+    with risks_of_stopping(engine, host) as risks:
+        return admission_row(risks, cannot_stop(host))
 
 
-def _cannot_stop(host: DesiredHost) -> str:
+def cannot_stop(host: DesiredHost) -> str:
     return f"{host.name} cannot stop. "
 
 
 @contextmanager
-def _risks_of_stopping(
+def risks_of_stopping(
     engine: Engine, host: DesiredHost, force: bool = False
 ) -> Iterator[list[Risk]]:
     """No other step is admitted until the block ends. With `force`, no cluster is asked."""
@@ -308,19 +240,6 @@ def _risks_of_stopping(
     with engine.admission({fsid: names(fsid) for fsid in host.clusters}, force) as checks:
         found = (each for fsid, check in checks.items() for each in check.objections(names(fsid)))
         yield [] if force else [each.risk for each in found]
-
-
-def _store_override(engine: Engine, host: DesiredHost, override: Override) -> None:
-    accepted = json.dumps(override.accepted) if override.accepted else None
-    for fsid in host.clusters:
-        engine.annotate(fsid, force_key(host.name), "yes" if override.force else None)
-        engine.annotate(fsid, accepted_key(host.name), accepted)
-
-
-def exit_maintenance(engine: Engine, host: DesiredHost) -> None:
-    _store_override(engine, host, NOTHING_ACCEPTED)
-    host.maintenance = False
-    engine.desired.save_host(host)
 
 
 def remove(engine: Engine, host: DesiredHost, force: bool) -> None:

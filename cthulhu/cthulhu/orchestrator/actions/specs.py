@@ -163,7 +163,7 @@ def _enter_maintenance(
     undo.callback(engine.hosts.save if engine.hosts.peek(host.name) else engine.hosts.drop, former)
     _join(host, fsid)
     engine.desired.save_host(host)
-    hosts.enter_maintenance(engine, host, NOTHING_ACCEPTED, caller)
+    engine.maintenance_mode.enter(host, NOTHING_ACCEPTED, caller)
 
 
 def _join(host: DesiredHost, fsid: str) -> None:

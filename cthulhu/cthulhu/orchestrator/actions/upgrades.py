@@ -116,6 +116,11 @@ def control(engine: Engine, fsid: str, verb: str, user: str) -> None:
     cluster = engine.cluster(fsid)
     if cluster.upgrade is None:
         raise Conflict("No upgrade is in progress")
-    paused = user + steps.BY_USER if verb == "pause" else ""
-    cluster.upgrade = None if verb == "stop" else {**cluster.upgrade, "paused": paused}
+    if verb == "stop":
+        cluster.upgrade = None
+    elif verb == "pause":
+        cluster.upgrade = {**cluster.upgrade, "paused": f"{user} has paused it", "paused_by": user}
+    else:
+        cluster.upgrade = {**cluster.upgrade, "paused": ""}
+        cluster.upgrade.pop("paused_by", None)
     engine.desired.save_cluster(cluster)

@@ -24,13 +24,13 @@ class CalamariOrchestrator(ServiceAdapter, DaemonAdapter, UpgradeAdapter):
         online = sum(host.online for host in snapshot.hosts.values())
         if not online or not snapshot.current:
             return (False, "No monitor host reports to Calamari: is salt-master running?", {})
-        return True, "", {"workers": online, "paused": snapshot.cluster.paused}
+        return True, "", {"workers": online, "paused": snapshot.paused}
 
     def pause(self) -> None:
-        clusters.set_paused(self._engine, self.fsid, True)
+        clusters.set_paused(self._engine, self.fsid, True, self.caller)
 
     def resume(self) -> None:
-        clusters.set_paused(self._engine, self.fsid, False)
+        clusters.set_paused(self._engine, self.fsid, False, self.caller)
 
     def cancel_completions(self) -> None:
         clusters.cancel_all(self._engine, self.fsid)

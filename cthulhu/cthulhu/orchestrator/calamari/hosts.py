@@ -121,7 +121,7 @@ class HostAdapter(AdapterBase):
     def enter_host_maintenance(self, hostname: str, force: bool = False) -> Completion[str]:
         def enter() -> str:
             host = self._host(hostname).desired
-            hosts.enter_maintenance(self._engine, host, Override(force), self.caller)
+            self._engine.maintenance_mode.enter(host, Override(force), self.caller)
             return f"Host {hostname} enters maintenance mode"
 
         def progress() -> float:
@@ -132,7 +132,7 @@ class HostAdapter(AdapterBase):
 
     def exit_host_maintenance(self, hostname: str) -> Completion[str]:
         def leave() -> str:
-            hosts.exit_maintenance(self._engine, self._host(hostname).desired)
+            self._engine.maintenance_mode.exit(self._host(hostname).desired)
             return f"Host {hostname} leaves maintenance mode"
 
         return self._write(

@@ -8,11 +8,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from ...availability.pg_availability import bucket_of
 from ...cluster.osd_map import OsdMap
 from ...persistence.orchestrator import DesiredCluster
 from ..admission import Admission
 from ..disruptions import ROLLING
-from ..pg_availability import bucket_of
 from ..reports import DaemonReport
 from ..snapshot import ClusterSnapshot, HostState, service_of
 from .access import why_unavailable

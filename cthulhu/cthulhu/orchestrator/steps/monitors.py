@@ -143,7 +143,7 @@ def _still_listed(snapshot: ClusterSnapshot) -> list[str]:
     return [
         mon.name
         for mon in snapshot.mons
-        if mon.in_quorum and (mon.name in names or mon.host in snapshot.in_maintenance)
+        if mon.in_quorum and (mon.name in names or mon.host in snapshot.absent_hosts)
     ]
 
 
@@ -167,7 +167,7 @@ def lost(snapshot: ClusterSnapshot) -> list[MonState]:
     return [
         mon
         for mon in snapshot.mons
-        if limit and mon.out_for > limit and mon.host and mon.host not in snapshot.in_maintenance
+        if limit and mon.out_for > limit and mon.host and mon.host not in snapshot.absent_hosts
     ]
 
 

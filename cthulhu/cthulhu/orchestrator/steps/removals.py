@@ -98,7 +98,7 @@ def _next(snapshot: ClusterSnapshot, removal: OsdRemoval) -> Iterator[Finding]:
         case Phase.CLEANING:
             yield from _clean(snapshot, removal, host, name)
         case Phase.WAITING_FOR_DISK:
-            yield Wait(name, _why_no_disk(removal, host, name))
+            yield Wait(name, _why_no_disk(removal, host, name), needs_person=True)
         case Phase.CREATING:
             yield from _create(snapshot, removal, host, name)
         case Phase.GONE:
@@ -165,7 +165,7 @@ def _create(
         return
     disks = new_disks(snapshot, removal)
     if host is None or not disks:
-        yield Wait(name, _why_no_disk(removal, host, name))
+        yield Wait(name, _why_no_disk(removal, host, name), needs_person=True)
     elif len(disks) > 1 and not removal.new_disk:
         paths = ", ".join(disk.path for disk in disks)
         yield Wait(name, f"{removal.host} has several new disks ({paths}): choose one for {name}")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 import msgspec
@@ -12,7 +12,8 @@ from calamari_api.risks import NOTHING_ACCEPTED, Override
 
 from ...aliases import ON_SUCCESS
 from ...persistence.orchestrator import DaemonAction, DesiredHost, DesiredService, OsdRemoval
-from ...rados.flags.scopes import ScopedFlag
+from ...rados.holds.hold import Holder
+from ...rados.holds.settings import Setting
 from ...requests.plan import Plan
 from ..host_runner import KIND, HostNote, PreliminaryCall
 from ..snapshot import ClusterSnapshot, HostState
@@ -30,12 +31,12 @@ class Step:
     """The service, daemon or host that it is for."""
     mon_number: int | None = None
     """The number of a new monitor's name, reserved before the step starts."""
-    flag: tuple[ScopedFlag, bool] | None = None
-    """The flag that `plan` sets (true) or unsets. FlagKeeper does it, to record the reason."""
     annotate_first: tuple[str, str] | None = None
     """An annotation to store before the step starts."""
     override: Override = NOTHING_ACCEPTED
     """The risks of the admission check that the operator has accepted."""
+    is_maintenance: bool = False
+    """It may run on a reserved host."""
     batch: str = ""
     """The same for all steps that restart OSDs together."""
 
@@ -62,6 +63,7 @@ class Wait:
     """The operator has asked for it, so it raises no alert."""
     queued: bool = False
     """Only another step on its host is ahead, and that one raises the alert."""
+    needs_person: bool = field(default=False, compare=False)
 
 
 @dataclass(frozen=True)
@@ -72,7 +74,15 @@ class Finished:
     """A string is an annotation's name, or `UPGRADE`."""
 
 
-Finding = Step | Wait | Finished
+@dataclass(frozen=True)
+class Holding:
+    """The settings that some work needs from now on. Its others are restored."""
+
+    holder: Holder
+    settings: Sequence[Setting] = ()
+
+
+Finding = Step | Wait | Finished | Holding
 
 UPGRADE = "upgrade"
 BEGUN = " begun"
@@ -128,6 +138,20 @@ def on_daemon(
     """One of VERB_HEADLINES on a daemon; `more` are further arguments of the function."""
     headline = f"{VERB_HEADLINES[verb]} {name} {'from' if verb == 'remove' else 'on'} {host.name}"
     return on_host(snapshot, host, verb, {"name": name, **more}, headline, key=key, about=name)
+
+
+def until_held(
+    snapshot: ClusterSnapshot, holder: Holder, settings: Sequence[Setting], about: str
+) -> Holding | Wait | None:
+    """Return what is left until the holder has exactly these settings; None if Ceph shows that."""
+    holds = snapshot.holds_of(holder.work)
+    held = {hold.setting: own.is_needed for hold in holds if (own := hold.holder(holder.work))}
+    if held != dict.fromkeys(settings, holder.is_needed):
+        return Holding(holder, settings)
+    for hold in holds:
+        if hold.is_pending:
+            return Wait(about, hold.status, queued=not hold.failure)
+    return None
 
 
 def by_monitors(plan: Plan, *, key: str, about: str) -> Step:

@@ -15,6 +15,7 @@ from functools import partial
 from ...errors import listed
 from ...persistence.orchestrator import Upgrade
 from ...requests.plan import Plan
+from ...work.claims import VERSION
 from ..daemon_types import TYPES
 from ..prerequisites import unmet
 from ..reports import DaemonReport
@@ -28,8 +29,6 @@ from .step import BEGUN, UPGRADE, Finding, Finished, Step, Wait, by_monitors, on
 ORDER = ("mon", "mgr", "crash", "osd", "mds", "rgw", "rbd-mirror")
 RESTARTED = "upgraded "
 """Annotation of each daemon, with the version: some daemons never report theirs."""
-BY_USER = " has paused it"
-"""Ends the reason of a pause that no failure has caused."""
 Placed = tuple[HostState, DaemonReport]
 _on_host = partial(on_host, about=UPGRADE, resource="orchestrator")
 
@@ -135,16 +134,18 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         return
     left = chosen(snapshot, upgrade) if upgrade else []
     if not any(daemon.type == "mds" for _, daemon in left):
-        for found in upgrade_cephfs.restore(snapshot):
-            yield found
-            if isinstance(found, Step):
-                return
+        if restoring := upgrade_cephfs.restore(snapshot):
+            yield restoring
+            return
+        yield from upgrade_cephfs.kept_for_mixed_versions(snapshot)
     if upgrade is None:
         return
     version = upgrade["version"]
     if upgrade["paused"]:
         why = f"The upgrade is paused: {upgrade['paused']}"
-        yield Wait(UPGRADE, why, intended=why.endswith(BY_USER))
+        yield Wait(UPGRADE, why, intended=bool(upgrade.get("paused_by")))
+    elif holder := snapshot.claims.holder_of(VERSION, besides=upgrade_cephfs.WORK):
+        yield Wait(UPGRADE, holder.awaited_for(VERSION), intended=True)
     elif why := _why_not_now(snapshot, version):
         yield Wait(UPGRADE, why)
     elif left and (reasons := unmet(snapshot, version)):

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from ..snapshot import ClusterSnapshot
 from . import maintenance
-from .step import Finding, Finished, Wait
+from .step import Finding, Step, Wait
 
 WHY = "No monitor has reported the cluster's maps yet"
 
@@ -24,5 +24,5 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
     yield Wait("", WHY)
     leaving = {name: host for name, host in snapshot.hosts.items() if not host.desired.maintenance}
     for finding in maintenance.steps(replace(snapshot, hosts=leaving)):
-        if not isinstance(finding, Finished):  # only the OSD map shows flags that are left
+        if isinstance(finding, Step | Wait):  # only the OSD map shows flags that are left
             yield finding

@@ -51,6 +51,10 @@ class ScopedFlag(NamedTuple):
             self.flag if self.scope == "cluster" else f"{self.flag} on {self.scope} {self.target}"
         )
 
+    @property
+    def is_of_bucket(self) -> bool:
+        return self.scope in ("host", "bucket")
+
     @classmethod
     def of_id(cls, identifier: str) -> ScopedFlag:
         """Raises NotFound."""

@@ -35,7 +35,10 @@ def safe_to_destroy(view: ClusterView, osd_ids: Sequence[int]) -> SafeToDestroyR
 
 
 def ok_to_stop(view: ClusterView, osd_ids: Sequence[int]) -> OkToStopRow:
-    """Before Ceph 16 the command returns only text."""
+    """Ask Ceph, and if it agrees, the admission check.
+
+    Ceph knows no reservations, and some of its versions overlook most PGs (docs/checkup.md).
+    """
     try:
         (answer,) = view.ask(
             [("osd ok-to-stop", {"ids": [str(osd_id) for osd_id in osd_ids], "__target__": MGR})]
@@ -43,7 +46,10 @@ def ok_to_stop(view: ClusterView, osd_ids: Sequence[int]) -> OkToStopRow:
         verdict = _consent(view)
     except CommandRefused as refused:
         answer, verdict = refused.output, _refusal(refused)
-    lists = answer if isinstance(answer, dict) else {}
+    lists = answer if isinstance(answer, dict) else {}  # before Ceph 16, it is only text
+    if verdict.is_ok:
+        verdict = view.check_stop(osd_ids)
+        lists = lists if verdict.is_ok else {}
     return typed({**lists, **_fields(osd_ids, verdict), "ok_to_stop": verdict.is_ok}, OkToStopRow)
 
 

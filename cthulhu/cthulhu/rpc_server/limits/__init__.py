@@ -36,6 +36,8 @@ LIMITS: dict[str, type[Limit]] = {
     "request": clusters.FiltersItself,
     "search": clusters.FiltersItself,
     "server": hosts.Servers,
+    "work": clusters.FiltersItself,
+    "work_pause": clusters.Clusters,
 }
 
 

@@ -12,7 +12,9 @@ from ..module_utils import server
 DOCUMENTATION = """
 module: host_reservation
 short_description: Reserve a Ceph host for patching or a reboot
-description: A reservation is this task's own if it has the same host, user and reason.
+description:
+  - A reservation is this task's own if it has the same host, user and reason.
+  - Repeating the task extends the reservation, and waits until a new check allows the stop.
 extends_documentation_fragment: calamari.ceph.server
 options:
   cluster:
@@ -50,6 +52,19 @@ options:
     type: int
     default: 14400
 """
+EXAMPLES = """
+- name: Wait until the host may go down
+  calamari.ceph.host_reservation:
+    cluster: production
+    host: "{{ ansible_hostname }}"
+  delegate_to: localhost
+"""
+RETURN = """
+reservation:
+  description: The reservation as the API shows it, or null if there is none.
+  returned: success
+  type: dict
+"""
 OPTIONS = {
     "cluster": {"required": True},
     "host": {"required": True},
@@ -75,7 +90,12 @@ def converge(module: AnsibleModule, client: Any) -> dict[str, Any]:
     changed = is_held != (given["state"] == GRANTED)
 
     def wait(state: str, identifier: str) -> dict[str, Any]:
-        return wait_for(state, lambda: client.get(f"{path}/{identifier}"), given["wait_timeout"])
+        return wait_for(
+            state,
+            lambda: client.get(f"{path}/{identifier}"),
+            given["wait_timeout"],
+            check=lambda: client.post(f"{path}/{identifier}/check", {}).data,
+        )
 
     if module.check_mode:
         return {"changed": changed, "reservation": row}
@@ -83,11 +103,15 @@ def converge(module: AnsibleModule, client: Any) -> dict[str, Any]:
         if row is None or changed:
             names = "host", "reason", "expires_in", "accept_risks"
             row = client.post(path, {name: given[name] for name in names}).data
+        else:
+            client.post(f"{path}/{row['id']}/extend", {"expires_in": given["expires_in"]})
         try:
             row = wait(GRANTED, row["id"])
         except OutcomeUnknown:
-            with suppress(ClientError):
-                client.post(f"{path}/{row['id']}/release", {"finished": True})
+            # A host that was granted before may be half patched, and so stays reserved
+            if not row["granted_at"]:
+                with suppress(ClientError):
+                    client.post(f"{path}/{row['id']}/release", {"finished": True})
             raise
     elif row is not None:
         row = client.post(f"{path}/{row['id']}/release", {"finished": given["finished"]}).data

@@ -28,6 +28,8 @@ class Pg(msgspec.Struct, array_like=True, frozen=True, gc=False):
     osds: tuple[int, ...]
     complete: tuple[int, ...]
     """The acting OSDs that miss no object."""
+    target: tuple[int, ...] = ()
+    """The up set, if the PG is moving to other OSDs."""
 
 
 class PoolLimits(msgspec.Struct, array_like=True, frozen=True):

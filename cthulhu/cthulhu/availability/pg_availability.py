@@ -72,11 +72,31 @@ class PgAvailability:
             if pg.epoch is None or pg.epoch >= up_from[osd]
         ]
 
+    def is_only_peering(self, pg: Pg, without: Set[int]) -> bool:
+        """Return whether the PG has enough replicas, and merely is not active at this moment."""
+        return not pg.active and self._stays_active(pg, without)
+
+    def fails_only_at_target(self, pg: Pg, without: Set[int]) -> bool:
+        return pg.active and self._is_enough(pg, self._counted(pg, without))
+
+    def below_min_size(self, pool_id: int) -> int:
+        """Count the PGs of a pool that lack replicas without the absent OSDs."""
+        return sum(self._pgs[number].pool == pool_id for number in self._below)
+
     def _stays_active(self, pg: Pg, without: Set[int]) -> bool:
-        pool, left = self._live.pools[pg.pool], self._counted(pg, without)
-        if pool.buckets and len(self._buckets(left, pool.bucket_type)) < pool.buckets:
+        if not self._is_enough(pg, self._counted(pg, without)):
             return False
-        return len(left) >= pool.min_size
+        # A backfill can end at any moment, and the PG then leaves its present OSDs
+        staying = [osd for osd in pg.target if osd not in self.absent and osd not in without]
+        if len(staying) == len(pg.target):
+            return True
+        return self._is_enough(pg, [osd for osd in staying if osd in self._live.up_from])
+
+    def _is_enough(self, pg: Pg, osds: list[int]) -> bool:
+        pool = self._live.pools[pg.pool]
+        if pool.buckets and len(self._buckets(osds, pool.bucket_type)) < pool.buckets:
+            return False
+        return len(osds) >= pool.min_size
 
     def _buckets(self, osds: Iterable[int], type_id: int) -> set[int]:
         return {bucket for osd in osds if (bucket := bucket_of(self._map, osd, type_id))}

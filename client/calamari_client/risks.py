@@ -1,0 +1,17 @@
+"""What a refusal advises a caller to accept."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+
+def advised(risks: Iterable[tuple[str, Sequence[str]]]) -> list[str]:
+    """Return the entries for `accept_risks`, from the `code` and the `accept` of each risk.
+
+    For the outage of certain pools, these are the pools. The code would give up all others too.
+    """
+    found: list[str] = []
+    for code, entries in risks:
+        is_about_pools = all(entry.startswith("pgs_inactive:pool ") for entry in entries)
+        found += entries if entries and is_about_pools else [code]
+    return list(dict.fromkeys(found))

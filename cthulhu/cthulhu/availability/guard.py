@@ -1,0 +1,195 @@
+"""ChangeGuard: refuses commands that would stop I/O, break a grant, or undo what work holds."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from functools import partial
+
+from msgspec.structs import replace
+
+from calamari_agent.protocol.movement import UPMAPS
+from calamari_api.risks import CANNOT_CHECK, NODOWN, PGS_INACTIVE, Override, Risk
+
+from ..cluster.osd_map import OsdMap, Pool
+from ..cluster.sync_objects import SyncType
+from ..cluster.view import ClusterView
+from ..errors import CalamariError, listed
+from ..requests.collection import RequestCollection
+from ..requests.plan import Command
+from ..risk_check import require_accepted
+from ..work.claims import Claims, HeldByWork
+from ..work.register import Register
+from . import live_state
+from .effects import Effects, effects_of, layout_of_new_pool, relevant, written
+from .pg_availability import PgAvailability
+from .worst_case import WorstCase
+
+
+class ChangeGuard:
+    def __init__(self, work: Register, requests: RequestCollection) -> None:
+        self.work = work
+        self._requests = requests
+        self.interrupted: Callable[[str], Iterable[str]] = lambda fsid: ()
+        """The daemons that requests are stopping or restarting."""
+
+    @contextmanager
+    def admitting(
+        self,
+        view: ClusterView,
+        commands: Sequence[Command],
+        override: Override | None = None,
+        work_id: str | None = None,
+    ) -> Iterator[None]:
+        """Check the commands, which the caller then submits within the block.
+
+        `override` is None if the caller cannot accept risks. `work_id` is given for an automatic
+        change. Raises HeldByWork, and Conflict with the risks.
+        """
+        commands = relevant(commands)
+        if not commands:
+            yield
+            return
+        with self.work.lock(view.fsid):
+            if why := why_held(self.work.claims(view.fsid), commands, work_id):
+                raise HeldByWork(why)
+            risks = self.risks(view, commands)
+            if override is not None:
+                require_accepted(override, risks, field="accept_risks")
+            elif risks:
+                raise HeldByWork(". ".join(risk.detail for risk in risks))
+            yield
+
+    def risks(self, view: ClusterView, commands: Sequence[Command]) -> list[Risk]:
+        """Return how the commands could stop I/O. It may query the cluster."""
+        commands = relevant(commands)
+        risks = self._risks_to_grants(view, commands)
+        if risks:
+            return risks
+        try:
+            stopped = self.stopped_pgs(view, commands)
+        except CalamariError as error:
+            detail = f"It is not known whether all PGs have min_size replicas: {error.detail}"
+            return [Risk.of(CANNOT_CHECK, detail, ["min_size"])]
+        for name, count in stopped.items():
+            detail = (
+                f"I/O could stop on {count} PGs of pool {name}, which would be below min_size "
+                "without the OSDs that are down or reserved"
+            )
+            risks.append(Risk.of(PGS_INACTIVE, detail, [f"pool {name}"]))
+        return risks
+
+    def stopped_pgs(self, view: ClusterView, commands: Sequence[Command]) -> dict[str, int]:
+        """Count by pool the PGs that a higher `min_size` would stop. Raises as `ClusterView.ask`."""
+        raised = list(_raised_min_sizes(view, relevant(commands)))
+        if not raised:
+            return {}
+        osd_map = view.osd_map
+        absent = self.work.claims(view.fsid).absent_osds(osd_map)
+        absent |= {*live_state.osd_ids(self.interrupted(view.fsid))}
+        absent &= osd_map.osd_by_id.keys()
+        if not absent and not any(_lacks_replicas(view, pool) for pool, _ in raised):
+            return {}
+        # The reply about any OSD also has all PGs that are undersized
+        named = absent or list(osd_map.osd_by_id)[:1]
+        live = live_state.read(view, [f"osd.{osd}" for osd in named])
+        counts = {}
+        for pool, min_size in raised:
+            if pool.id in live.pools:
+                limits = {pool.id: replace(live.pools[pool.id], min_size=min_size)}
+                before = PgAvailability(live, osd_map, absent).below_min_size(pool.id)
+                after = PgAvailability(replace(live, pools=limits), osd_map, absent)
+                counts[pool.name] = after.below_min_size(pool.id) - before
+        return {name: count for name, count in counts.items() if count}
+
+    def _risks_to_grants(self, view: ClusterView, commands: list[Command]) -> list[Risk]:
+        claims = self.work.claims(view.fsid)
+        new_pool = partial(layout_of_new_pool, view)
+        if not claims.absences or not effects_of(view.osd_map, commands, new_pool):
+            return []
+        # Two changes can be harmless alone, and not together. Upmaps are checked PG by PG
+        under_way = [
+            command
+            for request in self._requests.under_way(view.fsid)
+            for command in relevant(request.plan.commands)
+            if command[0] != UPMAPS
+        ]
+        effects = effects_of(view.osd_map, [*under_way, *commands], new_pool)
+        return risks_to_grants(view.osd_map, claims, effects)
+
+
+def why_held(claims: Claims, commands: Sequence[Command], work_id: str | None) -> str:
+    """Return which other work holds a setting that the commands write; empty if none does."""
+    for wanted, value in written(commands):
+        for work, claim in claims.held_as(wanted):
+            if work.id == work_id or value in claim.tolerates:
+                continue
+            if work_id is not None:
+                return work.awaited_for(claim)
+            if not claim.yields_to_people:
+                return f"{work.holding(claim)}. Wait for that work, or end it"
+    return ""
+
+
+def why_not_now(
+    osd_map: OsdMap | None,
+    claims: Claims,
+    commands: Sequence[Command],
+    earlier: Sequence[Command] = (),
+) -> str:
+    """Return why an automatic step has to wait. It needs no query, and creates no pool."""
+    commands = relevant(commands)
+    if why := why_held(claims, commands, work_id=""):
+        return why
+    if not (commands and osd_map and claims.absences):
+        return ""
+    risks = risks_to_grants(osd_map, claims, effects_of(osd_map, [*relevant(earlier), *commands]))
+    return ". ".join(risk.detail for risk in risks)
+
+
+def risks_to_grants(osd_map: OsdMap, claims: Claims, effects: Effects) -> list[Risk]:
+    """Return how these effects could stop I/O when the absent hosts are down."""
+    absent = claims.absent_osds(osd_map)
+    if not absent:
+        return []
+    hosts = sorted({absence.host for _, absence in claims.absences})
+    holders = listed([work.name for work, _ in claims.absences], 3)
+    because = f"{listed(hosts, 5)} may go down ({holders})"
+    if effects.kept_up & absent:
+        detail = f"{because}. With nodown, clients would then wait for OSDs that have stopped"
+        return [Risk.of(NODOWN, detail, hosts)]
+    if effects.is_unpredictable or effects.moved & absent:
+        detail = f"{because}. After this change of CRUSH, that could stop I/O"
+        return [Risk.of(PGS_INACTIVE, detail, hosts)]
+    worst = WorstCase(osd_map, absent | effects.marked_down, effects.emptied | effects.moved)
+    endangered = [
+        f"pool {name}"
+        for name in sorted(effects.remapped)
+        if name in effects.resized or not _is_given_up(claims, name)
+        if worst.could_stop(effects.pools[name])
+    ]
+    if not endangered:
+        return []
+    detail = f"{because}. After this change, that could stop I/O on {listed(endangered, 5)}"
+    return [Risk.of(PGS_INACTIVE, detail, endangered)]
+
+
+def _is_given_up(claims: Claims, pool: str) -> bool:
+    """Return whether an outage of the pool was accepted for all absent hosts."""
+    overrides = [absence.override for _, absence in claims.absences]
+    return all(override.accepts_for(PGS_INACTIVE, f"pool {pool}") for override in overrides)
+
+
+def _raised_min_sizes(view: ClusterView, commands: list[Command]) -> Iterator[tuple[Pool, int]]:
+    for claim, value in written(commands):
+        pool = view.osd_map.pool_by_name.get(claim.name) if claim.setting == "min_size" else None
+        if pool and int(value) > pool.min_size:
+            yield pool, int(value)
+
+
+def _lacks_replicas(view: ClusterView, pool: Pool) -> bool:
+    if any(osd.in_ and not osd.up for osd in view.osd_map.osds):
+        return True
+    if view.sync_objects.peek(SyncType.PG_SUMMARY) is None:
+        return False
+    return any("undersized" in state for state in view.pg_summary.by_pool.get(str(pool.id), {}))

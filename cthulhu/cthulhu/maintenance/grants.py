@@ -1,0 +1,127 @@
+"""Grants: whether each granted host may still go down. After a restart, that is not known."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from calamari_api.risks import CANNOT_CHECK
+from calamari_api.verdict import ERROR, OK, WARNING, Verdict
+
+from ..errors import CalamariError
+from ..orchestrator.refusal import Objection, Refusal
+from ..rados.holds.hold import why_contested, why_pending
+from ..rados.holds.keeper import Holds
+from .access import ClusterAccess
+from .daemons import Daemon, Running
+from .reservation import Reservation, override_of
+
+VALID_SECONDS = 15.0
+ALERT_DELAY_SECONDS = 5.0
+"""The statistics of a PG can look bad for this long while its OSDs stop or start."""
+
+
+@dataclass(frozen=True)
+class _Check:
+    """Times are monotonic seconds."""
+
+    verdict: Verdict
+    began_at: float
+    ended_at: float
+    unsafe_since: float | None
+    """It lasts through checks without a result."""
+    alert: str
+
+
+def allows_stop(verdict: Verdict) -> bool:
+    return verdict.state in (OK, WARNING)
+
+
+class Grants:
+    def __init__(self, holds: Holds) -> None:
+        self._holds = holds
+        self._checks: dict[str, _Check] = {}
+
+    def verdict(self, reservation: Reservation) -> Verdict:
+        """Return whether the host may go down now."""
+        if not reservation.is_granted:
+            return Verdict.unknown("It is not granted")
+        pauses = self._holds.work.pauses
+        if pauses.is_restored(reservation.fsid):
+            return Verdict.unknown(str(pauses.of(reservation.fsid)))
+        check = self._checks.get(reservation.id)
+        if check is None:
+            return Verdict.unknown("It has not been checked yet")
+        if time.monotonic() - check.ended_at > VALID_SECONDS:
+            return check.verdict.outdated(f"The last check is more than {VALID_SECONDS:.0f} s old")
+        if not allows_stop(check.verdict):
+            return check.verdict
+        holds = self._holds.of(reservation.fsid, reservation.holder.work)
+        if why := why_pending(holds):
+            return Verdict.unknown(why)
+        if why := why_contested(holds):
+            return Verdict.warning(why)
+        return check.verdict
+
+    def alert_of(self, reservation: Reservation) -> str | None:
+        """Return why the grant is not safe; empty if it is, and None if that is not known."""
+        check = self._checks.get(reservation.id)
+        if check and (check.alert or allows_stop(check.verdict)):
+            return check.alert
+        return None
+
+    def was_checked_since(self, reservation: Reservation, moment: float) -> bool:
+        check = self._checks.get(reservation.id)
+        return check is not None and check.began_at >= moment
+
+    def check(self, cluster: ClusterAccess, reservations: Sequence[Reservation]) -> None:
+        """Repeat the admission check for these hosts, with one query for all."""
+        if not reservations:
+            return
+        began_at = time.monotonic()
+        try:
+            stopping = [_stopping(reservation, cluster.running) for reservation in reservations]
+        except CalamariError as error:
+            for reservation in reservations:
+                self._note(reservation, Verdict.unknown(error.detail), began_at)
+            return
+        reading = cluster.read_live_state([daemon for own in stopping for daemon in own])
+        for reservation, own in zip(reservations, stopping, strict=True):
+            found = cluster.objections(reservation.host, own, reading)
+            self._note(reservation, _verdict_of(reservation, found), began_at)
+
+    def note_grant(self, reservation: Reservation, found: Sequence[Objection]) -> None:
+        self._note(reservation, _verdict_of(reservation, found), time.monotonic())
+
+    def forget(self, reservation: Reservation) -> None:
+        self._checks.pop(reservation.id, None)
+
+    def _note(self, reservation: Reservation, verdict: Verdict, began_at: float) -> None:
+        now = time.monotonic()
+        former = None if allows_stop(verdict) else self._checks.get(reservation.id)
+        unsafe_since = former.unsafe_since if former else None
+        alert = former.alert if former else ""
+        if verdict.state == ERROR:
+            unsafe_since = unsafe_since or now
+            if now - unsafe_since >= ALERT_DELAY_SECONDS:
+                alert = f"{reservation.host}: {verdict.reason}"
+        self._checks[reservation.id] = _Check(verdict, began_at, now, unsafe_since, alert)
+
+
+def _stopping(reservation: Reservation, running: Running) -> list[Daemon]:
+    """Return the host's daemons. Its OSDs also count while they are down: PGs may need them back."""
+    existing = {f"osd.{osd.id}" for osd in running.osd_map.osds if osd.in_}
+    osds = [daemon for daemon in reservation.daemons if daemon.name in existing]
+    return [*osds, *running.on(reservation.host)]
+
+
+def _verdict_of(reservation: Reservation, found: Sequence[Objection]) -> Verdict:
+    refusal = Refusal.of(found, override_of(reservation.accepted, reservation.daemon_names))
+    if refusal is None:
+        accepted = ". ".join(objection.what for objection in found)
+        return Verdict.warning(f"This was accepted: {accepted}") if accepted else Verdict.ok()
+    for objection in refusal.objections:
+        if objection.code != CANNOT_CHECK and not objection.is_brief:
+            return Verdict.error(str(refusal))
+    return Verdict.unknown(str(refusal))

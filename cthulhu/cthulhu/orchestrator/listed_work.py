@@ -1,0 +1,103 @@
+"""Lists the orchestrator's unfinished work for the register. `waits` raises the alerts on it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from calamari_api.resources.work import Kind, State
+
+from ..work.claims import OSD, VERSION, Claim, Work
+from ..work.register import Source
+from .desired import DesiredState
+from .steps import upgrade_cephfs
+from .steps.step import UPGRADE, Wait
+
+
+def with_waits(work: Work, waits: Sequence[Wait], subjects: Collection[str]) -> Work:
+    """Return the work with what its subjects, or the whole cluster, wait for."""
+    own = [wait for wait in waits if wait.about in subjects or not wait.about]
+    if not own:
+        return work
+    needs_person = any(wait.needs_person for wait in own)
+    reasons = list(dict.fromkeys(wait.why for wait in own))
+    state = State.NEEDS_PERSON if needs_person else State.WAITING
+    return replace(work, state=state, status="; ".join(reasons[:3]))
+
+
+@dataclass(frozen=True)
+class ListedWork:
+    desired: DesiredState
+    waits: Callable[[str], list[Wait]]
+
+    def register(self) -> None:
+        loaders = self.desired.hosts.restore, self.desired.restore
+        fsids = self.desired.fsids
+        self.desired.work.sources += [
+            Source(Kind.UPGRADE, self._upgrade, fsids, loaders),
+            Source(Kind.OSD_REMOVAL, self._removals, fsids),
+            Source(Kind.ROLLING_RESTART, self._restarts, fsids, has_claims=False),
+            Source(Kind.DEPLOYMENT, self._deployments, fsids, has_claims=False),
+        ]
+
+    def _upgrade(self, fsid: str) -> Iterator[Work]:
+        upgrade = self.desired.cluster(fsid).upgrade
+        claims = self.desired.holds.claims_of(fsid, upgrade_cephfs.WORK)
+        if not (upgrade or claims):
+            return
+        headline = "Restoring the settings of an upgrade"
+        if upgrade:
+            headline = f"Upgrade to Ceph {upgrade['version']}"
+            claims = [VERSION, *claims]
+        work = Work(
+            kind=Kind.UPGRADE, object=upgrade_cephfs.OBJECT, headline=headline, claims=claims
+        )
+        if upgrade and upgrade["paused"]:
+            state = State.PAUSED if upgrade.get("paused_by") else State.NEEDS_PERSON
+            yield replace(work, state=state, status=upgrade["paused"])
+        else:
+            yield with_waits(work, self.waits(fsid), [UPGRADE])
+
+    def _removals(self, fsid: str) -> Iterator[Work]:
+        waits = self.waits(fsid)
+        for removal in self.desired.removals(fsid):
+            name = f"osd.{removal.osd_id}"
+            work = Work(
+                kind=Kind.OSD_REMOVAL,
+                object=str(removal.osd_id),
+                headline=f"{'Replacement' if removal.replace else 'Removal'} of {name}",
+                user=removal.user,
+                started_at=removal.started_at,
+                claims=[Claim(OSD, str(removal.osd_id))],
+            )
+            yield with_waits(work, waits, [name])
+
+    def _restarts(self, fsid: str) -> Iterator[Work]:
+        for service, daemons in self._queued_restarts(fsid).items():
+            work = Work(
+                kind=Kind.ROLLING_RESTART,
+                object=service,
+                headline=f"Rolling restart of {service}",
+                status=f"Daemons left: {len(daemons)}",
+                needs_ending=False,
+            )
+            yield with_waits(work, self.waits(fsid), daemons)
+
+    def _deployments(self, fsid: str) -> Iterator[Work]:
+        """List the rest of the desired state as far as it waits. Its running steps are requests."""
+        listed = {"", UPGRADE}.union(*self._queued_restarts(fsid).values())
+        listed |= {f"osd.{removal.osd_id}" for removal in self.desired.removals(fsid)}
+        hosts = self.desired.hosts.all(fsid)
+        listed |= {host.name for host in hosts if host.maintenance or host.stopped}
+        waits = self.waits(fsid)
+        for subject in sorted({wait.about for wait in waits} - listed):
+            headline = f"Desired state of {subject}"
+            work = Work(kind=Kind.DEPLOYMENT, object=subject, headline=headline, needs_ending=False)
+            yield with_waits(work, waits, [subject])
+
+    def _queued_restarts(self, fsid: str) -> dict[str, set[str]]:
+        found: dict[str, set[str]] = {}
+        for action in self.desired.cluster(fsid).daemon_actions:
+            if "daemon" in action:
+                found.setdefault(action["service"], set()).add(action["daemon"])
+        return found

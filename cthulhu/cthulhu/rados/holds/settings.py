@@ -1,0 +1,179 @@
+"""The settings that can be held. Each has one value while it is held, so holders never disagree."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import Any, ClassVar, NamedTuple
+
+import msgspec
+
+from ...cluster.maps import MdsMap
+from ...cluster.osd_map import OsdMap
+from ...cluster.sync_objects import SyncType
+from ...cluster.view import ClusterView
+from ...requests.plan import Command
+from ...work import claims
+from ...work.claims import Claim
+from ..flags.scopes import ScopedFlag
+
+SET = "true"
+UNSET = "false"
+
+
+class Reading(NamedTuple):
+    value: str
+    name: str = ""
+    """The present name of the pool or file system."""
+
+
+class _Setting(msgspec.Struct, frozen=True):
+    source: ClassVar[SyncType | None] = SyncType.OSD_MAP
+    """The map that shows it; None if it needs a query."""
+    is_set_again: ClassVar[bool] = True
+    """Whether Calamari undoes a change by somebody else."""
+
+    @property
+    def values(self) -> tuple[str, ...]:
+        """Return the value that Calamari sets, and then others that serve as well."""
+        raise NotImplementedError
+
+    def read(self, view: ClusterView) -> Reading | None:
+        """Return what Ceph has; None if the object is gone. Raises CalamariError."""
+        raise NotImplementedError
+
+    def command(self, name: str, value: str) -> Command:
+        raise NotImplementedError
+
+    def claim(self, name: str) -> Claim:
+        raise NotImplementedError
+
+
+class Flag(_Setting, frozen=True, tag="flag"):
+    scoped: ScopedFlag
+
+    @property
+    def values(self) -> tuple[str, ...]:
+        return (SET,)
+
+    def read(self, view: ClusterView) -> Reading | None:
+        if self.scoped.is_set(view.osd_map):
+            return Reading(SET)
+        return Reading(UNSET) if self._has_target(view.osd_map) else None
+
+    def _has_target(self, osd_map: OsdMap) -> bool:
+        if self.scoped.scope == "osd":
+            return int(self.scoped.target) in osd_map.osd_by_id
+        return not self.scoped.is_of_bucket or self.scoped.target in osd_map.bucket_ids
+
+    def command(self, name: str, value: str) -> Command:
+        return self.scoped.plan(value == SET, "").commands[0]
+
+    def claim(self, name: str) -> Claim:
+        return Claim(claims.FLAG, self.scoped.label)
+
+
+class Autoscaler(_Setting, frozen=True, tag="autoscaler"):
+    """That of one pool, because the flag noautoscale of some releases overwrites all pools' modes."""
+
+    pool_id: int
+
+    @property
+    def values(self) -> tuple[str, ...]:
+        return "warn", "off"
+
+    def read(self, view: ClusterView) -> Reading | None:
+        pool = view.osd_map.pool_by_id.get(self.pool_id)
+        return Reading(pool.pg_autoscale_mode or "off", pool.name) if pool else None
+
+    def command(self, name: str, value: str) -> Command:
+        return "osd pool set", {"pool": name, "var": "pg_autoscale_mode", "val": value}
+
+    def claim(self, name: str) -> Claim:
+        return Claim(claims.POOL, name or str(self.pool_id), "pg_autoscale_mode")
+
+
+class OfFileSystem(_Setting, frozen=True, tag="fs"):
+    """`max_mds` or `allow_standby_replay`, held so that one MDS serves the file system."""
+
+    source = SyncType.MDS_MAP
+    fs_id: int
+    name: str
+
+    @property
+    def values(self) -> tuple[str, ...]:
+        # A file system with max_mds 0 is down, and stays so
+        return ("1", "0") if self.name == "max_mds" else ("false",)
+
+    def read(self, view: ClusterView) -> Reading | None:
+        return self.read_map(view.object(SyncType.MDS_MAP).data)
+
+    def read_map(self, mds_map: MdsMap) -> Reading | None:
+        for system in mds_map.filesystems:
+            if system.id == self.fs_id:
+                value = str(getattr(system.mdsmap, self.name)).lower()
+                return Reading(value, system.mdsmap.fs_name)
+        return None
+
+    def command(self, name: str, value: str) -> Command:
+        return "fs set", {"fs_name": name, "var": self.name, "val": value}
+
+    def claim(self, name: str) -> Claim:
+        return Claim(claims.FILE_SYSTEM, name or str(self.fs_id), self.name)
+
+
+class Option(_Setting, frozen=True, tag="option"):
+    """An option in the monitors' database. The empty value stands for none."""
+
+    source = None
+    who: str
+    name: str
+    value: str
+
+    @property
+    def values(self) -> tuple[str, ...]:
+        return (self.value,)
+
+    def read(self, view: ClusterView) -> Reading | None:
+        for row in _ask(view, "config dump"):
+            if (row["section"], row["name"], row.get("mask", "")) == (self.who, self.name, ""):
+                with suppress(ValueError):  # Ceph stores 0 as 0.000000
+                    if float(row["value"]) == float(self.value):
+                        return Reading(self.value)
+                return Reading(str(row["value"]))
+        return Reading("")
+
+    def command(self, name: str, value: str) -> Command:
+        option = {"who": self.who, "name": self.name}
+        if not value:
+            return "config rm", option
+        # Before an upgrade, the monitors may not know the option yet
+        return "config set", {**option, "value": value, "force": True}
+
+    def claim(self, name: str) -> Claim:
+        return Claim(claims.OPTIONS, self.who, self.name)
+
+
+class Balancer(_Setting, frozen=True, tag="balancer"):
+    source = None
+    is_set_again = False
+    """It may have removed pins by then, so its movement has to notice it."""
+
+    @property
+    def values(self) -> tuple[str, ...]:
+        return ("off",)
+
+    def read(self, view: ClusterView) -> Reading | None:
+        return Reading("on" if _ask(view, "balancer status")["active"] else "off")
+
+    def command(self, name: str, value: str) -> Command:
+        return f"balancer {value}", {}
+
+    def claim(self, name: str) -> Claim:
+        return claims.BALANCER
+
+
+Setting = Flag | Autoscaler | OfFileSystem | Option | Balancer
+
+
+def _ask(view: ClusterView, prefix: str) -> Any:
+    return view.asker.ask([(prefix, {})], resume=False)[0]

@@ -1,0 +1,124 @@
+"""Reads the register of work while cthulhu is stopped, and pauses the work of a restored backup.
+
+As a program, it does the latter. That needs a process of its own, with the restored settings and key.
+"""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import TYPE_CHECKING, Any
+
+import msgspec
+
+from cthulhu.config import Config
+
+from .errors import CommandError
+
+if TYPE_CHECKING:
+    from cthulhu.manager import Manager
+
+
+class Unfinished(msgspec.Struct):
+    """The work of one database that must not be forgotten."""
+
+    lines: dict[str, dict[str, str]] = {}
+    """By fsid, and then by the id of the work."""
+    holds: list[Any] = []
+
+
+@contextmanager
+def _stopped_manager(config: Config) -> Iterator[Manager]:
+    from cthulhu.manager import Manager
+
+    manager = Manager(config, {})
+    # No feature may react to what is changed here
+    manager.work.on_change.clear()
+    manager.work.on_pause.clear()
+    try:
+        manager.work.load()
+        yield manager
+    finally:
+        manager.store.close()
+
+
+def unfinished(config: Config) -> Unfinished:
+    with _stopped_manager(config) as manager:
+        return _unfinished_of(manager)
+
+
+def _unfinished_of(manager: Manager) -> Unfinished:
+    found = Unfinished(holds=msgspec.to_builtins([*manager.holds.table.by_id.values()]))
+    for fsid in manager.work.fsids():
+        for work in manager.work.of(fsid):
+            line = f"{work.name} in cluster {fsid}"
+            if work.claims:
+                line += f". It holds {', '.join(map(str, work.claims))}"
+            if work.needs_ending:
+                found.lines.setdefault(fsid, {})[work.id] = line
+    return found
+
+
+def pause_after_restore(config: Config, replaced: Unfinished) -> None:
+    """Pause each cluster that has work in the restored database, or had some in the `replaced` one."""
+    done = subprocess.run(
+        [sys.executable, "-P", "-m", __name__],
+        input=msgspec.json.encode(replaced).decode(),
+        env=os.environ | {"CALAMARI_CONFIG": str(config.path)},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    print(done.stdout, end="")
+    if done.returncode:
+        raise CommandError(
+            "The backup is restored, but its work could not be paused, and would go on at the "
+            f"next start: {done.stderr.strip()[-300:]}"
+        )
+
+
+def _pause(manager: Manager, replaced: Unfinished) -> None:
+    from cthulhu.orchestrator.steps import upgrade_cephfs
+    from cthulhu.persistence import requests
+    from cthulhu.rados.holds.hold import Hold
+
+    restored = _unfinished_of(manager)
+    holds = msgspec.convert(replaced.holds, list[Hold])
+    # An outdated desired state would deploy and remove daemons
+    fsids = {*restored.lines, *replaced.lines, *manager.orchestrator.desired.fsids()}
+    fsids |= {request.fsid for request in requests.unfinished() if request.fsid}
+    for fsid in sorted(fsids):
+        manager.work.pauses.pause(fsid, "", after_restore=True)
+        lines = restored.lines.get(fsid, {})
+        # The reconciler keeps the settings of an upgrade while versions are mixed
+        known = {*lines, upgrade_cephfs.WORK}
+        manager.holds.take_over(fsid, [hold for hold in holds if hold.fsid == fsid], known)
+        print(f"All work in cluster {fsid} is paused")
+        for line in lines.values():
+            print(f"  In the backup: {line}")
+        for identifier, line in replaced.lines.get(fsid, {}).items():
+            if identifier not in lines:
+                print(f"  Forgotten: {line}. Its settings are restored when you resume")
+    if fsids:
+        print(
+            "After the start, see `calamari work`, cancel what is outdated, and run `calamari work resume`"
+        )
+
+
+def main() -> None:
+    import django
+    from django.core.management import call_command
+
+    replaced = msgspec.json.decode(sys.stdin.read(), type=Unfinished)
+    os.environ["DJANGO_SETTINGS_MODULE"] = "calamari_web.settings"
+    django.setup()
+    call_command("migrate", interactive=False, verbosity=0)
+    with _stopped_manager(Config.load()) as manager:
+        _pause(manager, replaced)
+
+
+if __name__ == "__main__":
+    main()
