@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from .errors import CommandError, OutcomeUnknown, Unavailable, Unreachable
@@ -13,7 +13,7 @@ BEFORE_RELEASE = "queued", "preparing", GRANTED
 POLL_INTERVAL = 1.0
 
 
-def may_go_down(row: dict[str, Any]) -> bool:
+def may_go_down(row: Mapping[str, Any]) -> bool:
     verdict = row.get("verdict", {"state": "ok"})
     return row["state"] == GRANTED and verdict["state"] in ("ok", "warning")
 

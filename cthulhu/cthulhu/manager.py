@@ -181,7 +181,7 @@ class Manager(Core):
         if measure not in (STALLED, MIRROR_OVERDUE):
             return self.quotas.values(fsid, measure)
         late = (
-            self.orchestrator.stalls(fsid) | self.stalls.of(fsid)
+            {**self.orchestrator.stalls(fsid), **self.stalls.of(fsid)}
             if measure == STALLED
             else self.mirrors.delays(fsid)
         )

@@ -38,7 +38,7 @@ def test_agents_and_the_database_keep_the_name_of_the_conf(there: FakeHosts) -> 
     gateway: Any = there.manager.gateway
     sent: list[Any] = []
     gateway.publish = lambda _minion, _function, arguments, *_, **__: sent.append(arguments)
-    there.manager.flags.set(
+    there.manager.holds.set_flag(
         FSID, ScopedFlag("noout", "host", "n1"), "", None, there.orchestrator.caller
     )
     wait_for(lambda: any(FSID in arguments for arguments in sent))

@@ -116,9 +116,9 @@ def test_a_request_that_had_to_wait_is_checked_again(three, monkeypatch):
 def test_maintenance_holds_back_a_stop_that_has_become_unsafe_until_it_is_forced(three):
     engine = three.manager.orchestrator
     with engine.reconciler(FSID).passing:
-        hosts.enter_maintenance(engine, engine.hosts.get("n2"), NOTHING_ACCEPTED, ADMIN)
+        engine.maintenance_mode.enter(engine.hosts.get("n2"), NOTHING_ACCEPTED, ADMIN)
         three.model.silent_mons.add("c")
     wait_for(lambda: any("lose quorum" in wait.why for wait in engine.reconciler(FSID).waits))
     assert three.model.hosts["n2"].daemons["mon.b"].state == "running"
-    hosts.enter_maintenance(engine, engine.hosts.get("n2"), FORCED, ADMIN)
+    engine.maintenance_mode.enter(engine.hosts.get("n2"), FORCED, ADMIN)
     wait_for(lambda: three.model.hosts["n2"].daemons["mon.b"].state == "stopped")

@@ -7,7 +7,6 @@ from typing import Any
 import pytest
 
 from cthulhu.orchestrator.reconciler import decide
-from cthulhu.orchestrator.steps.maintenance import flags_to_keep
 from tests.fixtures.orchestrator.declared import declared_model
 from tests.fixtures.orchestrator.model import FSID, Model, ModelHost
 
@@ -54,7 +53,7 @@ def returning(model: Model) -> Model:
 
 def test_nothing_stops_before_the_flag_is_set(model: Model) -> None:
     host = enter(model)
-    model.fails = lambda step: "the monitors refuse" if step.flag else None
+    model.fails = lambda step: "the monitors refuse" if step.about == "hold" else None
     model.settle()
     assert {daemon.state for daemon in host.daemons.values()} == {"running"}
 
@@ -88,7 +87,8 @@ def test_a_map_from_before_the_osd_stopped_does_not_end_it(model: Model) -> None
     host = enter(model)
     model.settle()
     host.desired.maintenance, model.osds[osd_of(model)]["up"] = False, True
-    assert not [step for step in decide(model.snapshot())[0] if step.flag]
+    (holding,) = decide(model.snapshot())[2]
+    assert holding.settings
 
 
 def test_an_osd_that_is_marked_out_is_not_waited_for(returning: Model) -> None:
@@ -113,21 +113,19 @@ def test_an_osd_outside_of_its_hosts_bucket_gets_a_flag_of_its_own(model: Model)
     number = osd_of(model)
     model.osds[number]["host"] = "n4-ssd"
     enter(model)
-    assert [(step.flag[0].id, step.flag[1]) for step in decide(model.snapshot())[0]] == [
-        (f"noout.osd.{number}", True)
-    ]
+    assert model.settle()[0].startswith(f"Setting noout on osd {number}")
 
 
 def test_that_flag_goes_although_the_osd_has_returned_to_the_bucket(model: Model) -> None:
     osd = model.osds[number := osd_of(model)]
-    osd |= {"host": "n4-ssd", "state": ("noout",)}
+    osd |= {"host": "n4-ssd"}
     host = enter(model)
     model.settle()
     host.desired.maintenance = False
     model.settle()
     osd |= {"host": "n4", "up": True}
-    (step,) = decide(model.snapshot())[0]
-    assert step.plan.headline.startswith(f"Unsetting noout on osd {number}")
+    (headline,) = model.settle()
+    assert headline.startswith(f"Unsetting noout on osd {number}")
 
 
 def test_what_another_cluster_waits_for_is_left_to_that_one(model: Model) -> None:
@@ -137,9 +135,6 @@ def test_what_another_cluster_waits_for_is_left_to_that_one(model: Model) -> Non
 
 def test_a_flag_that_was_set_before_stays_afterwards(model: Model) -> None:
     model.flags["n4"] = ["noout"]
-    snapshot = model.snapshot()
-    for key in flags_to_keep(snapshot, snapshot.hosts["n4"], list(model.hosts["n4"].daemons)):
-        model.cluster.annotate(key, "kept")
     host = enter(model)
     model.settle()
     host.desired.maintenance = False

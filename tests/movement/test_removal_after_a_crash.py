@@ -18,6 +18,8 @@ from cthulhu.errors import Conflict
 from cthulhu.movement.movement import Movement
 from cthulhu.movement.movements import Movements
 from cthulhu.movement.record import Record
+from cthulhu.rados.holds.keeper import Holds
+from cthulhu.work.register import Register
 
 
 class Crash(BaseException):
@@ -53,8 +55,9 @@ def test_it_is_complete_after_a_crash_around_the_start_of_the_removal(moment):
 
     store = SimpleNamespace(run=lambda *_: stored.append(copy.deepcopy(record)))
     requests = SimpleNamespace(under_way=lambda _: [])
+    holds = Holds(store, None, requests, lambda _: cluster, Register(store))
     movements = Movements(
-        None, store, None, requests, lambda _: cluster, remove, lambda _: removing
+        None, store, None, requests, lambda _: cluster, holds, None, remove, lambda _: removing
     )
     with pytest.raises(Crash):
         Movement(record, movements._dependencies).run()

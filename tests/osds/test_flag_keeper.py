@@ -1,4 +1,4 @@
-"""FlagKeeper: when a hold on a flag ends, and what becomes of an unsetting that does not work."""
+"""A flag that a user has set: when its hold ends, and what becomes of an unsetting that does not work."""
 
 from __future__ import annotations
 
@@ -7,19 +7,20 @@ from types import SimpleNamespace
 from typing import Any, cast
 
 import pytest
-from cthulhu.rados.flags.keeper import FlagKeeper
 
 from cthulhu.base.clock import now
 from cthulhu.cluster.monitor import ClusterMonitor
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import Invalid, MissingCap, NotFound
-from cthulhu.persistence import flags as table
-from cthulhu.rados.flags import keeper as module
+from cthulhu.persistence import work as table
 from cthulhu.rados.flags.scopes import ScopedFlag, flags_in, validated_flag
+from cthulhu.rados.holds.hold import Hold
+from cthulhu.rados.holds.keeper import Holds
 from cthulhu.requests.collection import RequestCollection
 from cthulhu.requests.factory import input_of
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Caller
+from cthulhu.work.register import Register
 from tests.fixtures.service.maps_only import Maps
 from tests.fixtures.service.world import FSID, World, as_osd_map, osd_map
 
@@ -34,12 +35,10 @@ class Requests:
         self.phases: dict[str, str] = {}
         self.plans: list[Plan] = []
         self.broken = False
-        self.meanwhile = lambda: None
 
     def submit(self, fsid: str, plan: Plan, caller: Caller, identifier: str) -> str:
         if self.broken:
             raise RuntimeError("no database")
-        self.meanwhile()
         self.phases[identifier] = "new"
         self.plans.append(plan)
         return identifier
@@ -49,7 +48,9 @@ class Requests:
             raise NotFound.of("request", identifier)
         phase = self.phases[identifier]
         finished = phase in ("complete", "failed", "cancelled")
-        return SimpleNamespace(state="complete" if finished else "submitted", phase=phase)
+        return SimpleNamespace(
+            state="complete" if finished else "submitted", phase=phase, error_message=phase
+        )
 
 
 class Setting:
@@ -61,16 +62,23 @@ class Setting:
         self.stale = self.read_only = False
         self.maps = Maps()
         self.name, self.sync_objects = "ceph", self.maps.sync_objects
+        self.fsid, self.view = FSID, self.maps.view
         self.map_with()
         self.keeper = self._keeper()
 
-    def _keeper(self) -> FlagKeeper:
-        return FlagKeeper(
+    def _keeper(self) -> Holds:
+        keeper = Holds(
             self.world.store,
             self.world.eventer,
             cast(RequestCollection, self.requests),
             lambda _: cast(ClusterMonitor, self),
+            Register(self.world.store),
         )
+        keeper._wake = lambda fsid: None  # the test runs the passes
+        return keeper
+
+    def why_stale(self, source: SyncType) -> str | None:
+        return "No contact" if self.stale else None
 
     def require_writable(self) -> None:
         if self.read_only:
@@ -79,32 +87,32 @@ class Setting:
     def again(self) -> None:
         """After a restart."""
         self.keeper = self._keeper()
-        self.keeper.restore()
+        self.keeper.table.load()
 
     def map_with(self, *flags: str) -> None:
         self.maps.receive(SyncType.OSD_MAP, osd_map({"node1": [0]}) | {"flags": ",".join(flags)})
 
     def set(self, seconds: float | None = None) -> str:
         expires_at = None if seconds is None else now() + timedelta(seconds=seconds)
-        return self.keeper.set(FSID, NOOUT, "why", expires_at, ADMIN)
+        return self.keeper.set_flag(FSID, NOOUT, "why", expires_at, ADMIN)
 
     def end(self, request: str, phase: str = "complete", *flags: str) -> None:
         self.requests.phases[request] = phase
         self.map_with(*flags)
 
     def check(self) -> None:
-        for hold in list(self.keeper.holds(FSID).values()):
-            self.keeper.check(hold)
+        self.keeper.writer.run(self)
 
     @property
-    def hold(self) -> table.FlagHold | None:
-        return self.keeper.hold(FSID, NOOUT)
+    def hold(self) -> Hold | None:
+        return self.keeper.flags(FSID).get(NOOUT)
 
     @property
     def unsetting(self) -> str:
         assert self.hold is not None
-        assert self.hold.unset_request is not None
-        return self.hold.unset_request
+        assert self.hold.is_restoring
+        assert self.hold.request
+        return self.hold.request
 
 
 @pytest.fixture
@@ -124,39 +132,30 @@ def test_an_expired_flag_is_unset_once(setting: Setting) -> None:
     assert setting.world.events() == [
         ("INFO", "Flag noout of cluster 'ceph' has expired (set by admin: why)")
     ]
-    assert setting.world.store.run(table.load) == []
+    assert setting.world.store.run(table.load, "hold") == []
 
 
 def test_a_flag_that_expires_in_a_read_only_cluster_is_one_event_and_is_unset_later(
     setting: Setting,
 ) -> None:
     setting.end(setting.set(-1), "complete", "noout")
-    setting.read_only = True
-    held = setting.world.store.run(table.load)
-    for change in (setting.set, lambda: setting.keeper.unset(FSID, NOOUT, ADMIN)):
+    setting.read_only = SimpleNamespace(reason="The key is read-only")
+    held = setting.hold.holders
+    for change in (setting.set, lambda: setting.keeper.unset_flag(FSID, NOOUT, ADMIN)):
         with pytest.raises(MissingCap):
             change()
         setting.check()
     assert [severity for severity, _ in setting.world.events()] == ["WARNING"]
-    assert (len(setting.requests.plans), setting.world.store.run(table.load)) == (1, held)
+    assert (len(setting.requests.plans), setting.hold.holders) == (1, held)
     setting.read_only = False
     setting.check()
     assert setting.unsetting in setting.requests.phases
 
 
-def test_a_check_while_the_request_is_being_written_keeps_the_expiry(
-    setting: Setting,
-) -> None:
-    setting.requests.meanwhile = setting.check
-    setting.end(setting.set(-1), "complete", "noout")
-    setting.check()
-    assert setting.unsetting in setting.requests.phases
-
-
-def test_such_a_check_does_not_report_our_unsetting_as_manual(setting: Setting) -> None:
+def test_our_own_unsetting_is_not_reported_as_manual(setting: Setting) -> None:
     setting.end(setting.set(), "complete", "noout")
-    setting.requests.meanwhile = setting.check
-    setting.end(setting.keeper.unset(FSID, NOOUT, ADMIN))
+    setting.check()
+    setting.end(setting.keeper.unset_flag(FSID, NOOUT, ADMIN))
     setting.check()
     assert (setting.hold, setting.world.events()) == (None, [])
 
@@ -215,12 +214,10 @@ def test_a_request_that_cannot_be_written_leaves_the_former_hold(setting: Settin
     with pytest.raises(RuntimeError):
         setting.set()
     assert setting.hold is not None
-    assert setting.hold.set_request == first
+    assert setting.hold.request == first
 
 
-def test_an_unsetting_that_failed_is_tried_again_after_a_while(
-    setting: Setting, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_an_unsetting_that_failed_is_tried_again_after_a_while(setting: Setting) -> None:
     setting.end(setting.set(-1), "complete", "noout")
     setting.check()
     first = setting.unsetting
@@ -228,9 +225,8 @@ def test_an_unsetting_that_failed_is_tried_again_after_a_while(
     setting.check()
     setting.check()
     assert setting.hold is not None
-    assert setting.hold.unset_request is None
-    monkeypatch.setattr(module, "RETRY", 0.0)
-    setting.keeper._retry_at.clear()
+    assert not setting.hold.request
+    setting.keeper.writer._retry_at.clear()
     setting.check()
     assert setting.unsetting != first
 
@@ -242,7 +238,7 @@ def test_who_cancels_the_unsetting_keeps_the_flag(setting: Setting) -> None:
     setting.check()
     setting.check()
     assert setting.hold is not None
-    assert (setting.hold.expires_at, setting.hold.unset_request) == (None, None)
+    assert (setting.hold.holders[0].expires_at, setting.hold.request) == (None, "")
 
 
 def test_a_restart_goes_on_with_an_unsetting(setting: Setting) -> None:

@@ -12,7 +12,6 @@ from uuid import uuid4
 import gevent
 import pytest
 from axes.models import AccessAttempt
-from cthulhu.maintenance.records import Reservation, Series
 from django.contrib.auth.models import User
 from django.test import Client
 
@@ -23,6 +22,8 @@ from calamari_rest.faces import all_endpoints
 from calamari_rest.models import ApiToken
 from calamari_rest.views.schema import openapi_document
 from cthulhu.base.clock import now
+from cthulhu.maintenance.reservation import Reservation
+from cthulhu.maintenance.series import Series
 from cthulhu.movement.record import Record
 from cthulhu.rpc.client import RpcError, Sender
 from tests.fixtures.service.fake_hosts import wait_for

@@ -17,10 +17,14 @@ from calamari_ctl import main as ctl
 from calamari_ctl import users
 from calamari_rest.models import ApiToken, AuditRecord
 from calamari_rest.roles import Role, role_of_user
+from cthulhu.maintenance.reservation import Reservation
 from cthulhu.movement import holds
 from cthulhu.movement.record import Record
-from cthulhu.persistence import flags, movements
+from cthulhu.persistence import movements, work
 from cthulhu.persistence.models import EventRecord, ServerRecord
+from cthulhu.rados.flags.scopes import ScopedFlag
+from cthulhu.rados.holds.hold import PERSON, Hold, Holder
+from cthulhu.rados.holds.settings import Flag
 from tests.fixtures.web.fake_cthulhu import FakeCthulhu
 from tests.fixtures.web.in_process import PASSWORD, make_role, make_user
 
@@ -333,16 +337,23 @@ def test_clear_names_unfinished_work_and_forgets_it_only_when_told_to(
         given=MovementCreate(kind="balance"),
         user="ada",
         started_at=now,
-        holds=[holds.BALANCER],
     )
     movements.add("m", "f", now, json.loads(msgspec.json.encode(record)), kept=1)
-    flags.save(flags.FlagHold("f", "noout", "host", "n1", "", "ada", now, now, "r"))
-    flags.save(flags.FlagHold("f", "noscrub", "cluster", "", "", "ada", now, None, "r"))
+    for name, setting, holder in (
+        ("1", holds.BALANCER, record.holder),
+        ("2", Flag(ScopedFlag("noout", "host", "n1")), Holder(PERSON, "ada", "", expires_at=1)),
+        ("3", Flag(ScopedFlag("noscrub", "cluster", "")), Holder(PERSON, "ada", "")),
+    ):
+        hold = Hold(id=name, fsid="f", created_at=0, setting=setting, holders=[holder])
+        work.save("hold", name, msgspec.to_builtins(hold))
+    reservation = Reservation(id="r", fsid="f", created_at=0, user="ada", host="n2")
+    work.save("host_reservation", "r", msgspec.to_builtins(reservation))
     assert run("clear", "--yes-i-am-sure") == 1
     said = capsys.readouterr()
     assert str(state / "calamari.db") in said.out
-    assert "Balancing. Ceph's balancer is off" in said.out
+    assert "'Balancing' by ada in cluster f. It holds Ceph's balancer" in said.out
     assert "noout on host n1" in said.out
+    assert "Reservation of n2" in said.out
     assert "noscrub" not in said.out
     assert "--abandon-unfinished" in said.err
     assert movements.load()[0]

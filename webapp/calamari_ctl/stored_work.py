@@ -89,7 +89,7 @@ def _pause(manager: Manager, replaced: Unfinished) -> None:
     holds = msgspec.convert(replaced.holds, list[Hold])
     # An outdated desired state would deploy and remove daemons
     fsids = {*restored.lines, *replaced.lines, *manager.orchestrator.desired.fsids()}
-    fsids |= {request.fsid for request in requests.unfinished() if request.fsid}
+    fsids |= {request.fsid for request in manager.store.run(requests.unfinished) if request.fsid}
     for fsid in sorted(fsids):
         manager.work.pauses.pause(fsid, "", after_restore=True)
         lines = restored.lines.get(fsid, {})

@@ -172,7 +172,10 @@ class Investigation:
         """Fetch the OSD map for the first round: the health check may have arrived before it."""
         if self.incident.rounds or self._cluster.stale:
             return
-        with suppress(CalamariError, NoAnswer, JobFailed), gevent.Timeout(MAP_WAIT_SECONDS, False):
+        with (
+            suppress(CalamariError, NoAnswer, JobFailed),
+            gevent.Timeout(MAP_WAIT_SECONDS, NoAnswer("no OSD map")),
+        ):
             self._cluster.refresh(SyncType.OSD_MAP)
 
     def _update_graphs(self, found: Round, latency_order: list[int]) -> None:

@@ -12,7 +12,7 @@ import msgspec
 from gevent.lock import Semaphore
 
 from ..base.clock import now
-from ..errors import GatewayError, GatewayUnavailable
+from ..errors import GatewayError, GatewayUnavailable, listed
 from ..remote.jobs import JobFailed, NoAnswer
 from ..requests import driver
 from ..requests.journalled_runner import JournalledRunner
@@ -29,6 +29,7 @@ CHECK_AGAIN_AFTER = 20.0
 """Seconds after which an admitted request that has not run yet passes the check again."""
 MAX_ATTEMPTS = 5
 """For a function that keeps being interrupted; then the request fails."""
+MAX_LISTED_PACKAGES = 20
 
 
 class PreliminaryCall(msgspec.Struct):
@@ -172,4 +173,8 @@ class HostRunner(JournalledRunner):
         self._fail(code, str(result.get("error_status") or problem.get("message") or "no reason"))
 
     def _verify(self) -> None:
-        self._move(State.COMPLETE, status="Completed successfully")
+        status = "Completed successfully"
+        for result in self.request.results:
+            if isinstance(result, dict) and result.get("held_back"):
+                status += f". Held back: {listed(result['held_back'], MAX_LISTED_PACKAGES)}"
+        self._move(State.COMPLETE, status=status)

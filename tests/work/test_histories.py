@@ -1,0 +1,26 @@
+"""In seeded histories on the model, all hosts that are called safe can stop together, no setting is
+left or fought over, and nothing waits without an alert. `history.py` checks that."""
+
+from __future__ import annotations
+
+import os
+
+import pytest
+
+from .history import History
+
+FIRST_SEED = int(os.environ.get("CALAMARI_FIRST_SEED", "0"))
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize("seed", range(12))
+def test_a_few_histories(site):
+    History(site).run()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + 2000))
+def test_many_histories(site, record_property):
+    history = History(site)
+    history.run()
+    record_property("counts", dict(history.counts))

@@ -1,0 +1,68 @@
+"""One pause stops all automatic changes, and a restore leaves the cluster paused."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.fixtures.orchestrator.model import FSID
+
+pytestmark = pytest.mark.thorough
+
+
+@pytest.mark.parametrize("resource", ["work_pause", "orchestrator"])
+def test_nothing_is_sent_during_a_pause_and_everything_ends_after_it(site, resource):
+    site.call("POST", "flag", flag="noscrub", expires_in=30)
+    site.wait(8)
+    site.call("PATCH", f"{resource}/{FSID}", paused=True)
+    site.sent.clear()
+    site.call("POST", "rolling_reboot", hosts=["n2"])
+    site.call("POST", "movement", kind="change", drain=["n6"])
+    site.declare({"quota_max_bytes": 1})
+    site.restart()
+    assert not site.reaches(site.alerting, 120)
+    assert site.sent == []
+    assert {row["state"] for row in site.call("GET", "work")} == {"paused"}
+    site.pause(False)
+    site.until(lambda: not site.work())
+    assert (site.ceph.boots, site.ceph.weights[5], site.ceph.all_flags()) == ({"n2": 1}, 0, set())
+
+
+def test_a_restore_resumes_no_cancelled_work_and_leaves_no_flag_of_forgotten_work(site, capsys):
+    site.ceph.is_frozen = True
+    drain = "movement/" + site.call("POST", "movement", kind="change", drain=["n6"])["id"]
+    old = site.granted("n2")
+    site.wait(20)
+    request = site.call("PATCH", "pool/1", quota_max_bytes=1)["request_id"]
+    backup = site.backup()
+    site.manager.requests.cancel(request)
+    for path in (drain, old):
+        site.command(path, "cancel")
+    site.ceph.is_frozen = False
+    site.granted("n4")
+    site.restore(backup)
+    printed = capsys.readouterr().out
+    assert "In the backup: 'Draining n6'" in printed
+    assert "Forgotten: 'Reservation of n4'" in printed
+    site.sent.clear()
+    site.wait(120)
+    assert (site.sent, site.safe_hosts()) == ([], [])
+    assert {work.state for work in site.work()} == {"needs_person"}
+    assert "a backup was restored" in site.alerting()[0]
+    site.command(drain, "cancel")
+    site.manager.requests.cancel(request)
+    site.pause(False)
+    site.wait(60)
+    assert site.safe_hosts() == ["n2"]
+    assert site.ceph.osd_map().crush_node_flags == {"n2": ["noout"]}
+    assert (bool(site.ceph.weights[5]), site.ceph.is_balancer_on) == (True, True)
+
+
+def test_a_movement_that_has_finished_since_the_backup_completes_again(site):
+    drain = "movement/" + site.call("POST", "movement", kind="change", drain=["n6"])["id"]
+    site.until(lambda: site.call("GET", drain)["stage"] == "moving")
+    backup = site.backup()
+    site.until(lambda: not site.work())
+    site.restore(backup)
+    site.pause(False)
+    site.until(lambda: not site.work())
+    assert (site.call("GET", drain)["stage"], site.ceph.is_balancer_on) == ("complete", True)

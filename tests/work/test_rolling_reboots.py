@@ -1,0 +1,96 @@
+"""A rolling reboot on the model: failures, windows, and the check before each reboot."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+import pytest
+
+from .model_ceph import HOSTS
+
+pytestmark = pytest.mark.thorough
+
+
+def roll(site, **given):
+    return "rolling_reboot/" + site.call("POST", "rolling_reboot", **given)["id"]
+
+
+def until(site, path, state):
+    site.until(lambda: site.call("GET", path)["state"] == state)
+    return site.call("GET", path)
+
+
+@pytest.mark.parametrize("function", ["update_packages", "reboot"])
+def test_a_failure_halts_the_series_until_it_is_resumed(site, function):
+    site.failing = {function}
+    path = roll(site, hosts=["n2", "n6"], return_within=120)
+    assert "E: no" in until(site, path, "halted")["status"]
+    attention = site.manager.fleet._of_work(site.monitor, ())
+    assert "warning" in [
+        item.urgency for item in attention if item.text.startswith("Rolling reboot")
+    ]
+    site.failing = set()
+    site.wait(60)
+    assert not site.ceph.boots
+    site.command(path, "resume")
+    until(site, path, "complete")
+    assert site.ceph.boots == {"n2": 1, "n6": 1}
+
+
+def test_a_cancelled_series_whose_order_has_failed_names_the_way_out(site):
+    site.failing = {"reboot"}
+    path = roll(site, hosts=["n2"], return_within=60)
+    until(site, path, "halted")
+    site.command(path, "cancel")
+    site.wait(8)
+    assert "`calamari reservation cancel n2`" in site.call("GET", path)["status"]
+    site.command(f"host_reservation/{site.work('host_reservation')[0].object}", "cancel")
+    until(site, path, "cancelled")
+
+
+def test_no_host_reboots_after_a_failure_elsewhere_during_its_update(site):
+    site.stalled = {"update_packages"}
+    path = roll(site, hosts=["n3"])
+    site.until(site.safe_hosts)
+    site.ceph.stop("mon.a")
+    site.stalled = set()
+    site.wait(60)
+    assert "lose quorum" in site.call("GET", path)["status"]
+    assert not site.ceph.boots
+
+
+def test_a_series_waits_for_its_window_and_can_be_cancelled(site):
+    path = roll(site, hosts=["n2", "n6"], windows=["Mon"])
+    site.wait(20)
+    assert "n2: Waiting for the next time window" in site.call("GET", path)["status"]
+    site.clock.now += 3 * 86400
+    site.until(lambda: site.ceph.boots)
+    site.command(path, "cancel")
+    assert [host["stage"] for host in until(site, path, "cancelled")["hosts"]] == [
+        "done",
+        "skipped",
+    ]
+    assert site.ceph.all_flags() == set()
+
+
+@pytest.mark.parametrize("update", [True, False])
+def test_only_hosts_that_need_it_are_rebooted_if_that_is_asked_for(site, update):
+    until(
+        site,
+        roll(site, hosts=["n3", "n4"], only_if_needed=True, update_packages=update),
+        "complete",
+    )
+    assert site.ceph.boots == {"n4": 1}
+
+
+@pytest.mark.parametrize(
+    "seed", [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, 30))]
+)
+def test_each_host_reboots_once_although_cthulhu_dies_around_its_writes(site):
+    path = roll(site)
+    site.crashes_per_write = 0.05
+    site.until(
+        lambda: not site.work() or site.ceph.stopped_pgs() or not site.ceph.has_quorum(), 3000
+    )
+    assert site.call("GET", path)["state"] == "complete"
+    assert (site.ceph.boots, site.ceph.all_flags()) == (Counter(HOSTS), set())
