@@ -19,6 +19,7 @@ ROLES = ("ui pools", "ui pools too")
 PAGES = (
     *("", "health", "graphs", "events", "hosts", "osds", "crush", "pools", "pgs", "tasks"),
     *("images", "configuration", "/clusters", "/administration", "/administration?tab=roles"),
+    "/work",
 )
 
 

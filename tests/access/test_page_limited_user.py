@@ -19,7 +19,7 @@ GONE = "00000000-0000-4000-8000-000000000000"
 PAGES = (
     *("", "health", "health?tab=alerts", "graphs", "events", "hosts", "hosts?tab=keys"),
     *("hosts/node1.calamari.demo", "osds", "osds/0", "crush", "pools", "pgs", "tasks", "images"),
-    *("filesystems", "cephx", "configuration", "/clusters", "/declared", "/explorer"),
+    *("filesystems", "cephx", "configuration", "/clusters", "/work", "/declared", "/explorer"),
     *(f"/administration?tab={tab}" for tab in ("users", "roles", "tokens", "notifications")),
 )
 

@@ -67,6 +67,11 @@ describe("what a change does to the data", () => {
     ]);
   });
 
+  it("is red when only the verdict knows of a reserved host", () => {
+    const verdict = { state: "error", reason: "node2 may go down" } as const;
+    expect(tones({ verdict, pgs_remapped: 0 })).toContainEqual(["verdict", "err"]);
+  });
+
   it("names some of many OSDs", () => {
     const near = impactChecks(preview({ nearfull_after: Array.from({ length: 10 }, (_, osd) => osd) }))[2]!;
     expect(near.text).toMatch(/^10 OSDs become nearfull: osd\.0, .*, osd\.7 and 2 more$/);

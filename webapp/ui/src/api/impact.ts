@@ -24,6 +24,14 @@ export async function impactOf(fsid: string, actions: readonly Action[], signal:
 
 /** A preview as checks: red if I/O stops or the data movement cannot finish. */
 export function impactChecks(preview: Preview): Check[] {
+  const checks = movementChecks(preview);
+  const { state, reason } = preview.verdict;
+  // The verdict also counts reserved hosts, which the figures do not.
+  const isUnexplained = state === "error" && !checks.some(({ tone }) => tone === "err");
+  return isUnexplained ? [{ key: "verdict", tone: "err", text: reason }, ...checks] : checks;
+}
+
+function movementChecks(preview: Preview): Check[] {
   const t = i18next.getFixedT(null, "impact");
   const locale = i18next.language;
   const percent = (value: number) => formatPercent(value / 100, locale);

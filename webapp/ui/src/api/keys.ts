@@ -7,6 +7,8 @@ export const keys = {
   clusters: () => ["clusters"] as const,
   /** The lists over all clusters. */
   fleet: () => ["fleet"] as const,
+  /** The work and the pauses of all clusters. */
+  work: () => ["work"] as const,
   connections: () => ["connections"] as const,
   servers: () => ["servers"] as const,
   agents: () => ["keys"] as const,

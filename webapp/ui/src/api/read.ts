@@ -29,7 +29,7 @@ interface Options {
   key: QueryKey;
   /**
    * Polling interval in milliseconds, for data that the stream does not cover (space, statistics). At least
-   * 60 s: an idle page makes at most two calls a minute.
+   * 60 s: an idle page makes at most two calls a minute. Only running work and grants are polled faster.
    */
   every?: number;
 }

@@ -14,7 +14,7 @@ export function distinct(risks: readonly Risk[]): Risk[] {
   return unique.filter((risk) => !unique.some((other) => covers(other, risk)));
 }
 
-/** Of several actions only the last may be risky; those before it prepare it. A DELETE has no body. */
+/** The last action may be risky; those before it prepare it, or do the same to other objects. A DELETE has no body. */
 export function canAccept(actions: readonly Action[]): boolean {
   const last = actions.at(-1);
   return last !== undefined && last.method !== "DELETE" && !last.parts && !Array.isArray(last.body);
@@ -24,8 +24,18 @@ export function canAccept(actions: readonly Action[]): boolean {
 export function accepting(actions: readonly Action[], risks: readonly Risk[]): Action[] {
   const last = actions.at(-1);
   if (!last || risks.length === 0) return [...actions];
-  const given = (last.body ?? {}) as { accept_risks?: string[] };
+  return actions.map((action) => (action === last || isSameUpdate(action, last) ? withRisks(action, risks) : action));
+}
+
+/** Whether both actions update objects of one resource, such as the OSDs of a host. */
+function isSameUpdate(first: Action, second: Action): boolean {
+  const listOf = ({ path }: Action) => path.slice(0, path.lastIndexOf("/"));
+  return first.method === "PATCH" && second.method === "PATCH" && listOf(first) === listOf(second);
+}
+
+function withRisks(action: Action, risks: readonly Risk[]): Action {
+  const given = (action.body ?? {}) as { accept_risks?: string[] };
   const entries = new Set([...(given.accept_risks ?? []), ...risks.flatMap(({ accept }) => accept)]);
   const body = { ...given, accept_risks: [...entries] };
-  return [...actions.slice(0, -1), { ...last, body, run: (ifMatch) => last.run(ifMatch, body) }];
+  return { ...action, body, run: (ifMatch) => action.run(ifMatch, body) };
 }

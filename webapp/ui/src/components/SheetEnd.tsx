@@ -101,7 +101,9 @@ export function SheetEnd({ open, results, send, actions, acceptance, ready, lock
       {lacking && <NeedsNote problem={lacking} />}
       {((send.error && !lacking) || send.accepted) && !shownAtField && (
         <Alert color="red" variant="light" role="alert">
-          {send.error && !lacking && (forRisks ? t("confirm.refusedForRisks") : problemText(send.error, t))}
+          {send.error &&
+            !lacking &&
+            (forRisks && !send.accepted ? t("confirm.refusedForRisks") : problemText(send.error, t))}
           {send.accepted && <div>{t("confirm.accepted", send.accepted)}</div>}
         </Alert>
       )}

@@ -33,6 +33,8 @@ export type Permission = "read" | "create" | "update" | "delete";
 export type Can = (scope: Scope, ...permissions: Permission[]) => boolean;
 
 const BUILT_IN = ["none", "readonly", "read/write", "superuser"];
+/** The role `readonly` reads every other scope. */
+const SECRET_SCOPES: readonly Scope[] = ["s3_key", "cephx_key"];
 
 /** Whether the signed-in user has only some clusters. */
 export function useIsLimited(): boolean {
@@ -50,6 +52,11 @@ function needsAllClusters(scope: Scope, right: Permission): boolean {
   return (scope === "key" && right !== "read") || (scope === "cluster" && right === "create");
 }
 
+function builtInRoleAllows(role: string, scope: Scope, right: Permission): boolean {
+  if (role === "readonly") return right === "read" && !SECRET_SCOPES.includes(scope);
+  return role === "read/write" || role === "superuser";
+}
+
 /** Undefined for a built-in role, and until they are known. */
 export function useCustomGrants() {
   const role = useQuery(queries.me()).data?.data.role ?? "none";
@@ -59,7 +66,7 @@ export function useCustomGrants() {
   }).data?.data.grants;
 }
 
-/** Whether the signed-in user has one of these write permissions; false until that is known. */
+/** Whether the signed-in user has one of these permissions; false until that is known. */
 export function useCan(): Can {
   const role = useQuery(queries.me()).data?.data.role ?? "none";
   const grants = useCustomGrants();
@@ -69,7 +76,7 @@ export function useCan(): Can {
       permissions.some(
         (right) =>
           !(limited && needsAllClusters(scope, right)) &&
-          (role === "read/write" || role === "superuser" || grants?.[scope]?.includes(right)),
+          (builtInRoleAllows(role, scope, right) || grants?.[scope]?.includes(right)),
       ),
     [role, grants, limited],
   );

@@ -39,8 +39,8 @@ export interface Sending {
 export function useSend(open: Sheet | Form, seen: Seen, planned: readonly Action[]): Sending {
   const { t } = useTranslation();
   const client = useQueryClient();
-  /** Accepted before another was refused: trying again sends the rest. */
-  const [accepted] = useState(() => new Map<Action, Outcome>());
+  /** Accepted before another was refused: trying again sends the rest. By position, as a ticked risk makes new actions. */
+  const [accepted] = useState(() => new Map<number, Outcome>());
   const [found, setOutdated] = useOutdated(seen, planned);
   const [read, setRead] = useState<Outdated[]>([]);
   const allowed = (one: Outdated) => one.allows(planned, open.kind === "form" ? open.fields : []);
@@ -51,10 +51,10 @@ export function useSend(open: Sheet | Form, seen: Seen, planned: readonly Action
       const fresh: Outcome[] = [];
       try {
         // One after the other: a failure stops the rest.
-        for (const one of actions) {
-          if (accepted.has(one)) continue;
-          fresh.push(await seen.run(one));
-          accepted.set(one, fresh.at(-1)!);
+        for (const [position, action] of actions.entries()) {
+          if (accepted.has(position)) continue;
+          fresh.push(await seen.run(action));
+          accepted.set(position, fresh.at(-1)!);
         }
       } finally {
         const [done, total] = [fresh.length, actions.length];
@@ -65,7 +65,7 @@ export function useSend(open: Sheet | Form, seen: Seen, planned: readonly Action
           t,
         );
       }
-      return actions.map((one) => accepted.get(one)!);
+      return [...accepted.values()];
     },
     onSuccess: (outcomes, { headline }) => {
       if (outcomes.every(({ unchanged }) => unchanged)) {
@@ -88,7 +88,7 @@ export function useSend(open: Sheet | Form, seen: Seen, planned: readonly Action
     },
   });
   const asked = variables?.actions ?? [];
-  const done = asked.filter((one) => accepted.has(one)).length;
+  const done = accepted.size;
   const accept = () => {
     seen.accept(outdated!);
     setRead([...read, outdated!]);

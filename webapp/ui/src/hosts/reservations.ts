@@ -33,6 +33,9 @@ export function expiryField(t: T) {
 export const release = (fsid: string, { id }: Reservation) =>
   action("post", `${PATH}/release`, { params: { fsid, id }, body: { finished: true } });
 
+export const checkAgain = (fsid: string, { id }: Reservation) =>
+  action("post", `${PATH}/check`, { params: { fsid, id } });
+
 export function openRelease(fsid: string, row: Reservation, t: T, returnTo: Focus): void {
   const { host } = row;
   openSheet({

@@ -38,6 +38,7 @@ import type pgs from "./en/pgs.json";
 import type pools from "./en/pools.json";
 import type requests from "./en/requests.json";
 import type usedBy from "./en/usedBy.json";
+import type work from "./en/work.json";
 
 // A key that is not in the English catalogue does not compile.
 declare module "i18next" {
@@ -82,6 +83,7 @@ declare module "i18next" {
       pools: typeof pools;
       requests: typeof requests;
       usedBy: typeof usedBy;
+      work: typeof work;
     };
   }
 }

@@ -143,6 +143,7 @@ export class StreamApplier {
       case "cluster":
         this.stale.add(keys.clusters());
         if (message.data.resources.includes("connection")) this.stale.add(keys.connections());
+        if (message.data.resources.includes("work")) this.stale.add(keys.work());
         if (fsid) for (const resource of message.data.resources) this.stale.add(keys.resource(fsid, resource));
         break;
       case "contact":

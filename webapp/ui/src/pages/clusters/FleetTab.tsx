@@ -146,6 +146,8 @@ function placeOf(fsid: string, { topic, object }: Attention): Place {
       return { page: "connections", id: fsid };
     case "movement":
       return { page: "movement" };
+    case "work":
+      return { page: "work" };
     case "request":
       return { page: "requests", search: object ? { task: object } : {} };
     default:

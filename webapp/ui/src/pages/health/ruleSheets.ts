@@ -24,6 +24,7 @@ const SAMPLED: Measure[] = [
   { scope: "rbd_image", name: "mirror_overdue", unit: "minutes" },
   { scope: "cluster", name: "days_until_unsafe", unit: "days" },
   { scope: "cluster", name: "reservation_overdue", unit: "minutes" },
+  { scope: "cluster", name: "unsafe_grants", unit: "hosts" },
   { scope: "cluster", name: "without_contact", unit: "minutes" },
   { scope: "finding", name: "severity", unit: "level" },
   { scope: "wait", name: "stalled", unit: "minutes" },

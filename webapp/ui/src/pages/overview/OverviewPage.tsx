@@ -12,6 +12,7 @@ import { HealthCard } from "./HealthCard";
 import { InSight } from "./InSight";
 import { KeysCard } from "./KeysCard";
 import classes from "./Overview.module.css";
+import { PausedNote } from "./PausedNote";
 import { Tiles } from "./Tiles";
 
 const Activity = lazy(() => import("./Activity"));
@@ -31,6 +32,7 @@ export default function OverviewPage() {
           {t("unknownRelease", { release: cluster.release })}
         </Alert>
       )}
+      <PausedNote fsid={fsid} />
       <div className={classes.page} key={fsid}>
         <OpenIncidentCard />
         <KeysCard />

@@ -8,7 +8,7 @@ import { ApiProblem } from "@/api/problem";
  * `shown`: the warnings that this form has already shown; `again`: how to proceed.
  */
 export function withWarnings(fsid: string, change: Action, shown: Set<string>, again: string): Action {
-  const run = async (ifMatch?: string) => {
+  const run: Action["run"] = async (ifMatch, body) => {
     const errors: Record<string, string[]> = {};
     for (const { field, message } of await warningsOf(fsid, change)) {
       if (shown.has(message)) continue;
@@ -16,7 +16,7 @@ export function withWarnings(fsid: string, change: Action, shown: Set<string>, a
       errors[field] = [...(errors[field] ?? []), message];
     }
     const fresh = Object.values(errors);
-    if (fresh.length === 0) return change.run(ifMatch);
+    if (fresh.length === 0) return change.run(ifMatch, body);
     fresh.at(-1)!.push(again);
     throw new ApiProblem(409, "warned", fresh.flat().join(" "), errors);
   };
