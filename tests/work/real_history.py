@@ -41,7 +41,7 @@ class History:
         actions = [self.reserve, self.change_pool, self.change_crush] * 2
         actions += [self.move_data, self.create_pool, self.set_flag, self.pause_briefly]
         actions += [self.operator.kill_cthulhu]
-        chosen = self.chance.sample(actions, 4)
+        chosen = self.chance.sample(actions, 3)
         if self.seed >= len(SITUATIONS):  # in its first history, no failure hides a situation
             surprise = self.chance.choice([self.fail, self.change_by_hand])
             chosen.insert(self.chance.randrange(3), surprise)
@@ -58,6 +58,7 @@ class History:
         self.measure()
         assert self.ceph.settings() == settings
         assert not self.counts["false alerts"]
+        assert not self.counts["late verdicts"]
 
     # What must hold
 
@@ -153,6 +154,15 @@ class History:
                 self.seconds[f"from {kind} to the alert"] = self.watcher.alerts_at[0] - moment
 
     def expect_alert(self):
+        """The last surprise has broken a grant, whose verdict must follow without a `check`."""
+
+        def has_followed():
+            rows = self.operator.reservations("granted")
+            return any(row["verdict"]["state"] in ("error", "unknown") for row in rows)
+
+        _, moment = self.surprises[-1]
+        if not within(moment + VERDICT_DELAY_SECONDS - time.monotonic(), has_followed):
+            self.counts["late verdicts"] += 1
         assert within(60, lambda: self.watcher.alerts_at), self.operator.work()
 
     # Through Calamari

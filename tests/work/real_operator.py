@@ -47,7 +47,7 @@ class Operator:
 
     def change(self, method, path, **body):
         """Ask for a change, which may be refused. Do not wait for its request."""
-        reply = self.api.request(method, self.stack.cluster_path(path), body or None)
+        reply = _client_of(self.stack).request(method, self.stack.cluster_path(path), body or None)
         say(method, path, body, reply.status_code)
         assert reply.status_code < 400 or reply.status_code in (409, 503), reply
         if reply.status_code >= 400:
@@ -62,8 +62,10 @@ class Operator:
         return [row for row in self.get("host_reservation") if row["state"] in states]
 
     def reserve(self, *hosts):
-        for host in hosts:
-            self.change("POST", "host_reservation", host=host)
+        with ThreadPoolExecutor() as threads:
+            list(
+                threads.map(lambda host: self.change("POST", "host_reservation", host=host), hosts)
+            )
 
     def obtain(self, *hosts):
         """Reserve hosts that the cluster can do without, and wait for their grants."""
