@@ -36,10 +36,15 @@ PRUNE_EVERY = 360
 class Core:
     """`resources_of` names the resources whose rows a new version of a map changes."""
 
-    def __init__(self, config: Config, resources_of: Callable[[SyncType], list[str]]) -> None:
+    def __init__(
+        self,
+        config: Config,
+        resources_of: Callable[[SyncType], list[str]],
+        store: Store | None = None,
+    ) -> None:
         self.config = config
         self.hooks = hooks = Hooks()
-        self.store = store = Store()
+        self.store = store = store or Store()
         self.stream = stream = Stream()
         self.gateway = Gateway(config.gateway_socket, hooks.dispatch, self._on_gap)
         self.jobs = jobs = Jobs(self.gateway)

@@ -43,6 +43,7 @@ from .orchestrator.engine import Engine
 from .orchestrator.hosts import HostInventory
 from .orchestrator.package_versions import Sources
 from .orchestrator.stops import Stops
+from .persistence.store import Store
 from .provisioning.agents import AgentKeeper
 from .provisioning.diamond import DiamondKeeper
 from .rados.holds.keeper import Holds
@@ -67,10 +68,14 @@ class Manager(Core):
     """One per process; ServiceResources work with its attributes. `resources` is by name."""
 
     def __init__(
-        self, config: Config, resources: Mapping[str, Any], lease: Lease | None = None
+        self,
+        config: Config,
+        resources: Mapping[str, Any],
+        lease: Lease | None = None,
+        store: Store | None = None,
     ) -> None:
         super().__init__(
-            config, lambda kind: [it.name for it in resources.values() if kind in it.maps]
+            config, lambda kind: [it.name for it in resources.values() if kind in it.maps], store
         )
         store, eventer, servers, requests = self.store, self.eventer, self.servers, self.requests
         self.resources = resources

@@ -239,7 +239,8 @@ class Cephadm(MonClient):
             if prefix == LIVE_STATE:
                 code, out, message = 0, json.dumps(self.live).encode(), ""
             elif prefix == MAPPED_DAEMONS:
-                code, out, message = 0, json.dumps({"daemons": self.mapped}).encode(), ""
+                mapped = {"daemons": self.mapped, "monitors": [], "active_manager": ACTIVE_MGR}
+                code, out, message = 0, json.dumps(mapped).encode(), ""
             elif prefix == "mgr fail":
                 self.sent.append(f"ceph mgr fail {given['who']}")
                 self.live["mgrs"].reverse()
@@ -360,4 +361,4 @@ class Cephadm(MonClient):
 
 
 def _fsid_of(path: str) -> str | None:
-    return None if path.startswith(("host", "orchestrator")) else FSID
+    return None if path.partition("/")[0] in ("host", "orchestrator") else FSID

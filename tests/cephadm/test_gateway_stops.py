@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from calamari_api.resources.work import Kind
+from cthulhu.work.claims import Absence, Claims, Work
+
 from .test_single_risks import ENTER, refused, sent
 
 pytestmark = pytest.mark.thorough
@@ -34,8 +37,8 @@ def test_the_daemons_of_another_service_do_not_count(cephadm, service_type):
 
 def test_a_gateway_on_a_reserved_host_does_not_count(cephadm, monkeypatch):
     deploy(cephadm, "nvmeof.a", "ceph1", "ceph2")
-    snapshots = cephadm.manager.orchestrator.snapshots
-    monkeypatch.setattr(snapshots, "reserved", lambda fsid: {"nvmeof.a.ceph1": "ceph1"})
+    work = Work(kind=Kind.RESERVATION, object="1", headline="", absence=Absence("ceph1"))
+    monkeypatch.setattr(cephadm.manager.work, "claims", lambda fsid: Claims([work]))
     detail = risks_of(cephadm, "daemon/nvmeof.a.ceph2")["no_gateway"]
     assert detail.endswith("Waiting for nvmeof.a.ceph1 (ceph1 is reserved)")
 

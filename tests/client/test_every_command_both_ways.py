@@ -59,6 +59,10 @@ host remove n1 --dead
 host with n1 -- true
 reservation create n1 --reason kernel
 reservation show a
+reservation check a
+work
+work pause --reason storm
+work resume
 reservation release a --finished --wait
 reservation extend a --expires-in 1h
 reservation cancel a
@@ -266,6 +270,8 @@ def reply_to(call, calls):
     if parts[0] == "host_reservation":
         is_released = any(each.path.endswith("release") for each in calls)
         return UNENDED | {"state": "complete" if is_released else "granted"}
+    if parts[0] == "work_pause":
+        return {"id": FSID, "cluster": "ceph", "paused": False}
     if parts[0] == "disk":
         return ROW | {"id": "n1:dm-1"}
     removed = any(each.path.endswith("remove_module") for each in calls)

@@ -97,7 +97,7 @@ class Arguments:
         self._world, self._changes_cluster = world, changes_cluster
         self._ids: dict[str, Any] = {
             **NO_OBJECTS,
-            **dict.fromkeys(("cluster", "connection", "orchestrator"), world.fsid),
+            **dict.fromkeys(("cluster", "connection", "orchestrator", "work_pause"), world.fsid),
             **dict.fromkeys(("host", "server"), "node3"),
             "cluster_spec": SPEC,
             "daemon": "osd.2",

@@ -30,6 +30,7 @@ def troubled(two):
     for fsid, site in ((OURS, "berlin"), (THEIRS, MARK)):
         two.do("PATCH", f"cluster/{fsid}/pool/2", {"min_size": 1})
         wait_for(lambda fsid=fsid: not two.manager.requests.under_way(fsid))
+        two.do("POST", f"cluster/{fsid}/flag", {"flag": "noscrub", "expires_in": 3600})
         two.open_incident(fsid)
         get(two.admin, f"cluster/{fsid}/finding")
         two.do("PATCH", f"cluster/{fsid}", {"labels": {"site": site, "env": "prod"}})
@@ -42,7 +43,7 @@ def clusters_in(client, path):
 
 
 def test_every_list_is_narrowed_by_labels_and_by_the_role(troubled, member):
-    assert len(LISTS) == 8
+    assert len(LISTS) == 9
     for name in LISTS:
         for client, label, expected in (
             (troubled.admin, "", (True, True)),

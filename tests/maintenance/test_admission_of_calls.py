@@ -8,7 +8,7 @@ import pytest
 from calamari_api.risks import FORCED, NOTHING_ACCEPTED, Override
 from cthulhu.errors import Conflict
 from cthulhu.orchestrator import host_runner
-from cthulhu.orchestrator.actions import daemons, hosts
+from cthulhu.orchestrator.actions import daemons
 from cthulhu.orchestrator.disruptions import Disruptions
 from cthulhu.resource import Caller
 from tests.fixtures.orchestrator.model import FSID
@@ -55,8 +55,7 @@ def test_of_calls_at_once_only_one_takes_a_monitor(three):
         gevent.spawn(attempt, act, three, "stop", "mon.b"),
         gevent.spawn(
             attempt,
-            hosts.enter_maintenance,
-            engine,
+            engine.maintenance_mode.enter,
             engine.hosts.get("n3"),
             NOTHING_ACCEPTED,
             ADMIN,
@@ -94,7 +93,7 @@ def test_a_restart_of_cthulhu_does_not_forget_a_monitor_that_is_not_back(three):
     ended(three, act(three, "restart", "mon.b"))
     three.model.epoch = epoch  # no election has followed yet
     engine.snapshots.disruptions = Disruptions()
-    engine.restore()
+    engine._load_disruptions()
     with pytest.raises(Conflict, match=r"Waiting for mon\.b \(being stopped or restarted"):
         act(three, "stop", "mon.c")
     three.model.epoch += 2

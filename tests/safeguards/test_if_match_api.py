@@ -97,6 +97,7 @@ def test_every_write_refuses_a_stale_tag_and_takes_the_current_one(two: TwoClust
         Record(id=ids["movement"], fsid=OURS, headline="a", **given)
     ]
     ids["host_reservation"], ids["rolling_reboot"] = str(uuid4()), str(uuid4())
+    ids["work_pause"] = OURS
     keeper, known = two.manager.maintenance, {"fsid": OURS, "user": "a", "created_at": 1.0}
     keeper.reservations.save(Reservation(id=ids["host_reservation"], host="a", **known))
     keeper.series.save(

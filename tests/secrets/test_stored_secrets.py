@@ -44,7 +44,7 @@ def stored():
 
 def store_specs(table):
     table("WantedService").create(spec=SPEC, leaving=False, created_at=NOW, changed_at=NOW)
-    table("WantedCluster").create(paused=False, mons_made=0, policy={"config": {"mgr": OPTIONS}})
+    table("WantedCluster").create(mons_made=0, policy={"config": {"mgr": OPTIONS}})
     table("Declaration").create(version=1, document=json.dumps(SPEC), plan=[], changed_at=NOW)
     target = {"enabled": True, "severity": 3, "clusters": [], "settings": {}, "told_until": 0}
     table("NotificationTarget").create(secrets={"password": "MARK"}, **target)

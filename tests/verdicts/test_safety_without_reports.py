@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import pytest
 
+from calamari_api.verdict import Verdict
 from cthulhu.cluster.manager_contact import Doubt, ManagerContact
 from cthulhu.orchestrator.safety_checks import SafetyChecks
 from tests.fixtures.service.rpc_calls import Service
@@ -17,6 +18,7 @@ def test_no_osd_may_be_stopped_or_destroyed(
     calls.cluster_says("node1", osd_map=osd_map({"node1": [0]}))
     view = calls.manager.cluster(FSID).view
     monkeypatch.setattr(view.asker, "ask", lambda commands, *_, **__: [{} for _ in commands])
+    monkeypatch.setattr(view, "check_stop", lambda osds: Verdict.ok())
     questions = {"ok_to_stop": "ok_to_stop", "safe_to_destroy": "safe"}
     assert all(calls.get(f"osd/0/{name}", FSID)[flag] for name, flag in questions.items())
 

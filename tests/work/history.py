@@ -58,13 +58,20 @@ class History:
             self._known_out = self._marked_out()
             self.surprise()
         safe = self.site.safe_hosts()
+        state = (
+            safe,
+            [(pool.size, pool.min_size) for pool in ceph.pools.values()],
+            ceph.pgs,
+            ceph.up_osds(),
+            ceph.racks,
+        )
         is_excused = self.surprised_at and time.time() - self.surprised_at <= VERDICT_DELAY_SECONDS
         if safe and not is_excused:
             self.counts[f"{len(safe)} safe"] += 1
-            assert ceph.stopped_pgs(safe) == ceph.stopped_pgs(), safe
+            assert ceph.stopped_pgs(safe) == ceph.stopped_pgs(), state
             assert ceph.has_quorum(safe), safe
         if self.is_calm:
-            assert (ceph.stopped_pgs(), ceph.has_quorum()) == (set(), True)
+            assert (ceph.stopped_pgs(), ceph.has_quorum()) == (set(), True), state
             assert (ceph.marked_out, ceph.removed_mons) == ([], set())
         for command, given in self.site.sent[self._checked :]:
             if command == "fs set" and given["val"] != "1":
@@ -213,7 +220,7 @@ class History:
                 (
                     "POST",
                     f"crush_node/{-10 - (number | 1)}/command/move",
-                    {"to": self.chance.randint(-4, -2)},
+                    {"to": {"type": "rack", "name": f"r{self.chance.randrange(3)}"}},
                 ),
                 (
                     "POST",

@@ -168,7 +168,7 @@ class ModelCeph(Model):
                 self.epoch,
                 tuple(sorted(acting | target)),
                 tuple(sorted(acting - pg.behind)),
-                () if target <= acting else tuple(sorted(target)),
+                () if target == acting else tuple(sorted(target)),
             )
         self.reported = [*self.reported[-1:], report]
 
@@ -347,6 +347,8 @@ class ModelCeph(Model):
                 self.flags[given["dstname"]] = self.flags.pop(given["srcname"], [])
             case "osd pool create" | "osd pool set" | "osd pool set-quota":
                 self._change_pool(command, given)
+            case "osd purge" if self.osds[given["id"]]["up"]:
+                raise KeyError("An OSD that is down")
             case "osd out":
                 self.osds[int(given["ids"][0])] |= {"in": False, "autoout": False}
             case _ if command == UPMAPS:

@@ -25,6 +25,7 @@ from cthulhu.requests.user_request import State
 from cthulhu.resource import Caller, ClusterResource, discover
 from cthulhu.rpc_server.cluster_calls import ClusterCalls
 from cthulhu.rpc_server.service_calls import ServiceCalls
+from cthulhu.storage.cephfs import ranks
 from tests.fixtures.orchestrator.model import FSID
 
 from . import stand_ins
@@ -49,7 +50,7 @@ class Site:
         self._config, self._executed, self._declared = config, set(), None
         self._store = stand_ins.MemoryStore(self._may_crash)
         for name, value in {
-            "core.Store": lambda: self._store,
+            "storage.cephfs.ranks.live": ranks.mirrored,
             "movement.calculator.read": stand_ins.read_placement,
             "movement.calculator._add_monitors": lambda *_: None,
             "movement.calculator.run": stand_ins.calculate,
@@ -75,7 +76,7 @@ class Site:
     def _load(self):
         self.clock.kill_all()
         self._has_crashed = False
-        self.manager = manager = Manager(self._config, resources())
+        self.manager = manager = Manager(self._config, resources(), store=self._store)
         manager.eventer.emit = lambda severity, message, **_: self.events.append(message)
         manager.work.load()
         return manager

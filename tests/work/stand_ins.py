@@ -41,6 +41,8 @@ class MemoryStore:
                     del self.rows[key]
             case orchestrator.save:
                 self._put(*_key_of(given[0]), given[0])
+            case orchestrator.save_all:
+                pass  # the caller saves each row again
             case orchestrator.drop:
                 self.rows.pop(_key_of(given[0]), None)
             case movements.add | movements.save:

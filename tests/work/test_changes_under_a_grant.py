@@ -25,7 +25,7 @@ def rack(site):
         ("PATCH", "pool/1", {"size": 2}),
         ("PATCH", "pool/1", {"crush_rule": "host"}),
         ("POST", "pool", NEW_POOL | {"size": 2, "min_size": 2}),
-        ("POST", "crush_node/-10/command/move", {"to": -3}),
+        ("POST", "crush_node/-10/command/move", {"to": {"type": "rack", "name": "r1"}}),
         ("POST", "crush_node/-3/command/reweight", {"weight": 0}),
         ("PATCH", "osd/4", {"up": False}),
     ],

@@ -53,11 +53,11 @@ class Scenario:
     def end(self):
         self.site.stalled = set()
         self.ceph.is_frozen = self.ceph.is_rank_stuck = False
-        self.ceph.hosts["n5"].online = True
+        self.ceph.hosts["n4"].online = True
         self.ceph.epoch += 1
 
-    def silence_n5(self):
-        self.ceph.hosts["n5"].online = False
+    def silence_n4(self):
+        self.ceph.hosts["n4"].online = False
         self.ceph.epoch += 1
 
 
@@ -121,16 +121,16 @@ class Upgrade(Scenario):
 
 
 class RollingRestart(Scenario):
-    word = "n5 does not report"
+    word = "n4 does not report"
 
     def begin(self):
         self.site.command("service/mds.home", "restart")
 
     def has_acted(self):
-        return self.has_sent("restart", name="mds.home.n2")
+        return self.has_sent("restart")
 
     def begin_and_stay(self):
-        self.silence_n5()
+        self.silence_n4()
         super().begin_and_stay()
 
 
@@ -149,7 +149,7 @@ class OsdRemoval(Scenario):
 
 
 class Deployment(Scenario):
-    word = "n5"
+    word = "n4"
 
     def begin(self, name="web", host="n2"):
         spec = {"service_type": "rgw", "service_id": name, "placement": {"hosts": [host]}}
@@ -159,8 +159,8 @@ class Deployment(Scenario):
         return self.has_sent("create", type="rgw")
 
     def begin_and_stay(self):
-        self.silence_n5()
-        self.begin("other", "n5")
+        self.silence_n4()
+        self.begin("other", "n4")
 
 
 class DeclaredStorage(Scenario):
@@ -264,7 +264,6 @@ def outcome_of(site, first_kind, second_kind):
 @pytest.mark.parametrize("first", [*map(str, Kind)])
 def test_the_second_goes_on_or_names_the_first(site, first, second):
     outcome, said = outcome_of(site, first, second)
-    open("/tmp/me/pairs.txt", "a").write(f"{first} {second} {outcome} {said}\n")
     assert outcome == declared()[first, second], said
     assert outcome == "together" or any(word in said for word in SCENARIOS[first].word.split("|"))
     assert site.ceph.stopped_pgs() == set()

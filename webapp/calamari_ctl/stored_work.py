@@ -8,8 +8,6 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
-from collections.abc import Iterator
-from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
 import msgspec
@@ -30,24 +28,20 @@ class Unfinished(msgspec.Struct):
     holds: list[Any] = []
 
 
-@contextmanager
-def _stopped_manager(config: Config) -> Iterator[Manager]:
+def _stopped_manager(config: Config) -> Manager:
     from cthulhu.manager import Manager
+    from cthulhu.persistence.store import DirectStore
 
-    manager = Manager(config, {})
+    manager = Manager(config, {}, store=DirectStore())
     # No feature may react to what is changed here
     manager.work.on_change.clear()
     manager.work.on_pause.clear()
-    try:
-        manager.work.load()
-        yield manager
-    finally:
-        manager.store.close()
+    manager.work.load()
+    return manager
 
 
 def unfinished(config: Config) -> Unfinished:
-    with _stopped_manager(config) as manager:
-        return _unfinished_of(manager)
+    return _unfinished_of(_stopped_manager(config))
 
 
 def _unfinished_of(manager: Manager) -> Unfinished:
@@ -116,8 +110,7 @@ def main() -> None:
     os.environ["DJANGO_SETTINGS_MODULE"] = "calamari_web.settings"
     django.setup()
     call_command("migrate", interactive=False, verbosity=0)
-    with _stopped_manager(Config.load()) as manager:
-        _pause(manager, replaced)
+    _pause(_stopped_manager(Config.load()), replaced)
 
 
 if __name__ == "__main__":

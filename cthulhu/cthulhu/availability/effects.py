@@ -110,6 +110,9 @@ def _set_pool(effects: Effects, osd_map: OsdMap, name: str, setting: str, value:
         effects.pools[name] = replace(pool, min_size=int(value))
         # Lowering it is the way out of an outage
         if int(value) > pool.min_size:
+            # It applies at once, whereas further replicas have yet to be created
+            size = min(pool.size, osd_map.pool_by_name.get(name, pool).size)
+            effects.pools[name] = replace(effects.pools[name], size=size)
             effects.resized.add(name)
     elif setting == "crush_rule":
         rule = osd_map.rule_by_name.get(value)

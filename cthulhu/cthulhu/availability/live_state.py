@@ -29,7 +29,7 @@ class Pg(msgspec.Struct, array_like=True, frozen=True, gc=False):
     complete: tuple[int, ...]
     """The acting OSDs that miss no object."""
     target: tuple[int, ...] = ()
-    """The up set, if the PG is moving to other OSDs."""
+    """The up set, if it differs from the acting set."""
 
 
 class PoolLimits(msgspec.Struct, array_like=True, frozen=True):

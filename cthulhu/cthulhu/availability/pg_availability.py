@@ -86,6 +86,8 @@ class PgAvailability:
     def _stays_active(self, pg: Pg, without: Set[int]) -> bool:
         if not self._is_enough(pg, self._counted(pg, without)):
             return False
+        if len(pg.target) < self._size(pg) and {*pg.target} <= {*pg.complete}:
+            return True  # CRUSH finds too few OSDs, so the PG keeps its others
         # A backfill can end at any moment, and the PG then leaves its present OSDs
         staying = [osd for osd in pg.target if osd not in self.absent and osd not in without]
         if len(staying) == len(pg.target):

@@ -67,9 +67,10 @@ class WorstCase:
         """Count the replicas of a rule; None if it cannot choose an absent OSD."""
         takes: list[tuple[int, list[Mapping[str, Any]]]] = []
         for step in steps:
-            if step["op"] == "take":
+            operation = step.get("op", "")  # Ceph dumps some settings only with their opcode
+            if operation == "take":
                 takes.append((step["item"], []))
-            elif takes and step["op"].startswith("choose"):
+            elif takes and operation.startswith("choose"):
                 takes[-1][1].append(step)
         if takes and all(self._absent.isdisjoint(self._below(root, "osd")) for root, _ in takes):
             return None

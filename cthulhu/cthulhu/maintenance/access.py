@@ -38,6 +38,7 @@ class _Mapped(msgspec.Struct):
     daemons: list[Daemon]
     monitors: list[str]
     active_manager: str
+    osd_epoch: int | None = None
 
 
 class ClusterAccess:
@@ -67,7 +68,8 @@ class ClusterAccess:
         """Read the daemons from Ceph's maps. An orchestrator knows its gateways and others better."""
         mapped = typed(self.view.asker.ask([(MAPPED_DAEMONS, {})], resume=False)[0], _Mapped)
         try:
-            self._monitor.refresh(SyncType.OSD_MAP)
+            if mapped.osd_epoch != self.view.version(SyncType.OSD_MAP):
+                self._monitor.refresh(SyncType.OSD_MAP)
         except (NoAnswer, JobFailed) as error:
             raise ClusterUnavailable(f"The OSD map cannot be read: {error}") from error
         osd_map = self.view.osd_map

@@ -73,6 +73,19 @@ class Store:
                 result.set(value)
 
 
+class DirectStore(Store):
+    """Runs the functions in the caller's thread and connection, for programs other than cthulhu."""
+
+    def __init__(self) -> None:
+        pass
+
+    def run(self, function: Callable[..., T], *args: object) -> T:
+        return function(*args)
+
+    def later(self, function: Callable[..., object], *args: object) -> None:
+        function(*args)
+
+
 def _in_thread(
     function: Callable[..., Any], args: tuple[object, ...]
 ) -> tuple[Any, Exception | None]:

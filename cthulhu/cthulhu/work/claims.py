@@ -19,7 +19,7 @@ OSD = "OSD"
 FLAG = "flag"
 POOL = "pool"
 FILE_SYSTEM = "file system"
-OPTIONS = "the options of"
+OPTIONS = "section"
 
 
 class HeldByWork(Conflict):

@@ -98,13 +98,13 @@ def _rows(answer: Any) -> list[dict[str, Any]]:
 
 def _pg(row: Mapping[str, Any], mapped: Iterable[int]) -> list[Any]:
     """Return the PG's pool, whether it is active, the epoch of the report, its OSDs, those with all
-    its objects, and those that it will have after its backfill."""
+    its objects, and its up set if that differs from the acting one."""
     states, complete = row["state"].split("+"), set(row["acting"]) - {NO_OSD}
     if "degraded" in states and "avail_no_missing" in row:
         complete &= {int(str(shard).partition("(")[0]) for shard in row["avail_no_missing"]}
     epoch = row.get("reported_epoch")
     target = set(row["up"]) - {NO_OSD}
-    is_moving = bool(mapped) and not target <= set(row["acting"])
+    is_moving = bool(mapped) and target != set(row["acting"]) - {NO_OSD}
     return [
         int(row["pgid"].partition(".")[0]),
         "active" in states and "stale" not in states,

@@ -36,6 +36,7 @@ def read(client: MonClient, _: Arguments) -> dict[str, Any]:
         "daemons": [*daemons, *(_gateways(client) if managers["available"] else ())],
         "monitors": [f"mon.{mon['name']}" for mon in quorum["monmap"]["mons"]],
         "active_manager": f"mgr.{active['name']}" if managers["available"] else "",
+        "osd_epoch": client.json("osd stat").get("epoch"),
     }
 
 

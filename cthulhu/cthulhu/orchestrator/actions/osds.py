@@ -11,11 +11,14 @@ import msgspec
 
 from calamari_api.risks import NOTHING_ACCEPTED, Override
 
+from ...availability.guard import why_not_now
 from ...base.clock import now
 from ...errors import Conflict, Invalid, NotFound
 from ...persistence.orchestrator import OsdRemoval
 from ...rados.osds.changes import plan_marking
 from ...requests.caller import Caller
+from ...requests.plan import Command
+from ...work.claims import HeldByWork
 from ..drives import Device, NewOsd
 from ..drives.layout import OsdLayout
 from ..engine import Engine
@@ -128,6 +131,8 @@ def stop_removal(engine: Engine, removal: OsdRemoval, caller: Caller) -> str | N
             raise Conflict(
                 f"osd.{removal.osd_id} is already removed: its removal cannot be stopped"
             )
+        if (osd := snapshot.osd(removal.osd_id)) and not (osd.destroyed or osd.in_):
+            _require_harmless(snapshot, [("osd in", {"ids": [str(osd.id)]})])
         engine.desired.drop_removal(removal)
     host = snapshot.hosts.get(removal.host)
     if removal.zap and not gone and host and host.report:
@@ -140,6 +145,12 @@ def stop_removal(engine: Engine, removal: OsdRemoval, caller: Caller) -> str | N
     plan = plan_marking(osd, f"{snapshot.name}-osd.{osd.id}", True)
     plan.about = ["osd", str(osd.id)]
     return engine.requests.submit(removal.fsid, plan, caller)
+
+
+def _require_harmless(snapshot: ClusterSnapshot, commands: Sequence[Command]) -> None:
+    """Raise HeldByWork if the commands could break a grant."""
+    if why := why_not_now(snapshot.osd_map, snapshot.claims, commands):
+        raise HeldByWork(why)
 
 
 def choose_disk(engine: Engine, removal: OsdRemoval, path: str) -> OsdRemoval:
@@ -171,7 +182,9 @@ def create_osd(
             " the packages"
         )
     step = create(snapshot, host, service, new)
-    return engine.requests.submit(fsid, step.plan, caller)
+    with engine.work.lock(fsid):
+        _require_harmless(engine.snapshot(fsid), step.plan.commands)
+        return engine.requests.submit(fsid, step.plan, caller)
 
 
 def create_from(

@@ -118,7 +118,9 @@ class Converter:
             case "balancer":
                 return self.hold(fsid, {"type": "balancer"}, "on")
             case "autoscaler":
-                return self.hold(fsid, {"type": "autoscaler", "pool_id": old["pool"]}, "on")
+                hold = self.hold(fsid, {"type": "autoscaler", "pool_id": old["pool"]}, "on")
+                hold["name"] = old["label"].partition(" for pool ")[2]
+                return hold
             case "flag":
                 return self.flag(fsid, ["norebalance", "cluster", ""])
             case "noin":

@@ -1,0 +1,49 @@
+"""A reservation uses cephadm's maintenance, and makes way if that is refused. cephadm is scripted."""
+
+from __future__ import annotations
+
+import errno
+
+import pytest
+
+from cthulhu.work.claims import HeldByWork
+from tests.fixtures.service.fake_hosts import wait_for
+
+from .scripted_cephadm import FSID, STANDBY_MGR, STATUS
+
+pytestmark = pytest.mark.thorough
+
+
+@pytest.fixture
+def reserve(cephadm, monkeypatch):
+    """It returns a function that runs a pass, and returns the row."""
+    keeper = cephadm.manager.maintenance
+    monkeypatch.setattr(keeper, "_wake", lambda fsid: None)
+    identifier = cephadm.send("POST", "host_reservation", host="ceph2")["id"]
+
+    def advance():
+        keeper._pass(FSID, 0)
+        return cephadm.get(f"host_reservation/{identifier}")
+
+    return advance
+
+
+def test_a_granted_host_is_in_maintenance_and_keeps_an_upgrade_from_starting(cephadm, reserve):
+    wait_for(lambda: "marked down" in reserve()["status"])
+    for name in ("osd.1", "osd.2", STANDBY_MGR):
+        cephadm.set_running(name, False)
+    wait_for(lambda: reserve()["state"] == "granted")
+    (row,) = cephadm.get("host_reservation")
+    assert (row["verdict"]["state"], row["sees_reboot"]) == ("ok", False)
+    assert cephadm.host("ceph2")["status"].lower() == "maintenance"
+    assert {row["kind"] for row in cephadm.get("work")} >= {"host_reservation", "host_maintenance"}
+    with pytest.raises(HeldByWork, match="Reservation of ceph2"):
+        cephadm.act(STATUS, "start_upgrade", version="20.2.5")
+
+
+def test_after_a_refusal_it_is_queued_again_and_claims_nothing(cephadm, reserve, monkeypatch):
+    monkeypatch.setattr(cephadm, "_change", lambda *_: (-errno.EINVAL, "", "It is not safe"))
+    wait_for(lambda: "It is not safe" in reserve()["status"])
+    assert [reserve()["state"] for _ in range(3)] == ["queued"] * 3
+    assert len(cephadm.sent) == 1
+    assert cephadm.manager.work.claims(FSID).work == []
