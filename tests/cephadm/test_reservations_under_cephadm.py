@@ -30,7 +30,7 @@ def reserve(cephadm, monkeypatch):
 
 def test_a_granted_host_is_in_maintenance_and_keeps_an_upgrade_from_starting(cephadm, reserve):
     wait_for(lambda: "marked down" in reserve()["status"])
-    for name in ("osd.1", "osd.2", STANDBY_MGR):
+    for name in ("osd.1", "osd.2", "crash.ceph2", STANDBY_MGR):
         cephadm.set_running(name, False)
     wait_for(lambda: reserve()["state"] == "granted")
     (row,) = cephadm.get("host_reservation")

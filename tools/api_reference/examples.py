@@ -117,7 +117,7 @@ NEVER_CALLED = frozenset(
             for name in ("movement", "host_reservation", "rolling_reboot")
             for rest in ("", "/{id}")
         ),
-        *("work", f"{CLUSTER}/work"),
+        "work",
         # A busy machine can open an incident at any time
         *(f"{CLUSTER}/incident{rest}" for rest in ("", "/{id}")),
         *(

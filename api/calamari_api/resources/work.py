@@ -74,7 +74,6 @@ RESOURCE = Resource(
     "comes first. The list waits for no cluster.",
     row=OpenWorkRow,
     is_global=True,
-    in_cluster=True,
     serves_limited=True,
     list_only=True,
     query=(LABEL,),

@@ -17,12 +17,16 @@ PAUSE = "work_pause"
 
 def _list(options: argparse.Namespace, calls: Calls) -> Any:
     rows = calls.read("work", label=getattr(options, "label", None))
+    pauses = _pauses(calls)
+    if calls.given is not None:
+        rows = [row for row in rows if row["fsid"] == calls.cluster()]
+        pauses = [pause for pause in pauses if pause["id"] == calls.cluster()]
     for row in rows:
         for line in _lines(row):
             print(printable(line))
     if not rows:
         print("There is no unfinished work")
-    for pause in _pauses(calls):
+    for pause in pauses:
         why = "a backup was restored" if pause["after_restore"] else pause["reason"]
         sentence = f"All work in {pause['cluster']} is paused"
         calls.warn(f"{sentence}: {why}" if why else sentence)

@@ -16,7 +16,7 @@ class WorkResource(ServiceResource):
         return f"{[*State].index(State(row.state))} {row.cluster} {row.started_at} {row.id}"
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[OpenWorkRow]:
-        fsids = [fsid] if fsid else manager.work.fsids()
+        fsids = manager.work.fsids()
         allowed = query.get(ONLY_CLUSTERS, fsids)
         rows = [
             _row(manager, cluster, work)

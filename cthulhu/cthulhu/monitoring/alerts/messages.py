@@ -13,6 +13,7 @@ from .measures import (
     NEVER,
     QUOTA_NOUNS,
     STALLED,
+    UNSAFE_GRANTS,
     WITHOUT_CONTACT,
     QuotaMeasure,
 )
@@ -48,7 +49,7 @@ def phrase(scope: str, identifier: str, view: ClusterView) -> str:
 
 
 def began(rule: Rule, alert: Alert, name: str) -> str:
-    if rule.scope == FINDING.scope or measure_of(rule) is WITHOUT_CONTACT:
+    if rule.scope == FINDING.scope or measure_of(rule) in (WITHOUT_CONTACT, UNSAFE_GRANTS):
         return f"{rule.name}: {name}"
     measure = measure_of(rule)
     limit = f"{rule.condition} {quantity(rule.threshold, measure.unit)}"
