@@ -154,7 +154,7 @@ def risks_to_grants(osd_map: OsdMap, claims: Claims, effects: Effects) -> list[R
         return []
     hosts = sorted({absence.host for _, absence in claims.absences})
     holders = listed([work.name for work, _ in claims.absences], 3)
-    because = f"{listed(hosts, 5)} may go down ({holders})"
+    because = f"{listed(hosts, 5)} must be able to go down ({holders})"
     if effects.kept_up & absent:
         detail = f"{because}. With nodown, clients would then wait for OSDs that have stopped"
         return [Risk.of(NODOWN, detail, hosts)]

@@ -119,17 +119,19 @@ class ClusterAccess:
     # The admission check
 
     @contextmanager
-    def checking(self, host: str, is_alone: bool = False) -> Iterator[list[Objection]]:
+    def checking(
+        self, host: str, is_alone: bool = False, reading: Reading | None = None
+    ) -> Iterator[list[Objection]]:
         """Yield why the host may not go down. No other step is admitted until the block ends.
 
-        With `is_alone`, other reservations do not count.
+        With `is_alone`, other reservations do not count. Without `reading`, it queries the cluster.
         """
         if self.cephadm:
             with self.cephadm.checking(host, is_alone) as found:
                 yield found
             return
         stopping = self.running.on(host)
-        reading = self.read_live_state(stopping)
+        reading = reading or self.read_live_state(stopping)
         with self.engine.work.lock(self.fsid):
             yield self.objections(host, stopping, reading, is_alone)
 

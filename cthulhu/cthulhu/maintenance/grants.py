@@ -6,11 +6,12 @@ import time
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from calamari_api.risks import CANNOT_CHECK
+from calamari_api.risks import CANNOT_CHECK, NO_QUORUM, NODOWN
 from calamari_api.verdict import ERROR, OK, WARNING, Verdict
 
 from ..errors import CalamariError
 from ..orchestrator.refusal import Objection, Refusal
+from ..orchestrator.safety_checks import Reading
 from ..rados.holds.hold import why_contested, why_pending
 from ..rados.holds.keeper import Holds
 from .access import ClusterAccess
@@ -20,6 +21,7 @@ from .reservation import Reservation, override_of
 VALID_SECONDS = 15.0
 ALERT_DELAY_SECONDS = 5.0
 """The statistics of a PG can look bad for this long while its OSDs stop or start."""
+CERTAIN_AT_ONCE = NO_QUORUM, NODOWN
 
 
 @dataclass(frozen=True)
@@ -75,21 +77,33 @@ class Grants:
         check = self._checks.get(reservation.id)
         return check is not None and check.began_at >= moment
 
-    def check(self, cluster: ClusterAccess, reservations: Sequence[Reservation]) -> None:
-        """Repeat the admission check for these hosts, with one query for all."""
+    def check(
+        self,
+        cluster: ClusterAccess,
+        reservations: Sequence[Reservation],
+        queued: Sequence[Reservation] = (),
+    ) -> Reading | None:
+        """Repeat the admission check for these hosts, with one query for all.
+
+        The reply is returned, and also covers the `queued` hosts. Queries of their own would delay
+        the next check.
+        """
         if not reservations:
-            return
+            return None
         began_at = time.monotonic()
         try:
-            stopping = [_stopping(reservation, cluster.running) for reservation in reservations]
+            running = cluster.running
         except CalamariError as error:
             for reservation in reservations:
                 self._note(reservation, Verdict.unknown(error.detail), began_at)
-            return
-        reading = cluster.read_live_state([daemon for own in stopping for daemon in own])
-        for reservation, own in zip(reservations, stopping, strict=True):
-            found = cluster.objections(reservation.host, own, reading)
-            self._note(reservation, _verdict_of(reservation, found), began_at)
+            return None
+        stopping = {other.id: _stopping(other, running) for other in (*reservations, *queued)}
+        reading = cluster.read_live_state([daemon for own in stopping.values() for daemon in own])
+        for reservation in reservations:
+            found = cluster.objections(reservation.host, stopping[reservation.id], reading)
+            is_certain = any(objection.code in CERTAIN_AT_ONCE for objection in found)
+            self._note(reservation, _verdict_of(reservation, found), began_at, is_certain)
+        return reading
 
     def note_grant(self, reservation: Reservation, found: Sequence[Objection]) -> None:
         self._note(reservation, _verdict_of(reservation, found), time.monotonic())
@@ -97,14 +111,16 @@ class Grants:
     def forget(self, reservation: Reservation) -> None:
         self._checks.pop(reservation.id, None)
 
-    def _note(self, reservation: Reservation, verdict: Verdict, began_at: float) -> None:
+    def _note(
+        self, reservation: Reservation, verdict: Verdict, began_at: float, is_certain: bool = False
+    ) -> None:
         now = time.monotonic()
         former = None if allows_stop(verdict) else self._checks.get(reservation.id)
         unsafe_since = former.unsafe_since if former else None
         alert = former.alert if former else ""
         if verdict.state == ERROR:
             unsafe_since = unsafe_since or now
-            if now - unsafe_since >= ALERT_DELAY_SECONDS:
+            if is_certain or now - unsafe_since >= ALERT_DELAY_SECONDS:
                 alert = f"{reservation.host}: {verdict.reason}"
         self._checks[reservation.id] = _Check(verdict, began_at, now, unsafe_since, alert)
 

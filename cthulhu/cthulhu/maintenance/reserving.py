@@ -22,6 +22,7 @@ from ..base.host_names import is_same_host
 from ..errors import CalamariError, Conflict
 from ..foreign_orchestrator.state import named, short
 from ..orchestrator.refusal import Objection, Refusal
+from ..orchestrator.safety_checks import Reading
 from ..rados.flags.scopes import ScopedFlag
 from ..requests.caller import Caller
 from ..work.claims import VERSION, Claims
@@ -60,6 +61,7 @@ class Pass:
         self._fsid = self.cluster.fsid
         self._holds = self.cluster.engine.holds
         self._work = self.cluster.engine.work
+        self._reading: Reading | None = None
 
     def run(self, number: int) -> None:
         """Advance the reservations. The pass's `number` decides which queued ones have their turn."""
@@ -70,10 +72,10 @@ class Pass:
             else:
                 self._advance(reservation)
         granted = [reservation for reservation in self.reservations if reservation.is_granted]
-        self.grants.check(self.cluster, granted)
         start = 1 + number * (MAX_CHECKS_PER_PASS - 1) % max(1, len(queued) - 1)
-        oldest_first = [*queued[:1], *queued[start:], *queued[1:start]]
-        for reservation in oldest_first[:MAX_CHECKS_PER_PASS]:
+        chosen = [*queued[:1], *queued[start:], *queued[1:start]][:MAX_CHECKS_PER_PASS]
+        self._reading = self.grants.check(self.cluster, granted, chosen)
+        for reservation in chosen:
             self._advance(reservation)
 
     def _advance(self, reservation: Reservation) -> None:
@@ -107,6 +109,8 @@ class Pass:
         pause = self._work.pauses.of(self._fsid)
         if pause is None or reservation.cancelled:
             return ""
+        if reservation.is_granted and pause.after_restore:
+            return reservation.status  # its verdict names the pause
         is_before_grant = reservation.state in (State.QUEUED, State.PREPARING)
         return str(pause) if is_before_grant or pause.after_restore else ""
 
@@ -127,7 +131,7 @@ class Pass:
             return why
         daemons = self.cluster.running.on(reservation.host)
         override = override_of(reservation.accepted, (daemon.name for daemon in daemons))
-        with self.cluster.checking(reservation.host) as found:
+        with self.cluster.checking(reservation.host, reading=self._reading) as found:
             found = [*objections_of_upgrade(self._work.claims(self._fsid)), *found]
             if refusal := Refusal.of(found, override):
                 is_alone = not any(other.holds_host for other in self.reservations)

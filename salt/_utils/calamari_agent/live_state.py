@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
@@ -9,6 +10,7 @@ from typing import Any
 from .mon_client import MonClient
 from .own_commands import replying
 from .protocol.checks import LIVE_STATE
+from .protocol.problems import CommandError
 
 NO_OSD = 0x7FFFFFFF
 NOT_JOINABLE = 1
@@ -54,15 +56,23 @@ def _storage(query: Query, osds: Sequence[int]) -> dict[str, Any]:
     """Only the full statistics have the epoch of their report. They are ten times the size of the
     brief ones, so they are read for the PGs of these OSDs alone."""
     reported = _reported(query)
-    pgs = {
-        row["pgid"]: _pg(row, {*row["up"], *row["acting"]})
-        for osd in osds
-        for row in _rows(query("pg ls-by-osd", osd=osd))
-    }
+    pgs = {}
+    down = set()
+    for osd in osds:
+        try:
+            rows = _rows(query("pg ls-by-osd", osd=osd))
+        except CommandError as error:
+            if error.code != errno.EAGAIN:  # "osd 2 is not up"
+                raise
+            down.add(osd)
+        else:
+            pgs.update({row["pgid"]: _pg(row, {*row["up"], *row["acting"]}) for row in rows})
     briefs = _rows(query("pg dump", dumpcontents=["pgs_brief"]))
     reported = min(reported, _reported(query))  # a manager may have failed over meanwhile
     osd_map = query("osd dump")  # last, so that it is not older than the statistics
     up = {osd["osd"]: osd["up_from"] for osd in osd_map["osds"] if osd["up"]}
+    # The PGs of an OSD that has come up meanwhile have not been read
+    unread = sum(bool(down & up.keys() & {*row["up"], *row["acting"]}) for row in briefs)
     sizes = {str(pool["pool"]): pool["size"] for pool in osd_map["pools"]}
     for row in briefs:
         size = sizes.get(row["pgid"].partition(".")[0], 0)
@@ -71,7 +81,7 @@ def _storage(query: Query, osds: Sequence[int]) -> dict[str, Any]:
     return {
         "osds": list(osds),
         "up_from": {str(osd): epoch for osd, epoch in up.items()},
-        "unknown_pgs": max(0, sum(pool["pg_num"] for pool in osd_map["pools"]) - reported),
+        "unknown_pgs": max(unread, sum(pool["pg_num"] for pool in osd_map["pools"]) - reported),
         "pools": {
             str(pool["pool"]): [
                 pool["pool_name"],

@@ -61,6 +61,8 @@ def ended(rule: Rule, alert: Alert, name: str) -> str:
     measure = measure_of(rule)
     if measure is WITHOUT_CONTACT and not alert.value:
         return f"Resolved: {rule.name}: {name} is in contact again"
+    if measure is UNSAFE_GRANTS:
+        return f"Resolved: {rule.name}: {name}"
     value = quantity(alert.value, measure.unit)
     return f"Resolved: {rule.name}: {name}, {measure.title.lower()} {value}"
 

@@ -42,6 +42,12 @@ def _replica_warnings(view: ClusterView, changes: PoolUpdate, pool: Pool | None)
     size = size_of(view, changes, pool)
     if size == 1:
         return [Warned("size", "With one replica, a single disk failure loses data")]
+    if pool and changes.min_size and min(changes.min_size, size) > pool.size:
+        message = (
+            f"I/O stops on each PG until it has more than its {pool.size} replicas. Raise size "
+            "first, and min_size when the backfill has ended"
+        )
+        return [Warned("min_size", message)]
     held = pool.min_size if pool is not None else None
     if min_size(view, held if changes.min_size is UNSET else changes.min_size, size) > 1:
         return []
