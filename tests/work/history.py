@@ -203,6 +203,10 @@ class History:
 
     def change_pool(self):
         size, min_size = self.chance.choice([(3, 2), (3, 2), (3, 1), (2, 1), (2, 2), (3, 3)])
+        if not self.site.safe_hosts() and self.ceph.up_osds() == self.ceph.osds.keys():
+            # On a healthy cluster, Calamari only warns of a min_size that new replicas have yet to reach
+            sizes = [pool.size for pool in self.ceph.pools.values()]
+            min_size = min(min_size, *sizes, *(len(pg.holders) for pg in self.ceph.pgs.values()))
         change = self.chance.choice(
             [{"size": size, "min_size": min_size}, {"crush_rule": self.chance.choice(RULES)}]
         )

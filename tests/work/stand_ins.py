@@ -204,10 +204,13 @@ def _release(ceph, job):
     free = [pgid for pgid in left if len(present.intersection(goals[pgid])) >= pools[pgid].min_size]
     entries = {pgid: (goals[pgid], []) for pgid in free[: 0 if job.most == 0 or moving else 3]}
     is_down = any({*ceph.up(pgid)} - ceph.up_osds() for pgid in goals)
+    hindrance = (
+        "Waiting for an OSD or a flag" if is_down or "norecover" in ceph.cluster_flags else ""
+    )
     return messages.Released(
         ledger=b"",
-        entries={} if is_down else entries,
-        hindrance="Waiting until an OSD is up again or out" if is_down else "",
+        entries={} if hindrance else entries,
+        hindrance=hindrance,
         stop="Too few OSDs" if any(len(goals[pgid]) < pools[pgid].size for pgid in left) else "",
         pgs_moving=len(moving) + len(entries),
         pgs_left=len(left),

@@ -130,7 +130,7 @@ class ClusterAccess:
             with self.cephadm.checking(host, is_alone) as found:
                 yield found
             return
-        stopping = self.running.on(host)
+        stopping = self.running.stopping_with(host)
         reading = reading or self.read_live_state(stopping)
         with self.engine.work.lock(self.fsid):
             yield self.objections(host, stopping, reading, is_alone)

@@ -67,6 +67,12 @@ class Running:
     def on(self, host: str) -> list[Daemon]:
         return [daemon for daemon in self.daemons if is_same_host(daemon.host, host)]
 
+    def stopping_with(self, host: str) -> list[Daemon]:
+        """Return what the cluster lacks without a host. PGs may also need its OSDs that are down."""
+        osds = [self.osd_map.osd_by_id[osd] for osd in self.osd_map.osds_on(host)]
+        down = [Daemon(f"osd.{osd.id}", host) for osd in osds if osd.in_ and not osd.up]
+        return [*self.on(host), *down]
+
     def missing(self, before: Iterable[Daemon], gateways: dict[str, int]) -> list[str]:
         """Return which of them are not back, unless they were given up or have moved elsewhere."""
         gone = (daemon for daemon in before if daemon.name not in self.by_name)

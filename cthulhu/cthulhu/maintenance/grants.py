@@ -15,8 +15,8 @@ from ..orchestrator.safety_checks import Reading
 from ..rados.holds.hold import why_contested, why_pending
 from ..rados.holds.keeper import Holds
 from .access import ClusterAccess
-from .daemons import Daemon, Running
-from .reservation import Reservation, override_of
+from .daemons import Running
+from .reservation import Reservation
 
 VALID_SECONDS = 15.0
 ALERT_DELAY_SECONDS = 5.0
@@ -97,16 +97,20 @@ class Grants:
             for reservation in reservations:
                 self._note(reservation, Verdict.unknown(error.detail), began_at)
             return None
-        stopping = {other.id: _stopping(other, running) for other in (*reservations, *queued)}
+        stopping = {
+            other.id: running.stopping_with(other.host) for other in (*reservations, *queued)
+        }
         reading = cluster.read_live_state([daemon for own in stopping.values() for daemon in own])
         for reservation in reservations:
             found = cluster.objections(reservation.host, stopping[reservation.id], reading)
             is_certain = any(objection.code in CERTAIN_AT_ONCE for objection in found)
-            self._note(reservation, _verdict_of(reservation, found), began_at, is_certain)
+            self._note(reservation, _verdict_of(reservation, running, found), began_at, is_certain)
         return reading
 
-    def note_grant(self, reservation: Reservation, found: Sequence[Objection]) -> None:
-        self._note(reservation, _verdict_of(reservation, found), time.monotonic())
+    def note_grant(
+        self, reservation: Reservation, running: Running, found: Sequence[Objection]
+    ) -> None:
+        self._note(reservation, _verdict_of(reservation, running, found), time.monotonic())
 
     def forget(self, reservation: Reservation) -> None:
         self._checks.pop(reservation.id, None)
@@ -125,15 +129,8 @@ class Grants:
         self._checks[reservation.id] = _Check(verdict, began_at, now, unsafe_since, alert)
 
 
-def _stopping(reservation: Reservation, running: Running) -> list[Daemon]:
-    """Return the host's daemons. Its OSDs also count while they are down: PGs may need them back."""
-    existing = {f"osd.{osd.id}" for osd in running.osd_map.osds if osd.in_}
-    osds = [daemon for daemon in reservation.daemons if daemon.name in existing]
-    return [*osds, *running.on(reservation.host)]
-
-
-def _verdict_of(reservation: Reservation, found: Sequence[Objection]) -> Verdict:
-    refusal = Refusal.of(found, override_of(reservation.accepted, reservation.daemon_names))
+def _verdict_of(reservation: Reservation, running: Running, found: Sequence[Objection]) -> Verdict:
+    refusal = Refusal.of(found, reservation.override(running))
     if refusal is None:
         accepted = ". ".join(objection.what for objection in found)
         return Verdict.warning(f"This was accepted: {accepted}") if accepted else Verdict.ok()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from typing import Final
 
 from calamari_api.resources import work
@@ -17,7 +17,7 @@ from ..rados.holds.hold import Hold, Holder, why_contested
 from ..rados.holds.settings import Flag
 from ..work.claims import HOST, VERSION, Absence, Claim, Work, work_id
 from ..work.table import Stored
-from .daemons import Daemon
+from .daemons import Daemon, Running
 
 NEXT_STATES: Final = {
     State.QUEUED: {State.PREPARING, State.RESTORING},
@@ -101,6 +101,11 @@ class Reservation(Stored, kw_only=True):
     @property
     def is_granted(self) -> bool:
         return self.state is State.GRANTED and not self.is_ending
+
+    def override(self, running: Running) -> Override:
+        """Return what the caller has accepted. For the outage of a pool, naming the pool is enough."""
+        implied = [f"{PGS_INACTIVE}:osd.{osd}" for osd in running.osd_map.osds_on(self.host)]
+        return Override(accepted=(*self.accepted, *implied) if self.accepted else ())
 
     def overdue_by(self) -> float:
         """Return the seconds since the host should have been back. A long recovery does not count."""
@@ -188,12 +193,6 @@ class Reservation(Stored, kw_only=True):
             return (-1,) if verdict.is_unknown else None
         is_away = self.state is State.RETURNING and self.back_at is None and self.expires_at
         return None if is_away else (self.pgs_to_recover,)
-
-
-def override_of(accepted: Sequence[str], own_daemons: Iterable[str]) -> Override:
-    """Return what a caller has accepted. To accept the outage of a pool, naming the pool is enough."""
-    implied = [f"{PGS_INACTIVE}:{name}" for name in own_daemons if name.startswith("osd.")]
-    return Override(accepted=(*accepted, *implied) if accepted else ())
 
 
 def optional_iso(seconds: float | None) -> str | None:

@@ -30,7 +30,7 @@ from . import returning
 from .access import ClusterAccess
 from .grants import Grants
 from .noout import covered_by, noout_for, noout_for_each
-from .reservation import Reservation, override_of
+from .reservation import Reservation
 from .returning import PG_STATS_DELAY_SECONDS
 from .under_cephadm import UnderCephadm
 
@@ -130,7 +130,7 @@ class Pass:
         if why := self._why_not_its_turn(reservation):
             return why
         daemons = self.cluster.running.on(reservation.host)
-        override = override_of(reservation.accepted, (daemon.name for daemon in daemons))
+        override = reservation.override(self.cluster.running)
         with self.cluster.checking(reservation.host, reading=self._reading) as found:
             found = [*objections_of_upgrade(self._work.claims(self._fsid)), *found]
             if refusal := Refusal.of(found, override):
@@ -228,11 +228,11 @@ class Pass:
         return f"Waiting for {named(restarting)} to be a standby" if restarting else ""
 
     def _grant_if_safe(self, reservation: Reservation) -> str:
-        override = override_of(reservation.accepted, reservation.daemon_names)
+        override = reservation.override(self.cluster.running)
         with self.cluster.checking(reservation.host) as found:
             if refusal := Refusal.of(found, override):
                 return str(refusal)
-            self.grants.note_grant(reservation, found)
+            self.grants.note_grant(reservation, self.cluster.running, found)
             return self._grant(reservation)
 
     def _grant(self, reservation: Reservation) -> str:
@@ -251,7 +251,12 @@ class Pass:
         reservation.request = ""
         self.save(reservation)
         try:
-            cephadm.send("enter_maintenance", host, reservation)
+            cephadm.send(
+                "enter_maintenance",
+                host,
+                reservation.user,
+                reservation.override(self.cluster.running),
+            )
         except Conflict as error:
             return self._await_maintenance(reservation, cephadm, error.detail)
         return self._await_maintenance(reservation, cephadm)
@@ -351,7 +356,7 @@ class Pass:
             return f"{request.plan.headline}: {request.record.status}"
         host = cephadm.host(reservation.host)
         if host.why_unavailable:
-            cephadm.send("exit_maintenance", host, reservation)
+            cephadm.send("exit_maintenance", host, reservation.user)
             return "Waiting for cephadm to start the daemons"
         reservation.in_maintenance = False
         reservation.granted_at = reservation.granted_at or reservation.since

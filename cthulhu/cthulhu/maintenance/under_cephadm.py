@@ -7,6 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, replace
 
 from calamari_api.resources.daemon import Interruption
+from calamari_api.risks import NOTHING_ACCEPTED, Override
 
 from ..base.host_names import is_same_host
 from ..foreign_orchestrator import state
@@ -17,7 +18,6 @@ from ..orchestrator.refusal import Objection
 from ..requests.caller import Caller
 from ..requests.user_request import UserRequest
 from ..work.claims import Claims
-from .reservation import Reservation, override_of
 
 
 @dataclass(frozen=True)
@@ -48,11 +48,12 @@ class UnderCephadm:
         listed.require("hosts")
         return listed.host(_name_in(listed, name))
 
-    def send(self, command: str, host: state.Host, reservation: Reservation) -> None:
+    def send(
+        self, command: str, host: state.Host, user: str, override: Override = NOTHING_ACCEPTED
+    ) -> None:
         """Submit `enter_maintenance` or `exit_maintenance`."""
-        override = override_of(reservation.accepted, reservation.daemon_names)
         given = Interruption(accept_risks=list(override.accepted))
-        ForeignHosts(self.cluster).apply(host.name, command, given, Caller(user=reservation.user))
+        ForeignHosts(self.cluster).apply(host.name, command, given, Caller(user=user))
 
 
 def _name_in(listed: state.State, host: str) -> str:

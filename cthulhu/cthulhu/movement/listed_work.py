@@ -11,6 +11,9 @@ from ..rados.holds.keeper import Holds
 from ..work.claims import POOL, Claim, Work
 from .record import Record
 
+MAX_BACKFILL_SECONDS = 12 * 3600.0
+"""A big PG on busy hard disks takes hours."""
+
 
 def work_of(record: Record, holds: Holds, osd_map: OsdMap | None) -> Work:
     claims = holds.claims_of(record.fsid, record.holder.work)
@@ -26,7 +29,7 @@ def work_of(record: Record, holds: Holds, osd_map: OsdMap | None) -> Work:
     else:
         state = State.WAITING if record.is_waiting else State.RUNNING
     is_intended = record.paused or record.stage is Stage.IDLE or record.is_window_closed
-    is_stuck = contested or (record.is_waiting and not is_intended)
+    progress = state, record.stage, record.pgs_left, record.pgs_moving
     return Work(
         kind=Kind.MOVEMENT,
         object=record.id,
@@ -36,5 +39,6 @@ def work_of(record: Record, holds: Holds, osd_map: OsdMap | None) -> Work:
         user=record.user,
         started_at=record.started_at,
         claims=claims,
-        progress=(record.stage, record.pgs_left, record.pgs_moving) if is_stuck else None,
+        progress=None if is_intended and not contested else progress,
+        step_seconds=MAX_BACKFILL_SECONDS if state is State.RUNNING else 0.0,
     )

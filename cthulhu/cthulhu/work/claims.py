@@ -74,6 +74,8 @@ class Work:
     absence: Absence | None = None
     progress: tuple[str | int, ...] | None = None
     """It changes as the work advances. None: a wait is intended, or has an alert of its own."""
+    step_seconds: float = 0.0
+    """For this long, it is normal that `progress` stays the same."""
     needs_ending: bool = True
     """If Calamari forgot this work, Ceph would keep a half-done change."""
     obeys_pause: bool = True

@@ -36,6 +36,6 @@ class Stalls:
             if work.progress is not None:
                 key = work.id, work.progress
                 seen_at[key] = before.get(key, now)
-                minutes = round((now - seen_at[key]) / 60, 2)
+                minutes = round(max(0.0, now - seen_at[key] - work.step_seconds) / 60, 2)
                 found[work.id] = Stall(minutes, f"{work.headline}: {work.status}")
         return found
