@@ -50,6 +50,7 @@ def wait_for(
         if status != said:
             say(said := status)
         if timeout is not None and time.monotonic() - began > timeout:
-            detail = f"The reservation is not {state} after {timeout:g} s. {status}"
+            goal = "granted and safe" if state == GRANTED else state
+            detail = f"The reservation is not {goal} after {timeout:g} s. {status}"
             raise OutcomeUnknown(detail, code="still_running")
         time.sleep(POLL_INTERVAL)

@@ -23,6 +23,9 @@ class Server:
         self.row |= {"ended_at": None, "verdict": {"state": "ok"}, **fields}
         self.checks, self.sent, self.say = iter(checks), [], lambda line: None
 
+    def warn(self, line):
+        pass
+
     def read(self, *_):
         return self.row | ({"state": "complete"} if "release" in self.sent else {})
 

@@ -72,6 +72,7 @@ class History:
             assert ceph.has_quorum(safe), safe
         if self.is_calm:
             assert (ceph.stopped_pgs(), ceph.has_quorum()) == (set(), True), state
+            assert ceph.harmful_restarts == []
             assert (ceph.marked_out, ceph.removed_mons) == ([], set())
         for command, given in self.site.sent[self._checked :]:
             if command == "fs set" and given["val"] != "1":
@@ -203,8 +204,11 @@ class History:
 
     def change_pool(self):
         size, min_size = self.chance.choice([(3, 2), (3, 2), (3, 1), (2, 1), (2, 2), (3, 3)])
-        if not self.site.safe_hosts() and self.ceph.up_osds() == self.ceph.osds.keys():
-            # On a healthy cluster, Calamari only warns of a min_size that new replicas have yet to reach
+        if (
+            not self.site.manager.work.claims(FSID).absent_osds(self.ceph.osd_map())
+            & self.ceph.osds.keys()
+        ):
+            # Without an absent OSD, Calamari only warns of a min_size that new replicas have yet to reach
             sizes = [pool.size for pool in self.ceph.pools.values()]
             min_size = min(min_size, *sizes, *(len(pg.holders) for pg in self.ceph.pgs.values()))
         change = self.chance.choice(

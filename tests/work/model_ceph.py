@@ -77,6 +77,7 @@ class ModelCeph(Model):
         self.active_manager = "mgr.n1"
         self.is_frozen = self.is_rank_stuck = False
         self.pools, self.pgs, self.upmaps, self.reported = {}, {}, {}, []
+        self.harmful_restarts = []
         self.marked_out = []
         """By the monitors, for being down."""
         self._by_monitors("osd pool create", {"pool": "data"})
@@ -311,7 +312,15 @@ class ModelCeph(Model):
             super()._restart(host, given)
             self.started[given["name"]] = self.epoch
 
-    _restart = _start
+    def _restart(self, host, given):
+        """It takes no time here, so what it would have stopped is noted."""
+        without = [host.desired.name]
+        kind = given["name"].partition(".")[0]
+        if (kind == "osd" and self.stopped_pgs(without)) or (
+            kind == "mon" and not self.has_quorum(without)
+        ):
+            self.harmful_restarts.append(given["name"])
+        self._start(host, given)
 
     def _create(self, host, given):
         super()._create(host, given)

@@ -67,6 +67,18 @@ def test_min_size_is_not_raised_above_what_a_failure_has_left_and_the_preview_co
     assert preview["pgs_below_min_size"] == len(site.ceph.stopped_pgs())
 
 
+def test_a_stop_and_a_change_of_a_pool_do_not_overtake_each_other(site):
+    site.command("daemon/osd.4", "restart")
+    with pytest.raises(Conflict, match=r"A request interrupts osd\.4"):
+        site.call("PATCH", "pool/1", size=2)
+    site.wait(60)
+    site.call("PATCH", "pool/1", size=2)
+    for _ in range(3):
+        with pytest.raises(Conflict):
+            site.command("daemon/osd.4", "restart")
+        site.tick()
+
+
 def test_cephs_own_yes_is_not_passed_on_alone(site):
     assert site.call("GET", "osd/4,5/ok_to_stop")["ok_to_stop"]
     assert not site.call("GET", "osd/0,4,5/ok_to_stop")["ok_to_stop"]

@@ -27,7 +27,7 @@ def test_nothing_is_sent_during_a_pause_and_everything_ends_after_it(site, resou
     assert (site.ceph.boots, site.ceph.weights[5], site.ceph.all_flags()) == ({"n2": 1}, 0, set())
 
 
-def test_a_restore_resumes_no_cancelled_work_and_leaves_no_flag_of_forgotten_work(site, capsys):
+def test_a_restore_resumes_no_cancelled_work_and_keeps_a_later_grant(site, capsys):
     site.ceph.is_frozen = True
     drain = "movement/" + site.call("POST", "movement", kind="change", drain=["n6"])["id"]
     old = site.granted("n2")
@@ -42,7 +42,7 @@ def test_a_restore_resumes_no_cancelled_work_and_leaves_no_flag_of_forgotten_wor
     site.restore(backup)
     printed = capsys.readouterr().out
     assert "In the backup: 'Draining n6'" in printed
-    assert "Forgotten: 'Reservation of n4'" in printed
+    assert "after the backup: 'Reservation of n4'" in printed
     site.sent.clear()
     site.wait(120)
     assert (site.sent, site.safe_hosts()) == ([], [])
@@ -51,10 +51,24 @@ def test_a_restore_resumes_no_cancelled_work_and_leaves_no_flag_of_forgotten_wor
     site.command(drain, "cancel")
     site.manager.requests.cancel(request)
     site.pause(False)
-    site.wait(60)
-    assert site.safe_hosts() == ["n2"]
-    assert site.ceph.osd_map().crush_node_flags == {"n2": ["noout"]}
+    assert not site.reaches(site.safe_hosts, 40)
+    site.command(old, "cancel")
+    site.wait(40)
+    assert site.safe_hosts() == ["n4"]
+    assert site.ceph.osd_map().crush_node_flags == {"n4": ["noout"]}
     assert (bool(site.ceph.weights[5]), site.ceph.is_balancer_on) == (True, True)
+
+
+def test_the_settings_of_forgotten_work_are_restored_after_the_resume(site, capsys):
+    backup = site.backup()
+    site.call("POST", "movement", kind="change", drain=["n6"])
+    site.until(lambda: not site.ceph.is_balancer_on)
+    site.restore(backup)
+    assert "Forgotten: 'Draining n6'" in capsys.readouterr().out
+    assert not site.reaches(lambda: site.ceph.is_balancer_on, 80)
+    site.pause(False)
+    site.until(lambda: not site.work())
+    assert (site.ceph.is_balancer_on, site.ceph.pool("data").pg_autoscale_mode) == (True, "on")
 
 
 def test_a_movement_that_has_finished_since_the_backup_completes_again(site):

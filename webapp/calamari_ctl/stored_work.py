@@ -26,6 +26,8 @@ class Unfinished(msgspec.Struct):
     lines: dict[str, dict[str, str]] = {}
     """By fsid, and then by the id of the work."""
     holds: list[Any] = []
+    grants: list[Any] = []
+    """The reservations whose hosts may be down."""
 
 
 def _stopped_manager(config: Config) -> Manager:
@@ -47,6 +49,9 @@ def unfinished(config: Config) -> Unfinished:
 def _unfinished_of(manager: Manager) -> Unfinished:
     found = Unfinished(holds=msgspec.to_builtins([*manager.holds.table.by_id.values()]))
     for fsid in manager.work.fsids():
+        for reservation in manager.maintenance.reservations.open(fsid):
+            if reservation.granted_at or reservation.in_maintenance:
+                found.grants.append(msgspec.to_builtins(reservation))
         for work in manager.work.of(fsid):
             line = f"{work.name} in cluster {fsid}"
             if work.claims:
@@ -75,6 +80,7 @@ def pause_after_restore(config: Config, replaced: Unfinished) -> None:
 
 
 def _pause(manager: Manager, replaced: Unfinished) -> None:
+    from cthulhu.maintenance.reservation import Reservation
     from cthulhu.orchestrator.steps import upgrade_cephfs
     from cthulhu.persistence import requests
     from cthulhu.rados.holds.hold import Hold
@@ -86,16 +92,23 @@ def _pause(manager: Manager, replaced: Unfinished) -> None:
     fsids |= {request.fsid for request in manager.store.run(requests.unfinished) if request.fsid}
     for fsid in sorted(fsids):
         manager.work.pauses.pause(fsid, "", after_restore=True)
-        lines = restored.lines.get(fsid, {})
+        # Whoever has a grant goes on using it, whatever the backup says
+        for reservation in msgspec.convert(replaced.grants, list[Reservation]):
+            if reservation.fsid == fsid:
+                manager.maintenance.reservations.save(reservation)
         # The reconciler keeps the settings of an upgrade while versions are mixed
-        known = {*lines, upgrade_cephfs.WORK}
+        known = {*(work.id for work in manager.work.of(fsid)), upgrade_cephfs.WORK}
         manager.holds.take_over(fsid, [hold for hold in holds if hold.fsid == fsid], known)
         print(f"All work in cluster {fsid} is paused")
+        lines = restored.lines.get(fsid, {})
         for line in lines.values():
             print(f"  In the backup: {line}")
+        present = {work.id for work in manager.work.of(fsid)}
         for identifier, line in replaced.lines.get(fsid, {}).items():
-            if identifier not in lines:
+            if identifier not in present:
                 print(f"  Forgotten: {line}. Its settings are restored when you resume")
+            elif identifier not in lines:
+                print(f"  Kept, although it began after the backup: {line}")
     if fsids:
         print(
             "After the start, see `calamari work`, cancel what is outdated, and run `calamari work resume`"

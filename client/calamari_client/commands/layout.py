@@ -13,7 +13,7 @@ from . import arguments as given
 from . import judging
 from .arguments import argument, local
 from .calls import Calls, host_name
-from .command import Command, command, perform, setting
+from .command import ACCEPT_RISK, Command, command, perform, setting
 from .files import read_secret, read_text
 from .output import Row, cell, fields, print_rows, table
 from .subjects import Subject
@@ -185,9 +185,9 @@ SUBJECTS = (
             "id", host=lambda row: host_name(row["server"]), state=_state, **{"class": "device_class"}, weight="crush_weight",
             reweight="reweight")),
         Command("tree", help="Show the OSDs below their CRUSH buckets", run=osd_tree),
-        setting("in", "Mark OSDs in, so that data moves to them", **{"in": True}),
-        setting("out", "Mark OSDs out, so that their data moves to others", **{"in": False}),
-        setting("down", "Mark OSDs down. One that runs marks itself up again", up=False),
+        setting("in", "Mark OSDs in, so that data moves to them", ACCEPT_RISK, **{"in": True}),
+        setting("out", "Mark OSDs out, so that their data moves to others", ACCEPT_RISK, **{"in": False}),
+        setting("down", "Mark OSDs down. One that runs marks itself up again", ACCEPT_RISK, up=False),
         command("move", "move", OSD, DESTINATION),
         command("ok-to-stop", "get ok_to_stop", OSDS, judging.FAIL_ON, run=as_a_group),
         command("safe-to-destroy", "get safe_to_destroy", OSDS, judging.FAIL_ON, run=as_a_group),

@@ -17,6 +17,7 @@ from .calls import FSID, Calls
 from .command import command, perform
 from .output import Row, fields, print_rows, tell
 from .subjects import Subject
+from .work import warn_if_paused
 
 RESERVATION, SERIES = "host_reservation", "rolling_reboot"
 CONNECTION_LOST = 255
@@ -58,8 +59,9 @@ def _granted(options: argparse.Namespace, calls: Calls) -> Row:
         with _ending_like_ctrl_c():
             return _wait(calls, GRANTED, identifier)
     except (KeyboardInterrupt, ClientError, OSError):  # the terminal may be gone
-        with suppress(ClientError):
+        with suppress(ClientError, OSError):
             calls.send(RESERVATION, "release", identifier, {"finished": True})
+            calls.warn("The reservation is withdrawn")
         raise
 
 
@@ -100,13 +102,16 @@ def _with_host(options: argparse.Namespace, calls: Calls) -> None:
 def _by_host(options: argparse.Namespace, calls: Calls) -> Any:
     if not FSID.fullmatch(options.id):
         rows = [row for row in calls.read(RESERVATION) if not row["ended_at"]]
-        ids = [row["id"] for row in rows if row["host"] == options.id]
-        if not ids:
+        rows = [row for row in rows if row["host"] == options.id]
+        if options.shared.operation == "check":
+            rows = [row for row in rows if row["state"] == GRANTED] or rows[:1]
+        if not rows:
             raise CommandError(f"{options.id} has no reservation", code="not_found")
-        if len(ids) > 1:
+        if len(rows) > 1:
+            ids = [f"{row['id']} ({row['state']}, by {row['user']})" for row in rows]
             detail = f"{options.id} has several reservations. Choose one: {', '.join(ids)}"
             raise CommandError(detail, code="ambiguous")
-        options.id = ids[0]
+        options.id = rows[0]["id"]
     if options.shared.operation == "check":
         return _check(calls, options.id)
     done = perform(options, calls)
@@ -131,6 +136,8 @@ def _newest(calls: Calls) -> Row:
 
 
 def _on_newest(options: argparse.Namespace, calls: Calls) -> Any:
+    if options.shared.operation == "resume":
+        warn_if_paused(calls)
     options.id = _newest(calls)["id"]
     return perform(options, calls)
 

@@ -13,6 +13,7 @@ from .calls import Calls
 from .command import command, perform
 from .output import Row, cell, fields, print_value, tell
 from .subjects import Subject
+from .work import warn_if_paused
 
 CHANGE = "add drain mark_out weights rules new_osds"
 BALANCE = "max_bytes continuous"
@@ -70,6 +71,8 @@ def _name_newest(options: argparse.Namespace, calls: Calls) -> None:
 
 
 def _on_newest(options: argparse.Namespace, calls: Calls) -> Any:
+    if options.shared.operation == "resume":
+        warn_if_paused(calls)
     _name_newest(options, calls)
     return perform(options, calls)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 from typing import Any
 
-from ..errors import PermissionDenied
+from ..errors import NotFound, PermissionDenied
 from .calls import Calls
 from .command import command
 from .fleet import LABEL
@@ -26,11 +26,20 @@ def _list(options: argparse.Namespace, calls: Calls) -> Any:
             print(printable(line))
     if not rows:
         print("There is no unfinished work")
+    _warn_of(pauses, calls)
+    return rows
+
+
+def warn_if_paused(calls: Calls) -> None:
+    """Say that resuming one piece of work has no effect while its whole cluster is paused."""
+    _warn_of([pause for pause in _pauses(calls) if pause["id"] == calls.cluster()], calls)
+
+
+def _warn_of(pauses: list[Row], calls: Calls) -> None:
     for pause in pauses:
         why = "a backup was restored" if pause["after_restore"] else pause["reason"]
-        sentence = f"All work in {pause['cluster']} is paused"
+        sentence = f"All work in {pause['cluster']} is paused until `{calls.program} work resume`"
         calls.warn(f"{sentence}: {why}" if why else sentence)
-    return rows
 
 
 def _lines(row: Row) -> list[str]:
@@ -46,7 +55,7 @@ def _lines(row: Row) -> list[str]:
 def _pauses(calls: Calls) -> list[Row]:
     try:
         return [row for row in calls.read(PAUSE) if row["paused"]]
-    except PermissionDenied:
+    except (PermissionDenied, NotFound):  # an older server has no such list
         return []
 
 

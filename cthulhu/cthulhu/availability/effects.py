@@ -19,6 +19,7 @@ from .worst_case import PoolLayout, layouts_of
 
 Arguments = Mapping[str, Any]
 CREATE_OSD = "ceph_daemon.create_osd"
+_LAYOUT = "size", "min_size", "crush_rule"
 _BEGINNINGS = ("osd ", "fs set", "config ", "calamari crush ", "mon enable_stretch_mode")
 
 
@@ -65,6 +66,11 @@ def written(commands: Iterable[Command]) -> Iterator[tuple[Claim, str]]:
             yield Claim(claims.OPTIONS, given["who"], given["name"]), given.get("value", "")
         elif prefix == "osd unset":
             yield Claim(claims.FLAG, ScopedFlag(given["key"], "cluster", "").label), ""
+
+
+def resized_pools(commands: Iterable[Command]) -> set[str]:
+    """Return the pools that get another size, `min_size` or rule. It needs no map."""
+    return {claim.name for claim, _ in written(relevant(commands)) if claim.setting in _LAYOUT}
 
 
 def effects_of(

@@ -21,7 +21,7 @@ from ..risk_check import require_accepted
 from ..work.claims import Claims, HeldByWork
 from ..work.register import Register
 from . import live_state
-from .effects import Effects, effects_of, layout_of_new_pool, relevant, written
+from .effects import Effects, effects_of, layout_of_new_pool, relevant, resized_pools, written
 from .pg_availability import PgAvailability
 from .worst_case import WorstCase
 
@@ -63,7 +63,7 @@ class ChangeGuard:
     def risks(self, view: ClusterView, commands: Sequence[Command]) -> list[Risk]:
         """Return how the commands could stop I/O. It may query the cluster."""
         commands = relevant(commands)
-        risks = self._risks_to_grants(view, commands)
+        risks = self._risks_to_grants(view, commands) or self._risks_to_stops(view, commands)
         if risks:
             return risks
         try:
@@ -86,7 +86,6 @@ class ChangeGuard:
             return {}
         osd_map = view.osd_map
         absent = self.work.claims(view.fsid).absent_osds(osd_map)
-        absent |= {*live_state.osd_ids(self.interrupted(view.fsid))}
         absent &= osd_map.osd_by_id.keys()
         if not absent and not any(_lacks_replicas(view, pool) for pool, _ in raised):
             return {}
@@ -101,6 +100,25 @@ class ChangeGuard:
                 after = PgAvailability(replace(live, pools=limits), osd_map, absent)
                 counts[pool.name] = after.below_min_size(pool.id) - before
         return {name: count for name, count in counts.items() if count}
+
+    def _risks_to_stops(self, view: ClusterView, commands: list[Command]) -> list[Risk]:
+        """Return the risk to stops that were admitted for the pools as they are now."""
+        stopping = (
+            live_state.osd_ids(self.interrupted(view.fsid)) if resized_pools(commands) else []
+        )
+        if not stopping:
+            return []
+        absent = self.work.claims(view.fsid).absent_osds(view.osd_map).union(stopping)
+        worst = WorstCase(view.osd_map, absent)
+        effects = effects_of(view.osd_map, commands, partial(layout_of_new_pool, view))
+        pools = [
+            f"pool {name}"
+            for name in sorted(effects.resized)
+            if worst.could_stop(effects.pools[name])
+        ]
+        names = listed([f"osd.{osd}" for osd in stopping], 5)
+        detail = f"A request interrupts {names}. After this change, that could stop I/O on {listed(pools, 5)}"
+        return [Risk.of(PGS_INACTIVE, detail, pools)] if pools else []
 
     def _risks_to_grants(self, view: ClusterView, commands: list[Command]) -> list[Risk]:
         claims = self.work.claims(view.fsid)

@@ -84,7 +84,9 @@ class PgAvailability:
         return sum(self._pgs[number].pool == pool_id for number in self._below)
 
     def _stays_active(self, pg: Pg, without: Set[int]) -> bool:
-        if not self._is_enough(pg, self._counted(pg, without)):
+        # Right after a pool has shrunk, it is not known which of these OSDs the PG leaves
+        surplus = max(0, len(pg.complete) - self._size(pg)) if self._size(pg) else 0
+        if not self._is_enough(pg, self._counted(pg, without)[surplus:]):
             return False
         if len(pg.target) < self._size(pg) and {*pg.target} <= {*pg.complete}:
             return True  # CRUSH finds too few OSDs, so the PG keeps its others

@@ -83,6 +83,7 @@ class ClusterAccess:
             is_listed = (is_same_host(daemon.host, host) for host in hosts)
             if daemon.type in live_state.TYPES or not any(is_listed):
                 found.append(daemon)
+        hosts += [server.hostname for server in self.view.servers.servers(self.fsid)]
         return Running(
             found,
             mapped.monitors,

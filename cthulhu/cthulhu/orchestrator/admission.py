@@ -252,6 +252,9 @@ class Admission:
         return [Objection(risks.NODOWN, what, kept_up)] if kept_up else []
 
     def _pg_statistics(self, live: LiveState, names: set[str]) -> Objection | None:
+        if names and self._snapshot.resizing:
+            what = f"A request is changing the pool {_listed(self._snapshot.resizing)}"
+            return Objection(risks.CANNOT_CHECK, what, names, "its end")
         if not (names and live.unknown_pgs):
             return None
         what = f"The state of {live.unknown_pgs} PGs is not known"

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
+from ..availability.effects import resized_pools
 from ..base.clock import now
 from ..requests.plan import Plan
 from ..requests.user_request import State, UserRequest
@@ -41,6 +42,12 @@ def interrupted_by(plan: Plan) -> str | None:
 
 def is_rolling(plan: Plan) -> bool:
     return str(plan.note.get("step", "")).startswith(ROLLING)
+
+
+def resizing_by(under_way: Iterable[UserRequest]) -> frozenset[str]:
+    """Return the pools whose layout these requests have yet to change."""
+    unsent = [request.plan for request in under_way if not request.results]
+    return frozenset(resized_pools(command for plan in unsent for command in plan.commands))
 
 
 class Disruptions:

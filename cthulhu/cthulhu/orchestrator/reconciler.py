@@ -17,6 +17,7 @@ from functools import cache
 import gevent
 from gevent.event import Event
 
+from ..availability.effects import resized_pools
 from ..availability.guard import why_not_now
 from ..base.backoff import backoff
 from ..base.yielding import Pause, Yielder, no_yield
@@ -151,7 +152,7 @@ class Reconciler:
 
     def on_end(self, request: UserRequest) -> None:
         key = str(request.plan.note.get("step") or "")
-        if interrupted_by(request.plan):
+        if interrupted_by(request.plan) or resized_pools(request.plan.commands):
             self.safety_checks.on_interruption()
         if request.state is State.COMPLETE and (subject := _subject(request)):
             self.waiting.on_success(subject)

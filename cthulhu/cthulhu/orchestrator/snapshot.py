@@ -129,6 +129,8 @@ class ClusterSnapshot:
     """The `safe-to-destroy` results of OSDs that are being removed."""
     disrupted: Mapping[str, int] = field(default_factory=dict)
     """See `Disruptions.of`."""
+    resizing: frozenset[str] = frozenset()
+    """The pools to which a request is about to give another size, `min_size` or rule."""
     claims: Claims = field(default_factory=Claims)
     holds: Sequence[Hold] = ()
     paused: bool = False

@@ -15,7 +15,7 @@ from ..errors import NotFound
 from ..persistence.orchestrator import DesiredCluster
 from ..requests.collection import RequestCollection
 from .desired import DesiredState
-from .disruptions import Disruptions
+from .disruptions import Disruptions, resizing_by
 from .snapshot import ClusterSnapshot, MonState
 from .versions import numbers
 
@@ -75,6 +75,7 @@ class SnapshotBuilder:
             version=min((d.version for _, d in mons if d.version), key=numbers, default=None),
             disrupted=self.disruptions.of(fsid, under_way),
             claims=claims,
+            resizing=resizing_by(under_way),
             holds=[copy(hold) for hold in desired.holds.table.of(fsid)],
             paused=desired.work.pauses.of(fsid) is not None,
             in_progress={

@@ -34,6 +34,12 @@ def name_of(scope: str, identifier: str, view: ClusterView) -> str:
     return view.name if scope == Scope.CLUSTER else identifier
 
 
+class UnsafeGrants:
+    """The object of that alert is the cluster, so its summary needs the hosts from here."""
+
+    why = ""
+
+
 def phrase(scope: str, identifier: str, view: ClusterView) -> str:
     """The name as event messages write it."""
     if scope == Scope.OSD:

@@ -169,10 +169,11 @@ class Holds:
             is_due = not hold.holders or expires_at < time.time()
             status = f"It expires at {iso(from_epoch(round(expires_at)))}"
             reason = f" ({owner.reason})" if owner.reason else ""
+            verb = "Unsetting" if isinstance(hold.setting, Flag) else "Restoring"
             yield Work(
                 kind=Kind.SETTING,
                 object=hold.setting.scoped.id if isinstance(hold.setting, Flag) else hold.id,
-                headline=f"Restoring {hold.claim} at its expiry{reason}",
+                headline=f"{verb} {hold.claim} at its expiry{reason}",
                 state=State.WAITING,
                 status=hold.status if hold.failure or not hold.holders else status,
                 user=owner.user,
