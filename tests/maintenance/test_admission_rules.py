@@ -72,7 +72,9 @@ def test_a_pool_without_a_spare_replica_is_named_as_the_cause(model):
     )
 
 
-def test_a_stretched_pool_keeps_an_osd_in_each_site(model):
+def test_a_stretched_pool_keeps_an_osd_in_each_site():
+    model = Placed(2, 2, 1)
+    model.add_pool(4, 2, "host")
     stretched = {
         "pools": {0: PoolLimits("rbd", 2, 2, 3)},
         "pgs": [Pg(0, True, 1, *[(0, 1, 2, 3)] * 2)],

@@ -112,7 +112,7 @@ class History:
         for _ in range(400):
             for work in site.work("host_reservation"):
                 path = f"host_reservation/{work.object}"
-                if site.row(path).state == "granted" and site.row(path).reason != "rolling reboot":
+                if site.row(path).state == "granted" and work.object not in self._of_series():
                     site.command(path, "cancel")
             now = len(site.sent), [work.id for work in site.work()]
             if now != last:
@@ -121,6 +121,11 @@ class History:
                 return not site.work()
             site.wait(12)
         raise AssertionError(f"It never comes to rest: {site.sent[-6:]}")
+
+    def _of_series(self):
+        """Return the reservations that a rolling reboot will release. A restore may forget it."""
+        open_series = self.site.manager.maintenance.series.open(FSID)
+        return {turn.reservation for series in open_series for turn in series.turns}
 
     def _give_up(self):
         site = self.site

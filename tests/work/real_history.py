@@ -378,7 +378,7 @@ class History:
         placement = self.placement()
         operator.restore(self.backup_file)
         time.sleep(5)
-        assert operator.check_grants() == {"node5": "unknown"}
+        assert operator.check_grants() == {"node4": "unknown", "node5": "unknown"}
         assert self.placement() == placement, "The cancelled drain has gone on"
         operator.cancel("movement")
         operator.set_paused(False)

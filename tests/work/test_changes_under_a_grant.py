@@ -92,7 +92,7 @@ def test_a_movement_does_not_fill_a_granted_host_while_another_is_granted(site):
     path = site.granted("n6")
     site.granted("n2")
     movement = site.call("POST", "movement", kind="change", add=["n6"])
-    assert "n6, n2 may go down" in movement["warnings"][0]
+    assert "While hosts are reserved" in movement["warnings"][0]
     site.wait(120)
     assert "Reservation of n6" in site.work("movement")[0].status
     assert site.safe_hosts() == ["n6", "n2"]

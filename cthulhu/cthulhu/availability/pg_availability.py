@@ -74,10 +74,12 @@ class PgAvailability:
 
     def is_only_peering(self, pg: Pg, without: Set[int]) -> bool:
         """Return whether the PG has enough replicas, and merely is not active at this moment."""
+        if self._live.unknown_pgs and not pg.complete:
+            return True  # it is being created, or has not reported
         return not pg.active and self._stays_active(pg, without)
 
     def fails_only_at_target(self, pg: Pg, without: Set[int]) -> bool:
-        return pg.active and self._is_enough(pg, self._counted(pg, without))
+        return bool(pg.target) and self._is_enough(pg, self._counted(pg, without))
 
     def below_min_size(self, pool_id: int) -> int:
         """Count the PGs of a pool that lack replicas without the absent OSDs."""

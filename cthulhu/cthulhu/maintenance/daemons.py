@@ -103,6 +103,8 @@ def objections(
         daemon.name: "stopped" if host.desired.maintenance else daemon.state
         for host, daemon in snapshot.all_daemons()
         if daemon.type in live_state.TYPES and daemon.name not in names
+        # Without an agent, the state is from an older map, and an election stops all monitors there
+        if host.desired.minion_id
     }
     reports = defaultdict[str, list[DaemonReport]](list)
     for daemon in {daemon.name: daemon for daemon in (*stopping, *running.daemons)}.values():

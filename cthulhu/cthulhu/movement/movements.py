@@ -139,10 +139,8 @@ class Movements:
         view = self._cluster_of(fsid).view
         with self._calculations:
             found = calculator.calculate(view, Evaluate(goal), self.ledger_of(fsid), Evaluation)
-        if hosts := [absence.host for _, absence in self._holds.work.claims(fsid).absences]:
-            warning = (
-                f"{listed(hosts, 5)} may go down. What could then stop I/O waits for the return"
-            )
+        if self._holds.work.claims(fsid).absences:
+            warning = "While hosts are reserved or in maintenance, steps that could stop I/O wait"
             found.plan.warnings = [*found.plan.warnings, warning]
         return found
 

@@ -28,7 +28,7 @@ class Objection:
     pending: bool = False
     """The cluster is about to be asked. Accepting this would skip all other rules."""
     is_brief: bool = False
-    """Only peering is in the way."""
+    """The PGs only peer, or have yet to report."""
 
     @property
     def risk(self) -> Risk:
