@@ -39,7 +39,7 @@ class History:
         settings = self.ceph.settings()
         situation = SITUATIONS[self.seed % len(SITUATIONS)]
         actions = [self.reserve, self.change_pool, self.change_crush] * 2
-        actions += [self.move_data, self.create_pool, self.set_flag, self.pause_briefly]
+        actions += [self.drain, self.create_pool, self.set_flag, self.pause_briefly]
         actions += [self.operator.kill_cthulhu]
         chosen = self.chance.sample(actions, 3)
         if self.seed >= len(SITUATIONS):  # in its first history, no failure hides a situation
@@ -56,7 +56,11 @@ class History:
             self.use_grants()
             self.finish()
         self.measure()
-        assert self.ceph.settings() == settings
+        for name, value in self.ceph.settings().items():
+            if value != settings[name]:
+                events = self.operator.get("event?page_size=60")["results"]
+                say(*(f"\n{event['when']} {event['message']}" for event in reversed(events)))
+                raise AssertionError(f"{name}: {settings[name]} before, and {value} now")
         assert not self.counts["false alerts"]
         assert not self.counts["late verdicts"]
 
@@ -177,9 +181,9 @@ class History:
     def reserve(self):
         self.operator.reserve(*self.chance.sample(HOSTS, 2))
 
-    def move_data(self):
-        goal = self.chance.choice(["drain", "drain", "add"])
-        self.operator.move(**{goal: [self.bucket_of("node4")]})
+    def drain(self):
+        mark_out = self.chance.choice([False, False, True])
+        self.operator.move(drain=[self.bucket_of("node4")], mark_out=mark_out)
 
     def patch_pool(self, name, **change):
         self.operator.change("PATCH", f"pool/{self.ceph.pools()[name]['pool']}", **change)

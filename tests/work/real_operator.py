@@ -16,6 +16,8 @@ from calamari_demo.api_client import ApiClient
 from .real_ceph import say, within
 
 ALERT = "Reserved host may not go down"
+UNDECIDED = "Queued", "Waiting until", "Trying again", "All work is paused", "It is not known"
+"""How the status of a queued reservation begins while nothing is known against it."""
 
 
 def _client_of(stack):
@@ -80,10 +82,14 @@ class Operator:
         """Give each reservation the time to be granted, and each request the time to take effect."""
 
         def is_quiet():
-            kinds = {work["kind"] for work in self.work()}
-            return "request" not in kinds and not self.reservations("preparing")
+            if any(work["kind"] == "request" for work in self.work()):
+                return False
+            rows = self.reservations("queued", "preparing")
+            return not any(
+                row["state"] == "preparing" or row["status"].startswith(UNDECIDED) for row in rows
+            )
 
-        within(30, lambda: is_quiet() and not within(2, lambda: not is_quiet(), 1), 1)
+        within(60, is_quiet, 1)
 
     def check_grants(self):
         """Return the state of a new verdict for each granted host."""
