@@ -184,7 +184,8 @@ class RealCeph:
             "options": {
                 (option["section"], option["name"]): option["value"]
                 for option in self.command("config dump")
-                if option["name"] != "mgr/balancer/active"
+                # Renaming a host bucket stores its OSDs' location, which is meant to stay
+                if option["name"] not in ("mgr/balancer/active", "crush_location")
             },
         }
 
