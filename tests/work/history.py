@@ -72,7 +72,7 @@ class History:
             assert ceph.has_quorum(safe), safe
         if self.is_calm:
             assert (ceph.stopped_pgs(), ceph.has_quorum()) == (set(), True), state
-            assert ceph.harmful_restarts == []
+            assert ceph.harmful_restarts == [], state
             assert (ceph.marked_out, ceph.removed_mons) == ([], set())
         for command, given in self.site.sent[self._checked :]:
             if command == "fs set" and given["val"] != "1":

@@ -182,8 +182,9 @@ class ModelCeph(Model):
             # An OSD that is down keeps what it has, and gets nothing new
             wanted = [osd for osd in up if osd in alive or osd in pg.holders]
             spare = [osd for osd in pg.holders if osd in alive and osd not in up]
-            wanted.sort(key=lambda osd: osd not in alive)
-            pg.holders = sorted([*wanted, *spare][: self.pools[pg.pool].size])
+            # As with pg_temp, a PG keeps a running replica while one of its `up` set is down
+            preferred = sorted([*wanted, *spare], key=lambda osd: osd not in alive)
+            pg.holders = sorted(preferred[: self.pools[pg.pool].size])
 
     def stop_host(self, name):
         self.hosts[name].online = False

@@ -85,7 +85,7 @@ _ROW = {200: HostReservationRow}
 RESOURCE = Resource(
     name="host_reservation",
     scope=Scope.RESERVATION,
-    help="Reserves a host for patching or a reboot, on any cluster. A reservation is granted when "
+    help="The reservations of hosts for patching or a reboot. A reservation is granted when "
     "the cluster can do without the host and all other reserved ones. The list has those that have "
     "not ended and the last 100 others, newest first.",
     row=HostReservationRow,

@@ -78,7 +78,8 @@ RESOURCE = Resource(
     create=_apply("Apply a service spec", CREATE),
     replace=_apply("Apply the spec of this service", (CREATE, UPDATE)),
     delete=Operation(
-        "Delete the service and remove its daemons, except OSDs",
+        "Delete the service and remove its daemons, except OSDs. With an iSCSI service, cephadm "
+        "also deletes the configuration of its targets",
         DELETE,
         NEVER,
         replies={204: None, **OR_REQUEST},

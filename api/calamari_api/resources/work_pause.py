@@ -37,7 +37,7 @@ class WorkPauseUpdate(Input):
 RESOURCE = Resource(
     name="work_pause",
     scope=Scope.ORCHESTRATOR,
-    help="Pauses all automatic changes that Calamari makes in a cluster. A step that has begun is "
+    help="The pause of Calamari's automatic changes, for each cluster. A step that has begun is "
     "finished, and your own calls still work.",
     row=WorkPauseRow,
     is_global=True,

@@ -66,6 +66,10 @@ def written(commands: Iterable[Command]) -> Iterator[tuple[Claim, str]]:
             yield Claim(claims.OPTIONS, given["who"], given["name"]), given.get("value", "")
         elif prefix == "osd unset":
             yield Claim(claims.FLAG, ScopedFlag(given["key"], "cluster", "").label), ""
+        elif prefix == "osd in":
+            yield from ((claims.weight_of(osd), "1") for osd in given["ids"])
+        elif prefix == "osd reweight" and given["weight"]:
+            yield claims.weight_of(given["id"]), str(given["weight"])
 
 
 def resized_pools(commands: Iterable[Command]) -> set[str]:
@@ -160,6 +164,9 @@ def _change_osds(effects: Effects, osd_map: OsdMap, prefix: str, given: Argument
         effects.marked_down |= osds
     elif prefix != "osd in" and not given.get("weight"):
         effects.emptied |= osds
+    elif prefix in ("osd in", "osd reweight"):
+        # CRUSH also chooses an OSD that is down, once it is in
+        effects.marked_down |= osds - {osd.id for osd in osd_map.osds if osd.up}
     if prefix == "osd out":
         # Giving up an OSD that is down only adds replicas
         return {osd for osd in osds if osd in osd_map.osd_by_id and osd_map.osd_by_id[osd].up}

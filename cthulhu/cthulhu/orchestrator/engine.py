@@ -11,6 +11,8 @@ import gevent
 from ..availability.guard import ChangeGuard
 from ..base.hooks import Hooks, Listeners
 from ..cluster.clusters import Clusters
+from ..cluster.osd_map import OsdMap
+from ..errors import CalamariError
 from ..events.stream import Stream
 from ..persistence import requests as journal
 from ..persistence.store import Store
@@ -87,7 +89,7 @@ class Engine:
         self.desired.on_finish.append(self.wake)
 
     def register(self, hooks: Hooks) -> None:
-        ListedWork(self.desired, self.waits).register()
+        ListedWork(self.desired, self.waits, self._osd_map).register()
         self.work.on_change.append(lambda fsid: self.wake([fsid]))
         self.guard.interrupted = self._interrupted
         hooks.on_restore.append(self._load_disruptions)
@@ -104,6 +106,12 @@ class Engine:
 
     def _offer_endpoints(self, fsid: str) -> None:
         self.cluster_of(fsid).view.endpoints = lambda kind: endpoints_of(self.snapshot(fsid), kind)
+
+    def _osd_map(self, fsid: str) -> OsdMap | None:
+        try:
+            return self.cluster_of(fsid).view.osd_map
+        except CalamariError:
+            return None
 
     def _interrupted(self, fsid: str) -> list[str]:
         names = (interrupted_by(request.plan) for request in self.requests.under_way(fsid))

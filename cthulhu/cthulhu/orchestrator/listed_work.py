@@ -7,7 +7,8 @@ from dataclasses import dataclass, replace
 
 from calamari_api.resources.work import Kind, State
 
-from ..work.claims import OSD, VERSION, Claim, Work
+from ..cluster.osd_map import OsdMap
+from ..work.claims import OSD, VERSION, Claim, Work, weight_of
 from ..work.register import Source
 from .desired import DesiredState
 from .steps import upgrade_cephfs
@@ -29,6 +30,7 @@ def with_waits(work: Work, waits: Sequence[Wait], subjects: Collection[str]) -> 
 class ListedWork:
     desired: DesiredState
     waits: Callable[[str], list[Wait]]
+    osd_map: Callable[[str], OsdMap | None]
 
     def register(self) -> None:
         loaders = self.desired.hosts.restore, self.desired.restore
@@ -62,13 +64,18 @@ class ListedWork:
         waits = self.waits(fsid)
         for removal in self.desired.removals(fsid):
             name = f"osd.{removal.osd_id}"
+            claims = [Claim(OSD, str(removal.osd_id))]
+            osd_map = self.osd_map(fsid)
+            osd = osd_map.osd_by_id.get(removal.osd_id) if osd_map else None
+            if osd and osd.uuid == removal.uuid:  # its replacement may be marked in
+                claims.append(weight_of(osd.id))
             work = Work(
                 kind=Kind.OSD_REMOVAL,
                 object=str(removal.osd_id),
                 headline=f"{'Replacement' if removal.replace else 'Removal'} of {name}",
                 user=removal.user,
                 started_at=removal.started_at,
-                claims=[Claim(OSD, str(removal.osd_id))],
+                claims=claims,
             )
             yield with_waits(work, waits, [name])
 

@@ -11,7 +11,7 @@ from calamari_api.verdict import Verdict
 from cthulhu.base.clock import iso
 from cthulhu.cluster.health_verdict import health_verdict
 from cthulhu.cluster.monitor import ClusterMonitor
-from cthulhu.errors import Conflict
+from cthulhu.errors import Conflict, listed
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions.clusters import forget
 from cthulhu.persistence.connections import Connection
@@ -73,13 +73,17 @@ class ConnectionResource(ServiceResource):
 
 
 def _require_no_work(manager: Manager, cluster: ClusterMonitor) -> None:
-    for work in manager.work.of(cluster.fsid):
+    names = [
+        work.name
+        for work in manager.work.of(cluster.fsid)
         # With a read-only key, a flag would not be unset anyway
-        if work.needs_ending and not (cluster.read_only and work.kind is Kind.SETTING):
-            raise Conflict(
-                f"{work.name} has not ended. Its settings could not be restored without the "
-                "connection, so wait for it or end it"
-            )
+        if work.needs_ending and not (cluster.read_only and work.kind is Kind.SETTING)
+    ]
+    if names:
+        raise Conflict(
+            f"This work has not ended: {listed(names, 5)}. Its settings could not be restored "
+            "without the connection, so wait for it or end it"
+        )
 
 
 def _row(manager: Manager, connection: Connection) -> ConnectionRow:

@@ -50,6 +50,11 @@ VERSION = Claim("the version of Ceph")
 BALANCER = Claim("Ceph's balancer")
 
 
+def weight_of(osd: int | str) -> Claim:
+    """Return the claim that keeps an OSD out."""
+    return Claim(OSD, str(osd), "the weight")
+
+
 @dataclass(frozen=True)
 class Absence:
     """A host that may go down at any moment, with all daemons that run there then."""
@@ -124,6 +129,9 @@ class Claims:
             if work.kind is Kind.RESERVATION and is_same_host(absence.host, host):
                 return work
         return None
+
+    def without(self, work_id: str) -> Claims:
+        return Claims([work for work in self.work if work.id != work_id])
 
     def without_host(self, host: str) -> Claims:
         own = {work.id for work, absence in self.absences if is_same_host(absence.host, host)}

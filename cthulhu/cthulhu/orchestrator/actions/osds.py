@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -9,6 +10,7 @@ from contextlib import contextmanager
 import gevent
 import msgspec
 
+from calamari_api.resources.work import Kind
 from calamari_api.risks import NOTHING_ACCEPTED, Override
 
 from ...availability.guard import why_not_now
@@ -18,7 +20,7 @@ from ...persistence.orchestrator import OsdRemoval
 from ...rados.osds.changes import plan_marking
 from ...requests.caller import Caller
 from ...requests.plan import Command
-from ...work.claims import HeldByWork
+from ...work.claims import HeldByWork, work_id
 from ..drives import Device, NewOsd
 from ..drives.layout import OsdLayout
 from ..engine import Engine
@@ -30,6 +32,7 @@ from ..steps.osd_disks import has_room, service_on
 from ..steps.osds import choice_on, create, hosts_of
 from ..steps.packages import install
 from ..steps.removals import changing_steps, is_gone
+from ..steps.step import on_daemon
 from .disks import disk_of
 from .lookup import require_online
 
@@ -122,7 +125,7 @@ def halted(
 
 
 def stop_removal(engine: Engine, removal: OsdRemoval, caller: Caller) -> str | None:
-    """Mark the OSD in again if it is out, and return that request. Raises Conflict if the OSD is
+    """Start the OSD and mark it in again; return the latter request. Raises Conflict if the OSD is
     already removed, or a step on it does not finish."""
     with halted(engine, removal.fsid, [removal]):
         snapshot = engine.snapshot(removal.fsid)
@@ -132,19 +135,36 @@ def stop_removal(engine: Engine, removal: OsdRemoval, caller: Caller) -> str | N
                 f"osd.{removal.osd_id} is already removed: its removal cannot be stopped"
             )
         if (osd := snapshot.osd(removal.osd_id)) and not (osd.destroyed or osd.in_):
-            _require_harmless(snapshot, [("osd in", {"ids": [str(osd.id)]})])
+            others = snapshot.claims.without(work_id(Kind.OSD_REMOVAL, osd.id))
+            marking = "osd in", {"ids": [str(osd.id)]}
+            _require_harmless(dataclasses.replace(snapshot, claims=others), [marking])
         engine.desired.drop_removal(removal)
     host = snapshot.hosts.get(removal.host)
     if removal.zap and not gone and host and host.report:
         own = {identity_of(disk) for disk in host.report.devices() if disk.roles_of(removal.uuid)}
         host.desired.kept_empty = sorted(set(host.desired.kept_empty) - own)
         engine.hosts.save(host.desired)
+    if host and not gone:
+        _start_again(engine, snapshot, host, f"osd.{removal.osd_id}", caller)
     osd = snapshot.osd(removal.osd_id)
     if osd is None or osd.destroyed or osd.in_:
         return None
     plan = plan_marking(osd, f"{snapshot.name}-osd.{osd.id}", True)
     plan.about = ["osd", str(osd.id)]
     return engine.requests.submit(removal.fsid, plan, caller)
+
+
+def _start_again(
+    engine: Engine, snapshot: ClusterSnapshot, host: HostState, name: str, caller: Caller
+) -> None:
+    """Start an OSD that is stopped. One that has failed is left alone."""
+    daemon = snapshot.daemon(host.name, name)
+    if daemon is None or host.desired.maintenance:
+        return
+    # The host's report may be older than the stop
+    if daemon.state == "stopped" or (daemon.state == "running" and f"stop {name}" in snapshot.done):
+        plan = on_daemon(snapshot, host, "start", name, key="").plan
+        engine.requests.submit(snapshot.fsid, plan, Caller(user=caller.user))
 
 
 def _require_harmless(snapshot: ClusterSnapshot, commands: Sequence[Command]) -> None:

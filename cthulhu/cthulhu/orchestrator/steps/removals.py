@@ -70,8 +70,8 @@ def to_check(snapshot: ClusterSnapshot) -> Iterator[OsdRemoval]:
 
 
 def changing_steps(removal: OsdRemoval) -> set[str]:
-    """The keys of the steps by which the monitors change the OSD."""
-    return {f"{verb} osd.{removal.osd_id}" for verb in ("out", "destroy", "purge")}
+    """Return the keys of the steps that change the OSD's state."""
+    return {f"{verb} osd.{removal.osd_id}" for verb in ("out", "stop", "destroy", "purge")}
 
 
 def _next(snapshot: ClusterSnapshot, removal: OsdRemoval) -> Iterator[Finding]:

@@ -134,7 +134,8 @@ class Writer:
             return None
         if hold.observe(reading):
             self._report_override(cluster, hold, reading)
-        if hold.is_in_effect and not hold.is_restoring and self._retry_at.pop(hold.id, None):
+        if hold.is_in_effect and not hold.is_restoring and hold.id in self._retry_at:
+            del self._retry_at[hold.id]
             hold.failure = ""  # the request has had its effect after all
         self._expire(cluster, hold)
         value = hold.next_value(reading)
