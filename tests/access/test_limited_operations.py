@@ -36,7 +36,7 @@ NO_FSID = "00000000-0000-4000-8000-000000000000"
 WITHOUT_OBJECTS = {
     *("", "connection_profile", "daemon_type", "docs", "event_count", "schema", "ui"),
     *("auth", "graphite", "preview", "stream"),  # which have tests of their own
-    *("fleet", "fleet_finding", "fleet_incident", "search"),  # as these have
+    *("fleet", "fleet_finding", "fleet_incident", "search", "work"),  # as these have
 }
 TAKEN_NAMES = {
     "PUT /api/v2/cluster_spec/{id}",
@@ -212,3 +212,10 @@ def test_changes_to_the_own_cluster_are_admitted_and_leave_the_other(
     assert not wrong, "\n".join(map(str, wrong))
     assert refused == {"cluster cluster", "key key", "key {id}", "server debug_job"}
     assert their_state(two)[:3] == before[:3]
+
+
+def test_only_the_work_of_the_own_cluster_is_listed(two: TwoClusters, member: Client) -> None:
+    for fsid in (OURS, THEIRS):
+        two.do("POST", f"cluster/{fsid}/flag", {"flag": "noscrub", "expires_in": 3600})
+    assert {row["fsid"] for row in get(two.admin, "work")} == {OURS, THEIRS}
+    assert {row["fsid"] for row in get(member, "work")} == {OURS}

@@ -112,6 +112,11 @@ def test_replacement_and_removals_go_on_and_nothing_else_is_begun(
             gateway.event(tag, {"id": minion_id, "data": fresh})
     orchestrator = f"orchestrator/{facts['fsid']}"
     assert susan.patch(orchestrator, {"paused": False}).status_code == 200
+    if opened.release.name == "9941781":
+        # It has not stored that the maintenance was forced, and a drain could move PGs to n3
+        assert processes.wait_until(lambda: "Maintenance of n3" in susan.get(orchestrator).text, 60)
+        assert "draining" in missing()
+        assert susan.post("host/n3/enter_maintenance", {"force": True}).status_code < 300
     processes.wait_until(lambda: not missing(), 90)
     assert not missing(), (asked, susan.get(orchestrator).text)
     others = {name for name, _ in asked if name.startswith("ceph_daemon.")}
