@@ -99,3 +99,16 @@ def test_a_movement_does_not_fill_a_granted_host_while_another_is_granted(site):
     site.command(path, "cancel")
     site.until(lambda: not site.work("movement"))
     assert any(5 in pg.holders for pg in site.ceph.pgs.values())
+
+
+def test_an_accepted_risk_of_another_request_hides_none_of_this_one(site):
+    site.granted("n2")
+    site.stalled.add("osd set")
+    site.call("POST", "flag", flag="nodown", accept_risks=["nodown"])
+    with pytest.raises(Conflict, match="could stop I/O on pool data"):
+        site.call("PATCH", "pool/1", min_size=3, accept_risks=["nodown"])
+
+
+def test_a_change_that_moves_no_pg_does_not_wait_for_a_check(site):
+    with site.manager.work.lock(site.monitor.fsid):
+        assert site.call("PATCH", "pool/1", quota_max_bytes=1)["request_id"]

@@ -80,3 +80,33 @@ def test_a_movement_that_has_finished_since_the_backup_completes_again(site):
     site.pause(False)
     site.until(lambda: not site.work())
     assert (site.call("GET", drain)["stage"], site.ceph.is_balancer_on) == ("complete", True)
+
+
+def test_a_maintenance_that_began_after_the_backup_is_kept_and_can_be_ended(site):
+    backup = site.backup()
+    site.command("host/n2", "enter_maintenance")
+    site.until(lambda: 1 not in site.ceph.up_osds())
+    site.restore(backup)
+    site.pause(False)
+    assert not site.reaches(lambda: not site.ceph.all_flags(), 80)
+    site.command("host/n2", "exit_maintenance")
+    site.until(lambda: not site.work())
+    assert (1 in site.ceph.up_osds(), site.ceph.all_flags()) == (True, set())
+
+
+def test_a_pause_takes_back_a_reservation_that_is_being_prepared(site):
+    path = site.reserve("n1")
+    site.until(lambda: site.row(path).state == "preparing" and site.ceph.all_flags())
+    site.pause()
+    site.wait(40)
+    assert (site.row(path).state, site.ceph.all_flags()) == ("queued", set())
+    site.pause(False)
+    site.until(site.safe_hosts)
+
+
+def test_a_cluster_that_is_given_up_leaves_no_work(site):
+    site.granted("n2")
+    site.call("POST", "rolling_reboot", hosts=["n6"])
+    site.manager.orchestrator.forget_cluster(FSID)
+    site.wait(20)
+    assert site.call("GET", "work") == []

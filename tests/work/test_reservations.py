@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import pytest
+from msgspec.structs import replace
 
+from cthulhu.availability import live_state
 from cthulhu.errors import Conflict
 
 pytestmark = pytest.mark.thorough
@@ -167,3 +169,38 @@ def test_a_standby_mds_that_has_been_removed_is_not_awaited_for_ever(site):
     del site.ceph.hosts["n5"].daemons["mds.home.n5"]
     site.ceph.epoch += 1
     assert ended(site, path) == "The host is back without mds.home.n5"
+
+
+def test_all_osds_of_a_host_that_was_down_keep_noout_when_the_first_starts(site):
+    real_map = site.ceph.osd_map
+
+    def with_osd_0_on_n2():
+        found = real_map()
+        first, *others = found.osd_metadata
+        return replace(found, osd_metadata=[replace(first, hostname="n2"), *others])
+
+    site.ceph.osd_map = with_osd_0_on_n2
+    site.ceph.stop("osd.0")
+    site.ceph.stop("osd.1")
+    path = site.granted("n2")
+    site.ceph.start_host("n2")
+    site.command(path, "release", finished=True)
+    site.wait(320)
+    assert not site.ceph.marked_out
+    assert site.row(path).status == "Waiting for osd.0 to be back"
+
+
+def test_pgs_that_keep_peering_turn_an_unknown_verdict_into_an_error(site, monkeypatch):
+    path = site.granted("n2")
+    read = live_state.read
+
+    def peering(*arguments):
+        live = read(*arguments)
+        return replace(live, pgs=[replace(pg, active=False) for pg in live.pgs])
+
+    monkeypatch.setattr(live_state, "read", peering)
+    site.wait(20)
+    assert site.row(path).verdict.state == "unknown"
+    site.wait(60)
+    assert site.row(path).verdict.state == "error"
+    assert site.alerting()

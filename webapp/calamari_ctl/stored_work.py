@@ -28,6 +28,8 @@ class Unfinished(msgspec.Struct):
     holds: list[Any] = []
     grants: list[Any] = []
     """The reservations whose hosts may be down."""
+    hosts: list[Any] = []
+    """The managed hosts whose maintenance has not ended."""
 
 
 def _stopped_manager(config: Config) -> Manager:
@@ -48,6 +50,8 @@ def unfinished(config: Config) -> Unfinished:
 
 def _unfinished_of(manager: Manager) -> Unfinished:
     found = Unfinished(holds=msgspec.to_builtins([*manager.holds.table.by_id.values()]))
+    hosts = [host for host in manager.hosts.all() if host.maintenance or host.stopped]
+    found.hosts = msgspec.to_builtins(hosts)
     for fsid in manager.work.fsids():
         for reservation in manager.maintenance.reservations.open(fsid):
             if reservation.granted_at or reservation.in_maintenance:
@@ -83,10 +87,17 @@ def _pause(manager: Manager, replaced: Unfinished) -> None:
     from cthulhu.maintenance.reservation import Reservation
     from cthulhu.orchestrator.steps import upgrade_cephfs
     from cthulhu.persistence import requests
+    from cthulhu.persistence.orchestrator import DesiredHost
     from cthulhu.rados.holds.hold import Hold
 
     restored = _unfinished_of(manager)
     holds = msgspec.convert(replaced.holds, list[Hold])
+    # Only the end of its maintenance starts a host's daemons again
+    for newer in msgspec.convert(replaced.hosts, list[DesiredHost]):
+        if host := manager.hosts.peek(newer.name):
+            host.maintenance = newer.maintenance
+            host.stopped = newer.stopped
+            manager.hosts.save(host)
     # An outdated desired state would deploy and remove daemons
     fsids = {*restored.lines, *replaced.lines, *manager.orchestrator.desired.fsids()}
     fsids |= {request.fsid for request in manager.store.run(requests.unfinished) if request.fsid}

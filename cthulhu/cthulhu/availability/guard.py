@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from functools import partial
 
 from msgspec.structs import replace
@@ -44,13 +44,14 @@ class ChangeGuard:
         """Check the commands, which the caller then submits within the block.
 
         `override` is None if the caller cannot accept risks. `work_id` is given for an automatic
-        change. Raises HeldByWork, and Conflict with the risks.
+        change. Raises HeldByWork, NoReply, and Conflict with the risks.
         """
         commands = relevant(commands)
         if not commands:
             yield
             return
-        with self.work.lock(view.fsid):
+        # A check that waits for a hanging manager must not delay `noout`
+        with self.work.checking(view.fsid) if _may_affect_pgs(view, commands) else nullcontext():
             if why := why_held(self.work.claims(view.fsid), commands, work_id):
                 raise HeldByWork(why)
             risks = self.risks(view, commands)
@@ -63,14 +64,14 @@ class ChangeGuard:
     def risks(self, view: ClusterView, commands: Sequence[Command]) -> list[Risk]:
         """Return how the commands could stop I/O. It may query the cluster."""
         commands = relevant(commands)
-        risks = self._risks_to_grants(view, commands) or self._risks_to_stops(view, commands)
-        if risks:
+        risks = self._risks_to_grants(view, commands) + self._risks_to_stops(view, commands)
+        if any(risk.code == PGS_INACTIVE for risk in risks):
             return risks
         try:
             stopped = self.stopped_pgs(view, commands)
         except CalamariError as error:
             detail = f"It is not known whether all PGs have min_size replicas: {error.detail}"
-            return [Risk.of(CANNOT_CHECK, detail, ["min_size"])]
+            return [*risks, Risk.of(CANNOT_CHECK, detail, ["min_size"])]
         for name, count in stopped.items():
             detail = (
                 f"I/O could stop on {count} PGs of pool {name}, which would be below min_size "
@@ -123,7 +124,8 @@ class ChangeGuard:
     def _risks_to_grants(self, view: ClusterView, commands: list[Command]) -> list[Risk]:
         claims = self.work.claims(view.fsid)
         new_pool = partial(layout_of_new_pool, view)
-        if not claims.absences or not effects_of(view.osd_map, commands, new_pool):
+        own = effects_of(view.osd_map, commands, new_pool) if claims.absences else None
+        if not own:
             return []
         # Two changes can be harmless alone, and not together. Upmaps are checked PG by PG
         under_way = [
@@ -133,6 +135,7 @@ class ChangeGuard:
             if command[0] != UPMAPS
         ]
         effects = effects_of(view.osd_map, [*under_way, *commands], new_pool)
+        effects.kept_up = own.kept_up
         return risks_to_grants(view.osd_map, claims, effects)
 
 
@@ -173,23 +176,33 @@ def risks_to_grants(osd_map: OsdMap, claims: Claims, effects: Effects) -> list[R
     hosts = sorted({absence.host for _, absence in claims.absences})
     holders = listed([work.name for work, _ in claims.absences], 3)
     because = f"{listed(hosts, 5)} must be able to go down ({holders})"
+    risks = []
     if effects.kept_up & absent:
         detail = f"{because}. With nodown, clients would then wait for OSDs that have stopped"
-        return [Risk.of(NODOWN, detail, hosts)]
+        risks.append(Risk.of(NODOWN, detail, hosts))
+    pools = effects.remapped
     if effects.is_unpredictable or effects.moved & absent:
         detail = f"{because}. After this change of CRUSH, that could stop I/O"
-        return [Risk.of(PGS_INACTIVE, detail, hosts)]
+        risks.append(Risk.of(PGS_INACTIVE, detail, hosts))
+        pools = effects.resized
     worst = WorstCase(osd_map, absent | effects.marked_down, effects.emptied | effects.moved)
     endangered = [
         f"pool {name}"
-        for name in sorted(effects.remapped)
+        for name in sorted(pools)
         if name in effects.resized or not _is_given_up(claims, name)
         if worst.could_stop(effects.pools[name])
     ]
     if not endangered:
-        return []
+        return risks
     detail = f"{because}. After this change, that could stop I/O on {listed(endangered, 5)}"
-    return [Risk.of(PGS_INACTIVE, detail, endangered)]
+    return [*risks, Risk.of(PGS_INACTIVE, detail, endangered)]
+
+
+def _may_affect_pgs(view: ClusterView, commands: list[Command]) -> bool:
+    if view.sync_objects.peek(SyncType.OSD_MAP) is None:
+        return True
+    creates_pool = any(prefix == "osd pool create" for prefix, _ in commands)
+    return creates_pool or bool(effects_of(view.osd_map, commands))
 
 
 def _is_given_up(claims: Claims, pool: str) -> bool:

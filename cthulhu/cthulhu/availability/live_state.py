@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from functools import cached_property
 
 import msgspec
 
@@ -41,7 +42,7 @@ class PoolLimits(msgspec.Struct, array_like=True, frozen=True):
     bucket_type: int = 0
 
 
-class LiveState(msgspec.Struct, frozen=True):
+class LiveState(msgspec.Struct, frozen=True, dict=True):
     """The fields from `osds` on are empty unless OSDs were named."""
 
     election_epoch: int
@@ -59,6 +60,20 @@ class LiveState(msgspec.Struct, frozen=True):
     unknown_pgs: int = 0
     pools: dict[int, PoolLimits] = {}
     pgs: list[Pg] = []
+
+    @cached_property
+    def pgs_by_osd(self) -> dict[int, list[int]]:
+        """Return the positions in `pgs` for each OSD, without the PGs of deleted pools."""
+        found: dict[int, list[int]] = {}
+        for number, pg in enumerate(self.pgs):
+            for osd in pg.osds if pg.pool in self.pools else ():
+                found.setdefault(osd, []).append(number)
+        return found
+
+    @cached_property
+    def endangered(self) -> dict[tuple[int, frozenset[int]], list[int]]:
+        """Return the cache that all `PgAvailability` of this state share."""
+        return {}
 
 
 def osd_ids(names: Iterable[str]) -> list[int]:

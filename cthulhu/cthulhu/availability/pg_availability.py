@@ -21,12 +21,28 @@ class PgAvailability:
         self.absent = absent
         self._live = live
         self._map = osd_map or OsdMap(0)
-        self._pgs = [pg for pg in live.pgs if pg.pool in live.pools]
-        self._by_osd: dict[int, list[int]] = {}
-        for number, pg in enumerate(self._pgs):
-            for osd in pg.osds:
-                self._by_osd.setdefault(osd, []).append(number)
-        self._below = {n for n, pg in enumerate(self._pgs) if not self._stays_active(pg, set())}
+        self._pgs = live.pgs
+        self._by_osd = live.pgs_by_osd
+        self._below = {
+            number
+            for number in self._endangered()
+            if not self._stays_active(self._pgs[number], set())
+        }
+
+    def _endangered(self) -> list[int]:
+        """Return the PGs that lack replicas without the absent and all queried OSDs.
+
+        That is the same for all granted hosts of a rack, so only the first one looks at every PG.
+        """
+        live = self._live
+        key = self._map.epoch, live.osds | self.absent
+        if key not in live.endangered:
+            live.endangered[key] = [
+                number
+                for number, pg in enumerate(self._pgs)
+                if pg.pool in live.pools and not self._stays_active(pg, live.osds)
+            ]
+        return live.endangered[key]
 
     def inactive_without(self, osds: Set[int]) -> list[Pg]:
         """With the PGs that seem below `min_size` already, in all pools that can use these OSDs:

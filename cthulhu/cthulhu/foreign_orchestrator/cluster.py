@@ -39,7 +39,6 @@ T = TypeVar("T")
 MAX_AGE, REFRESH_EVERY = 30.0, 20.0
 READ_WAIT = 3.0
 """Seconds after which a reader gets the last list: cephadm answers nothing while it adds an OSD."""
-LOCK_WAIT = 20.0
 REPLY_WAIT = 5.0
 """Seconds for which a call that replies with a row waits for its request."""
 MAY_FOLLOW = 600.0
@@ -144,17 +143,12 @@ class ForeignCluster:
     def checking(self, own: UserRequest | None = None) -> Iterator[Check]:
         """The check, with the present state. No other step is admitted until the block ends, by
         which time what it has admitted must be stored. `own` does not count against itself."""
-        lock = self.engine.work.lock(self.fsid)
-        if not lock.acquire(timeout=LOCK_WAIT):
-            raise NoReply(f"Another change is being checked, and {self.backend} has not answered")
-        try:
+        with self.engine.work.checking(self.fsid):
             # First, because a request may end while the state is on its way
             absent = self._absent(own)
             found = state.read(self.monitor.view)
             found.require("hosts", "daemons")
             yield Check(self.monitor, found, absent, self.engine.work.claims(self.fsid))
-        finally:
-            lock.release()
 
     @contextmanager
     def changing(self, own: UserRequest | None = None) -> Iterator[Check]:

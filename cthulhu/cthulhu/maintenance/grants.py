@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from calamari_api.risks import CANNOT_CHECK, NO_QUORUM, NODOWN
 from calamari_api.verdict import ERROR, OK, WARNING, Verdict
@@ -19,6 +19,8 @@ from .daemons import Running
 from .reservation import Reservation
 
 VALID_SECONDS = 15.0
+"""They count from the end of a check, which reads the maps last."""
+MAX_PEERING_SECONDS = 60.0
 ALERT_DELAY_SECONDS = 5.0
 """The statistics of a PG can look bad for this long while its OSDs stop or start."""
 CERTAIN_AT_ONCE = NO_QUORUM, NODOWN
@@ -44,6 +46,7 @@ class Grants:
     def __init__(self, holds: Holds) -> None:
         self._holds = holds
         self._checks: dict[str, _Check] = {}
+        self._peering_since: dict[str, float] = {}
 
     def verdict(self, reservation: Reservation) -> Verdict:
         """Return whether the host may go down now."""
@@ -103,6 +106,8 @@ class Grants:
         reading = cluster.read_live_state([daemon for own in stopping.values() for daemon in own])
         for reservation in reservations:
             found = cluster.objections(reservation.host, stopping[reservation.id], reading)
+            if self._is_stuck_peering(reservation, found):
+                found = [replace(objection, is_brief=False) for objection in found]
             is_certain = any(objection.code in CERTAIN_AT_ONCE for objection in found)
             self._note(reservation, _verdict_of(reservation, running, found), began_at, is_certain)
         return reading
@@ -114,6 +119,16 @@ class Grants:
 
     def forget(self, reservation: Reservation) -> None:
         self._checks.pop(reservation.id, None)
+        self._peering_since.pop(reservation.id, None)
+
+    def _is_stuck_peering(self, reservation: Reservation, found: Sequence[Objection]) -> bool:
+        """Note whether PGs are peering, and return whether they have been for too long."""
+        is_known = all(objection.code != CANNOT_CHECK for objection in found)
+        if not (is_known and any(objection.is_brief for objection in found)):
+            self._peering_since.pop(reservation.id, None)
+            return False
+        since = self._peering_since.setdefault(reservation.id, time.monotonic())
+        return time.monotonic() - since > MAX_PEERING_SECONDS
 
     def _note(
         self, reservation: Reservation, verdict: Verdict, began_at: float, is_certain: bool = False

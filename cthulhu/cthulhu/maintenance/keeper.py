@@ -83,8 +83,13 @@ class MaintenanceKeeper:
             Source(Kind.ROLLING_REBOOT, self._list_series, self.series.fsids, [self.series.load]),
         ]
         self._engine.work.on_pause.append(self._wake)
+        self._engine.on_drop.append(self._drop)
         hooks.on_start.append(self._resume)
         hooks.on_cluster_added.append(self._offer_check)
+
+    def _drop(self, fsid: str) -> None:
+        self.series.drop(self.series.of(fsid))
+        self.reservations.drop(self.reservations.of(fsid))
 
     def _offer_check(self, fsid: str) -> None:
         view = self._engine.cluster_of(fsid).view

@@ -58,6 +58,8 @@ class Reservation(Stored, kw_only=True):
     remapped_at: float = 0.0
     """When a change from before its claim was last seen to move PGs."""
     daemons: list[Daemon] = []
+    down_osds: list[int] = []
+    """The OSDs of a host on which none was running."""
     gateways: dict[str, int] = {}
     """How many ran in the whole cluster, by service."""
     stopped: list[str] = []

@@ -13,12 +13,13 @@ from functools import partial
 
 from calamari_api.resources.host_reservation import State
 from calamari_api.resources.work import Kind
-from calamari_api.risks import UPGRADE_RUNNING
+from calamari_api.risks import PGS_INACTIVE, UPGRADE_RUNNING
 
 from ..availability.effects import effects_of, layout_of_new_pool, relevant
 from ..availability.live_state import osd_ids
 from ..availability.worst_case import WorstCase, layouts_of
 from ..base.host_names import is_same_host
+from ..cluster.osd_map import Pool
 from ..errors import CalamariError, Conflict
 from ..foreign_orchestrator.state import named, short
 from ..orchestrator.refusal import Objection, Refusal
@@ -88,7 +89,7 @@ class Pass:
             State.RESTORING: self._restore,
         }
         try:
-            status = self._why_paused(reservation) or steps[reservation.state](reservation)
+            status = self._why_restored(reservation) or steps[reservation.state](reservation)
         except CalamariError as error:
             status = f"Trying again: {error.detail}"
             self.has_failed = True
@@ -105,14 +106,13 @@ class Pass:
         elif reservation.released_at and reservation.state in (State.PREPARING, State.GRANTED):
             self._move(reservation, State.RETURNING, "Released")
 
-    def _why_paused(self, reservation: Reservation) -> str:
+    def _why_restored(self, reservation: Reservation) -> str:
+        """Return why no step may be taken: the record may be outdated."""
         pause = self._work.pauses.of(self._fsid)
-        if pause is None or reservation.cancelled:
+        if pause is None or not pause.after_restore or reservation.cancelled:
             return ""
-        if reservation.is_granted and pause.after_restore:
-            return reservation.status  # its verdict names the pause
-        is_before_grant = reservation.state in (State.QUEUED, State.PREPARING)
-        return str(pause) if is_before_grant or pause.after_restore else ""
+        # The verdict of a grant names the pause
+        return reservation.status if reservation.is_granted else str(pause)
 
     def _move(self, reservation: Reservation, state: State, status: str) -> str:
         reservation.move(state)
@@ -125,6 +125,8 @@ class Pass:
 
     def _admit(self, reservation: Reservation) -> str:
         self._holds.release(self._fsid, reservation.holder.work)  # of an earlier preparation
+        if pause := self._work.pauses.of(self._fsid):
+            return str(pause)
         if time.time() < reservation.retry_at:
             return reservation.status
         if why := self._why_not_its_turn(reservation):
@@ -138,7 +140,10 @@ class Pass:
                 is_lasting = any(objection.is_lasting for objection in refusal.objections)
                 reservation.needs_person = is_alone and is_lasting
                 return str(refusal)
+            if why := self._why_resizing(reservation):
+                return why
             reservation.daemons = daemons
+            reservation.down_osds = []
             return self._move(reservation, State.PREPARING, "Preparing the host")
 
     def _why_not_its_turn(self, reservation: Reservation) -> str:
@@ -164,6 +169,8 @@ class Pass:
         cephadm = self.cluster.cephadm
         if cephadm and reservation.in_maintenance:
             return self._await_maintenance(reservation, cephadm)
+        if pause := self._work.pauses.of(self._fsid):
+            return self._move(reservation, State.QUEUED, str(pause))
         self.note_start(reservation)
         self._keep_flags(reservation)
         status = self._await_earlier_changes(reservation)
@@ -202,16 +209,30 @@ class Pass:
             if is_earlier and (is_on_host or effects_of(osd_map, commands, new_pool)):
                 reservation.remapped_at = time.time()
                 return f"Waiting for the request '{request.plan.headline}'"
-        worst = WorstCase(osd_map, self._work.claims(self._fsid).absent_osds(osd_map))
-        exposed = [name for name, pool in layouts_of(osd_map).items() if worst.could_stop(pool)]
-        for name in exposed:
-            pool = osd_map.pool_by_name[name]
-            if pool.pgp_num != pool.pgp_num_goal:
-                reservation.remapped_at = time.time()
-                return f"Waiting until pool {name} has its new number of PGs"
+        if why := self._why_resizing(reservation):
+            reservation.remapped_at = time.time()
+            return why
         quiet = time.time() - max(reservation.since, reservation.remapped_at)
         is_early = quiet < PG_STATS_DELAY_SECONDS
-        return "Waiting for new PG statistics" if exposed and is_early else ""
+        return "Waiting for new PG statistics" if is_early and self._exposed(reservation) else ""
+
+    def _why_resizing(self, reservation: Reservation) -> str:
+        for pool in self._exposed(reservation):
+            if pool.pgp_num != pool.pgp_num_goal:
+                return f"Waiting until pool {pool.name} has its new number of PGs"
+        return ""
+
+    def _exposed(self, reservation: Reservation) -> list[Pool]:
+        """Return the pools that another placement could stop, unless that risk is accepted."""
+        osd_map = self.cluster.view.osd_map
+        absent = self._work.claims(self._fsid).absent_osds(osd_map)
+        worst = WorstCase(osd_map, absent.union(osd_map.osds_on(reservation.host)))
+        override = reservation.override(self.cluster.running)
+        return [
+            osd_map.pool_by_name[name]
+            for name, layout in layouts_of(osd_map).items()
+            if worst.could_stop(layout) and not override.accepts_for(PGS_INACTIVE, f"pool {name}")
+        ]
 
     def move_manager_away(self, reservation: Reservation) -> str:
         """Make a manager on another host the active one. Return what that waits for."""
@@ -306,7 +327,9 @@ class Pass:
         osd_map = self.cluster.view.osd_map
         osds = set(osd_ids(reservation.daemon_names))
         if not osds:
-            osds = {osd for osd in osd_map.osds_on(reservation.host) if osd_map.osd_by_id[osd].in_}
+            on_host = sorted(osd_map.osds_on(reservation.host))
+            reservation.down_osds = [osd for osd in on_host if osd_map.osd_by_id[osd].in_]
+        osds.update(reservation.down_osds)
         # Rook unsets the flags of buckets, and leaves those of OSDs alone
         holds = self._holds.of(self._fsid, reservation.holder.work)
         if self.cluster.is_under_rook or any(hold.overridden_at for hold in holds):

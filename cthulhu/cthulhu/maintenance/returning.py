@@ -11,7 +11,7 @@ from ..cluster.sync_objects import SyncType
 from ..cluster.view import ClusterView
 from ..foreign_orchestrator.state import named
 from ..orchestrator.disruptions import GRACE
-from .daemons import Running
+from .daemons import Daemon, Running
 from .reservation import Reservation
 
 REBOOT_GRACE_SECONDS = 90.0
@@ -28,7 +28,7 @@ def may_still_go_down(reservation: Reservation) -> bool:
 
 
 def why_not_back(reservation: Reservation, running: Running, view: ClusterView) -> str:
-    missing = running.missing(reservation.daemons, reservation.gateways)
+    missing = running.missing(_expected(reservation), reservation.gateways)
     if missing and not _are_only_spare_mds(missing, reservation, running, view):
         return f"Waiting for {named(missing)} to be back"
     unchanged = _not_seen_to_restart(reservation, running)
@@ -74,6 +74,13 @@ def outcome_of(reservation: Reservation, running: Running, view: ClusterView) ->
     lacking = [state for state in states if "degraded" in state or "undersized" in state]
     count = sum(states[state] for state in lacking)
     return f"{sentence}. {count} PGs lack a replica" if count else sentence
+
+
+def _expected(reservation: Reservation) -> list[Daemon]:
+    """Return the daemons to wait for. When one OSD of a host that was down starts, all should."""
+    started = live_state.osd_ids(reservation.daemon_names)
+    others = [osd for osd in reservation.down_osds if started and osd not in started]
+    return [*reservation.daemons, *(Daemon(f"osd.{osd}", reservation.host) for osd in others)]
 
 
 def _since_release(reservation: Reservation) -> float:

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass, replace
 
 from gevent.lock import RLock
@@ -11,9 +12,12 @@ from gevent.lock import RLock
 from calamari_api.resources.work import SCOPE_OF_KIND, Kind, State
 
 from ..base.hooks import Listeners
+from ..errors import NoReply
 from ..persistence.store import Store
 from .claims import Claims, Work
 from .pauses import Pauses
+
+LOCK_WAIT_SECONDS = 20.0
 
 
 @dataclass(frozen=True)
@@ -49,6 +53,17 @@ class Register:
     def lock(self, fsid: str) -> RLock:
         """Return the lock that is held from a check until its result is stored."""
         return self._locks[fsid]
+
+    @contextmanager
+    def checking(self, fsid: str) -> Iterator[None]:
+        """Hold that lock for a caller who cannot wait long. Raises NoReply."""
+        lock = self.lock(fsid)
+        if not lock.acquire(timeout=LOCK_WAIT_SECONDS):
+            raise NoReply("Another change is being checked, and the cluster has not answered")
+        try:
+            yield
+        finally:
+            lock.release()
 
     def fsids(self) -> list[str]:
         return sorted({fsid for source in self.sources for fsid in source.fsids()})
