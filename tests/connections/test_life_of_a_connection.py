@@ -116,7 +116,7 @@ def test_a_connection_is_not_deleted_before_its_flag_has_expired(bare, other):
         carried_out(site, site.admin.post(site.cluster_path("flag"), flag))
         refusal = site.admin.delete(f"connection/{site.fsid}")
         assert refusal.status_code == 409
-        assert "The flag noout has an expiry" in refusal.json()["detail"]
+        assert "Unsetting flag noout at its expiry" in refusal.json()["detail"]
     assert bare.admin.get("connection").json() == []
 
 

@@ -111,6 +111,8 @@ def until(site, name, words):
 
 def test_the_playbook_reboots_every_host(site, cluster, tmp_path):
     task = {"ansible.builtin.command": {"argv": reboot_of(cluster, "{{ inventory_hostname }}")}}
+    # Ansible's own search can find a shim of pyenv that does not run
+    task["vars"] = {"ansible_python_interpreter": sys.executable}
     (tasks := tmp_path / "reboot.yml").write_text(json.dumps([task]))
     variables = f"calamari_cluster={site.fsid} calamari_hosts=all calamari_tasks={tasks}"
     ansible = Ansible(tmp_path, environment_for(site))

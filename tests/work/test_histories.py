@@ -10,10 +10,13 @@ import pytest
 from .history import History
 
 FIRST_SEED = int(os.environ.get("CALAMARI_FIRST_SEED", "0"))
+HARD_SEEDS = 9290, 9360, 9586
+"""A higher `min_size` beside an OSD that is down and out, a PG that moves to a granted host which is
+down, and a new pool during a restart."""
 
 
 @pytest.mark.thorough
-@pytest.mark.parametrize("seed", range(12))
+@pytest.mark.parametrize("seed", [*range(9), *HARD_SEEDS])
 def test_a_few_histories(site):
     History(site).run()
 

@@ -73,8 +73,10 @@ def written(commands: Iterable[Command]) -> Iterator[tuple[Claim, str]]:
 
 
 def resized_pools(commands: Iterable[Command]) -> set[str]:
-    """Return the pools that get another size, `min_size` or rule. It needs no map."""
-    return {claim.name for claim, _ in written(relevant(commands)) if claim.setting in _LAYOUT}
+    """Return the pools that are new, or get another size, `min_size` or rule. It needs no map."""
+    commands = relevant(commands)
+    new = {given["pool"] for prefix, given in commands if prefix == "osd pool create"}
+    return new | {claim.name for claim, _ in written(commands) if claim.setting in _LAYOUT}
 
 
 def effects_of(

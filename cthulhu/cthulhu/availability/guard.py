@@ -201,8 +201,7 @@ def risks_to_grants(osd_map: OsdMap, claims: Claims, effects: Effects) -> list[R
 def _may_affect_pgs(view: ClusterView, commands: list[Command]) -> bool:
     if view.sync_objects.peek(SyncType.OSD_MAP) is None:
         return True
-    creates_pool = any(prefix == "osd pool create" for prefix, _ in commands)
-    return creates_pool or bool(effects_of(view.osd_map, commands))
+    return bool(resized_pools(commands) or effects_of(view.osd_map, commands))
 
 
 def _is_given_up(claims: Claims, pool: str) -> bool:
@@ -219,7 +218,8 @@ def _raised_min_sizes(view: ClusterView, commands: list[Command]) -> Iterator[tu
 
 
 def _lacks_replicas(view: ClusterView, pool: Pool) -> bool:
-    if any(osd.in_ and not osd.up for osd in view.osd_map.osds):
+    # One that has just been marked out may not be in the summary yet
+    if any(not (osd.up or osd.destroyed) for osd in view.osd_map.osds):
         return True
     if view.sync_objects.peek(SyncType.PG_SUMMARY) is None:
         return False

@@ -23,6 +23,7 @@ class PgAvailability:
         self._map = osd_map or OsdMap(0)
         self._pgs = live.pgs
         self._by_osd = live.pgs_by_osd
+        self._down = {osd.id for osd in self._map.osds if osd.in_} - live.up_from.keys()
         self._below = {
             number
             for number in self._endangered()
@@ -106,7 +107,11 @@ class PgAvailability:
         surplus = max(0, len(pg.complete) - self._size(pg)) if self._size(pg) else 0
         if not self._is_enough(pg, self._counted(pg, without)[surplus:]):
             return False
-        if len(pg.target) < self._size(pg) and {*pg.target} <= {*pg.complete}:
+        if not pg.target:
+            return True
+        is_short = len(pg.target) < self._size(pg) and {*pg.target} <= {*pg.complete}
+        # The up set omits an OSD that is down. One of a granted host can return, and stop again
+        if is_short and self._down.isdisjoint(self.absent) and self._down.isdisjoint(without):
             return True  # CRUSH finds too few OSDs, so the PG keeps its others
         # A backfill can end at any moment, and the PG then leaves its present OSDs
         staying = [osd for osd in pg.target if osd not in self.absent and osd not in without]
