@@ -88,7 +88,9 @@ def test_at_the_automatic_pace_a_host_is_drained_and_added_again_under_writes(si
     drained = cluster.osds_of("node2")
     both = {"kind": "balance", "pace": "automatic", "backfills_per_osd": 3}
     assert site.admin.post(site.cluster_path("movement"), both).status_code == 400
-    with cluster.writing():
+    with cluster.writing() as writes:
+        # The manager's rates follow the clients by two reports of the OSDs
+        site.wait_for(lambda: len(writes) > 300, 120)
         movement = call(site, "movement", {"kind": "change", "drain": ["node2"], "mark_out": True})
         row = until(site, movement, lambda row: row["automatic"] and row["bytes_moved"])
         assert row["automatic"]["osds"][0]["has_clients"]
