@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from unittest.mock import Mock
 
+import gevent
 import msgspec
 import pytest
 
@@ -42,8 +43,9 @@ def view():
 
 
 @pytest.fixture
-def surveys(tmp_path):
-    return Surveys(Mock(whisper_path=tmp_path), list, lambda fsid: b"")
+def surveys(tmp_path, view):
+    clusters = [Mock(view=view, stale=False)]
+    return Surveys(Mock(whisper_path=tmp_path), lambda: clusters, lambda fsid: b"")
 
 
 def test_a_slow_analysis_is_kept_without_verdicts_after_a_map_change(surveys, view, calculate):
@@ -71,3 +73,19 @@ def test_a_map_change_during_an_analysis_leaves_the_verdicts_to_the_next(surveys
     assert is_stale
     assert survey.capacity.host_verdict.is_unknown
     assert surveys.current(view) == (calculate.return_value, False)
+
+
+def test_a_page_without_verdicts_gets_the_next_analysis_as_soon_as_it_may_run(
+    surveys, view, calculate
+):
+    surveys.current(view)
+    latest = view.state(Latest)
+    latest.cost = 6
+    view.version.return_value = 2
+    surveys.current(view)
+    latest.when = latest.tried = latest.when - 61
+    surveys._tick()
+    with gevent.Timeout(30):
+        while view.announce.call_count < 2:
+            gevent.sleep(0.01)
+    assert calculate.call_count == 2

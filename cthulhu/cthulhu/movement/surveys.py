@@ -32,7 +32,7 @@ FOR_READERS, FOR_ALERTS, AFTER_CHANGE = 60.0, 3600.0, 300.0
 """Seconds after which a survey is made again: if somebody reads it, if nobody does, and if nobody
 does but the OSD map has changed."""
 AFTER_FAILURE = 15.0
-"""The same after one that has failed, as long as readers are told that the last is outdated."""
+"""The same after one that has failed or is of an older map, as long as readers are told that the last is outdated."""
 DUTY = 10
 """Readers of a big cluster get a survey until it is this many times as old as it took."""
 MAP_HAS_CHANGED = "The OSD map has changed since the analysis"
@@ -54,6 +54,8 @@ class Latest:
     tried: float = field(default_factory=time.time)
     wanted_at: float = 0.0
     """When `last_known` has last asked for one."""
+    is_awaited: bool = False
+    """A reader has got unknown verdicts. An open page reads again only when the next is announced."""
     flight: SingleFlight = field(default_factory=SingleFlight)
 
 
@@ -91,7 +93,8 @@ class Surveys:
         assert latest.found is not None
         if why := latest.failure or ("" if is_fresh else "A new analysis is running"):
             return _outdated(latest.found, why), True
-        if latest.epoch != view.version(SyncType.OSD_MAP):
+        latest.is_awaited = latest.epoch != view.version(SyncType.OSD_MAP)
+        if latest.is_awaited:
             return _outdated(latest.found, MAP_HAS_CHANGED), True
         return latest.found, False
 
@@ -124,7 +127,9 @@ class Surveys:
             view, latest = cluster.view, cluster.view.state(Latest)
             is_same = latest.found is not None and latest.epoch == view.version(SyncType.OSD_MAP)
             wait = FOR_ALERTS if is_same else AFTER_CHANGE
-            wait = max(AFTER_FAILURE if latest.failure else wait, DUTY * latest.cost)
+            if latest.failure or latest.is_awaited:
+                wait = AFTER_FAILURE
+            wait = max(wait, DUTY * latest.cost)
             if time.time() - latest.tried > wait and not cluster.stale:
                 latest.tried = time.time()
                 gevent.spawn(self._in_background, view)
@@ -132,6 +137,7 @@ class Surveys:
     def _in_background(self, view: ClusterView) -> None:
         try:
             self.current(view)
+            view.state(Latest).is_awaited = False  # only a reader asks for yet another
         except CalamariError as error:
             log.info("Surveying %s: %s", view.name, error)
 
