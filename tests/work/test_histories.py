@@ -16,7 +16,7 @@ down, and a new pool during a restart."""
 
 
 @pytest.mark.thorough
-@pytest.mark.parametrize("seed", [*range(9), *HARD_SEEDS])
+@pytest.mark.parametrize("seed", [*range(12), *HARD_SEEDS])
 def test_a_few_histories(site):
     History(site).run()
 

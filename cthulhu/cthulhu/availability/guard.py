@@ -135,7 +135,7 @@ class ChangeGuard:
             if command[0] != UPMAPS
         ]
         effects = effects_of(view.osd_map, [*under_way, *commands], new_pool)
-        effects.kept_up = own.kept_up
+        effects.kept_up = own.kept_up  # the nodown of an earlier request was judged with it
         return risks_to_grants(view.osd_map, claims, effects)
 
 

@@ -71,7 +71,7 @@ class LiveState(msgspec.Struct, frozen=True, dict=True):
         return found
 
     @cached_property
-    def endangered(self) -> dict[tuple[int, frozenset[int]], list[int]]:
+    def endangered_pgs_cache(self) -> dict[tuple[int, frozenset[int]], list[int]]:
         """Return the cache that all `PgAvailability` of this state share."""
         return {}
 

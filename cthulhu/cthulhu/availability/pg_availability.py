@@ -37,13 +37,13 @@ class PgAvailability:
         """
         live = self._live
         key = self._map.epoch, live.osds | self.absent
-        if key not in live.endangered:
-            live.endangered[key] = [
+        if key not in live.endangered_pgs_cache:
+            live.endangered_pgs_cache[key] = [
                 number
                 for number, pg in enumerate(self._pgs)
                 if pg.pool in live.pools and not self._stays_active(pg, live.osds)
             ]
-        return live.endangered[key]
+        return live.endangered_pgs_cache[key]
 
     def inactive_without(self, osds: Set[int]) -> list[Pg]:
         """With the PGs that seem below `min_size` already, in all pools that can use these OSDs:

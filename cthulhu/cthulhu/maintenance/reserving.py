@@ -89,7 +89,9 @@ class Pass:
             State.RESTORING: self._restore,
         }
         try:
-            status = self._why_restored(reservation) or steps[reservation.state](reservation)
+            status = self._why_paused_after_restore(reservation) or steps[reservation.state](
+                reservation
+            )
         except CalamariError as error:
             status = f"Trying again: {error.detail}"
             self.has_failed = True
@@ -106,7 +108,7 @@ class Pass:
         elif reservation.released_at and reservation.state in (State.PREPARING, State.GRANTED):
             self._move(reservation, State.RETURNING, "Released")
 
-    def _why_restored(self, reservation: Reservation) -> str:
+    def _why_paused_after_restore(self, reservation: Reservation) -> str:
         """Return why no step may be taken: the record may be outdated."""
         pause = self._work.pauses.of(self._fsid)
         if pause is None or not pause.after_restore or reservation.cancelled:
@@ -140,7 +142,7 @@ class Pass:
                 is_lasting = any(objection.is_lasting for objection in refusal.objections)
                 reservation.needs_person = is_alone and is_lasting
                 return str(refusal)
-            if why := self._why_resizing(reservation):
+            if why := self._why_pg_count_changes(reservation):
                 return why
             reservation.daemons = daemons
             reservation.down_osds = []
@@ -209,20 +211,22 @@ class Pass:
             if is_earlier and (is_on_host or effects_of(osd_map, commands, new_pool)):
                 reservation.remapped_at = time.time()
                 return f"Waiting for the request '{request.plan.headline}'"
-        if why := self._why_resizing(reservation):
+        if why := self._why_pg_count_changes(reservation):
             reservation.remapped_at = time.time()
             return why
         quiet = time.time() - max(reservation.since, reservation.remapped_at)
         is_early = quiet < PG_STATS_DELAY_SECONDS
-        return "Waiting for new PG statistics" if is_early and self._exposed(reservation) else ""
+        return (
+            "Waiting for new PG statistics" if is_early and self._pools_at_risk(reservation) else ""
+        )
 
-    def _why_resizing(self, reservation: Reservation) -> str:
-        for pool in self._exposed(reservation):
+    def _why_pg_count_changes(self, reservation: Reservation) -> str:
+        for pool in self._pools_at_risk(reservation):
             if pool.pgp_num != pool.pgp_num_goal:
                 return f"Waiting until pool {pool.name} has its new number of PGs"
         return ""
 
-    def _exposed(self, reservation: Reservation) -> list[Pool]:
+    def _pools_at_risk(self, reservation: Reservation) -> list[Pool]:
         """Return the pools that another placement could stop, unless that risk is accepted."""
         osd_map = self.cluster.view.osd_map
         absent = self._work.claims(self._fsid).absent_osds(osd_map)

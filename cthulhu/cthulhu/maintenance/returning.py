@@ -28,7 +28,7 @@ def may_still_go_down(reservation: Reservation) -> bool:
 
 
 def why_not_back(reservation: Reservation, running: Running, view: ClusterView) -> str:
-    missing = running.missing(_expected(reservation), reservation.gateways)
+    missing = running.missing(_awaited_daemons(reservation), reservation.gateways)
     if missing and not _are_only_spare_mds(missing, reservation, running, view):
         return f"Waiting for {named(missing)} to be back"
     unchanged = _not_seen_to_restart(reservation, running)
@@ -76,7 +76,7 @@ def outcome_of(reservation: Reservation, running: Running, view: ClusterView) ->
     return f"{sentence}. {count} PGs lack a replica" if count else sentence
 
 
-def _expected(reservation: Reservation) -> list[Daemon]:
+def _awaited_daemons(reservation: Reservation) -> list[Daemon]:
     """Return the daemons to wait for. When one OSD of a host that was down starts, all should."""
     started = live_state.osd_ids(reservation.daemon_names)
     others = [osd for osd in reservation.down_osds if started and osd not in started]

@@ -31,8 +31,8 @@ RESOURCES = ("capacity", "failure_domain")
 FOR_READERS, FOR_ALERTS, AFTER_CHANGE = 60.0, 3600.0, 300.0
 """Seconds after which a survey is made again: if somebody reads it, if nobody does, and if nobody
 does but the OSD map has changed."""
-AFTER_FAILURE = 15.0
-"""The same after one that has failed or is of an older map, as long as readers are told that the last is outdated."""
+WHILE_OUTDATED = 15.0
+"""Seconds until the next survey, if the last one has failed or a reader has found it outdated."""
 DUTY = 10
 """Readers of a big cluster get a survey until it is this many times as old as it took."""
 MAP_HAS_CHANGED = "The OSD map has changed since the analysis"
@@ -128,7 +128,7 @@ class Surveys:
             is_same = latest.found is not None and latest.epoch == view.version(SyncType.OSD_MAP)
             wait = FOR_ALERTS if is_same else AFTER_CHANGE
             if latest.failure or latest.is_awaited:
-                wait = AFTER_FAILURE
+                wait = WHILE_OUTDATED
             wait = max(wait, DUTY * latest.cost)
             if time.time() - latest.tried > wait and not cluster.stale:
                 latest.tried = time.time()

@@ -21,13 +21,13 @@ class WorkResource(ServiceResource):
         rows = [
             _row(manager, cluster, work)
             for cluster in fsids
-            if cluster in allowed and _is_known(manager, cluster)
+            if cluster in allowed and _is_known_cluster(manager, cluster)
             for work in manager.work.of(cluster, query.get(HIDDEN_SCOPES, ()))
         ]
         return sorted(rows, key=self.id_of)
 
 
-def _is_known(manager: Manager, fsid: str) -> bool:
+def _is_known_cluster(manager: Manager, fsid: str) -> bool:
     """Return False for a removed cluster. Its work stays stored, because it may be added again."""
     return manager.cluster_table.find(fsid) is not None or fsid in manager.orchestrator.desired
 

@@ -56,7 +56,7 @@ class Register:
 
     @contextmanager
     def checking(self, fsid: str) -> Iterator[None]:
-        """Hold that lock for a caller who cannot wait long. Raises NoReply."""
+        """Hold the cluster's lock during a check. Raises NoReply if it is not free in time."""
         lock = self.lock(fsid)
         if not lock.acquire(timeout=LOCK_WAIT_SECONDS):
             raise NoReply("Another change is being checked, and the cluster has not answered")

@@ -150,7 +150,7 @@ class Holds:
         hold.before = UNSET
         try:
             return self.writer.submit(cluster, [(hold, value)], caller)
-        except Exception:
+        except Exception:  # a flag that got no request must not stay recorded
             if former:
                 self.table.save(former)
             else:
