@@ -47,7 +47,7 @@ class Site:
         """The commands that hang, and those that fail."""
         self.slowness = self.crashes_per_write = 0.0
         self._is_calling = self._has_crashed = False
-        self._config, self._executed, self._declared = config, set(), None
+        self._config, self._journal, self._declared = config, {}, None
         self._store = stand_ins.MemoryStore(self._may_crash)
         for name, value in {
             "storage.cephfs.ranks.live": ranks.mirrored,
@@ -160,9 +160,12 @@ class Site:
         return SimpleNamespace(run=run)
 
     def _execute(self, request, host):
-        if request.id in self._executed:  # the agent's journal knows it
-            return ""
-        self._executed.add(request.id)
+        """Return the request's error. Like the agent's journal, it keeps the first outcome."""
+        if request.id not in self._journal:
+            self._journal[request.id] = self._send(request, host)
+        return self._journal[request.id]
+
+    def _send(self, request, host):
         try:
             for command, given in request.plan.commands:
                 self.sent.append((command, given))

@@ -10,9 +10,10 @@ import pytest
 from .history import History
 
 FIRST_SEED = int(os.environ.get("CALAMARI_FIRST_SEED", "0"))
-HARD_SEEDS = 9290, 9360, 9586
-"""A higher `min_size` beside an OSD that is down and out, a PG that moves to a granted host which is
-down, and a new pool during a restart."""
+HARD_SEEDS = 333, 9290, 9360, 9586, 11966
+"""An OSD that returns after its PG's statistics, a higher `min_size` beside an OSD that is down and
+out, a PG that moves to a granted host which is down, a new pool during a restart, and a restart right
+after PGs have moved."""
 
 
 @pytest.mark.thorough

@@ -110,14 +110,21 @@ class PgAvailability:
         if not pg.target:
             return True
         is_short = len(pg.target) < self._size(pg) and {*pg.target} <= {*pg.complete}
-        # The up set omits an OSD that is down. One of a granted host can return, and stop again
-        if is_short and self._down.isdisjoint(self.absent) and self._down.isdisjoint(without):
+        # One of a granted host can return, and stop again
+        if is_short and not self._may_omit(pg, self.absent) and not self._may_omit(pg, without):
             return True  # CRUSH finds too few OSDs, so the PG keeps its others
         # A backfill can end at any moment, and the PG then leaves its present OSDs
         staying = [osd for osd in pg.target if osd not in self.absent and osd not in without]
         if len(staying) == len(pg.target):
             return True
         return self._is_enough(pg, [osd for osd in staying if osd in self._live.up_from])
+
+    def _may_omit(self, pg: Pg, osds: Set[int]) -> bool:
+        """Return whether the PG's up set may lack one of these OSDs, because that was down."""
+        if not self._down.isdisjoint(osds):
+            return True
+        up_from = self._live.up_from
+        return pg.epoch is not None and any(up_from.get(osd, 0) > pg.epoch for osd in osds)
 
     def _is_enough(self, pg: Pg, osds: list[int]) -> bool:
         pool = self._live.pools[pg.pool]

@@ -40,6 +40,8 @@ class Check:
     absent: Collection[str]
     """The daemons that requests interrupt, or may still interrupt."""
     claims: Claims = field(default_factory=Claims)
+    remapped: frozenset[str] = frozenset()
+    """See `Disruptions.remapped`."""
 
     @property
     def reserved(self) -> Mapping[str, str]:
@@ -64,7 +66,8 @@ class Check:
         running = {name for name in names if self._may_run(live, name)}
         snapshot = snapshot_of(self.monitor, self.state, running)
         disrupted = dict.fromkeys(self.absent, NEVER)
-        admission = Admission(replace(snapshot, live=live, disrupted=disrupted, claims=self.claims))
+        snapshot = replace(snapshot, live=live, disrupted=disrupted, claims=self.claims)
+        admission = Admission(replace(snapshot, remapped=self.remapped))
         return found + [each for group in groups for each in admission.objections(group, removing)]
 
     def _may_run(self, live: LiveState, name: str) -> bool:

@@ -148,7 +148,10 @@ class ForeignCluster:
             absent = self._absent(own)
             found = state.read(self.monitor.view)
             found.require("hosts", "daemons")
-            yield Check(self.monitor, found, absent, self.engine.work.claims(self.fsid))
+            remapped = self.engine.snapshots.disruptions.remapped(
+                self.fsid, self.engine.requests.under_way(self.fsid), self.monitor.view.osd_map
+            )
+            yield Check(self.monitor, found, absent, self.engine.work.claims(self.fsid), remapped)
 
     @contextmanager
     def changing(self, own: UserRequest | None = None) -> Iterator[Check]:

@@ -145,7 +145,9 @@ class ClusterAccess:
     ) -> list[Objection]:
         snapshot = reading.into(self.engine.full_snapshot(self.fsid))
         claims = Claims() if is_alone else snapshot.claims.without_host(host)
-        found = daemons.objections(replace(snapshot, claims=claims), self.running, stopping)
+        # A reservation waits for remapped PGs once, and the guard then keeps its grant safe
+        snapshot = replace(snapshot, claims=claims, remapped=frozenset())
+        found = daemons.objections(snapshot, self.running, stopping)
         return found + daemons.gaps(self.running)
 
     def check_stop(self, osds: Sequence[int]) -> Verdict:

@@ -16,7 +16,7 @@ from calamari_api.resources.work import Kind
 from calamari_api.risks import PGS_INACTIVE, UPGRADE_RUNNING
 
 from ..availability.effects import effects_of, layout_of_new_pool, relevant
-from ..availability.live_state import osd_ids
+from ..availability.live_state import PG_STATS_DELAY_SECONDS, osd_ids
 from ..availability.worst_case import WorstCase, layouts_of
 from ..base.host_names import is_same_host
 from ..cluster.osd_map import Pool
@@ -32,7 +32,6 @@ from .access import ClusterAccess
 from .grants import Grants
 from .noout import covered_by, noout_for, noout_for_each
 from .reservation import Reservation
-from .returning import PG_STATS_DELAY_SECONDS
 from .under_cephadm import UnderCephadm
 
 PREPARATION_TIMEOUT_SECONDS = 120.0

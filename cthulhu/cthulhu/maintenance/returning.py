@@ -17,8 +17,6 @@ from .reservation import Reservation
 REBOOT_GRACE_SECONDS = 90.0
 """A reboot may begin this long after the release: `shutdown -r` waits for a minute. Daemons that
 have restarted prove nothing before that, because a package update may have restarted them."""
-PG_STATS_DELAY_SECONDS = 12.0
-"""The PG statistics show a change of the OSD map after this time."""
 SPARE_MDS_WAIT_SECONDS = 120.0
 HINDERING_FLAGS = "noup", "norecover", "nobackfill", "norebalance"
 

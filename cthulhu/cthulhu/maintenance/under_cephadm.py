@@ -34,7 +34,8 @@ class UnderCephadm:
             step = EnterMaintenance(host=name, interrupts=names)
             self.cluster.require(check, step)
             claims = Claims() if is_alone else check.claims
-            yield self.cluster.objections(replace(check, claims=claims), step)
+            check = replace(check, claims=claims, remapped=frozenset())
+            yield self.cluster.objections(check, step)
 
     def request_on(self, host: str) -> UserRequest | None:
         """Return the unfinished request that is about this host."""

@@ -22,6 +22,7 @@ from calamari_api.risks import NOTHING_ACCEPTED, Override
 from ..availability import live_state
 from ..availability.live_state import LiveState, osd_ids
 from ..availability.pg_availability import PgAvailability
+from ..availability.worst_case import WorstCase, layouts_of
 from ..errors import listed
 from ..requests.plan import Plan
 from .disruptions import ACCEPTED, BACK_AFTER, CHECKED, NEVER, interrupted_by, is_rolling
@@ -92,7 +93,7 @@ class Admission:
             of_rules = (
                 self._monitors(live, by_type["mon"], removing),
                 self._pg_statistics(live, by_type["osd"]),
-                self._pgs(live, by_type["osd"]),
+                self._pgs(live, by_type["osd"]) or self._remapped_pgs(by_type["osd"]),
                 self._managers(live, by_type["mgr"]),
                 self._ranks(live, by_type["mds"]),
             )
@@ -260,13 +261,32 @@ class Admission:
         what = f"The state of {live.unknown_pgs} PGs is not known"
         return Objection(risks.CANNOT_CHECK, what, names, "their statistics to reach the manager")
 
+    def _absent_osds(self) -> set[int]:
+        known = {*self._of_type("osd"), *self._snapshot.disrupted, *self._absent}
+        return set(osd_ids(filter(self._why_absent, known)))
+
+    def _remapped_pgs(self, names: set[str]) -> Objection | None:
+        """Object if PGs may have just moved to these OSDs, in a pool that cannot spare them."""
+        osd_map = self._snapshot.osd_map
+        if not (names and osd_map and self._snapshot.remapped):
+            return None
+        worst = WorstCase(osd_map, self._absent_osds().union(osd_ids(names)))
+        pools = [
+            f"pool {name}"
+            for name, layout in layouts_of(osd_map).items()
+            if name in self._snapshot.remapped and worst.could_stop(layout)
+        ]
+        if not pools:
+            return None
+        what = f"PGs of {_listed(pools)} may have just moved to {_listed(names)}, and could stop"
+        about = {*names, *pools}
+        return Objection(risks.PGS_INACTIVE, what, about, "new PG statistics", is_brief=True)
+
     def _pgs(self, live: LiveState, names: set[str]) -> Objection | None:
         if not names:
             return None
         if self._availability is None:
-            known = {*self._of_type("osd"), *self._snapshot.disrupted, *self._absent}
-            absent = filter(self._why_absent, known)
-            self._availability = PgAvailability(live, self._snapshot.osd_map, set(osd_ids(absent)))
+            self._availability = PgAvailability(live, self._snapshot.osd_map, self._absent_osds())
         availability, osds = self._availability, set(osd_ids(names))
         availability.absent.update(osd_ids(self._admitted))
         inactive = availability.inactive_without(osds)

@@ -9,8 +9,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from ..availability.effects import resized_pools
+from ..availability.effects import effects_of, relevant, resized_pools
+from ..availability.live_state import PG_STATS_DELAY_SECONDS
 from ..base.clock import now
+from ..cluster.osd_map import OsdMap
 from ..requests.plan import Plan
 from ..requests.user_request import State, UserRequest
 
@@ -21,6 +23,8 @@ ROLLING = "interrupt "
 GRACE = 45.0
 """Seconds within which Ceph notices a dead daemon: twice `osd_heartbeat_grace`, and longer than a
 cancelled job may still start."""
+READING_VALID_SECONDS = 5.0
+"""A live state admits steps for this long. An older one only explains a refusal."""
 NEVER = 1 << 32
 BACK_AFTER, CHECKED = "back_after", "checked"
 """In `Plan.note`. The daemon is back once it is in a map after that epoch, or with None as soon as
@@ -57,7 +61,7 @@ class Disruptions:
         self._ended: list[UserRequest] = []
 
     def on_end(self, request: UserRequest) -> None:
-        if interrupted_by(request.plan):
+        if interrupted_by(request.plan) or relevant(request.plan.commands):
             self._ended = [*filter(_is_recent, self._ended), request]
 
     def of(self, fsid: str, under_way: Iterable[UserRequest]) -> Mapping[str, int]:
@@ -72,7 +76,25 @@ class Disruptions:
                 found[name] = max(epoch, found.get(name, 0))
         return found
 
+    def remapped(
+        self, fsid: str, under_way: Iterable[UserRequest], osd_map: OsdMap | None
+    ) -> frozenset[str]:
+        """Return the pools whose PGs may have a placement that their statistics do not show yet."""
+        seconds = PG_STATS_DELAY_SECONDS + READING_VALID_SECONDS
+        ended = [request for request in self._ended if _is_recent(request, seconds)]
+        # Ceph changes the number of PGs for hours after the command
+        unsent = [request for request in under_way if not request.results]
+        commands = [
+            command
+            for request in (*ended, *unsent)
+            if request.record.fsid == fsid
+            for command in relevant(request.plan.commands)
+        ]
+        if not commands or osd_map is None:
+            return frozenset()
+        return frozenset(effects_of(osd_map, commands).remapped)
 
-def _is_recent(request: UserRequest) -> bool:
+
+def _is_recent(request: UserRequest, seconds: float = GRACE) -> bool:
     ended = request.record.completed_at
-    return ended is not None and (now() - ended).total_seconds() < GRACE
+    return ended is not None and (now() - ended).total_seconds() < seconds

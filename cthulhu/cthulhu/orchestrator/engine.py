@@ -118,7 +118,7 @@ class Engine:
         return [name for name in names if name]
 
     def _load_disruptions(self) -> None:
-        for record in self._store.run(journal.ended_within, GRACE, KIND):
+        for record in self._store.run(journal.ended_within, GRACE):
             self.snapshots.disruptions.on_end(UserRequest(record))
 
     def start(self) -> None:

@@ -17,14 +17,13 @@ from ..availability.live_state import PENDING, LiveState
 from ..cluster.view import ClusterView
 from ..errors import CalamariError
 from ..rados.osds.safety import safe_to_destroy
+from .disruptions import READING_VALID_SECONDS
 from .snapshot import ClusterSnapshot
 
 CHECK_INTERVAL = 3.0
 """Seconds between two rounds of queries."""
 QUICK_INTERVAL, QUICK_FOR = 0.3, 30.0
 """The interval for QUICK_FOR seconds after a disruption, when a rolling restart is waiting."""
-VALID_FOR = 5.0
-"""Seconds for which a live state admits steps. An older one only explains a refusal."""
 
 
 @dataclass(frozen=True)
@@ -36,7 +35,8 @@ class Reading:
     at: float = field(default_factory=time.monotonic)
 
     def into(self, snapshot: ClusterSnapshot) -> ClusterSnapshot:
-        error = self.error or (PENDING if time.monotonic() - self.at > VALID_FOR else "")
+        is_old = time.monotonic() - self.at > READING_VALID_SECONDS
+        error = self.error or (PENDING if is_old else "")
         return replace(snapshot, live=self.live, live_error=error)
 
 

@@ -131,6 +131,8 @@ class ClusterSnapshot:
     """See `Disruptions.of`."""
     resizing: frozenset[str] = frozenset()
     """The pools to which a request is about to give another size, `min_size` or rule."""
+    remapped: frozenset[str] = frozenset()
+    """See `Disruptions.remapped`."""
     claims: Claims = field(default_factory=Claims)
     holds: Sequence[Hold] = ()
     paused: bool = False

@@ -76,6 +76,7 @@ class SnapshotBuilder:
             disrupted=self.disruptions.of(fsid, under_way),
             claims=claims,
             resizing=resizing_by(under_way),
+            remapped=self.disruptions.remapped(fsid, under_way, facts.get("osd_map")),
             holds=[copy(hold) for hold in desired.holds.table.of(fsid)],
             paused=desired.work.pauses.of(fsid) is not None,
             in_progress={

@@ -54,9 +54,9 @@ def unfinished() -> list[UserRequestRecord]:
     )
 
 
-def ended_within(seconds: float, kind: str) -> list[UserRequestRecord]:
-    since = now() - timedelta(seconds=seconds)
-    return list(UserRequestRecord.objects.filter(kind=kind, completed_at__gt=since))
+def ended_within(seconds: float, kind: str | None = None) -> list[UserRequestRecord]:
+    ended = UserRequestRecord.objects.filter(completed_at__gt=now() - timedelta(seconds=seconds))
+    return list(ended.filter(kind=kind) if kind else ended)
 
 
 def completed(kind: str, functions: Sequence[str]) -> list[UserRequestRecord]:
