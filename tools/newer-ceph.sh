@@ -21,12 +21,13 @@ mkdir -p "$2"
 dir=$(cd "$2" && pwd)
 root=$dir/root apt=$dir/apt
 # base-files: the daemons report their Debian release; coreutils: `rbd trash move` runs date
-packages=(base-files coreutils ceph-mon ceph-mgr ceph-osd ceph-mds ceph-common ceph-mgr-modules-core ceph-volume radosgw)
+packages=(base-files coreutils ceph-mon ceph-mgr ceph-osd ceph-mds ceph-common ceph-mgr-modules-core ceph-volume radosgw
+  cephfs-mirror)
 packages+=("${@:3}")
 files='./usr/*'
 [ $# = 2 ] || files='./*'
 programs=(ceph ceph-mon ceph-mgr ceph-osd ceph-mds ceph-authtool ceph-conf monmaptool osdmaptool crushtool
-  rados rbd rbd-mirror radosgw radosgw-admin ceph-volume ceph-bluestore-tool)
+  rados rbd rbd-mirror cephfs-mirror radosgw radosgw-admin ceph-volume ceph-bluestore-tool)
 
 fetch() {
   fetch_private_lists "$suite" "$apt"
@@ -162,5 +163,10 @@ for program in "${programs[@]}"; do
     [ ! -e "$root/usr/$place/$program" ] || write_program "$program" "$place"
   done
 done
+# For CALAMARI_CEPH_PYTHON, so that a server uses this librados and librbd. It must not be on the PATH.
+mkdir -p "$dir/libexec"
+client_script python3 >"$dir/libexec/.python3.$$"
+chmod +x "$dir/libexec/.python3.$$"
+mv "$dir/libexec/.python3.$$" "$dir/libexec/python3"
 [ -e "$root/usr/bin/rbd-mirror" ] || add_rbd_mirror
 "$dir/bin/ceph" --version

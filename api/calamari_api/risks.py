@@ -61,7 +61,16 @@ STILL_KEPT = _code("still_kept", "The image was to stay in the trash for longer.
 DELETES_COPY = _code("deletes_copy", "The other cluster deletes its copy of a mirrored image.")
 NOT_PRIMARY = _code("not_primary", "This copy is not the primary, and would get no more updates.")
 NO_PRIMARY = _code("no_primary", "A resync would delete the copy with no primary to fetch.")
-WRITES_LOST = _code("writes_lost", "The primary is not demoted, so its latest writes may be lost.")
+WRITES_LOST = _code(
+    "writes_lost", "This copy is not proved to have the other cluster's last writes."
+)
+TWO_PRIMARIES = _code("two_primaries", "The image is still primary in a cluster that works.")
+DISCARDS_NEWEST = _code(
+    "discards_newest", "A resync would discard the side that was promoted last."
+)
+MIRRORED_CLONE = _code("mirrored_clone", "Ceph corrupts the copy of a clone that it mirrors.")
+DAMAGED_COPY = _code("damaged_copy", "A drill has found that the copy differs from the primary.")
+LEFT_BEHIND = _code("left_behind", "Images without a usable copy would stay in the other cluster.")
 
 
 class Risk(msgspec.Struct, frozen=True):

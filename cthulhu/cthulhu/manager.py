@@ -21,11 +21,14 @@ from .maintenance.keeper import MaintenanceKeeper
 from .mgr.modules import Modules
 from .monitoring.alerts.contact import without_contact
 from .monitoring.alerts.measures import (
+    DIVERGED,
     FINDING,
     MIRROR_OVERDUE,
     NEVER,
+    READINESS,
     RESERVATION_OVERDUE,
     STALLED,
+    UNCOPIED,
     UNSAFE,
     UNSAFE_GRANTS,
     WITHOUT_CONTACT,
@@ -48,12 +51,15 @@ from .provisioning.agents import AgentKeeper
 from .provisioning.diamond import DiamondKeeper
 from .rados.holds.keeper import Holds
 from .rados.pools import kinds as pool_kinds
+from .recovery.keeper import RecoveryKeeper
 from .standby.lease import Lease
 from .standby.servers import ManagementServers
 from .storage.cephfs import kinds as cephfs_kinds
 from .storage.cephfs.schedule_watch import ScheduleWatch
 from .storage.nfs import kinds as nfs_kinds
 from .storage.rbd import kinds as rbd_kinds
+from .storage.rbd import mirror_gate
+from .storage.rbd.mirror_verdicts import CONFLICTS, STOPPED
 from .storage.rbd.mirror_watch import MirrorWatch
 from .storage.rbd.schedules import Schedules
 from .storage.s3 import kinds as s3_kinds
@@ -113,9 +119,7 @@ class Manager(Core):
         )
         self.foreign = ForeignClusters(store, self.orchestrator)
         self.maintenance = MaintenanceKeeper(store, eventer, self.foreign)
-        self.maintenance.after_pass.append(
-            lambda fsid: self.alerts.evaluate_now(self.cluster(fsid), UNSAFE_GRANTS)
-        )
+        self.maintenance.after_pass.append(lambda fsid: self._evaluate_now(fsid, UNSAFE_GRANTS))
         self.stops = Stops(store, self.hosts, requests)
         self.modules = Modules(config, store, eventer, self.orchestrator)
         self.declared = Registry(store, eventer, self.orchestrator)
@@ -136,6 +140,9 @@ class Manager(Core):
         self.checkups = Checkups(config, store, self.clusters, self._intended_flags)
         self.history = History(store, self.cluster)
         self.incidents = Incidents(config, store, eventer, self.cluster_table, self.hosts)
+        self.recovery = RecoveryKeeper(store, eventer, self.foreign, servers)
+        self.recovery.after_judging.append(lambda fsid: self._evaluate_now(fsid, READINESS))
+        self.mirrors.after_round.append(lambda fsid: self._evaluate_now(fsid, DIVERGED))
         self.labels = Labels(store)
         self.fleet = Fleet(
             self.labels,
@@ -145,10 +152,12 @@ class Manager(Core):
             self.incidents,
             self.surveys,
             self.work,
+            self.recovery,
         )
         for kinds in (pool_kinds, rbd_kinds, cephfs_kinds, subvolume_kinds, nfs_kinds, s3_kinds):
             kinds.register(requests)
         muting.register(requests)
+        mirror_gate.register(requests)
         finders.register()
         CephadmWork(self.foreign).register()
         # A feature comes after those that it depends on
@@ -159,9 +168,14 @@ class Manager(Core):
             *(self.rbd_schedules, self.mirrors, self.load, self.quotas, self.management_servers),
             *(ScheduleWatch(eventer, self.clusters), self.movements, self.surveys),
             *(self.checkups, self.history, self.incidents),
-            *(self.maintenance, self.labels),
+            *(self.maintenance, self.recovery, self.labels),
         ):
             feature.register(self.hooks)
+
+    def _evaluate_now(self, fsid: str, measure: QuotaMeasure) -> None:
+        for cluster in self.clusters():
+            if cluster.fsid == fsid:
+                self.alerts.evaluate_now(cluster, measure)
 
     def _intended_flags(self, fsid: str) -> list[str]:
         return [
@@ -179,6 +193,10 @@ class Manager(Core):
             return self.maintenance.overdue(fsid)
         if measure == UNSAFE_GRANTS:
             return self.maintenance.unsafe(fsid)
+        if measure == READINESS:
+            return self.recovery.sampled(fsid)
+        if measure in (DIVERGED, UNCOPIED):
+            return self.mirrors.troubled(fsid, CONFLICTS if measure == DIVERGED else STOPPED)
         if measure == UNSAFE:
             days, when, why = self.surveys.days_until_unsafe(self.cluster(fsid).view)
             values = {fsid: NEVER if days is None else days} if when else {}

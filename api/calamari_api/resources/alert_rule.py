@@ -16,7 +16,7 @@ from calamari_api.scopes import Scope
 
 SCOPES = (
     *("cluster", "pool", "osd", "host", "subvolume", "bucket", "s3_user"),
-    *("wait", "rbd_image", "finding"),
+    *("wait", "rbd_image", "finding", "recovery_plan"),
 )
 Condition = Annotated[str, one_of("above", "below")]
 AlertSeverity = Annotated[str, one_of(*ALERT_SEVERITIES)]
@@ -37,9 +37,9 @@ class AlertRuleRow(msgspec.Struct):
     """A measure of the scope as listed by `metrics`, such as `fill` or `latency` for `osd`. For
     `subvolume`, `bucket` and `s3_user`: `quota_fill` or `days_until_full`; for `bucket` also
     `objects_per_shard`. For `rbd_image`: `mirror_overdue`. For `wait`: `stalled`. For `cluster`
-    also `days_until_unsafe`, `without_contact`, `reservation_overdue` and `unsafe_grants`.
-    For `finding`: `severity`, from 1 for INFO to 3
-    for ERROR"""
+    also `days_until_unsafe`, `without_contact`, `reservation_overdue`, `unsafe_grants`,
+    `diverged_images` and `uncopied_images`. For `finding`: `severity`, from 1 for INFO to 3 for
+    ERROR. For `recovery_plan`: `readiness`, from 0 for ok to 3 for an error"""
     unit: str
     condition: Condition
     """Whether the alert fires above or below the threshold"""

@@ -20,6 +20,7 @@ TOPICS = (
     "health",
     "alert",
     "finding",
+    "recovery",
     "connection",
     "movement",
     "work",

@@ -40,6 +40,10 @@ MIN_SIZE, MAX_SIZE = 512, 1 << 50
 FEATURES = ("layering", "exclusive-lock", "object-map", "fast-diff", "deep-flatten", "journaling")
 """Those that users choose; librbd sets the others."""
 MIRROR_MODES = ("snapshot", "journal")
+MIRROR_PROBLEMS = (
+    *("two_primaries", "split_brain", "no_primary", "peer_lost", "no_daemon", "daemon_error"),
+    *("no_schedule", "no_peer", "not_replaying", "clone"),
+)
 
 
 class RbdOwner(msgspec.Struct, frozen=True, gc=False):
@@ -82,8 +86,8 @@ class RbdMirroring(msgspec.Struct, frozen=True, gc=False):
     """The copy has all writes before this time. null: not known, as always with `journal`"""
     interval: int | None = None
     """Seconds between mirror snapshots; null: there is no schedule, or it is not known"""
-    problem: Annotated[str, one_of("no_schedule", "no_peer", "not_replaying")] | None = None
-    """Why the copy is not updated"""
+    problem: Annotated[str, one_of(*MIRROR_PROBLEMS)] | None = None
+    """Why the copy is not updated, or cannot be trusted"""
     verdict: Verdict = UNREAD_COPY
     """Whether the copy is kept up to date"""
 
@@ -299,14 +303,17 @@ class RbdBlocklist(AcceptsRisks):
     """Blocklist the client even if it still responds"""
 
 
-class RbdEnableMirroring(Input):
+class RbdEnableMirroring(AcceptsRisks):
     mode: Annotated[str, one_of(*MIRROR_MODES)] = "snapshot"
     """Whether the copy is updated from snapshots or from a journal; `snapshot` by default"""
     interval: Annotated[Seconds, between(60, 365 * 86400)] | None = None
     """The seconds between mirror snapshots, in whole minutes. It can be changed for an image that
     is mirrored already. By default an existing schedule is kept; a new one has 900 seconds"""
+    flatten: bool = False
+    """Flatten the image first if it is a clone, whose copy Ceph would corrupt"""
 
     def check(self) -> None:
+        super().check()
         if self.interval and self.mode != "snapshot":
             raise InvalidInput.of("interval", "Only the mode snapshot has an interval")
         if self.interval and self.interval % 60:
@@ -332,7 +339,9 @@ class RbdDemote(AcceptsRisks):
 
 class RbdResync(AcceptsRisks):
     force: bool = False
-    """Delete this copy even if no other cluster is seen to have the primary"""
+    """Delete this copy even if no other cluster is seen to have the primary, or if it is the newer"""
+    keep: bool = True
+    """Keep the present content as an image `discarded-<time>-<name>`, which takes space"""
 
 
 RESOURCE = Resource(
@@ -395,7 +404,7 @@ RESOURCE = Resource(
         ),
         "demote": Operation("Make this copy of the image non-primary", UPDATE, WITH_KEY, RbdDemote),
         "resync": Operation(
-            "Discard this copy and copy the primary again", DELETE, WITH_KEY, RbdResync
+            "Replace this copy with that of the primary", DELETE, WITH_KEY, RbdResync
         ),
     },
 )

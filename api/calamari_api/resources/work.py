@@ -24,6 +24,7 @@ class Kind(StrEnum):
     DEPLOYMENT = "deployment"
     DECLARED_STORAGE = "declared_storage"
     MOVEMENT = "movement"
+    RECOVERY = "recovery"
     SETTING = "setting"
     REQUEST = "request"
 
@@ -40,6 +41,7 @@ class State(StrEnum):
 SCOPE_OF_KIND = dict.fromkeys(Kind, Scope.ORCHESTRATOR) | {
     Kind.RESERVATION: Scope.RESERVATION,
     Kind.MOVEMENT: movement.RESOURCE.scope or Scope.OSD,
+    Kind.RECOVERY: Scope.RBD,
     Kind.SETTING: Scope.CONFIG,
     Kind.REQUEST: Scope.TASK,
 }

@@ -6,7 +6,9 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from calamari_agent.protocol import rbd
 from calamari_agent.protocol.movement import TOGETHER, UPMAPS
+from calamari_agent.protocol.rbd_spec import Spec
 
 from ..cluster.osd_map import OsdMap
 from ..cluster.view import ClusterView
@@ -20,6 +22,7 @@ from .worst_case import PoolLayout, layouts_of
 Arguments = Mapping[str, Any]
 CREATE_OSD = "ceph_daemon.create_osd"
 _LAYOUT = "size", "min_size", "crush_rule"
+_OF_MIRRORING = ("mirror", "image"), ("trash", "move")
 _BEGINNINGS = ("osd ", "fs set", "config ", "calamari crush ", "mon enable_stretch_mode")
 
 
@@ -50,7 +53,11 @@ def relevant(commands: Iterable[Command]) -> list[Command]:
     for prefix, arguments in commands:
         if prefix == TOGETHER:
             found += relevant(arguments["commands"])
-        elif prefix.startswith(_BEGINNINGS) or prefix in (CREATE_OSD, UPMAPS):
+        elif (
+            prefix.startswith(_BEGINNINGS)
+            or prefix in (CREATE_OSD, UPMAPS)
+            or _changed_image(prefix, arguments)
+        ):
             found.append((prefix, arguments))
     return found
 
@@ -70,6 +77,18 @@ def written(commands: Iterable[Command]) -> Iterator[tuple[Claim, str]]:
             yield from ((claims.weight_of(osd), "1") for osd in given["ids"])
         elif prefix == "osd reweight" and given["weight"]:
             yield claims.weight_of(given["id"]), str(given["weight"])
+        elif image := _changed_image(prefix, given):
+            yield Claim(claims.IMAGE, image), ""
+
+
+def _changed_image(prefix: str, given: Arguments) -> str:
+    """Return the image whose mirroring or name the command changes; empty if there is none."""
+    if prefix not in (rbd.CHANGE, rbd.RENAME) or "image" not in given:
+        return ""
+    if prefix == rbd.CHANGE and tuple(given["args"][:2]) not in _OF_MIRRORING:
+        return ""
+    image = given["image"]
+    return str(Spec(image["pool"], image["namespace"], image["name"]))
 
 
 def resized_pools(commands: Iterable[Command]) -> set[str]:

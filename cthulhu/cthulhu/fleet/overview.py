@@ -21,12 +21,14 @@ from ..cluster.releases import note_on
 from ..connections.keeper import ConnectionKeeper
 from ..events.event import Severity
 from ..incidents.incidents import Incidents
-from ..monitoring.alerts.measures import FINDING, WITHOUT_CONTACT
+from ..monitoring.alerts.measures import FINDING, READINESS, WITHOUT_CONTACT
 from ..monitoring.alerts.messages import measure_of
 from ..monitoring.alerts.mutes import id_of
 from ..monitoring.alerts.watch import AlertWatch
 from ..movement.surveys import Surveys
 from ..persistence.alerts import Alert, Rule
+from ..recovery.keeper import RecoveryKeeper
+from ..recovery.rows import verdict_of
 from ..work.register import Register
 from . import sentences
 from .labels import Labels
@@ -42,6 +44,7 @@ _FURTHER = {
     "alert": "Further alerts",
     "finding": "Further findings",
     "connection": "Further problems of the connection",
+    "recovery": "Further recovery plans",
     "work": "Further work",
     "request": "Further running requests",
 }
@@ -58,6 +61,7 @@ class Fleet:
     incidents: Incidents
     surveys: Surveys
     work: Register
+    recovery: RecoveryKeeper
 
     def rows(self, clusters: Sequence[ClusterMonitor], hidden: Collection[str]) -> list[FleetRow]:
         """The worst first."""
@@ -82,6 +86,7 @@ class Fleet:
             *_of_ceph(cluster),
             *self._of_connection(cluster),
             *self._of_work(cluster, hidden),
+            *self._of_recovery(cluster, hidden),
         ]
         if Scope.HEALTH in hidden:
             attention.append(
@@ -136,6 +141,13 @@ class Fleet:
                 urgency = "info" if problem.code == OLD_CLIENT else "warning"
                 yield Attention("connection", urgency, problem.message)
 
+    def _of_recovery(self, cluster: ClusterMonitor, hidden: Collection[str]) -> Iterator[Attention]:
+        for loop in () if Scope.RBD in hidden else self.recovery.of_cluster(cluster.fsid):
+            verdict = verdict_of(loop)
+            if not verdict.is_ok:
+                text = f"The recovery plan {loop.plan.name} is not ready. {verdict.reason}"
+                yield Attention("recovery", verdict.state, text, loop.plan.name)
+
     def _of_work(self, cluster: ClusterMonitor, hidden: Collection[str]) -> Iterator[Attention]:
         pause = self.work.pauses.of(cluster.fsid)
         if pause and Scope.ORCHESTRATOR not in hidden:
@@ -169,7 +181,7 @@ def _of_alerts(
     listed = {finding.id for finding in findings if finding.severity != "INFO" or finding.accepted}
     for rule, alert in firing:
         is_finding = rule.scope == FINDING.scope and alert.object in listed
-        if not is_finding and measure_of(rule) is not WITHOUT_CONTACT:
+        if not is_finding and measure_of(rule) not in (WITHOUT_CONTACT, READINESS):
             text = sentences.of_alert(rule, alert, cluster.view, {})
             yield Attention("alert", _URGENCY[Severity(rule.severity).name], text, id_of(alert.key))
 

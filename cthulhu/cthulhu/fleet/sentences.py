@@ -9,7 +9,7 @@ from calamari_api.resources.finding import FindingRow
 
 from ..cluster.view import ClusterView
 from ..monitoring.alerts import messages
-from ..monitoring.alerts.measures import FINDING, UNSAFE_GRANTS
+from ..monitoring.alerts.measures import FINDING
 from ..persistence.alerts import Alert, Rule
 
 _A_POOL = "A pool "
@@ -29,7 +29,6 @@ def of_alert(
     """`findings` are those that the caller may read, by id."""
     if rule.scope == FINDING.scope and alert.object in findings:
         return of_finding(findings[alert.object], view)
-    why = view.state(messages.UnsafeGrants).why
-    if why and messages.measure_of(rule) is UNSAFE_GRANTS:
+    if why := view.state(messages.Reasons).get(rule.measure, {}).get(alert.object):
         return f"{rule.name}: {why}"
     return messages.began(rule, alert, messages.phrase(rule.scope, alert.object, view))

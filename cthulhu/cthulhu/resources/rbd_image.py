@@ -57,7 +57,7 @@ class RbdImageRequestFactory(RequestFactory):
         return mirroring.demote(self._find(identifier), arguments)
 
     def resync(self, identifier: str, arguments: api.RbdResync) -> Plan | None:
-        return resync(self._find(identifier), arguments.override)
+        return resync(self._find(identifier), arguments.override, arguments.keep)
 
     def _find(self, identifier: str) -> Target:
         return Target.find(self.view, parse_image(identifier))

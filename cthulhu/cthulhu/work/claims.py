@@ -20,6 +20,7 @@ FLAG = "flag"
 POOL = "pool"
 FILE_SYSTEM = "file system"
 OPTIONS = "section"
+IMAGE = "image"
 
 
 class HeldByWork(Conflict):

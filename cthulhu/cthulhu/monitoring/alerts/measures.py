@@ -61,6 +61,12 @@ RESERVATION_OVERDUE: Final = QuotaMeasure(
     "cluster", "reservation_overdue", "minutes", "Overdue by", None
 )
 UNSAFE_GRANTS: Final = QuotaMeasure("cluster", "unsafe_grants", "hosts", "Not safe", None)
+DIVERGED: Final = QuotaMeasure("cluster", "diverged_images", "images", "Diverged", None)
+UNCOPIED: Final = QuotaMeasure("cluster", "uncopied_images", "images", "Not copied", None)
+READINESS: Final = QuotaMeasure("recovery_plan", "readiness", "level", "Readiness", 3)
+"""0 for ok, 1 for unknown, 2 for a warning and 3 for an error."""
+EXPLAINED: Final = UNSAFE_GRANTS, DIVERGED, UNCOPIED, READINESS
+"""Their values say little, so their alerts give the reason instead."""
 FINDING: Final = QuotaMeasure("finding", "severity", "level", "Severity", 3)
 """1 for INFO, 2 for WARNING and 3 for ERROR."""
 _OTHERS = (
@@ -69,7 +75,7 @@ _OTHERS = (
     UNSAFE,
     WITHOUT_CONTACT,
     RESERVATION_OVERDUE,
-    UNSAFE_GRANTS,
+    *EXPLAINED,
     FINDING,
 )
 MEASURE: Final[Mapping[tuple[str, str], Measure | QuotaMeasure]] = {

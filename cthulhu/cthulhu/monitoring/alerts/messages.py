@@ -2,18 +2,21 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+
 from ...cluster.sync_objects import SyncType
 from ...cluster.view import ClusterView
 from ...metrics.measures import Measure, Scope
 from ...persistence.alerts import Alert, Rule
 from .measures import (
+    EXPLAINED,
     FINDING,
     MEASURE,
     MIRROR_OVERDUE,
     NEVER,
     QUOTA_NOUNS,
+    READINESS,
     STALLED,
-    UNSAFE_GRANTS,
     WITHOUT_CONTACT,
     QuotaMeasure,
 )
@@ -34,10 +37,8 @@ def name_of(scope: str, identifier: str, view: ClusterView) -> str:
     return view.name if scope == Scope.CLUSTER else identifier
 
 
-class UnsafeGrants:
-    """The object of that alert is the cluster, so its summary needs the hosts from here."""
-
-    why = ""
+class Reasons(dict[str, Mapping[str, str]]):
+    """For the summaries of alerts: by the name of each measure in `EXPLAINED`, and by the object."""
 
 
 def phrase(scope: str, identifier: str, view: ClusterView) -> str:
@@ -51,11 +52,13 @@ def phrase(scope: str, identifier: str, view: ClusterView) -> str:
         return f"the wait of {name}"
     if scope == MIRROR_OVERDUE.scope:
         return f"image '{name}'"
+    if scope == READINESS.scope:
+        return f"plan '{name}'"
     return f"host {name}" if scope == Scope.HOST else f"{QUOTA_NOUNS.get(scope, scope)} '{name}'"
 
 
 def began(rule: Rule, alert: Alert, name: str) -> str:
-    if rule.scope == FINDING.scope or measure_of(rule) in (WITHOUT_CONTACT, UNSAFE_GRANTS):
+    if rule.scope == FINDING.scope or measure_of(rule) in (WITHOUT_CONTACT, *EXPLAINED):
         return f"{rule.name}: {name}"
     measure = measure_of(rule)
     limit = f"{rule.condition} {quantity(rule.threshold, measure.unit)}"
@@ -67,7 +70,7 @@ def ended(rule: Rule, alert: Alert, name: str) -> str:
     measure = measure_of(rule)
     if measure is WITHOUT_CONTACT and not alert.value:
         return f"Resolved: {rule.name}: {name} is in contact again"
-    if measure is UNSAFE_GRANTS:
+    if measure in EXPLAINED:
         return f"Resolved: {rule.name}: {name}"
     value = quantity(alert.value, measure.unit)
     return f"Resolved: {rule.name}: {name}, {measure.title.lower()} {value}"

@@ -34,7 +34,7 @@ from ...persistence.store import Store
 from . import messages
 from .evaluation import NOT_YET, Evaluation
 from .evaluator import Changes, Evaluator, is_beyond
-from .measures import FINDING, MEASURE, UNSAFE_GRANTS, QuotaMeasure, Sampled
+from .measures import EXPLAINED, FINDING, MEASURE, QuotaMeasure, Sampled
 from .mutes import Mutes, key_of
 
 log = logging.getLogger(__name__)
@@ -192,8 +192,8 @@ class AlertWatch:
 
     def _evaluate(self, rule: Rule, cluster: ClusterMonitor, sampled: Sampled) -> None:
         objects, values, times, is_complete, reasons, may_exist, _ = sampled
-        if messages.measure_of(rule) is UNSAFE_GRANTS:
-            cluster.view.state(messages.UnsafeGrants).why = reasons.get(cluster.fsid, "")
+        if messages.measure_of(rule) in EXPLAINED:
+            cluster.view.state(messages.Reasons)[rule.measure] = reasons
         moment, pause = now(), Yielder()
         for begin in range(0, len(objects), BATCH):
             if not self._still_exists(rule, cluster):

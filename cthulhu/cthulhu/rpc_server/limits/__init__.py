@@ -33,6 +33,7 @@ LIMITS: dict[str, type[Limit]] = {
     "key": hosts.Keys,
     "notification_target": clusters.NotificationTargets,
     "orchestrator": clusters.Orchestrators,
+    "recovery_plan": clusters.RecoveryPlans,
     "request": clusters.FiltersItself,
     "search": clusters.FiltersItself,
     "server": hosts.Servers,

@@ -46,6 +46,17 @@ class FiltersItself(OfCluster):
         return self.resource.list(self.manager, self.fsid, query | only)
 
 
+class RecoveryPlans(OfCluster):
+    """A failover needs only the surviving cluster. The keeper checks what each call needs."""
+
+    def shown(self, row: Any) -> Any:
+        return row if self.share.clusters & {row.primary, row.secondary} else None
+
+    def check_change(self, change: Change) -> None:
+        if change.id is not None:
+            self.get(change.id)
+
+
 class Orchestrators(Clusters):
     def check_change(self, change: Change) -> None:
         super().check_change(change)

@@ -13,7 +13,7 @@ from ...cluster.osd_map import REPLICATED
 from ...cluster.query_cache import Cached, QueryCache
 from ...cluster.view import ClusterView
 from ...errors import AgentFailed, CalamariError, StateUnknown
-from . import mirror_copies
+from . import mirror_verdicts
 from .inventory import RbdInventory
 from .reports import Changes, Image
 from .specs import Spec
@@ -164,7 +164,7 @@ def _fetch(view: ClusterView, old: Listed | None) -> Listed:
         touch(view, list(touched))
         raise
     inventory = last.inventory
-    images = mirror_copies.added_to(_merged(inventory.images, changes, changed), view, pools)
+    images = mirror_verdicts.added_to(_merged(inventory.images, changes, changed), view, pools)
     before = inventory.images, inventory.namespaces, inventory.pools
     if (images, changes.namespaces, names) != before:
         inventory = RbdInventory(images, changes.namespaces, names)

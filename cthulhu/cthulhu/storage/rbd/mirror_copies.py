@@ -5,28 +5,26 @@ from __future__ import annotations
 import contextlib
 import time
 from collections.abc import Mapping
+from typing import NamedTuple
 
-import gevent
 import msgspec
 from msgspec.structs import replace
 
 from calamari_agent.protocol.rbd import COPIES
-from calamari_api.resources.rbd_image import UNREAD_COPY
+from calamari_agent.protocol.rbd_history import Mark
 from calamari_api.verdict import Verdict
 
 from ...base.clock import from_epoch
 from ...base.yielding import yielding
 from ...cluster.command_output import typed
 from ...cluster.view import ClusterView
-from ...errors import CalamariError, NoReply
+from ...errors import CalamariError
 from .reports import Image
 
 MAX_AGE = 15.0
 """rbd-mirror reports every 30 seconds."""
 SILENT_AFTER = 120
 TIMEOUT = 25.0
-LIST_WAITS = 4.0
-"""The schedules come from the manager, which must not make the whole list stale if it is slow."""
 STALE_AFTER = 300
 OVERDUE_AFTER = 1800
 UNKNOWN_INTERVAL = 86400
@@ -39,13 +37,36 @@ REASONS = {
 }
 
 
-class Copy(msgspec.Struct, frozen=True, gc=False):
-    """Of a primary image: its oldest copy in another cluster. Otherwise: the image itself."""
+class DrillSnapshot(NamedTuple):
+    name: str
+    id: int
+    size: int
+
+
+class Listed(msgspec.Struct, frozen=True, gc=False, kw_only=True):
+    """What is read of each image, whether it is mirrored or not."""
 
     pool: int
     namespace: str
     id: str
     name: str
+    size: int = 0
+    used: int | None = None
+    error: str = ""
+    is_clone: bool = False
+    is_discarded: bool = False
+    """A resync has kept it."""
+    enabled_by_calamari: bool = False
+    drill_snapshots: tuple[DrillSnapshot, ...] = ()
+
+    @property
+    def key(self) -> str:
+        return f"{self.pool}/{self.namespace}/{self.id}"
+
+
+class Copy(Listed, frozen=True, gc=False, kw_only=True):
+    """A mirrored image in one cluster. For a primary, the times are those of its oldest copy."""
+
     global_id: str
     mode: str
     primary: bool
@@ -62,10 +83,17 @@ class Copy(msgspec.Struct, frozen=True, gc=False):
     since: int = 0
     """From when its delay counts: the last sign of progress, or else when it was first seen."""
     seen: int = 0
+    marks: tuple[Mark, ...] = ()
+    """Oldest first."""
+    resync_requested: bool = False
+    role_seen_at: float = 0.0
+    read_at: float = 0.0
+    """It had its role from the first of these times until the second."""
 
     @property
-    def key(self) -> str:
-        return f"{self.pool}/{self.namespace}/{self.id}"
+    def role(self) -> str:
+        """Return the `Role` of its last mark; empty while rbd-mirror creates the image."""
+        return self.marks[-1].role if self.marks else ""
 
     @property
     def problem(self) -> str | None:
@@ -83,9 +111,13 @@ class Copy(msgspec.Struct, frozen=True, gc=False):
         return max(0, self.seen - self.since - interval)
 
     @property
+    def is_outdated(self) -> bool:
+        return time.time() - self.seen > STALE_AFTER
+
+    @property
     def why_unknown(self) -> str | None:
         """Why `overdue` cannot be relied on."""
-        if time.time() - self.seen > STALE_AFTER:
+        if self.is_outdated:
             return "The state of its copy cannot be read now"
         if self._lacks_schedules and not (self.interval or self.problem or self.overdue):
             return NO_SCHEDULES
@@ -110,15 +142,59 @@ class Copy(msgspec.Struct, frozen=True, gc=False):
         return Verdict.ok()
 
 
-class _Answer(msgspec.Struct):
-    images: list[Copy]
-    unread: list[str]
+class Peer(msgspec.Struct, frozen=True):
+    """Another site, as a pool has stored it."""
+
+    name: str
+    receives: bool
+    sends: bool
+    mirror_uuid: str
+    """Empty until that site's rbd-mirror has connected."""
+
+
+class MirrorDaemon(msgspec.Struct, frozen=True):
+    instance: str
+    errors: list[str]
+
+
+class Peering(msgspec.Struct, frozen=True):
+    """How one pool is mirrored. The dictionaries are by namespace."""
+
+    mirror_uuid: str = ""
+    peers: list[Peer] = []
+    modes: dict[str, str] = {}
+    intervals: dict[str, int | None] | None = None
+    """Of the schedules that apply to whole namespaces. None: the manager has not answered."""
+    daemons: list[MirrorDaemon] | None = None
+    """Those of this cluster that work on the pool. None: the manager has not answered."""
+
+
+class Survey(msgspec.Struct):
+    """One reading of some pools of a cluster."""
+
+    images: list[Copy] = []
+    unread: list[str] = []
     """Beginnings of keys."""
+    others: list[Listed] = []
+    """The images that are not mirrored, if they were asked for."""
+    pools: dict[int, Peering] = {}
 
 
 class Known:
-    copies: dict[str, Copy] | None = None
-    """The last that was read of each, by key; None before the first read. `MirrorWatch` stores it."""
+    def __init__(self) -> None:
+        self.copies: dict[str, Copy] | None = None
+        """The last that was read of each, by key; None before the first read. `MirrorWatch` stores it."""
+        self.pools: dict[int, Peering] = {}
+        self.read_at: dict[int, float] = {}
+        """By pool: when its last reading began."""
+        self._index: tuple[object, dict[str, Copy]] = None, {}
+
+    @property
+    def by_global_id(self) -> dict[str, Copy]:
+        if self._index[0] is not self.copies:
+            copies = (self.copies or {}).values()
+            self._index = self.copies, {copy.global_id: copy for copy in copies}
+        return self._index[1]
 
 
 def known(view: ClusterView) -> dict[str, Copy]:
@@ -126,70 +202,64 @@ def known(view: ClusterView) -> dict[str, Copy]:
 
 
 def refresh(view: ClusterView, pools: Mapping[int, str]) -> None:
-    """Bring `known` up to date. Raises as `view.ask`."""
+    """Bring `known` up to date for all `pools` of the cluster. Raises as `view.ask`."""
 
     def fetch() -> None:
-        answer = _ask(view, pools) if pools else _Answer([], [])
-        old, unread = known(view), tuple(answer.unread)
-        kept = {key: each for key, each in old.items() if key.startswith(unread)}
-        view.state(Known).copies = kept | {
-            it.key: _after(old.get(it.key), it) for it in yielding(answer.images)
-        }
+        read(view, pools)
+        existing = {key: copy for key, copy in known(view).items() if copy.pool in pools}
+        view.state(Known).copies = existing
 
     view.cache("rbd mirror copies").get(None, fetch, MAX_AGE)
 
 
+def read(
+    view: ClusterView, pools: Mapping[int, str], timeout: float = TIMEOUT, with_others: bool = False
+) -> Survey:
+    """Read these pools now, and note the result in `known`. Raises as `view.ask`."""
+    began = time.time()
+    survey = _ask(view, pools, timeout, with_others=with_others) if pools else Survey()
+    state, old = view.state(Known), known(view)
+    survey.images = [_after(old.get(new.key), new, began) for new in yielding(survey.images)]
+    # Readings can overtake each other
+    newer = {pool for pool in pools if state.read_at.get(pool, 0.0) <= began}
+    unread = tuple(survey.unread)
+    kept = {
+        key: copy
+        for key, copy in known(view).items()
+        if copy.pool not in newer or key.startswith(unread)
+    }
+    state.copies = kept | {copy.key: copy for copy in survey.images if copy.pool in newer}
+    state.pools |= {pool: survey.pools[pool] for pool in newer & survey.pools.keys()}
+    state.read_at |= dict.fromkeys(newer, began)
+    return survey
+
+
 def current(view: ClusterView, pool: str, image: Image) -> Copy | None:
-    """Read for this call; None if it cannot be read."""
+    """Read one image for this call; None if it cannot be read."""
+    began = time.time()
     with contextlib.suppress(CalamariError):
-        for each in _ask(view, {image.pool: pool}, image.id).images:
-            if each.key == image.key:
-                return _after(known(view).get(each.key), each)
+        for copy in _ask(view, {image.pool: pool}, TIMEOUT, id=image.id).images:
+            if copy.key == image.key:
+                return _after(known(view).get(copy.key), copy, began)
     return None
-
-
-def added_to(
-    images: dict[str, Image], view: ClusterView, pools: Mapping[int, str]
-) -> dict[str, Image]:
-    """The images, with what is known about their copies in `mirroring`."""
-    mirrored = [(image, image.mirroring) for image in images.values() if image.mirroring]
-    if not mirrored:
-        return images
-    # What was read earlier only makes a copy look older. The query goes on, for the next list
-    with contextlib.suppress(CalamariError), gevent.Timeout(LIST_WAITS, NoReply("too slow")):
-        refresh(view, pools)
-    copies, result = known(view), dict(images)
-    for image, mirroring in yielding(mirrored):
-        copy = copies.get(image.key)
-        if copy and copy.primary == mirroring.primary:
-            told = replace(
-                mirroring,
-                copy_time=iso(copy),
-                interval=copy.interval,
-                problem=copy.problem,
-                verdict=copy.verdict,
-            )
-        else:
-            told = replace(
-                mirroring, copy_time=None, interval=None, problem=None, verdict=UNREAD_COPY
-            )
-        result[image.key] = replace(image, mirroring=told)
-    return result
 
 
 def iso(copy: Copy) -> str | None:
     return from_epoch(copy.copy_time).isoformat() if copy.copy_time else None
 
 
-def _ask(view: ClusterView, pools: Mapping[int, str], image_id: str = "") -> _Answer:
-    command = COPIES, {"pools": [*map(list, pools.items())], "id": image_id}
-    return typed(view.asker.ask([command], TIMEOUT, resume=False)[0], _Answer)
+def _ask(view: ClusterView, pools: Mapping[int, str], timeout: float, **more: object) -> Survey:
+    command = COPIES, {"pools": [*map(list, pools.items())], **more}
+    return typed(view.asker.ask([command], timeout, resume=False)[0], Survey)
 
 
-def _after(old: Copy | None, new: Copy) -> Copy:
-    """rbd-mirror reports the time only while it replays, but it matters most after a
-    failure. A copy in this cluster still has its data then, so its time is kept. That of another
-    cluster is not: it may have been deleted for a resync."""
+def _after(old: Copy | None, new: Copy, began: float) -> Copy:
+    """Complete a new reading with what the last one knew.
+
+    rbd-mirror reports the time only while it replays, but it matters most after a failure. A copy
+    in this cluster still has its data then, so its time is kept. That of another cluster is not: it
+    may have been deleted for a resync.
+    """
     now = int(time.time())
     if old and (old.global_id, old.primary) != (new.global_id, new.primary):
         old = None
@@ -199,4 +269,6 @@ def _after(old: Copy | None, new: Copy) -> Copy:
         copy_time = copy_time or old.copy_time
     progress = new.replaying_at if new.mode == "journal" else copy_time
     since = progress or (old.since if old else now)
-    return replace(new, copy_time=copy_time, since=since, seen=now)
+    role_seen_at = old.role_seen_at if old and old.role == new.role else time.time()
+    times = {"since": since, "seen": now, "read_at": began, "role_seen_at": role_seen_at}
+    return replace(new, copy_time=copy_time, **times)

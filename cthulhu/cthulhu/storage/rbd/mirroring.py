@@ -13,15 +13,18 @@ from calamari_api.resources.rbd_image import (
     RbdDemote,
     RbdDisableMirroring,
     RbdEnableMirroring,
+    RbdMirrorLoss,
     RbdPromote,
 )
-from calamari_api.risks import NOT_PRIMARY, WRITES_LOST, Risk
+from calamari_api.risks import MIRRORED_CLONE, NOT_PRIMARY, WRITES_LOST, Risk
 
 from ...errors import Conflict
 from ...requests.plan import Command, Plan
 from ...risk_check import RiskCheck, require_accepted
-from . import cache, mirror_copies
-from .mirror_loss import loss_of
+from . import cache, changes, mirror_copies, mirror_gate
+from .mirror_loss import loss_in
+from .mirror_pairs import CLONE_FAULT, is_whole
+from .mirror_sites import Site
 from .targets import Target
 
 
@@ -35,7 +38,27 @@ def enable(target: Target, arguments: RbdEnableMirroring) -> Plan | None:
     if (of_namespace := namespace_mode(target)) not in ("image", None):
         raise Conflict(f"The mirroring of its namespace is `{of_namespace}`: set it to `image`")
     headline = f"Enabling mirroring of image {target.spec}"
-    return target.plan(headline, enabling(target, mode, interval))
+    commands = enabling(target, mode, interval)
+    flattening = changes.flatten(target) if image.is_clone and arguments.flatten else None
+    if flattening:
+        headline = f"Flattening image {target.spec}, and enabling its mirroring"
+        commands = [*flattening.commands, *commands]
+    elif image.is_clone and mode == "snapshot":
+        detail = f"{target.spec} is a clone. {CLONE_FAULT}. With `flatten`, it is flattened first"
+        risk = Risk.of(MIRRORED_CLONE, detail, [target.spec])
+        require_accepted(arguments.override, [risk], field="flatten")
+    plan = target.plan(headline, commands, is_long=bool(flattening))
+    if _has_peer(target) is False:
+        warning = f"pool {target.pool.name} has no peer, so nothing is copied yet"
+        plan.headline += f"; {warning}"
+        plan.warnings = [Warned("id", f"The {warning}")]
+    return plan
+
+
+def _has_peer(target: Target) -> bool | None:
+    site = Site.read(target.view, [target.pool.name], mirror_copies.TIMEOUT)
+    peering = site.peering(target.pool.name)
+    return None if site.error or peering is None else bool(peering.peers)
 
 
 def namespace_mode(target: Target) -> str | None:
@@ -85,18 +108,31 @@ def disable(target: Target, arguments: RbdDisableMirroring) -> Plan | None:
 def promote(target: Target, arguments: RbdPromote) -> Plan | None:
     if target.require_mirrored().primary:
         return None
-    force = ["--force"] if arguments.override.accepts_for(WRITES_LOST, target.spec) else []
-    command = target.command(
-        "mirror image promote", *force, effect={"mirroring": {"primary": True}}
-    )
+    pair = mirror_gate.pair_of(target)
+    if pair.own.primary:
+        return None
+    if not is_whole(pair.own) and pair.own.mode == "snapshot":
+        raise Conflict(f"{target.spec} cannot be promoted: its first copy has not finished")
+    # The flag would stay, and delete the image after its next demotion
+    if pair.own.resync_requested and not arguments.force:
+        raise Conflict(f"A resync is replacing {target.spec}: wait for the new copy", field="force")
+    risks = mirror_gate.risks_of_promotion(target.view, pair)
+    require_accepted(arguments.override, risks)
+    loses_writes = any(risk.code == WRITES_LOST for risk in risks)
+    force = ["--force"] if loses_writes else []
+    effect = {"mirroring": {"primary": True}}
+    commands = [target.command("mirror image promote", *force, effect=effect)]
     # Schedules are not mirrored: without one here, the other cluster would get no more updates
-    schedule = [_schedule(target, None)] if target.require_mirrored().mode == "snapshot" else []
-    plan = target.plan(f"Promoting image {target.spec}", [command, *schedule])
-    return _with_loss(plan, target, arguments.max_loss) if force else plan
+    if pair.own.mode == "snapshot":
+        commands.append(_schedule(target, None))
+    images = {pair.own.global_id: pair.own.id}
+    checked = mirror_gate.Checked([target.pool.name], images, arguments.override)
+    plan = target.plan(f"Promoting image {target.spec}", commands)
+    plan = replace(plan, kind=mirror_gate.PROMOTION, note=checked.as_note())
+    return _with_loss(plan, loss_in(pair), arguments.max_loss) if loses_writes else plan
 
 
-def _with_loss(plan: Plan, target: Target, most: int | Unset) -> Plan:
-    loss = loss_of(target)
+def _with_loss(plan: Plan, loss: RbdMirrorLoss, most: int | Unset) -> Plan:
     if most is not UNSET and (loss.seconds is None or loss.seconds > most):
         raise Conflict(loss.message, field="max_loss")
     headline = f"{plan.headline} by force. {loss.message}"

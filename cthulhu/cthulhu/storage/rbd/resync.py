@@ -1,66 +1,75 @@
-"""The plan of a resync: rbd-mirror deletes this copy, and fetches the primary again.
+"""The plan of a resync: keep this side's content, and let rbd-mirror fetch the primary again.
 
-Before Ceph 20 it deletes the copy even if no other cluster has a primary to fetch.
+Before Ceph 20, rbd-mirror deletes the image even if no other cluster has a primary to fetch.
 """
 
 from __future__ import annotations
 
-import msgspec
+from uuid import uuid4
+
 from msgspec.structs import replace
 
-from calamari_agent.protocol.rbd_primary import (
-    AWAIT_PRIMARY,
-    REPORTS,
-    Report,
-    Sighting,
-    primary_elsewhere,
-)
+from calamari_agent.protocol.rbd import DISCARDED, MAKE, place_args
+from calamari_agent.protocol.rbd_primary import AWAIT_PRIMARY
 from calamari_api.resources.preview import Warned
-from calamari_api.risks import CANNOT_CHECK, NO_PRIMARY, Override, Risk
+from calamari_api.risks import Override
 
-from ...cluster.command_output import typed
-from ...errors import CalamariError, Conflict
+from ...base.clock import now
+from ...errors import Conflict
 from ...requests.plan import Command, Plan
 from ...risk_check import require_accepted
-from .targets import Target, ask
+from . import mirror_gate
+from .mirror_pairs import Pair
+from .specs import Spec
+from .targets import Target, reference
+
+KEPT_AS = "kept_as"
+"""In `Plan.note`: the image that gets the present content."""
 
 
-class _Answer(msgspec.Struct):
-    peers: list[str]
-    reports: list[Report]
-
-
-def resync(target: Target, override: Override) -> Plan:
+def resync(target: Target, override: Override, keep: bool = True) -> Plan:
     if target.require_mirrored().primary is not False:
         raise Conflict(f"Only a demoted copy can be resynced, and {target.spec} may be the primary")
-    source, sighting = _look_for_primary(target)
-    copy = f"{target.spec} in cluster {target.view.name} ({target.view.fsid})"
-    # It only sets a flag, so it can be repeated
-    commands: list[Command] = [target.command("mirror image resync")]
-    if not sighting.is_primary:
-        require_accepted(override, [_risk(copy, source, sighting, target)])
-    elif not override.force:
+    pair = mirror_gate.pair_of(target)
+    require_accepted(override, mirror_gate.risks_of_resync(target.view, pair, keep))
+    return plan_of(target, pair, override, keep)
+
+
+def plan_of(target: Target, pair: Pair, override: Override, keep: bool) -> Plan:
+    """Return the plan without checking it now. Its request is checked before it is sent."""
+    source, sighting = mirror_gate.look_for_primary(target.view, pair)
+    kept = target.spec._replace(name=f"discarded-{now():%Y%m%dT%H%M%SZ}-{target.spec.name}")
+    commands = [_copy(target, kept)] if keep else []
+    if pair.peer is None and sighting.is_primary and not override.force:
         words = ["rbd", "mirror", "image", "status", *target.args]
         commands.insert(0, (AWAIT_PRIMARY, {"image": target.reference, "__words__": words}))
-    plan = target.plan(f"Resyncing image {target.spec} from {source}", commands, is_long=True)
-    warning = f"The copy of {copy} is deleted, and fetched again from {source}"
-    return replace(plan, warnings=[Warned("id", warning)])
+    # It only sets a flag, so it can be repeated
+    commands.append(target.command("mirror image resync"))
+    outcome = f"its content is kept as {kept}" if keep else "its content is deleted"
+    plan = target.plan(f"Resyncing image {target.spec} from {source}; {outcome}", commands)
+    warning = f"{target.spec} in {pair.here} is fetched again from {source}, and {outcome}"
+    images = {pair.own.global_id: pair.own.id}
+    checked = mirror_gate.Checked([target.pool.name], images, override, keep)
+    return replace(
+        plan,
+        kind=mirror_gate.RESYNC,
+        note=checked.as_note() | {KEPT_AS: str(kept) if keep else None},
+        warnings=[Warned("id", f"{warning}. {pair.last_promotion}")],
+    )
 
 
-def _look_for_primary(target: Target) -> tuple[str, Sighting]:
-    """With the name of the site that the image would be fetched from."""
-    try:
-        answer = typed(ask(target.view, (REPORTS, {"image": target.reference})), _Answer)
-    except CalamariError as error:
-        return "the peer", Sighting(None, error.detail)
-    if not answer.peers:
-        return "the peer", Sighting(False, f"pool {target.pool.name} has no peer")
-    return f"site {' or '.join(sorted(answer.peers))}", primary_elsewhere(answer.reports)
-
-
-def _risk(copy: str, source: str, sighting: Sighting, target: Target) -> Risk:
-    code, doubt = NO_PRIMARY, f"{source} does not have the primary"
-    if sighting.is_primary is None:
-        code, doubt = CANNOT_CHECK, f"it is not known if {source} has the primary"
-    detail = f"A resync deletes {copy}, and {doubt} to fetch it from: {sighting.evidence}"
-    return Risk.of(code, detail, [target.spec])
+def _copy(target: Target, kept: Spec) -> Command:
+    """Copy the image with its snapshots. Restored from the trash, it would stay read-only."""
+    target.require("copy", "keep")
+    options = place_args(kept.pool, kept.namespace, "dest-")
+    if target.image.is_clone:
+        options.append("--flatten")
+    if data_pool := target.view.osd_map.pool_by_id.get(target.image.data_pool or -1):
+        options.append(f"--data-pool={data_pool.name}")
+    _, arguments = target.command("deep copy", *options, operation="copy")
+    return MAKE, arguments | {
+        "target": reference(target.pool, kept),
+        "token": uuid4().hex,
+        "metadata": {DISCARDED: target.spec.name},
+        "__words__": [*arguments["__words__"], f"--dest={kept.name}"],
+    }

@@ -35,6 +35,12 @@ class Tools:
             return "python3"
         return os.environ.get(CLIENT_PYTHON) or of_host
 
+    def script(self, source: Path, *files: Path) -> list[str]:
+        """Return the command line that runs a Python file as one of Ceph's clients."""
+        # A confined process cannot read the agent's files
+        argv = self.command([self.python(), "-I", "-S", "-c", source.read_text(), *files])
+        return confine.command(self.connection, argv) if self.connection else argv
+
     def command(self, args: Argv, writes: Path | None = None) -> list[str]:
         """The command line that runs `args`. Each Path among them is a file of the host, of which a
         container gets a copy; only `writes` is brought back."""

@@ -66,6 +66,12 @@ def watchers(client: MonClient, image: Arguments) -> list[Row]:
     return [each for each in found if each not in daemons]
 
 
+def mirror_instances(client: MonClient, image: Arguments) -> list[int]:
+    """Return the instance ids of the rbd-mirror daemons of all sites that watch this namespace."""
+    found = _watchers_of(client, image, "rbd_mirroring")
+    return [int(watcher["client"].rpartition(".")[2]) for watcher in found]
+
+
 def _watchers_of(client: MonClient, image: Arguments, name: str) -> list[Row]:
     place = rbd.place_args(image["pool"], image["namespace"])
     listed = program.query(client, "rados", [*place, "listwatchers", name])

@@ -18,10 +18,17 @@ from ..objects import ReadObjects, reader_of
 from ..own_commands import Arguments, commands_of
 from ..protocol import rbd
 from ..protocol.problems import CommandError
+from ..protocol.rbd_history import Role
 from ..protocol.rbd_primary import REPLAYING
-from . import images, mirror_reports, mirror_schedules
-from .formats import Decoder, Row, UnknownFormat
-from .mirror_formats import peers_in, status_of
+from . import images, many, mirror_daemons, mirror_reports, mirror_schedules
+from .formats import MIRROR_MODES, Decoder, Row, UnknownFormat
+from .mirror_formats import (
+    is_resync_requested,
+    marks_of_journal,
+    marks_of_snapshots,
+    peers_in,
+    status_of,
+)
 
 _COPY_TIME = re.compile(r'"local_snapshot_timestamp":\s*(\d{1,10})\b')
 """When the primary took the last snapshot that is copied completely. The time of the copy's own
@@ -40,31 +47,134 @@ class Status(NamedTuple):
 
 
 def copies(client: MonClient, arguments: Arguments) -> Row:
-    """Of the `pools` (pairs of id and name), or only of the image with the `id`."""
-    pools, unread, rows = dict(arguments["pools"]), list[str](), []
+    """Describe the mirrored images of the `pools` (pairs of id and name), and their peering.
+
+    With `id`, only that image is read. With `with_others`, images that are not mirrored are listed too.
+    """
+    pools = dict(arguments["pools"])
+    unread: list[str] = []
     with reader_of(client) as read:
         omaps = _mirroring_objects(read, list(pools), unread)
-        places = [it for it in omaps if any(key.startswith(b"image_") for key in omaps[it])]
-        entries = []
-        for at, found in enumerate(images.read_directories(read, places, arguments.get("id", ""))):
-            entries += [each for each in found.entries if each.mirroring and each.trash is None]
-            if found.code:
-                unread.append("{}/{}/".format(*places[at]))
+        entries = _entries(read, omaps, arguments, unread)
         images.read_headers(read, entries)
         described = images.Describer(client, read, pools).rows(entries)
-    schedules = None
-    if entries:
+        journals = _journal_tags(read, entries, described)
+    is_mirrored = any(omap.get(b"mirror_uuid") for omap in omaps.values())
+    schedules = daemons = None
+    if is_mirrored:
         with contextlib.suppress(CommandError):
             schedules = mirror_schedules.read(client)
+        with contextlib.suppress(CommandError):
+            daemons = mirror_daemons.read(client)
     peers = {pool: _receivers(omaps.get((pool, ""))) for pool in pools}
+    rows, others = [], []
     for at, entry in enumerate(entries):
         image = described[at]
-        if image.get("mirroring", {}).get("primary") is None:
+        if not entry.mirroring:
+            others.append(_basics(entry, image))
+        elif (history := _history(entry, image, journals)) is None:
             unread.append(entry.key)
         else:
             omap = omaps[entry.pool, entry.namespace]
-            rows.append(_row(entry, image, omap, peers[entry.pool], schedules))
-    return {"images": rows, "unread": unread}
+            rows.append(_row(entry, image, omap, peers[entry.pool], schedules) | history)
+    peering = {
+        str(pool): _peering(pool, omaps, schedules, daemons)
+        for pool in pools
+        if (pool, "") in omaps
+    }
+    return {"images": rows, "others": others, "unread": unread, "pools": peering}
+
+
+def _entries(
+    read: ReadObjects, omaps: Mapping[PoolNamespace, Omap], arguments: Arguments, unread: list[str]
+) -> list[images.Entry]:
+    with_others = arguments.get("with_others")
+    places = [
+        place
+        for place, omap in omaps.items()
+        if with_others or any(key.startswith(b"image_") for key in omap)
+    ]
+    entries = []
+    for at, found in enumerate(images.read_directories(read, places, arguments.get("id", ""))):
+        listed = [entry for entry in found.entries if entry.trash is None]
+        entries += [entry for entry in listed if entry.mirroring or with_others]
+        if found.code:
+            unread.append("{}/{}/".format(*places[at]))
+    return entries
+
+
+def _journal_tags(
+    read: ReadObjects, entries: Sequence[images.Entry], described: Sequence[Row]
+) -> dict[str, Omap]:
+    modes = [image.get("mirroring", {}).get("mode") for image in described]
+    wanted = [entry for at, entry in enumerate(entries) if modes[at] == "journal"]
+    found = read([entry.read(f"journal.{entry.id}", "tag_") for entry in wanted])
+    return {entry.key: found[at].omap for at, entry in enumerate(wanted) if not found[at].code}
+
+
+def _history(entry: images.Entry, image: Row, journals: Mapping[str, Omap]) -> Row | None:
+    """Return the image's marks and its role; None if they cannot be read."""
+    if "error" in image or "mirroring" not in image:
+        return None
+    try:
+        if image["mirroring"]["mode"] == "snapshot":
+            marks = marks_of_snapshots(entry.header.omap)
+        else:
+            marks = marks_of_journal(journals[entry.key])
+    except (UnknownFormat, KeyError):
+        return None
+    return {
+        "marks": marks,
+        "primary": bool(marks) and marks[-1].role == Role.PRIMARY,
+        "resync_requested": is_resync_requested(entry.header.omap),
+    }
+
+
+def _basics(entry: images.Entry, image: Row) -> Row:
+    parent = image.get("parent")
+    metadata = image.get("metadata", {})
+    snapshots = [snapshot for snapshot in image.get("snapshots", ()) if "primary" not in snapshot]
+    return {
+        **entry.bare_row(),
+        "size": image.get("size", 0),
+        "used": image.get("used"),
+        "error": image.get("error", ""),
+        "is_clone": parent is not None and not parent["only_snapshots"],
+        "is_discarded": rbd.DISCARDED in metadata and entry.name.startswith("discarded-"),
+        "enabled_by_calamari": rbd.INTERVAL in metadata,
+        "drill_snapshots": [
+            [snapshot["name"], snapshot["id"], snapshot["size"]]
+            for snapshot in snapshots
+            if snapshot["name"].startswith(rbd.DRILL_SNAPSHOT) and snapshot.get("kind") == "user"
+        ],
+    }
+
+
+def _peering(
+    pool: int,
+    omaps: Mapping[PoolNamespace, Omap],
+    schedules: mirror_schedules.Schedules | None,
+    daemons: Mapping[int, list[Row]] | None,
+) -> Row:
+    namespaces = {name: omap for (of_pool, name), omap in omaps.items() if of_pool == pool}
+    intervals = None
+    if schedules is not None:
+        intervals = {
+            name: mirror_schedules.interval_of(schedules, pool, name, "") for name in namespaces
+        }
+    return {
+        "mirror_uuid": namespaces[""].get(b"mirror_uuid", b"").decode(errors="replace"),
+        "peers": [peer._asdict() for peer in peers_in(namespaces[""]) if peer],
+        "modes": {name: _mode(omap) for name, omap in namespaces.items()},
+        "intervals": intervals,
+        "daemons": None if daemons is None else daemons.get(pool, []),
+    }
+
+
+def _mode(omap: Omap) -> str:
+    with contextlib.suppress(UnknownFormat):
+        return Decoder(omap.get(b"mirror_mode", b"")).choice(MIRROR_MODES, 4)
+    return "disabled"
 
 
 def _mirroring_objects(
@@ -99,7 +209,8 @@ def _row(
     peers: Sequence[str],
     schedules: mirror_schedules.Schedules | None,
 ) -> Row:
-    mode, primary = image["mirroring"]["mode"], image["mirroring"]["primary"]
+    mode = image["mirroring"]["mode"]
+    primary = image["mirroring"].get("primary")
     global_id = Decoder(entry.mirroring).struct(2).text()
     keys = [f"status_global_{global_id}"]
     if primary:
@@ -112,11 +223,10 @@ def _row(
         interval = here if is_certain else rbd.noted_interval(image) or here
         is_scheduled = bool(here) if is_certain else None
     return {
-        **entry.bare_row(),
+        **_basics(entry, image),
         **min(statuses, default=Status())._asdict(),
         "global_id": global_id,
         "mode": mode,
-        "primary": primary,
         "interval": interval,
         "is_scheduled": is_scheduled,
         "has_peer": bool(keys),
@@ -140,6 +250,8 @@ COMMANDS = commands_of(
     "calamari rbd mirror",
     {
         "copies": copies,
+        "read_many": many.read,
+        "change_many": many.change,
         "schedule": mirror_schedules.ensure,
         "reports": mirror_reports.reports,
         "await_primary": mirror_reports.await_primary,

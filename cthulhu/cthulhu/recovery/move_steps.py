@@ -1,0 +1,104 @@
+"""The next step of one image in a switch, a failover or a failback. These functions are pure."""
+
+from __future__ import annotations
+
+from enum import Enum, auto
+from typing import NamedTuple
+
+from calamari_api.resources.recovery_plan import Kind, Stage
+
+from ..storage.rbd.mirror_pairs import Pair, has_all_of, has_own_writes, is_following, is_whole
+from .reading import PlanImage, Reading
+
+
+class Action(Enum):
+    """The target is the cluster in which the image becomes primary, and the source is the other."""
+
+    DEMOTE_TARGET = auto()
+    RESYNC = auto()
+    DEMOTE_SOURCE = auto()
+    PROMOTE_TARGET = auto()
+    PROMOTE_SOURCE = auto()
+    SCHEDULE = auto()
+
+
+class Step(NamedTuple):
+    stage: Stage
+    status: str
+    action: Action | None = None
+
+
+def next_step(kind: Kind, reading: Reading, to: str, image: PlanImage | None) -> Step:
+    if image is None or not image.global_id:
+        return Step(Stage.SKIPPED, "It is not mirrored")
+    if image.left_out:
+        return Step(Stage.SKIPPED, image.left_out)
+    target = reading.sites[to]
+    pair = reading.pair_in(to, image)
+    if pair and pair.own.primary and pair.own.is_scheduled is False and not _conflicts(kind, pair):
+        return Step(Stage.PROMOTING, "It gets a mirror snapshot schedule", Action.SCHEDULE)
+    if kind is Kind.FAILOVER:
+        return _of_failover(pair, target.name)
+    if pair is None:
+        source = image.copies[reading.plan.other(to)]
+        if not source.primary:
+            return Step(Stage.SKIPPED, f"It has no primary, and no copy in {target.name}")
+        return Step(Stage.RESYNCING, f"Waiting for its first copy in {target.name}")
+    if _conflicts(kind, pair):
+        return _of_conflict(kind, pair)
+    return _of_switch(pair, reading.other(target).name)
+
+
+def _of_failover(pair: Pair | None, target: str) -> Step:
+    if pair and pair.own.primary:
+        return Step(Stage.DONE, f"It is primary in {target}")
+    if pair is None or not is_whole(pair.own) or pair.own.resync_requested:
+        return Step(Stage.SKIPPED, f"{target} has no complete copy of it")
+    status = "Nothing is lost" if pair.is_proved_complete else pair.loss
+    return Step(Stage.PROMOTING, status, Action.PROMOTE_TARGET)
+
+
+def _conflicts(kind: Kind, pair: Pair) -> bool:
+    """Return whether both sides have writes that the other lacks."""
+    own, other = pair.own, pair.other
+    if kind is Kind.FAILOVER or other is None or own.resync_requested:
+        return False
+    if not (has_own_writes(own) and has_own_writes(other)):
+        return False
+    return not has_all_of(own, other) and not has_all_of(other, own)
+
+
+def _of_conflict(kind: Kind, pair: Pair) -> Step:
+    assert pair.peer
+    assert pair.other
+    if kind is not Kind.FAILBACK:
+        return Step(Stage.SKIPPED, "Both clusters have writes of their own: it needs a failback")
+    if not pair.other.primary:
+        why = f"Both clusters have writes of their own, and it is not primary in {pair.peer.name}"
+        return Step(Stage.SKIPPED, f"{why}: promote it there first")
+    status = f"Its content in {pair.here} is kept as another image, and then replaced"
+    return Step(
+        Stage.RESYNCING, status, Action.DEMOTE_TARGET if pair.own.primary else Action.RESYNC
+    )
+
+
+def _of_switch(pair: Pair, source: str) -> Step:
+    own, other = pair.own, pair.other
+    if own.primary:
+        return Step(Stage.DONE, f"It is primary in {pair.here}")
+    if pair.is_proved_complete:
+        return Step(Stage.PROMOTING, f"{pair.here} has all writes", Action.PROMOTE_TARGET)
+    if other is None or not has_own_writes(other):
+        return Step(Stage.SKIPPED, f"{source} does not have its primary")
+    if own.resync_requested or not is_whole(own):
+        if not other.primary and not is_following(own):
+            return Step(Stage.WAITING, "rbd-mirror needs a primary to copy", Action.PROMOTE_SOURCE)
+        return Step(Stage.RESYNCING, f"Waiting for a complete copy in {pair.here}")
+    if other.primary and is_following(own):
+        return Step(Stage.DEMOTING, f"It is demoted in {source}", Action.DEMOTE_SOURCE)
+    if other.primary:
+        return Step(Stage.WAITING, f"Waiting until rbd-mirror of {pair.here} copies it")
+    if is_following(own):
+        return Step(Stage.COPYING, f"Waiting for its last writes to reach {pair.here}")
+    status = "rbd-mirror has missed its last promotion, and needs a primary to copy"
+    return Step(Stage.WAITING, status, Action.PROMOTE_SOURCE)

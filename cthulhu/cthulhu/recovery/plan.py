@@ -1,0 +1,68 @@
+"""RecoveryPlan: what a user has declared, and what must be known of it when a cluster is lost."""
+
+from __future__ import annotations
+
+from fnmatch import fnmatchcase
+
+import msgspec
+
+from calamari_api.resources.recovery_plan import WatchedCopy
+
+from ..storage.rbd.specs import Spec, parse_namespace
+from ..work.table import Stored
+
+
+class Verified(msgspec.Struct, frozen=True):
+    """What drills have found for one image."""
+
+    image_ids: list[str]
+    """Of both clusters. A resync makes a new image, for which nothing is proved."""
+    at: float
+    next_offset: int = 0
+    """Where the next drill begins, if the image is larger than what was left of the budget."""
+    differs_at: list[int] = []
+    """The offsets of blocks."""
+
+
+class RecoveryPlan(Stored, kw_only=True):
+    """Its `fsid` is that of the primary cluster. Times are epoch seconds."""
+
+    name: str
+    secondary: str
+    active: str
+    cluster_names: dict[str, str]
+    namespaces: list[str] = []
+    excluded: list[str] = []
+    directories: list[str] = []
+    zones: list[str] = []
+    target_age: int
+    mirrors_new_images: bool = False
+    drill_every: int | None = None
+    drill_budget: int
+    drill_began_at: float | None = None
+    drilled_at: float | None = None
+    """When a drill last compared something."""
+    verified: dict[str, Verified] = {}
+    """By global id."""
+    not_mirrored: dict[str, list[str]] = {}
+    """By fsid: the images without a copy, as last seen."""
+    directory_copies: list[WatchedCopy] = []
+    zone_copies: list[WatchedCopy] = []
+
+    @property
+    def fsids(self) -> tuple[str, str]:
+        return self.fsid, self.secondary
+
+    @property
+    def places(self) -> list[Spec]:
+        return [parse_namespace(text) for text in self.namespaces]
+
+    @property
+    def pools(self) -> list[str]:
+        return sorted({place.pool for place in self.places})
+
+    def other(self, fsid: str) -> str:
+        return self.secondary if fsid == self.fsid else self.fsid
+
+    def excludes(self, spec: str) -> bool:
+        return any(spec == text or fnmatchcase(spec, text) for text in self.excluded)

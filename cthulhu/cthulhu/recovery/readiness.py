@@ -1,0 +1,200 @@
+"""Readiness: whether a failover would work now. The images are judged here, the rest in `prerequisites`."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from calamari_api.resources.recovery_plan import ReadinessCheck, RecoveryImageRow, WatchedCopy
+from calamari_api.verdict import Verdict
+
+from ..errors import listed
+from ..storage.rbd.mirror_pairs import Pair, duration, is_whole, moment
+from ..storage.rbd.mirror_verdicts import STOPPED, judge
+from .drill import describe_difference
+from .operation import optional_iso
+from .plan import RecoveryPlan
+from .reading import PlanImage, Reading
+from .run import count_images
+
+VALID_SECONDS = 180.0
+MAX_DRILL_AGE_SECONDS = 90 * 86400
+"""For a plan without a schedule of drills."""
+NAMED = 5
+
+
+@dataclass(frozen=True)
+class Judged:
+    """One mirrored image."""
+
+    spec: str
+    copy_time: int
+    copy: Verdict
+    age: Verdict
+    content: Verdict
+    mirroring: Verdict
+    """What stops its copy. Other checks say that once for all images."""
+
+
+@dataclass(frozen=True)
+class Readiness:
+    reading: Reading
+    checks: list[ReadinessCheck]
+    images: list[RecoveryImageRow]
+    oldest_copy: int
+
+    @property
+    def why_outdated(self) -> str:
+        age = time.time() - self.reading.at
+        return f"The clusters were last read {duration(age)} ago" if age > VALID_SECONDS else ""
+
+    @property
+    def verdict(self) -> Verdict:
+        found = Verdict.worst((check.verdict for check in self.checks), "Nothing was checked")
+        return Verdict.ok() if found.is_ok else found
+
+
+def assess(reading: Reading, prerequisites: Sequence[ReadinessCheck]) -> Readiness:
+    plan = reading.plan
+    ours = [image for image in reading.mirrored.values() if not image.left_out]
+    judged = {image.global_id: _judge(reading, image) for image in ours}
+    checks = [ReadinessCheck("contact", _of_contact(reading)), *prerequisites]
+    if plan.namespaces:
+        found = [*judged.values()]
+        checks += [
+            ReadinessCheck("not_mirrored", _of_not_mirrored(reading)),
+            ReadinessCheck("copies", _worst_of([(image.spec, image.copy) for image in found])),
+            ReadinessCheck("age", _of_age(plan, found)),
+            ReadinessCheck("drill", _of_drills(plan, found)),
+        ]
+    checks += _of_watched("directories", plan.directories, plan.directory_copies)
+    checks += _of_watched("zones", plan.zones, plan.zone_copies)
+    rows = [_row(reading, image, judged.get(image.global_id)) for image in reading.images]
+    oldest = min((image.copy_time for image in judged.values()), default=0)
+    return Readiness(reading, checks, rows, oldest)
+
+
+def _judge(reading: Reading, image: PlanImage) -> Judged:
+    leader = reading.sites[reading.leading(image)]
+    follower = reading.other(leader)
+    pair = reading.pair_in(follower.fsid, image)
+    verified = reading.verified(image)
+    content = Verdict.ok()
+    if verified and verified.differs_at:
+        content = Verdict.error(describe_difference(verified.differs_at))
+    if pair is None or not (is_whole(pair.own) or pair.own.primary):
+        missing = Verdict.warning(f"{follower.name} has no complete copy of it yet")
+        if follower.why_unread:
+            missing = Verdict.unknown(f"Its copy in {follower.name} cannot be read")
+        return Judged(image.spec, 0, missing, Verdict.ok(), content, Verdict.ok())
+    pool = follower.pools[pair.own.pool]
+    problem, verdict = judge(pair, follower.peering(pool), leader.peering(pool))
+    if problem in (None, "not_replaying") and pair.other and pair.other.problem == "no_schedule":
+        problem, verdict = pair.other.problem, pair.other.verdict
+    # The age says whether a copy without a problem is in time, and one that has just begun has no report
+    is_of_copy = problem not in (None, "not_replaying", *STOPPED)
+    copy = verdict if is_of_copy else Verdict.ok()
+    mirroring = verdict if problem in STOPPED else Verdict.ok()
+    copy_time = 0 if pair.own.primary else pair.complete_until
+    age = _age_of(pair, copy_time, reading.plan.target_age)
+    return Judged(image.spec, copy_time, copy, age, content, mirroring)
+
+
+def _age_of(pair: Pair, copy_time: int, target_age: int) -> Verdict:
+    if pair.is_proved_complete:
+        return Verdict.ok()
+    if not copy_time:
+        how = ", because it is mirrored by a journal" if pair.own.mode == "journal" else ""
+        return Verdict.unknown(f"The age of its copy is not known{how}")
+    age = time.time() - copy_time
+    if age <= target_age:
+        return Verdict.ok()
+    return Verdict.warning(
+        f"Its copy is {duration(age)} old, and the target is {duration(target_age)}"
+    )
+
+
+def _row(reading: Reading, image: PlanImage, judged: Judged | None) -> RecoveryImageRow:
+    verified = reading.verified(image)
+    verdict = (
+        Verdict.unknown(image.left_out) if image.left_out else Verdict.warning("It is not mirrored")
+    )
+    if judged:
+        verdict = Verdict.worst([judged.content, judged.copy, judged.mirroring, judged.age], "")
+    primary_in = [fsid for fsid, copy in image.copies.items() if copy.primary]
+    if not image.global_id:
+        sites = reading.sites.values()
+        primary_in = [site.fsid for site in sites if image.spec in reading.not_mirrored_specs(site)]
+    return RecoveryImageRow(
+        id=image.spec,
+        global_id=image.global_id or None,
+        primary_in=primary_in,
+        copy_time=optional_iso(judged.copy_time if judged else 0),
+        verified_at=optional_iso(verified.at if verified and not verified.differs_at else 0),
+        left_out=image.left_out or None,
+        verdict=verdict,
+    )
+
+
+def _of_contact(reading: Reading) -> Verdict:
+    for site in reading.sites.values():
+        if site.why_unread:
+            return Verdict.unknown(site.why_unread)
+    return Verdict.ok("Both clusters answer")
+
+
+def _of_not_mirrored(reading: Reading) -> Verdict:
+    specs = [image.spec for image in reading.images if not image.global_id]
+    if specs:
+        return Verdict.warning(f"Not mirrored: {listed(specs, NAMED)}")
+    if any(site.error for site in reading.sites.values()):
+        return Verdict.unknown("Images may have been created in the cluster that cannot be read")
+    return Verdict.ok("All images are mirrored")
+
+
+def _worst_of(verdicts: Sequence[tuple[str, Verdict]], if_well: str = "") -> Verdict:
+    """Return the worst verdict, with the name of its object and the number of others like it."""
+    troubled = [(name, verdict) for name, verdict in verdicts if not verdict.is_ok]
+    if not troubled:
+        return Verdict.ok(if_well)
+    worst = Verdict.worst((verdict for _, verdict in troubled), "")
+    name = next(name for name, verdict in troubled if verdict is worst)
+    more = f" (and {len(troubled) - 1} more)" if troubled[1:] else ""
+    return Verdict(worst.state, f"{name}{more}: {worst.reason}")
+
+
+def _of_age(plan: RecoveryPlan, images: Sequence[Judged]) -> Verdict:
+    timed = sorted(
+        (image for image in images if image.copy_time), key=lambda image: image.copy_time
+    )
+    untimed = [image for image in images if not image.copy_time]
+    if_well = ""
+    if timed:
+        spread = duration(timed[-1].copy_time - timed[0].copy_time)
+        if_well = (
+            f"The oldest copy is from {moment(timed[0].copy_time)}, {spread} before the newest"
+        )
+    return _worst_of([(image.spec, image.age) for image in (*timed, *untimed)], if_well)
+
+
+def _of_drills(plan: RecoveryPlan, images: Sequence[Judged]) -> Verdict:
+    content = _worst_of([(image.spec, image.content) for image in images])
+    if not content.is_ok or not images:
+        return content
+    if plan.drilled_at is None:
+        return Verdict.warning(f"No drill has compared the {count_images(len(images))} yet")
+    limit = 2 * plan.drill_every if plan.drill_every else MAX_DRILL_AGE_SECONDS
+    last = f"The last drill was at {moment(plan.drilled_at)}"
+    return Verdict.warning(last) if time.time() - plan.drilled_at > limit else Verdict.ok(last)
+
+
+def _of_watched(
+    check: str, names: Sequence[str], copies: Sequence[WatchedCopy]
+) -> Iterator[ReadinessCheck]:
+    read = {copy.name: copy.verdict for copy in copies}
+    verdicts = [
+        (name, read.get(name, Verdict.unknown("It has not been read yet"))) for name in names
+    ]
+    if verdicts:
+        yield ReadinessCheck(check, _worst_of(verdicts))

@@ -1,0 +1,156 @@
+"""Reading: the images of a plan in both of its clusters, at one moment."""
+
+from __future__ import annotations
+
+import time
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import TypeVar
+
+from calamari_agent.protocol.rbd import TEMPORARY
+
+from ..cluster.view import ClusterView
+from ..errors import Invalid
+from ..storage.rbd import mirror_copies
+from ..storage.rbd.mirror_copies import Copy, Listed
+from ..storage.rbd.mirror_pairs import Pair, has_own_writes
+from ..storage.rbd.mirror_sites import Site, read_together
+from ..storage.rbd.owners import owner_of
+from ..storage.rbd.reports import Image
+from .plan import RecoveryPlan, Verified
+
+REPLICATING_OWNERS = {"kubernetes": "ceph-csi", "cinder": "Cinder"}
+T = TypeVar("T", bound=Listed)
+
+
+@dataclass(frozen=True)
+class PlanImage:
+    """An image as one object in both clusters."""
+
+    spec: str
+    global_id: str
+    """Empty if it is not mirrored."""
+    copies: Mapping[str, Copy] = field(default_factory=dict)
+    """By fsid."""
+    left_out: str = ""
+    """Why the plan leaves it alone."""
+
+    @property
+    def image_ids(self) -> list[str]:
+        return sorted(copy.id for copy in self.copies.values())
+
+
+@dataclass(frozen=True)
+class Reading:
+    plan: RecoveryPlan
+    sites: Mapping[str, Site]
+    """By fsid. One that has not answered has its last known images."""
+    at: float
+
+    @classmethod
+    def of(
+        cls,
+        plan: RecoveryPlan,
+        views: Sequence[ClusterView],
+        timeout: float = mirror_copies.TIMEOUT,
+    ) -> Reading:
+        began = time.time()
+        sites = read_together(views, plan.pools, timeout, with_others=True)
+        return cls(plan, {site.fsid: site for site in sites}, began)
+
+    def other(self, site: Site) -> Site:
+        return self.sites[self.plan.other(site.fsid)]
+
+    @cached_property
+    def mirrored(self) -> dict[str, PlanImage]:
+        """Return the mirrored images by their global ids."""
+        found: dict[str, PlanImage] = {}
+        for site in self.sites.values():
+            for copy in self._in_plan(site, site.survey.images):
+                global_id = copy.global_id
+                if global_id in found and not copy.primary:  # a rename reaches the copy later
+                    continue
+                sites = self.sites.items()
+                copies = {
+                    fsid: at.copies[global_id] for fsid, at in sites if global_id in at.copies
+                }
+                spec = site.spec_of(copy)
+                left_out = self._why_excluded(spec) or _why_left_to_owner(copy)
+                found[global_id] = PlanImage(spec, global_id, copies, left_out)
+        return found
+
+    def not_mirrored(self, site: Site) -> list[Listed]:
+        """Return the images of a cluster that should have a copy, and are not mirrored."""
+        return [
+            image
+            for image in self._in_plan(site, site.survey.others)
+            if not (image.is_discarded or image.name.startswith(TEMPORARY))
+            if not self._why_excluded(site.spec_of(image))
+        ]
+
+    def not_mirrored_specs(self, site: Site) -> list[str]:
+        if site.error:
+            return self.plan.not_mirrored.get(site.fsid, [])
+        return sorted(map(site.spec_of, self.not_mirrored(site)))
+
+    @cached_property
+    def images(self) -> list[PlanImage]:
+        """Return all images, including those that are not mirrored, by their ids."""
+        specs = {spec for site in self.sites.values() for spec in self.not_mirrored_specs(site)}
+        found = [*self.mirrored.values(), *(PlanImage(spec, "") for spec in specs)]
+        return sorted(found, key=lambda image: image.spec)
+
+    def select(self, specs: Sequence[str]) -> list[PlanImage]:
+        """Return the named images, or all if none is named. Raises Invalid."""
+        if missing := sorted({*specs} - {image.spec for image in self.images}):
+            raise Invalid(f"The plan {self.plan.name} has no image {missing[0]}", field="images")
+        wanted = set(specs)
+        return [image for image in self.images if not wanted or image.spec in wanted]
+
+    def pair_in(self, fsid: str, image: PlanImage) -> Pair | None:
+        """Return the image as this cluster sees it; None if it has no copy."""
+        site = self.sites[fsid]
+        return site.pair(image.copies[fsid], self.other(site)) if fsid in image.copies else None
+
+    def leading(self, image: PlanImage) -> str:
+        """Return the fsid of the cluster whose side of a mirrored image has the newest writes."""
+        own = [fsid for fsid, copy in image.copies.items() if has_own_writes(copy)]
+        if len(own) == 2:
+            pair = self.pair_in(own[0], image)
+            assert pair
+            assert pair.other
+            is_first = pair.is_promoted_last
+            if pair.own.primary != pair.other.primary:
+                is_first = pair.own.primary
+            return own[0] if is_first else own[1]
+        return own[0] if own else self.plan.other(next(iter(image.copies)))
+
+    @cached_property
+    def active(self) -> str:
+        """Return the fsid of the cluster that leads for most images."""
+        counts = Counter(self.leading(image) for image in self.mirrored.values())
+        former = self.plan.active
+        other = self.plan.other(former)
+        return other if counts[other] > counts[former] else former
+
+    def verified(self, image: PlanImage) -> Verified | None:
+        found = self.plan.verified.get(image.global_id)
+        # A cluster that was removed has no known images
+        return found if found and {*image.image_ids} <= {*found.image_ids} else None
+
+    def _in_plan(self, site: Site, images: Sequence[T]) -> Iterator[T]:
+        places = {(place.pool, place.namespace) for place in self.plan.places}
+        return (image for image in images if (site.pools[image.pool], image.namespace) in places)
+
+    def _why_excluded(self, spec: str) -> str:
+        return "The plan excludes it" if self.plan.excludes(spec) else ""
+
+
+def _why_left_to_owner(copy: Copy) -> str:
+    """Return which platform has enabled the mirroring. It would undo a promotion that it did not make."""
+    owner = owner_of(Image(copy.pool, copy.namespace, copy.id, copy.name))
+    if copy.enabled_by_calamari or owner is None or owner.kind not in REPLICATING_OWNERS:
+        return ""
+    return f"{REPLICATING_OWNERS[owner.kind]} replicates it itself"
