@@ -16,6 +16,7 @@ from zlib import crc32
 from msgspec.structs import replace
 
 from calamari_agent.protocol.movement import UPMAPS
+from calamari_agent.protocol.rbd import CHANGE_MANY
 from cthulhu.availability.live_state import Pg, PoolLimits
 from cthulhu.cluster.crush import (
     ONE,
@@ -29,6 +30,8 @@ from cthulhu.cluster.crush import (
 from cthulhu.cluster.maps import FileSystem, MdsInfo, MdsMap, RankMap
 from cthulhu.cluster.osd_map import Osd, OsdMap, OsdMetadata, Pool, tree_of
 from tests.fixtures.orchestrator.model import Model
+
+from .model_mirror import ModelMirror
 
 HOSTS = [f"n{number}" for number in range(1, 7)]
 """osd.0 is on n1, and so on. Each rack has two."""
@@ -77,6 +80,7 @@ class ModelCeph(Model):
         self.active_manager = "mgr.n1"
         self.is_frozen = self.is_rank_stuck = False
         self.pools, self.pgs, self.upmaps, self.reported = {}, {}, {}, []
+        self.mirror = ModelMirror()
         self.harmful_restarts = []
         self.marked_out = []
         """By the monitors, for being down."""
@@ -147,6 +151,7 @@ class ModelCeph(Model):
     # What happens by itself
 
     def advance(self):
+        self.mirror.advance()
         for name in [name for name, until in self.off_until.items() if until <= time.time()]:
             del self.off_until[name]
             self.start_host(name)
@@ -361,6 +366,8 @@ class ModelCeph(Model):
                 raise KeyError("An OSD that is down")
             case "osd out":
                 self.osds[int(given["ids"][0])] |= {"in": False, "autoout": False}
+            case _ if command == CHANGE_MANY:
+                self.mirror.change(given)
             case _ if command == UPMAPS:
                 self.upmaps |= {pgid: osds for pgid, (osds, _) in given["entries"].items()}
             case _:

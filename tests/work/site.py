@@ -30,9 +30,10 @@ from tests.fixtures.orchestrator.model import FSID
 
 from . import stand_ins
 from .model_ceph import ModelCeph
+from .model_mirror import SECOND
 from .virtual_time import TICK_SECONDS, VirtualTime
 
-GLOBAL = "host", "orchestrator", "work_pause"
+GLOBAL = "host", "orchestrator", "work_pause", "recovery_plan"
 NEW_VERSION = "18.2.7"
 resources = cache(lambda: discover(()))
 
@@ -47,6 +48,7 @@ class Site:
         """The commands that hang, and those that fail."""
         self.slowness = self.crashes_per_write = 0.0
         self._is_calling = self._has_crashed = False
+        self.second_site, self.caller = None, Caller("ada")
         self._config, self._journal, self._declared = config, {}, None
         self._store = stand_ins.MemoryStore(self._may_crash)
         for name, value in {
@@ -56,6 +58,7 @@ class Site:
             "movement.calculator.run": stand_ins.calculate,
             "rados.osds.safety.safe_to_destroy": stand_ins.safe_to_destroy,
             "orchestrator.safety_checks.safe_to_destroy": stand_ins.safe_to_destroy,
+            "recovery.prerequisites.checks": lambda *_: [],
         }.items():
             monkeypatch.setattr(f"cthulhu.{name}", value)
         monkeypatch.setattr(logging.Logger, "exception", _raise_again)
@@ -87,6 +90,8 @@ class Site:
         self.monitor = stand_ins.Monitor(self.ceph, manager.servers)
         self.monitor.slowness = self.slowness
         manager.cluster_table._monitors[FSID] = self.monitor
+        if self.second_site:
+            self._connect_second_site()
         manager.maintenance._offer_check(FSID)
         manager.hosts.state_of = self._state_of
         manager.hosts.report = lambda minion: self._reports[minion.partition(".")[0]]
@@ -97,9 +102,21 @@ class Site:
         self._report()
         engine._load_disruptions()
         manager.requests.resume()
-        for feature in (manager.holds, manager.maintenance, manager.movements):
+        for feature in (manager.holds, manager.maintenance, manager.movements, manager.recovery):
             feature._resume()
         self._start_spec()
+
+    def _connect_second_site(self):
+        self.second_site = stand_ins.Monitor(self.ceph, self.manager.servers, SECOND, "second")
+        self.manager.cluster_table._monitors[SECOND] = self.second_site
+
+    def plan_recovery(self):
+        """Create the plan `dr`, unless it exists, and return its path."""
+        if self.second_site is None:
+            self._connect_second_site()
+            clusters = {"primary": FSID, "secondary": SECOND}
+            self.call("POST", "recovery_plan", name="dr", namespaces=["data"], **clusters)
+        return "recovery_plan/dr"
 
     def backup(self):
         return dict(self._store.rows)
@@ -221,7 +238,7 @@ class Site:
             try:
                 if method == "GET":
                     return calls(self.manager).read(resource, fsid, rest, {}, None)
-                return calls(self.manager).write(resource, fsid, method, rest, body, Caller("ada"))
+                return calls(self.manager).write(resource, fsid, method, rest, body, self.caller)
             except CalamariError as error:
                 return error
 

@@ -8,6 +8,7 @@ from types import SimpleNamespace
 import gevent
 
 from calamari_agent.protocol.checks import LIVE_STATE, MAPPED_DAEMONS
+from calamari_agent.protocol.rbd import COPIES, READ_MANY
 from calamari_api.resources.osd import SafeToDestroyRow
 from calamari_api.verdict import Verdict
 from cthulhu.base.clock import now
@@ -90,11 +91,13 @@ def _key_of(row):
 class Monitor:
     """Stands for the ClusterMonitor, its maps and its queries. The maps are up to a tick old."""
 
-    fsid, name, read_only, age = FSID, "ceph", None, 0.0
+    read_only, age = None, 0.0
 
-    def __init__(self, ceph, servers):
+    def __init__(self, ceph, servers, fsid=FSID, name="ceph"):
+        self.fsid, self.name, self.is_lost = fsid, name, False
         self.ceph, self.sync_objects, self._maps = ceph, self, {}
-        self.view = ClusterView(FSID, self.name, self, servers, self)
+        self.view = ClusterView(fsid, name, self, servers, self)
+        self.view.why_stale = lambda kind: "There is no contact" if self.is_lost else None
         self.view.manager_contact = SimpleNamespace(doubt=None)
         self.slowness = 0.0
         """The share of answers that arrive a tick late."""
@@ -155,6 +158,8 @@ class Monitor:
             "balancer status": lambda: {"active": self.ceph.is_balancer_on},
             "osd ok-to-stop": dict,  # it always agrees
             "config dump": list,
+            COPIES: lambda: self.ceph.mirror.survey(self.fsid),
+            READ_MANY: lambda: [[0, self.ceph.mirror.clients] for _ in given["images"]],
         }[prefix]()
         if prefix == LIVE_STATE and self.ceph.chance.random() < self.slowness:
             gevent.sleep(1)

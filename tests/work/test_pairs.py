@@ -195,6 +195,20 @@ class Movement(Scenario):
         self.ceph.is_frozen = True
 
 
+class Recovery(Scenario):
+    word = "Switching 2 images"
+
+    def begin(self):
+        self.site.command(self.site.plan_recovery(), "switch")
+
+    def has_acted(self):
+        return self.has_sent("change_many", action="demote")
+
+    def begin_and_stay(self):
+        self.ceph.mirror.is_stalled = True
+        super().begin_and_stay()
+
+
 class Setting(Scenario):
     word = "noout"
 
@@ -229,6 +243,7 @@ SCENARIOS = {
     Kind.DEPLOYMENT: Deployment,
     Kind.DECLARED_STORAGE: DeclaredStorage,
     Kind.MOVEMENT: Movement,
+    Kind.RECOVERY: Recovery,
     Kind.SETTING: Setting,
     Kind.REQUEST: Request,
 }

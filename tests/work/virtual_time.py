@@ -19,6 +19,7 @@ WAITING_MODULES = (
     "orchestrator.reconciler",
     "orchestrator.safety_checks",
     "rados.holds.keeper",
+    "recovery.plan_loop",
 )
 
 

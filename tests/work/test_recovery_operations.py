@@ -1,0 +1,136 @@
+"""The operations of a recovery plan obey pauses and roles, and survive crashes. The clusters are a model."""
+
+from __future__ import annotations
+
+import pytest
+
+from cthulhu.errors import ClusterLimited, ClusterUnavailable, Conflict, Invalid
+from cthulhu.requests.caller import Caller
+from tests.fixtures.orchestrator.model import FSID
+
+from .model_mirror import NAMES, SECOND
+
+pytestmark = pytest.mark.thorough
+
+
+@pytest.fixture
+def plan(site):
+    return site.plan_recovery()
+
+
+def ended(site, plan):
+    site.until(lambda: not site.work("recovery"))
+    return site.call("GET", plan)["operation"]
+
+
+def codes(refusal):
+    return [risk.code for risk in refusal.value.risks]
+
+
+@pytest.mark.parametrize("seed", range(10))
+def test_a_switch_never_has_two_primaries_wherever_cthulhu_crashes(site, plan):
+    mirror = site.ceph.mirror
+
+    def judge():
+        assert not {*mirror.primaries(FSID)} & {*mirror.primaries(SECOND)}
+
+    site.after_tick, site.crashes_per_write = judge, 0.1
+    for target in (SECOND, FSID):
+        site.command(plan, "switch", to=target)
+        assert ended(site, plan)["state"] == "complete"
+        assert mirror.primaries(target) == [*NAMES]
+
+
+def test_a_pause_of_either_cluster_holds_a_switch_but_no_failover(site, plan):
+    site.call("PATCH", f"work_pause/{SECOND}", paused=True)
+    site.command(plan, "switch")
+    site.wait(60)
+    assert site.ceph.mirror.primaries(FSID) == [*NAMES]
+    site.monitor.is_lost = True
+    site.command(plan, "failover", accept_risks=["writes_lost"])
+    assert ended(site, plan)["kind"] == "failover"
+    assert site.ceph.mirror.primaries(SECOND) == [*NAMES]
+    assert site.call("GET", f"{plan}/operations")[1]["state"] == "cancelled"
+
+
+def test_a_cancelled_switch_of_a_backup_does_not_go_on_by_itself(site, plan):
+    site.pause()
+    site.command(plan, "switch")
+    backup = site.backup()
+    site.command(plan, "cancel")
+    assert ended(site, plan)["state"] == "cancelled"
+    site.pause(False)
+    site.restore(backup)
+    site.wait(60)
+    assert [work.state for work in site.work("recovery")] == ["needs_person"]
+    assert site.ceph.mirror.primaries(FSID) == [*NAMES]
+
+
+def test_a_failover_needs_only_the_surviving_cluster(site, plan):
+    site.caller = Caller("bob", clusters=frozenset([SECOND]))
+    for command in ("switch", "failback", "drill", "set_up"):
+        with pytest.raises(ClusterLimited):
+            site.command(plan, command)
+    with pytest.raises(ClusterLimited):
+        site.command(plan, "failover", to=FSID, accept_risks=["writes_lost"])
+    with pytest.raises(ClusterLimited):
+        site.call("DELETE", plan)
+    site.monitor.is_lost = True
+    site.command(plan, "failover", accept_risks=["writes_lost"])
+    assert ended(site, plan)["state"] == "complete"
+
+
+def test_a_failover_is_refused_for_each_image_whose_loss_was_not_accepted(site, plan):
+    with pytest.raises(Conflict) as refusal:
+        site.command(plan, "failover", accept_risks=["writes_lost"])
+    assert codes(refusal) == ["two_primaries"]
+    site.monitor.is_lost = True
+    with pytest.raises(ClusterUnavailable, match="use a failover"):
+        site.command(plan, "switch")
+    with pytest.raises(Conflict) as refusal:
+        site.command(plan, "failover", accept_risks=["writes_lost:data/disk-a"])
+    assert codes(refusal) == ["writes_lost"]
+    site.command(plan, "failover", images=["data/disk-a"], accept_risks=["writes_lost:data/disk-a"])
+    ended(site, plan)
+    assert site.ceph.mirror.primaries(SECOND) == ["disk-a"]
+
+
+def test_a_client_that_appears_later_holds_all_images_back(site, plan):
+    site.pause()
+    site.command(plan, "switch")
+    site.ceph.mirror.clients = ["10.0.0.5:0/1"]
+    site.pause(False)
+    site.wait(40)
+    (work,) = site.work("recovery")
+    assert (work.state, site.ceph.mirror.primaries(FSID)) == ("needs_person", [*NAMES])
+    assert "Stop the clients of data/disk-a" in work.status
+    site.ceph.mirror.clients = []
+    assert ended(site, plan)["state"] == "complete"
+
+
+def test_repeated_failures_halt_it_until_it_is_resumed(site, plan):
+    site.failing = {"calamari rbd mirror change_many"}
+    site.command(plan, "switch")
+    site.until(lambda: site.call("GET", plan)["operation"]["state"] == "halted")
+    site.failing = set()
+    site.command(plan, "resume")
+    assert ended(site, plan)["state"] == "complete"
+
+
+@pytest.mark.parametrize(
+    ("change", "error", "field"),
+    [
+        ({"secondary": FSID}, Invalid, "secondary"),
+        ({"primary": "5c3aa5c4-d5d4-4d0a-b8a0-b2a6f3a5d009"}, Invalid, "primary"),
+        ({"namespaces": []}, Invalid, "namespaces"),
+        ({"namespaces": ["a/b/c"]}, Invalid, "namespaces"),
+        ({"namespaces": ["data"]}, Conflict, "namespaces"),
+        ({"name": "dr"}, Conflict, "name"),
+    ],
+)
+def test_a_bad_plan_is_refused_with_its_field(site, plan, change, error, field):
+    body = {"name": "more", "primary": FSID, "secondary": SECOND, "namespaces": ["other"]}
+    with pytest.raises(error) as refusal:
+        site.call("POST", "recovery_plan", **body | change)
+    assert refusal.value.field == field
+    assert [row["id"] for row in site.call("GET", "recovery_plan")] == ["dr"]
