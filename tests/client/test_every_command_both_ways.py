@@ -121,6 +121,19 @@ request show 1a
 request wait 1a
 request cancel 1a
 rbd top
+recovery show a
+recovery check a --fail-on error
+recovery images a
+recovery operations a
+recovery operations a 1
+recovery set-up a
+recovery drill a --image p/a --budget 1G
+recovery preview a failover --to ceph
+recovery switch a --image p/a --image p/n/b
+recovery failover a --accept-risk writes_lost --no-wait
+recovery failback a --dry-run
+recovery resume a
+recovery cancel a
 s3 key show 'acme$a' --access-key K
 s3 key show a
 usage load --source s3_user
@@ -241,6 +254,16 @@ LISTS = {
         **dict.fromkeys(MAPS, ROW),
     },
 }
+RECOVERY_OPERATION = ROW | {
+    **{"state": "complete", "images": [], "risks": [], "to": FSID},
+    "ended_at": "2030-01-31T02:00:00+00:00",
+}
+RECOVERY_PLAN = ROW | {
+    **dict.fromkeys(("primary", "secondary", "active", "primary_name", "secondary_name"), "a"),
+    **dict.fromkeys(("namespaces", "excluded", "checks", "directory_copies", "zone_copies"), ()),
+    **dict.fromkeys(("images", "target_age", "drill_every", "drill_budget"), 1),
+    **dict.fromkeys(("oldest_copy", "last_drill", "read_at", "operation", "mirrors_new_images")),
+}
 LISTED_DETAILS = ("history", "clients", "usage", "mirror_status", "access", "mount")
 
 
@@ -272,6 +295,9 @@ def reply_to(call, calls):
         return UNENDED | {"state": "complete" if is_released else "granted"}
     if parts[0] == "work_pause":
         return {"id": FSID, "cluster": "ceph", "paused": False}
+    if parts[0] == "recovery_plan":
+        replies = {"images": [], "operations": [RECOVERY_OPERATION], "check": RECOVERY_PLAN}
+        return replies.get(parts[2], RECOVERY_OPERATION) if parts[2:] else RECOVERY_PLAN
     if parts[0] == "disk":
         return ROW | {"id": "n1:dm-1"}
     removed = any(each.path.endswith("remove_module") for each in calls)

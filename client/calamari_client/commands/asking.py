@@ -58,12 +58,12 @@ class Asker:
                     _tell(line)
             raise
         except ApiError as error:
-            if _is_acceptable(call, error) and (self._asks or _is_interactive()):
+            if _is_acceptable(call, error) and (self._asks or is_interactive()):
                 return self._send_for(seen, _with_risks_accepted(call, error))
             tag, body = call.if_match or seen.etag, call.body or {}
             if not (self._needs_sentence(error) and tag) or "confirm" in body:
                 raise
-            if not (self._asks or _is_interactive()):
+            if not (self._asks or is_interactive()):
                 _tell(f"To confirm for this object only, add --if-match {shlex.quote(tag)}")
                 raise
             _tell(error.detail)
@@ -101,7 +101,7 @@ class Asker:
                 call = _with_risks_accepted(call, error)
         verb = "change" if call.method in ("PATCH", "PUT") else call.operation
         what = filter(None, (verb, call.resource, call.id))
-        _require_yes(f"Go on ({' '.join(what)})?")
+        require_yes(f"Go on ({' '.join(what)})?")
         return call
 
     def _warn(self, call: Call) -> None:
@@ -131,11 +131,11 @@ def _with_risks_accepted(call: Call, error: ApiError) -> Call:
     for risk in error.risks:
         _tell(f"Risk {risk['code']}: {risk['detail']}")
         accepted += risk["accept"]
-    _require_yes("Accept this risk?" if len(error.risks) == 1 else "Accept these risks?")
+    require_yes("Accept this risk?" if len(error.risks) == 1 else "Accept these risks?")
     return replace(call, body={**body, "accept_risks": accepted})
 
 
-def _require_yes(question: str) -> None:
+def require_yes(question: str) -> None:
     if _answer(f"{question} [y/N] ").lower() not in ("y", "yes"):
         raise _declined()
 
@@ -163,7 +163,7 @@ def _shown(field: str, value: Any) -> str:
     return json.dumps(value) if value and isinstance(value, (dict, list)) else cell("", value)
 
 
-def _is_interactive() -> bool:
+def is_interactive() -> bool:
     return all(each.isatty() for each in (sys.stdin, sys.stdout, sys.stderr))
 
 

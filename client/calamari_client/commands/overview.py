@@ -40,6 +40,7 @@ TASKS = (
         "rbd fs subvolume nfs s3 cephx used-by",
         ("rbd create rbd/disk1 --size 10G",),
     ),
+    Task("Prepare for the loss of a site", "recovery", ("recovery failover vms --dry-run",)),
     Task(
         "Deploy and maintain hosts",
         "server key host service daemon disk upgrade reservation reboot orchestrator declared plan apply mgr-module",

@@ -1,0 +1,134 @@
+"""What the commands of `recovery` print."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from .output import Columns, Row, age, cell, fields, print_rows, printable, verdict_text
+
+
+def cluster_names(plan: Row) -> dict[str, str]:
+    """Return the names of the plan's two clusters by their fsids."""
+    return {plan["primary"]: plan["primary_name"], plan["secondary"]: plan["secondary_name"]}
+
+
+def _direction(plan: Row) -> str:
+    """Return the clusters in the order in which most images are copied now."""
+    if plan["active"] == plan["secondary"]:
+        return f"{plan['secondary_name']} -> {plan['primary_name']}"
+    return f"{plan['primary_name']} -> {plan['secondary_name']}"
+
+
+def _ago(time: str | None, otherwise: str) -> str:
+    return f"{age(time)} ago" if time else otherwise
+
+
+def _copy_age(time: str | None) -> str:
+    """Return the age rounded up, because a copy must never look newer than it is."""
+    if not time:
+        return "unknown"
+    count, unit = age(time).split()
+    return f"up to {int(count) + 1} {unit}"
+
+
+def _possible_loss(step: Row) -> str | None:
+    since = step["lost_since"]
+    return f"writes since {cell('time', since)} ({_copy_age(since)})" if since else None
+
+
+def _open_operation(plan: Row) -> str | None:
+    operation = plan["operation"]
+    if operation is None or operation["ended_at"]:
+        return None
+    return f"{operation['kind']} ({operation['state']})"
+
+
+PLANS = fields(
+    plan="id",
+    direction=_direction,
+    images="images",
+    oldest_copy=lambda plan: _copy_age(plan["oldest_copy"]),
+    last_drill=lambda plan: _ago(plan["last_drill"], "never"),
+    operation=_open_operation,
+    verdict="verdict",
+)
+OPERATIONS = fields("id", "started_at", "user", "kind", "state", "status")
+
+
+def image_columns(plan: Row) -> Columns:
+    names = cluster_names(plan)
+    return fields(
+        image="id",
+        primary_in=lambda image: [names.get(fsid, fsid) for fsid in image["primary_in"]],
+        age_of_copy=lambda image: image["global_id"] and _copy_age(image["copy_time"]),
+        verified=lambda image: _ago(image["verified_at"], "never"),
+        verdict="verdict",
+    )
+
+
+def print_steps(steps: list[Row]) -> None:
+    """Print images of a preview or an operation, without the columns that none of them fills."""
+    columns = dict(fields(image="id", stage="stage"))
+    if any(step["lost_since"] for step in steps):
+        columns |= fields(possible_loss=_possible_loss)
+    if any(step["kept_as"] for step in steps):
+        columns |= fields("kept_as")
+    if steps:
+        print_rows(steps, columns | dict(fields("status")))
+
+
+def print_preview(preview: Row) -> None:
+    print(printable(f"Plan: {preview['headline']}"))
+    print_steps(preview["images"])
+    for risk in preview["risks"]:
+        print(printable(f"Risk {risk['code']}: {risk['detail']}"))
+    if not preview["risks"]:
+        print("No risk was found")
+
+
+def print_plan(plan: Row) -> None:
+    for line in (*_summary(plan), *_checks(plan), *_last_operation(plan)):
+        print(printable(line))
+    for kind, copies in (("directory", plan["directory_copies"]), ("zone", plan["zone_copies"])):
+        if copies:
+            print()
+            ages = fields(age_of_copy=lambda copy: _copy_age(copy["copy_time"]), verdict="verdict")
+            print_rows(copies, {kind.upper(): "name", **ages})
+
+
+def _summary(plan: Row) -> Iterator[str]:
+    yield f"{plan['id']}: {verdict_text(plan['verdict'])}"
+    is_moved = plan["active"] != plan["primary"]
+    normally = f" (normally {plan['primary_name']} is the primary)" if is_moved else ""
+    every = plan["drill_every"]
+    schedule = f"every {cell('interval', every)}" if every else "on demand"
+    facts = {
+        "direction": _direction(plan) + normally,
+        "namespaces": ", ".join(plan["namespaces"]),
+        "excluded": ", ".join(plan["excluded"]),
+        "mirrored images": str(plan["images"]),
+        "mirrors new images": cell("", plan["mirrors_new_images"]),
+        "oldest copy": _copy_age(plan["oldest_copy"]),
+        "target age": cell("interval", plan["target_age"]),
+        "last drill": _ago(plan["last_drill"], "never"),
+        "drills": f"{schedule}, reading at most {cell('bytes', plan['drill_budget'])}",
+        "last read": _ago(plan["read_at"], "never"),
+    }
+    yield from (f"  {label + ':':<20}{value}" for label, value in facts.items() if value)
+
+
+def _checks(plan: Row) -> Iterator[str]:
+    if plan["checks"]:
+        yield from ("", "Checks")
+    for check in plan["checks"]:
+        verdict = check["verdict"]
+        yield f"  {verdict['state']:<9}{check['name']:<14}{verdict['reason']}".rstrip()
+        for command in check["commands"]:
+            yield from (f"      {line}" for line in command.splitlines())
+
+
+def _last_operation(plan: Row) -> Iterator[str]:
+    if operation := plan["operation"]:
+        yield from ("", "Last operation")
+        yield f"  {operation['headline']} ({operation['user']}, {age(operation['started_at'])} ago)"
+        yield f"  {operation['state']}: {operation['status']}"
