@@ -126,6 +126,8 @@ def test_the_server_filters_and_sorts(ui: Ui, images: Images) -> None:
     for label, expected in (("With a parent", clone), ("With snapshots", base)):
         state.select_option(label=label)
         expect(names).to_have_text([expected], timeout=PATIENCE)
+    state.select_option(label="Not mirrored")
+    expect(names).to_have_text([clone, base], timeout=PATIENCE)
     for label in ("Locked", "Mirrored", "Unfinished", "Unreadable"):
         with ui.page.expect_response(re.compile(r"rbd_image\?.*limit=")) as reply:
             state.select_option(label=label)
@@ -344,7 +346,8 @@ def test_a_namespace_is_created_and_deleted_and_an_image_mirrored(ui: Ui, images
         # The next dialog would refuse an image that this request is still changing
         ui.done(headline)
         shows(ui.card("Mirroring"), state)
-    ui.menu(image, "Promote")
+    expect(ui.button("Resize")).to_have_count(0)
+    ui.button("Promote").click()
     ui.confirm("Promote")
     ui.done("promote image")
     expect(ui.card("Mirroring")).not_to_contain_text("non-primary", timeout=DONE)

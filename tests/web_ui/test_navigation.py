@@ -14,8 +14,8 @@ def test_the_overviews_come_first_and_all_pages_fit_a_window_of_900_pixels(ui: U
     ui.page.set_viewport_size({"width": 1440, "height": 900})
     ui.open("pools")
     links = ui.page.get_by_role("navigation", name="Pages").get_by_role("link")
-    expect(links.first).to_have_text("Clusters")
-    expect(links.nth(1)).to_have_text("Overview")
+    for number, name in enumerate(("Clusters", "Work", "Recovery", "Overview")):
+        expect(links.nth(number)).to_have_text(name)
     storage = ui.page.get_by_role("list", name="Storage").get_by_role("link")
     expect(storage.first).to_have_text("Pools")
     assert links.count() > 20

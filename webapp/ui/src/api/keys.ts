@@ -9,6 +9,8 @@ export const keys = {
   fleet: () => ["fleet"] as const,
   /** The work and the pauses of all clusters. */
   work: () => ["work"] as const,
+  /** The recovery plans. Each belongs to two clusters. */
+  recovery: () => ["recovery_plan"] as const,
   connections: () => ["connections"] as const,
   servers: () => ["servers"] as const,
   agents: () => ["keys"] as const,

@@ -24,6 +24,7 @@ const PLACES: Record<string, (id: string) => Place> = {
   nfs_export: (id) => ({ page: "nfs", search: { find: id } }),
   cephx_user: (id) => ({ page: "cephx", search: { find: id } }),
   finding: () => ({ page: "health", search: { tab: "checkup" } }),
+  recovery_plan: (id) => ({ page: "recovery", id }),
   wait: () => ({ page: "hosts", search: { tab: "services" } }),
 };
 

@@ -16,6 +16,11 @@ export function formatDuration(seconds: number, locale: string): string {
   );
 }
 
+/** `formatDuration` rounds down, and a copy must never look newer than it is. */
+export function roundedUp(seconds: number): number {
+  return [1, 60, 3600, 86_400].reduce((age, unit) => (age >= 1.5 * unit ? Math.ceil(age / unit) * unit : age), seconds);
+}
+
 export function secondsSince(time: string | number, now: number): number {
   const at = typeof time === "number" ? time : Date.parse(time);
   return Math.max(0, (now - at) / 1000);

@@ -36,6 +36,7 @@ import type incidents from "./en/incidents.json";
 import type past from "./en/past.json";
 import type pgs from "./en/pgs.json";
 import type pools from "./en/pools.json";
+import type recovery from "./en/recovery.json";
 import type requests from "./en/requests.json";
 import type usedBy from "./en/usedBy.json";
 import type work from "./en/work.json";
@@ -81,6 +82,7 @@ declare module "i18next" {
       past: typeof past;
       pgs: typeof pgs;
       pools: typeof pools;
+      recovery: typeof recovery;
       requests: typeof requests;
       usedBy: typeof usedBy;
       work: typeof work;

@@ -144,6 +144,7 @@ export class StreamApplier {
         this.stale.add(keys.clusters());
         if (message.data.resources.includes("connection")) this.stale.add(keys.connections());
         if (message.data.resources.includes("work")) this.stale.add(keys.work());
+        if (message.data.resources.includes("recovery_plan")) this.stale.add(keys.recovery());
         if (fsid) for (const resource of message.data.resources) this.stale.add(keys.resource(fsid, resource));
         break;
       case "contact":
@@ -253,7 +254,8 @@ export class StreamApplier {
     // The verdicts of all its replies change with the contact.
     const before = this.live.get().contacts[fsid];
     if (before && before.stale !== data.stale) {
-      for (const key of [keys.cluster(fsid), keys.declared(), keys.alerts(), keys.fleet()]) this.stale.add(key);
+      for (const key of [keys.cluster(fsid), keys.declared(), keys.alerts(), keys.fleet(), keys.recovery()])
+        this.stale.add(key);
     }
     this.live.setContact(fsid, data.age, data.stale, data.error);
   }

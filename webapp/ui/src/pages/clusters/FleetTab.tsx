@@ -142,6 +142,8 @@ function placeOf(fsid: string, { topic, object }: Attention): Place {
       return { page: "health", search: { tab: "alerts" } };
     case "finding":
       return { page: "health", search: { tab: "checkup" } };
+    case "recovery":
+      return { page: "recovery", id: object || undefined };
     case "connection":
       return { page: "connections", id: fsid };
     case "movement":

@@ -67,8 +67,10 @@ function FiringCard() {
     {
       key: "value",
       title: t("alerts.value"),
-      cell: ({ value, unit, age, scope, verdict }) => {
+      cell: ({ value, unit, age, scope, verdict, summary }) => {
         if (scope === "finding") return verdict.state === "unknown" && <VerdictMark verdict={verdict} brief />;
+        if (scope === "recovery_plan" && verdict.state !== "unknown")
+          return <span className="calamari-break">{summary}</span>;
         const formatted = formatValue(value, unit, i18n.language);
         if (verdict.state === "unknown") {
           return (

@@ -14,7 +14,17 @@ type Body = BodyOf<"/api/v2/alert_rule", "post">;
 type Values = Omit<Body, "scope">;
 type Measure = { scope: string; name: string; unit: string; title?: string };
 
-const SCOPES = ["osd", "pool", "host", "cluster", ...QUOTA_SCOPES, "rbd_image", "wait", "finding"] as const;
+const SCOPES = [
+  "osd",
+  "pool",
+  "host",
+  "cluster",
+  ...QUOTA_SCOPES,
+  "rbd_image",
+  "recovery_plan",
+  "wait",
+  "finding",
+] as const;
 const SAMPLED: Measure[] = [
   ...QUOTA_SCOPES.flatMap((scope) => [
     { scope, name: "quota_fill", unit: "ratio" },
@@ -25,6 +35,9 @@ const SAMPLED: Measure[] = [
   { scope: "cluster", name: "days_until_unsafe", unit: "days" },
   { scope: "cluster", name: "reservation_overdue", unit: "minutes" },
   { scope: "cluster", name: "unsafe_grants", unit: "hosts" },
+  { scope: "cluster", name: "diverged_images", unit: "images" },
+  { scope: "cluster", name: "uncopied_images", unit: "images" },
+  { scope: "recovery_plan", name: "readiness", unit: "level" },
   { scope: "cluster", name: "without_contact", unit: "minutes" },
   { scope: "finding", name: "severity", unit: "level" },
   { scope: "wait", name: "stalled", unit: "minutes" },

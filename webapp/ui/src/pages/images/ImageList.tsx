@@ -22,6 +22,7 @@ const SHOW = {
   clones: { "parent.in_trash__ne": "null" },
   parents: { clones__gt: "0" },
   mirrored: { "mirroring.mode__ne": "null" },
+  notMirrored: { "mirroring.mode": "null" },
   unfinished: { unfinished__ne: "null" },
   damaged: { error__ne: "null" },
 } as const;

@@ -28,7 +28,7 @@ import { SnapshotsCard } from "./SnapshotsCard";
 import { graphObject, namespaceOf } from "./words";
 
 /** Actions that have a button; the others are in the menu. */
-const BUTTONS = new Set(["resize", "snapshot", "remove"]);
+const BUTTONS = new Set(["promote", "resize", "snapshot", "remove"]);
 
 export default function ImagePage() {
   const context = useImageContext();

@@ -4,6 +4,7 @@ import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { Facts } from "@/components/Facts";
+import { Missing } from "@/components/Missing";
 import { ObjectLink, PoolLink } from "@/components/ObjectLink";
 import { editAction, offered, removeAction } from "@/components/RowMenu";
 import { StateMark } from "@/components/StateMark";
@@ -82,10 +83,11 @@ export function ImageSummary({ context, image }: Props) {
 function Mirroring({ context, image }: Props) {
   const { t, fsid, namespaces } = context;
   const query = useQuery({ ...imageQueries.mirrorStatus(fsid, image.id), enabled: image.mirroring !== null });
+  const plans = <PageLink page="recovery">{t("mirroring.recovery")}</PageLink>;
   if (!image.mirroring) {
     const mode = namespaces.find(({ id }) => id === namespaceOf(image.id))?.mirroring;
     return (
-      <Card title={t("column.mirroring")}>
+      <Card title={t("column.mirroring")} actions={plans}>
         <p className={classes.text}>
           {t(
             mode === "pool"
@@ -99,17 +101,19 @@ function Mirroring({ context, image }: Props) {
     );
   }
   return (
-    <Card title={t("column.mirroring")} summary={mirroringText(context, image.mirroring)} query={query} lines={2}>
-      {(sites) => (
-        <>
-          {image.mirroring && <CopyFacts mirroring={image.mirroring} />}
+    <Card title={t("column.mirroring")} summary={mirroringText(context, image.mirroring)} actions={plans}>
+      <CopyFacts mirroring={image.mirroring} />
+      <Missing parts={[{ what: t("mirroring.reports"), query }]} />
+      {query.data && (
+        <details className={classes.reports}>
+          <summary>{t("mirroring.reports")}</summary>
           <Facts
-            facts={sites.map(({ site_name: site, state, description, last_update: updated }) => ({
+            facts={query.data.data.map(({ site_name: site, state, description, last_update: updated }) => ({
               label: site || t("mirroring.here"),
               value: [state, description, updated].filter(Boolean).join(" · ") || t("mirroring.noStatus"),
             }))}
           />
-        </>
+        </details>
       )}
     </Card>
   );

@@ -1,18 +1,13 @@
 import { useTranslation } from "react-i18next";
 import { Facts } from "@/components/Facts";
-import { StateMark } from "@/components/StateMark";
+import { StateMark, type Tone } from "@/components/StateMark";
 import { VerdictMark } from "@/components/VerdictMark";
-import { secondsSince } from "@/format/age";
+import { roundedUp, secondsSince } from "@/format/age";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import type { ImageRow } from "./data";
 
 type Props = { mirroring: NonNullable<ImageRow["mirroring"]> };
-
-/** `format.duration` rounds down, and a copy must never look newer than it is. */
-export function roundedUp(seconds: number): number {
-  return [1, 60, 3600, 86_400].reduce((age, unit) => (age >= 1.5 * unit ? Math.ceil(age / unit) * unit : age), seconds);
-}
 
 function Age({ mirroring: { copy_time: time } }: Props) {
   const { t } = useTranslation("images");
@@ -26,15 +21,17 @@ function Age({ mirroring: { copy_time: time } }: Props) {
   );
 }
 
+function toneOf({ problem, verdict }: Props["mirroring"]): Tone {
+  if (verdict.state === "error") return "err";
+  if (problem || verdict.state === "warning") return "warn";
+  return verdict.state === "ok" ? "info" : "quiet";
+}
+
 export function MirrorMark({ mirroring }: Props) {
   const { t } = useTranslation("images");
-  const { primary, problem, verdict } = mirroring;
+  const { primary, problem } = mirroring;
   return (
-    <StateMark
-      tone={problem || verdict.state === "warning" ? "warn" : verdict.state === "ok" ? "info" : "quiet"}
-      icon="copy"
-      wrap
-    >
+    <StateMark tone={toneOf(mirroring)} icon="copy" wrap>
       <span>
         {t(problem ? `mirroring.problem.${problem}` : primary === false ? "state.secondary" : "state.mirrored")} ·{" "}
         <Age mirroring={mirroring} />
@@ -48,19 +45,8 @@ export function CopyFacts({ mirroring }: Props) {
   return (
     <Facts
       facts={[
-        {
-          label: t("mirroring.copy"),
-          value: (
-            <>
-              <MirrorMark mirroring={mirroring} />
-              {!mirroring.problem && (
-                <div>
-                  <VerdictMark verdict={mirroring.verdict} />
-                </div>
-              )}
-            </>
-          ),
-        },
+        { label: t("mirroring.verdict"), value: <VerdictMark verdict={mirroring.verdict} /> },
+        { label: t("mirroring.copy"), value: <MirrorMark mirroring={mirroring} /> },
         { label: t("mirroring.interval"), value: mirroring.interval && mirroring.interval / 60 },
       ]}
     />

@@ -31,12 +31,15 @@ export function imageActions(context: Context, image: ImageRow, onRemoved?: () =
   const { t } = context;
   const allowed = ({ key }: RowAction) =>
     refusals(image, ["copy", "flatten", "remove"].includes(key) ? key : "change").length === 0;
+  // Ceph refuses to write to an image that is not primary.
+  const isCopy = image.mirroring?.primary === false;
   return offered(context, [
     {
       key: "resize",
       label: t("resize.label"),
       icon: "edit",
       needs: "update",
+      when: !isCopy,
       run: (from) => resize(context, image, from),
     },
     {
@@ -44,6 +47,7 @@ export function imageActions(context: Context, image: ImageRow, onRemoved?: () =
       label: t("snapshot.label"),
       icon: "camera",
       needs: "create",
+      when: !isCopy,
       run: (from) => createSnapshot(context, image, from),
     },
     {

@@ -1,26 +1,16 @@
-import { api } from "@/api/client";
 import { type Arguments, command } from "@/api/resources";
 import type { Offer } from "@/components/RowMenu";
-import {
-  asOptions,
-  type Check,
-  type Focus,
-  type FormField,
-  openForm,
-  openSheet,
-  type Sheet,
-} from "@/components/sheets";
+import { asOptions, type Focus, type FormField, openForm, openSheet, type Sheet } from "@/components/sheets";
 import { known, notInUse } from "./checks";
 import type { Context, ImageRow } from "./data";
-import { roundedUp } from "./MirrorCopy";
 import { namespaceOf } from "./words";
 
 type Verb = "enable_mirroring" | "disable_mirroring" | "promote" | "demote" | "resync";
 type Key = Verb | "mirror_schedule";
 
 /** Mirroring is enabled and disabled for single images only in a namespace of the mode `image`. */
-export function mirroringOffers(context: Context, { id, name, mirroring }: ImageRow): Offer[] {
-  const { fsid, t, format, namespaces } = context;
+export function mirroringOffers(context: Context, { id, name, mirroring, parent }: ImageRow): Offer[] {
+  const { fsid, t, namespaces } = context;
   const mode = namespaces.find((namespace) => namespace.id === namespaceOf(id))?.mirroring;
   const call = <V extends Verb>(verb: V, body?: Arguments<"rbd_image", V>) =>
     command(fsid, "rbd_image", id, verb, body);
@@ -54,8 +44,15 @@ export function mirroringOffers(context: Context, { id, name, mirroring }: Image
           options: asOptions(["snapshot", "journal"]),
         },
         { ...minutes, help: t("enable_mirroring.intervalHelp"), when: (values) => values.mode === "snapshot" },
+        {
+          name: "flatten",
+          label: t("enable_mirroring.flatten"),
+          help: t("enable_mirroring.flattenHelp"),
+          kind: "switch",
+          when: (values) => parent !== null && values.mode === "snapshot",
+        },
       ],
-      initial: { mode: "snapshot" },
+      initial: { mode: "snapshot", flatten: true },
       action: (parsed) => call("enable_mirroring", { ...parsed, interval: seconds(parsed.interval) }),
       headline: () => texts.headline,
     });
@@ -72,22 +69,6 @@ export function mirroringOffers(context: Context, { id, name, mirroring }: Image
     });
   }
 
-  async function loss(signal: AbortSignal): Promise<Check[]> {
-    const { data } = await api.GET("/api/v2/cluster/{fsid}/rbd_image/{id}/mirror_loss", {
-      params: { path: { fsid, id } },
-      signal,
-    });
-    const { copy_time: time, seconds: age } = data!;
-    if (time === null || age === null) return [{ key: "loss", tone: "unknown", text: t("promote.lossUnknown") }];
-    return [
-      {
-        key: "loss",
-        tone: "err",
-        text: t("promote.loss", { time: format.full(time), age: format.duration(roundedUp(age)) }),
-      },
-    ];
-  }
-
   function disable(from: Focus) {
     const checks = known(
       !mirroring?.primary && { key: "primary", tone: "err", text: t("disable_mirroring.notPrimary") },
@@ -95,32 +76,25 @@ export function mirroringOffers(context: Context, { id, name, mirroring }: Image
     openSheet({ ...sheet("disable_mirroring", from), ...dangerous("disable_mirroring"), checks, always: true });
   }
 
-  // Only the other cluster knows whether it has demoted the image, so the user says that it is lost.
-  function promote(from: Focus) {
-    const texts = sheet("promote", from);
-    const forced: Sheet = {
-      ...texts,
-      text: t("promote.forcedText"),
-      checks: loss,
-      actions: [call("promote", { accept_risks: ["writes_lost"] })],
-      danger: true,
-      typed: name,
-      always: true,
-    };
-    openForm({
-      ...texts,
-      fields: [{ name: "lost", label: t("promote.force"), help: t("promote.forceHelp"), kind: "switch" }],
-      initial: { lost: false },
-      action: () => call("promote"),
-      confirm: ({ lost }) => (lost ? forced : undefined),
-      headline: () => texts.headline,
-    });
-  }
+  // The server compares both clusters, and its dry run names the risks with the possible loss.
+  const promote = (from: Focus) => openSheet({ ...sheet("promote", from), actions: [call("promote")], typed: name });
 
   const demote = (from: Focus) =>
     openSheet({ ...sheet("demote", from), ...dangerous("demote"), checks: notInUse(context, id, [], true) });
-  const resync = (from: Focus) =>
-    openSheet({ ...sheet("resync", from), actions: [call("resync")], danger: true, typed: name, always: true });
+
+  function resync(from: Focus) {
+    const texts = sheet("resync", from);
+    openForm<Arguments<"rbd_image", "resync">>({
+      ...texts,
+      fields: [{ name: "keep", label: t("resync.keep"), help: t("resync.keepHelp"), kind: "switch" }],
+      initial: { keep: true },
+      action: (parsed) => call("resync", parsed),
+      headline: () => texts.headline,
+      danger: true,
+      typed: name,
+      always: true,
+    });
+  }
 
   const offers: (Omit<Offer, "label"> & { key: Key })[] = [
     { key: "enable_mirroring", needs: "update", when: !mirroring && mode === "image", run: enable },

@@ -31,6 +31,8 @@ export function placeOf({ kind, object }: Work): Place {
       return { page: "declared", id: object };
     case "movement":
       return { page: "movement" };
+    case "recovery":
+      return { page: "recovery", search: { operation: object } };
     case "setting":
       return { page: "configuration", search: { tab: "flags" } };
     case "request":
