@@ -146,3 +146,21 @@ CORRECTIONS |= {
         ("PATCH", "role/{id}", "clusters[]"),
     )
 }
+
+_MON = "allow rw, allow service auth rwx, allow command sessions"
+_MON_NOW = (
+    f'{_MON}, allow command "config-key get" with key prefix rbd/mirror/, '
+    'allow command "config-key set" with key prefix rbd/mirror/'
+)
+_CREATE = (
+    "ceph auth get-or-create client.calamari mon '{}' mgr 'allow rw' mds 'allow *' "
+    "osd 'profile rbd, allow rwx tag rgw *=*, allow r pool=.nfs'"
+)
+CORRECTIONS |= dict.fromkeys(
+    (
+        f"connection_profile: [storage].caps.mon is {_MON_NOW!r} and was {_MON!r}",
+        f"connection_profile: [storage].command is {_CREATE.format(_MON_NOW)!r:.200}"
+        f" and was {_CREATE.format(_MON)!r}",
+    ),
+    "The profile could not peer pools. A key with the former caps still counts as `storage`.",
+)

@@ -17,6 +17,7 @@ from .checks import (
     certificates,
     disks,
     hardware,
+    mirroring,
     monitors,
     options,
     placement,
@@ -44,6 +45,7 @@ def all_checks(plugin_path: Iterable[Path] = ()) -> list[Check]:
         hardware,
         access,
         certificates,
+        mirroring,
     )
     found = [it for module in modules for it in _declared_in(module)]
     for name, directory in discovery.find(plugin_path, FILE).items():

@@ -205,3 +205,12 @@ class Certificate:
 class Certificates:
     found: Sequence[Certificate]
     gap: str = ""
+
+
+@dataclass(frozen=True)
+class MirroredImages:
+    clones: Sequence[str]
+    """The clones that are mirrored by snapshots, whether they are primaries or copies."""
+    copies: int
+    """How many images are copies of another cluster's primaries."""
+    gap: str = ""

@@ -25,6 +25,9 @@ from ..rados.configuration.options import text_of
 from ..storage.cephx import sessions
 from ..storage.nfs import exposure
 from ..storage.nfs import inventory as nfs
+from ..storage.rbd import mirror_copies
+from ..storage.rbd.cache import rbd_pools
+from ..storage.rbd.specs import Spec
 from ..storage.s3 import buckets
 from ..storage.s3.gateways import has_gateway, is_in_use, use_version
 from ..storage.usage.presence import S3_NOT_IN_USE
@@ -259,6 +262,28 @@ def _exports(view: ClusterView) -> facts.OpenExports:
     )
 
 
+def _mirrored_images(view: ClusterView) -> facts.MirroredImages:
+    pools = rbd_pools(view)
+    survey = mirror_copies.read(view, pools)
+    clones = [
+        str(Spec(pools[copy.pool], copy.namespace, copy.name))
+        for copy in survey.images
+        if copy.is_clone and copy.mode == "snapshot"
+    ]
+    gap = ""
+    if survey.unread:
+        gap = "Some RBD images cannot be read: the key may lack the OSD caps to list them"
+    copies = sum(not copy.primary for copy in survey.images)
+    return facts.MirroredImages(sorted(clones), copies, gap)
+
+
+def _mirrored_roles(view: ClusterView) -> Hashable:
+    """Return what `MirrorWatch` has last seen, as far as the checks depend on it."""
+    known = mirror_copies.known(view).values()
+    clones = frozenset((copy.key, copy.name) for copy in known if copy.is_clone)
+    return clones, sum(not copy.primary for copy in known)
+
+
 def _changes(view: ClusterView) -> Hashable:
     return view.changes
 
@@ -284,4 +309,5 @@ SOURCES = (
     Source(facts.AdminClients, _admin_clients, 10 * MINUTE, for_readers=True),
     Source(facts.PublicBuckets, _buckets, 5 * MINUTE, _object_storage, for_readers=True),
     Source(facts.OpenExports, _exports, 5 * MINUTE, _changes, for_readers=True),
+    Source(facts.MirroredImages, _mirrored_images, HOUR, _mirrored_roles),
 )

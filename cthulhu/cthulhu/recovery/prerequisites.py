@@ -2,12 +2,210 @@
 
 from __future__ import annotations
 
-from calamari_api.resources.recovery_plan import ReadinessCheck
+import shlex
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from typing import NamedTuple
 
-from .deploying import Deployer
+from calamari_api.resources.recovery_plan import ReadinessCheck
+from calamari_api.verdict import Verdict
+
+from ..cluster.pg_reports import why_figures_are_missing
+from ..errors import CalamariError, listed
+from ..storage.cephfs.pools import Space, space
+from ..storage.cephx import users
+from ..storage.confirmation import rounded_size
+from ..storage.rbd.mirror_copies import NO_SCHEDULES, Listed
+from ..storage.rbd.mirror_pairs import duration, is_whole
+from ..storage.rbd.mirror_verdicts import judge_daemons
+from ..storage.rbd.targets import FULL
+from . import client_users
+from .deploying import Deployer, has_daemon
+from .pool_steps import schedule_words
+from .pools import Half, halves_of, in_cluster
 from .reading import Reading
+
+MAX_AGE_SECONDS = 45.0
+"""Of the queries that a reading does not include. Plans of the same cluster share them."""
+MAX_COMMANDS = 50
+NAMED = 5
+NOT_SET_UP = "set the plan up"
+
+
+class Finding(NamedTuple):
+    verdict: Verdict
+    commands: Sequence[str] = ()
 
 
 def checks(reading: Reading, deployer: Deployer) -> list[ReadinessCheck]:
     """Return the checks `pools`, `peering`, `daemons`, `schedules`, `space` and `cephx_users`."""
-    return []
+    halves = halves_of(reading)
+
+    def of_halves(name: str, judge: Callable[[Half], Finding], if_well: str) -> ReadinessCheck:
+        return _check(name, [_guarded(judge, half) for half in halves], if_well)
+
+    return [
+        of_halves("pools", _of_pool, "Both clusters have the pools and namespaces"),
+        of_halves("peering", _of_peering, "The pools are peered in both directions"),
+        of_halves(
+            "daemons", lambda half: _of_daemons(half, deployer), "rbd-mirror runs in both clusters"
+        ),
+        of_halves("schedules", _of_schedules, "The schedules meet the target age"),
+        of_halves("space", _of_space, "There is space for the copies"),
+        _check("cephx_users", [_of_users(reading)], "Both clusters have the users of the pools"),
+    ]
+
+
+def _guarded(judge: Callable[[Half], Finding], half: Half) -> Finding:
+    if half.site.error:
+        return Finding(Verdict.unknown(half.site.why_unread))
+    try:
+        return judge(half)
+    except CalamariError as error:
+        return Finding(Verdict.unknown(f"{half.site.name}: {error.detail}"))
+
+
+def _check(name: str, findings: Sequence[Finding], if_well: str) -> ReadinessCheck:
+    worst = Verdict.worst((finding.verdict for finding in findings), "The plan has no pool")
+    if worst.is_ok:
+        return ReadinessCheck(name, Verdict.ok(if_well))
+    alike = [finding.verdict.reason for finding in findings if finding.verdict.state == worst.state]
+    reason = ". ".join([*dict.fromkeys(alike)][:2])
+    commands = dict.fromkeys(line for finding in findings for line in finding.commands)
+    return ReadinessCheck(name, Verdict(worst.state, reason), [*commands][:MAX_COMMANDS])
+
+
+def _of_pool(half: Half) -> Finding:
+    if half.is_missing:
+        return Finding(Verdict.error(half.why_unread), [in_cluster(half.site, half.creation)])
+    if half.why_unread:
+        return Finding(Verdict.unknown(half.why_unread))
+    if missing := [half.spec(namespace) for namespace in half.missing_namespaces]:
+        what = f"{half.site.name} lacks the namespace {listed(missing, NAMED)}: {NOT_SET_UP}"
+        return Finding(Verdict.warning(what))
+    return Finding(Verdict.ok())
+
+
+def _of_peering(half: Half) -> Finding:
+    return Finding(half.peering_verdict)
+
+
+def _of_daemons(half: Half, deployer: Deployer) -> Finding:
+    site = half.site
+    if half.why_unread:
+        return Finding(Verdict.unknown(half.why_unread))
+    if half.peering.daemons:
+        problem = judge_daemons(site.name, half.peering)
+        return Finding(problem.verdict if problem else Verdict.ok())
+    if half.peering.daemons is None and half.peering.mirror_uuid:
+        return Finding(Verdict.unknown(f"The manager of {site.name} does not list its daemons"))
+    verdict = Verdict.warning(f"No rbd-mirror of {site.name} copies the pool {half.pool}")
+    cache = site.view.cache("has rbd-mirror")
+    with suppress(CalamariError):  # the verdict holds without the commands
+        if not cache.get(None, lambda: has_daemon(site.view), MAX_AGE_SECONDS).value:
+            return Finding(verdict, deployer.commands(site.view))
+    return Finding(verdict)
+
+
+def _of_schedules(half: Half) -> Finding:
+    """Judge both clusters, because Ceph does not mirror schedules and a failover needs them."""
+    site, target_age = half.site, half.reading.plan.target_age
+    if half.why_unread:
+        return Finding(Verdict.unknown(half.why_unread))
+    if half.peering.intervals is None and half.peering.mirror_uuid:
+        return Finding(Verdict.unknown(f"{NO_SCHEDULES} of {site.name}"))
+    if missing := [half.spec(namespace) for namespace in half.unscheduled_namespaces]:
+        what = f"{site.name} has no mirror snapshot schedule for {listed(missing, NAMED)}"
+        return Finding(Verdict.warning(f"{what}: {NOT_SET_UP}"))
+    slow = {
+        half.spec(namespace): (interval, shlex.join(schedule_words(half, namespace)))
+        for namespace in half.namespaces
+        if (interval := half.interval(namespace)) and interval >= target_age
+    }
+    slow = slow or dict(_slow_images(half))
+    if not slow:
+        return Finding(Verdict.ok())
+    longest = max(interval for interval, _ in slow.values())
+    what = (
+        f"{site.name} takes a mirror snapshot of {listed([*slow], NAMED)} only every "
+        f"{duration(longest)}, which cannot meet the target age of {duration(target_age)}"
+    )
+    return Finding(Verdict.warning(what), [in_cluster(site, line) for _, line in slow.values()])
+
+
+def _slow_images(half: Half) -> Iterator[tuple[str, tuple[int, str]]]:
+    """Yield the primaries whose own schedule replaces that of their namespace, and is too slow."""
+    for image in half.reading.mirrored.values():
+        copy = image.copies.get(half.site.fsid)
+        if copy is None or image.left_out or copy.pool != half.pool_id or not copy.is_scheduled:
+            continue
+        if copy.interval and copy.interval >= half.reading.plan.target_age:
+            words = [*schedule_words(half, copy.namespace), f"--image={copy.name}"]
+            yield image.spec, (copy.interval, shlex.join(words))
+
+
+def _of_space(half: Half) -> Finding:
+    site, reading = half.site, half.reading
+    if why := half.why_unread or half.other.why_unread:
+        return Finding(Verdict.unknown(why))
+    coming = _yet_to_copy(half)
+    if site.fsid == reading.active and not coming:
+        return Finding(Verdict.ok())
+    pool = site.view.osd_map.pool_by_id[half.pool_id]
+    subject = f"The pool {half.pool} of {site.name}"
+    if pool.flags & FULL:
+        return Finding(Verdict.error(f"{subject} is full, so no copy is updated"))
+    if pool.flags & {"nearfull", "backfillfull"}:
+        return Finding(Verdict.warning(f"{subject} is nearly full"))
+    if why_missing := why_figures_are_missing(site.view, str(pool.id)):
+        return Finding(Verdict.unknown(f"{site.name}: {why_missing}"))
+    cached = site.view.cache("recovery space").get(None, lambda: space(site.view), MAX_AGE_SECONDS)
+    usage: Space | None = cached.value.get(pool.id)
+    if usage is None or cached.stale:
+        return Finding(Verdict.unknown(f"The free space of {site.name} is not known"))
+    free = usage.max_avail
+    if pool.quota_max_bytes:
+        free = min(free, max(0, pool.quota_max_bytes - usage.stored))
+    # Without an object map, only the size of an image is known
+    needed = sum(image.size if image.used is None else image.used for image in coming)
+    if needed <= free:
+        return Finding(Verdict.ok())
+    what = f"{rounded_size(free)} free, and up to {rounded_size(needed)} have yet to be copied"
+    return Finding(Verdict.warning(f"{subject} has {what}"))
+
+
+def _yet_to_copy(half: Half) -> list[Listed]:
+    """Return the other cluster's images of which this pool has no complete copy."""
+    source = half.other
+    found = half.reading.not_mirrored(source.site)
+    for image in half.reading.mirrored.values():
+        original, copy = image.copies.get(source.site.fsid), image.copies.get(half.site.fsid)
+        if original and original.primary and not (copy and (copy.primary or is_whole(copy))):
+            found.append(original)
+    source_pool = source.pool_id
+    return [image for image in found if image.pool == source_pool]
+
+
+def _of_users(reading: Reading) -> Finding:
+    active = reading.sites[reading.active]
+    standby = reading.other(active)
+    found = []
+    for site in (active, standby):
+        if site.error:
+            return Finding(Verdict.unknown(site.why_unread))
+        cannot = f"The cephx users of {site.name} cannot be read"
+        try:
+            cached = users.recent(site.view, MAX_AGE_SECONDS)
+        except CalamariError as error:
+            return Finding(Verdict.unknown(f"{cannot}: {error.detail}"))
+        if cached.stale:
+            return Finding(Verdict.unknown(f"{cannot} now"))
+        found.append(cached.value)
+    lacking = client_users.lacking(found[0], found[1], reading.plan.places)
+    if not lacking:
+        return Finding(Verdict.ok())
+    what = (
+        f"After a failover, {listed([*lacking], NAMED)} could not use the images in "
+        f"{standby.name}. Add the users or caps there, and give their keys to the clients"
+    )
+    return Finding(Verdict.warning(what), [in_cluster(standby, line) for line in lacking.values()])

@@ -31,7 +31,9 @@ def grant(user: str, cluster: Cluster | None, caps: Mapping[str, str]) -> str:
     """
     edits = ['/= ""$/d']
     for service, cap in caps.items():
-        edits += [f'/caps {service} /s/"$/, {cap}"/', f'/^\\[/a caps {service} = "{cap}"']
+        quoted = cap.replace('"', r'\\"')  # sed removes one backslash, and the keyring the other
+        appended = quoted.replace("/", r"\/")
+        edits += [f'/caps {service} /s/"$/, {appended}"/', f'/^\\[/a caps {service} = "{quoted}"']
     ceph, where = _ceph_for(cluster)
     sed = shlex.join(["sed", *(word for edit in edits for word in ("-e", edit))])
     return f"{ceph} auth get {shlex.quote(user)} | {sed} | {ceph} auth import -i -  # {where}"

@@ -32,7 +32,7 @@ from .protocol import checks
 from .protocol.problems import AgentError, CommandError, error_text
 from .protocol.secret_rule import hidden_options, hidden_text, without_typed
 from .rbd import commands as rbd
-from .rbd import mirror_copies, scheduled
+from .rbd import mirror_copies, mirror_peering, scheduled
 from .s3 import commands as s3
 from .settings import Settings
 from .subvolumes import commands as subvolumes
@@ -57,6 +57,7 @@ COMMANDS = {
     **rbd.COMMANDS,
     **scheduled.COMMANDS,
     **mirror_copies.COMMANDS,
+    **mirror_peering.COMMANDS,
     **cephfs.COMMANDS,
     **subvolumes.COMMANDS,
     **nfs.COMMANDS,

@@ -45,8 +45,8 @@ def present(caps: Mapping[str, str]) -> dict[str, str]:
 
 def gained(before: str, after: str) -> list[str]:
     """The grants of `after` that `before` does not plainly include."""
-    held = _grants(before)
-    return [new for new in _grants(after) if not any(_includes(old, new) for old in held)]
+    held = grants_in(before)
+    return [new for new in grants_in(after) if not any(_includes(old, new) for old in held)]
 
 
 def pools_in(osd_cap: str) -> set[str]:
@@ -54,7 +54,7 @@ def pools_in(osd_cap: str) -> set[str]:
     return {name.strip("\"'") for name in named}
 
 
-def _grants(cap: str) -> list[str]:
+def grants_in(cap: str) -> list[str]:
     found = re.findall(rf"(?:{_QUOTED.pattern}|,(?=\s*\d)|[^,;])+", cap)
     return [" ".join(grant.split()) for grant in found]
 

@@ -32,7 +32,7 @@ def describe(client: MonClient, unused: str) -> dict[str, Any]:
     if not is_allowed(client, prefix="osd pool set", pool=unused, var="noscrub", val="false"):
         profile = "read_only"
     else:
-        profile = "storage" if own and _includes(own, caps.STORAGE) else "manage"
+        profile = "storage" if own and _includes(own, caps.STORAGE_WITHOUT_PEERING) else "manage"
     names = list(caps.PROFILES)
     more = {
         name: cap_fixes.grant_beside(user, own, caps.PROFILES[name])

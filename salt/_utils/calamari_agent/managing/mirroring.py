@@ -43,6 +43,13 @@ def take_peer(
 @contextmanager
 def _rbd(host: Host, fsid: str) -> Iterator[tuple[Callable[..., str], Path]]:
     """`rbd mirror pool` with a temporary cephx user, and a private directory."""
+    with temporary_login(host, fsid) as (login, directory):
+        yield partial(tools.run, "rbd", *login, "mirror", "pool"), directory
+
+
+@contextmanager
+def temporary_login(host: Host, fsid: str) -> Iterator[tuple[tuple[str, ...], Path]]:
+    """Yield the options of `rbd` for a cephx user that may peer pools, and a private directory."""
     entity = f"client.calamari-peering.{host.settings.hostname}"
     private = tempfile.TemporaryDirectory(dir=host.settings.make_state_dir())
     with host.lock("peering"), host.connect(fsid) as client, private as directory:
@@ -50,6 +57,6 @@ def _rbd(host: Host, fsid: str) -> Iterator[tuple[Callable[..., str], Path]]:
         files.write(keyring, keys.keyring(entity, keys.obtain(client, entity, CAPS)))
         login = ("--conf", str(host.conf(fsid).path), "--name", entity, "--keyring", str(keyring))
         try:
-            yield partial(tools.run, "rbd", *login, "mirror", "pool"), Path(directory)
+            yield login, Path(directory)
         finally:
             client.bytes("auth del", entity=entity)

@@ -58,6 +58,11 @@ def ensure(client: MonClient, arguments: Arguments) -> None:
         _tell_the_copy(client, image, interval)
 
 
+def add(client: MonClient, level: str, interval: int) -> None:
+    """Add a schedule of `interval` seconds at a level such as `pool/namespace/`."""
+    _send(client, "add", level_spec=level, interval=f"{interval // 60}m")
+
+
 def _tell_the_copy(client: MonClient, image: Arguments, interval: int) -> None:
     """Metadata travels with the next mirror snapshot, which Ceph refuses in a pool without peers."""
     named = [*rbd.place_args(image["pool"], image["namespace"]), f"--image={image['name']}"]

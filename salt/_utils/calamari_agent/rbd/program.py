@@ -38,7 +38,7 @@ def query(client: MonClient, program: str, args: Sequence[str], limit: float = Q
     timeout = f"--rados-osd-op-timeout={objects.TIMEOUT}"
     done = programs.run(_command(client, program, [timeout, *args]), limit=limit, dies_with_us=True)
     if done["status"]:
-        raise _failure(client, done["status"], done["err"])
+        raise failure(client, done["status"], done["err"])
     return decoded(done["out"].encode())
 
 
@@ -56,7 +56,7 @@ def change(
     if status == errno.EPERM and own_caps.obtain(client, caps.TO_CHANGE):
         status, errors = _run(client, args, limit)
     if status and status not in tolerated:
-        raise _failure(client, status, errors)
+        raise failure(client, status, errors)
 
 
 def first_bytes(client: MonClient, image: Sequence[str], count: int) -> bytes:
@@ -80,7 +80,7 @@ def _first_bytes(client: MonClient, image: Sequence[str], count: int) -> bytes:
             data: bytes = process.stdout.read(count)
             if len(data) < count and process.wait():
                 log.seek(0)
-                raise _failure(client, process.returncode, log.read().decode(errors="replace"))
+                raise failure(client, process.returncode, log.read().decode(errors="replace"))
             return data
         finally:
             process.kill()
@@ -120,7 +120,7 @@ def _run(client: MonClient, args: Sequence[str], limit: float | None) -> tuple[i
     return process.returncode, errors.decode(errors="replace")
 
 
-def _failure(client: MonClient, status: int, errors: str) -> CommandError:
+def failure(client: MonClient, status: int, errors: str) -> CommandError:
     """Both programs exit with an errno, or with 1 and its text."""
     if status < 0 or status > 128:  # a signal, on the host or in a container
         return CommandError(errno.EINTR, "The program was killed")

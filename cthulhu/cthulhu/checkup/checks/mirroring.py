@@ -1,0 +1,65 @@
+"""RBD mirroring."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from calamari_api.scopes import Scope
+
+from ...rados.configuration.options import option_id
+from ..check import DOCS, ERROR, INFO, Fix, Found, check
+from ..facts import MirroredImages, Options
+
+DELETE_DELAY = "rbd_mirroring_delete_delay"
+ADVISED_DELAY_SECONDS = 86400
+_DAEMONS = "client.rbd-mirror"
+
+
+@check(
+    ERROR,
+    "A clone is mirrored by snapshots",
+    "After a write to the clone, the rest of that object is zeros in its copy, which Ceph still "
+    "reports as healthy. A failover then promotes corrupt data. No version of Ceph is known to "
+    "have a fix.",
+    "https://tracker.ceph.com/issues/61891",
+    Scope.RBD,
+)
+def mirrored_clone(images: MirroredImages) -> Iterator[Found]:
+    for spec in images.clones:
+        yield Found(
+            f"{spec} is a clone, and is mirrored by snapshots",
+            "Flatten the primary image, and then resync its copy.",
+            spec,
+        )
+
+
+@check(
+    INFO,
+    "rbd-mirror deletes copies at once",
+    "Deletions are mirrored too. If a primary image is deleted by mistake, its copy cannot be "
+    "restored from the trash.",
+    f"{DOCS}rbd/rbd-mirroring/",
+    Scope.RBD,
+)
+def copies_deleted_at_once(images: MirroredImages, options: Options) -> Iterator[Found]:
+    if not images.copies:
+        return
+    stored = {
+        setting.who: setting.value
+        for setting in options.settings
+        if setting.name == DELETE_DELAY and not setting.is_local
+    }
+    # The most specific section wins, and that of a single daemon comes first
+    sections = [who for who in sorted(stored, reverse=True) if who.startswith(f"{_DAEMONS}.")]
+    sections += [who for who in (_DAEMONS, "client", "global") if who in stored]
+    if sections and stored[sections[0]] != "0":
+        return
+    who = sections[0] if sections and sections[0] != "global" else "client"
+    body = {"value": str(ADVISED_DELAY_SECONDS)}
+    path = f"config_option/{option_id(who, '', DELETE_DELAY)}"
+    yield Found(
+        f"{DELETE_DELAY} is 0, and this cluster has copies of mirrored images",
+        "Keep deleted copies in the trash for a day, if there is space for them: "
+        f"`ceph config set {who} {DELETE_DELAY} {ADVISED_DELAY_SECONDS}`.",
+        fix=Fix("Keep them for a day", "PUT", path, body),
+    )
