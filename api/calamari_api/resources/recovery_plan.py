@@ -250,6 +250,7 @@ class RecoveryMove(AcceptsRisks, kw_only=True):
 
 class RecoveryPreview(Input, kw_only=True):
     kind: Annotated[str, one_of(*map(str, MOVES))]
+    """The operation to show"""
     to: Cluster | Unset = UNSET
     """As for the operation"""
     images: Ids = []

@@ -238,11 +238,12 @@ class Drilling:
 
     def _sum_up(self) -> None:
         operation = self._operation
-        sentences = [f"{operation.count(Stage.DONE)} of {count_images(len(operation.turns))} equal"]
+        equal = operation.count(Stage.DONE)
+        sentences = [f"It has found {equal} of {count_images(len(operation.turns))} equal"]
         if differing := [turn.spec for turn in operation.turns if turn.stage is Stage.DIFFERS]:
             sentences.append(f"The copy differs for {listed(differing, 5)}")
         if skipped := operation.count(Stage.SKIPPED):
-            sentences.append(f"{count_images(skipped)} not compared")
+            sentences.append(f"It has not compared {count_images(skipped)}")
         operation.status = ". ".join(sentences)
         has_snapshots = bool(operation.requests) or any(clean_up(self._reading))
         if not operation.open_turns and not has_snapshots:

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from msgspec.structs import replace
 
-from calamari_agent.protocol.rbd import SCHEDULE
+from calamari_agent.protocol.rbd_peering import SCHEDULE
 from calamari_api.resources.recovery_plan import Kind, Stage
 from calamari_api.risks import (
     DISCARDS_NEWEST,
@@ -30,7 +30,8 @@ from ..storage.rbd.specs import Spec
 from ..storage.rbd.targets import Target
 from .move_steps import Action, next_step
 from .operation import Turn
-from .run import Run, change_many, count_images, read_many, reference
+from .pool_steps import interval_for
+from .run import Run, change_many, count_images, read_many
 
 MAX_RESYNCS_PER_PASS = 8
 """Each needs a query of its own."""
@@ -121,18 +122,28 @@ class Moving:
         self._run.submit(site, plan, turns)
 
     def _schedule(self, turns: Sequence[Turn]) -> None:
-        """Give the new primaries their schedules, which Ceph does not mirror."""
+        """Give the namespaces of the new primaries a schedule, because Ceph mirrors none."""
         if not turns:
             return
         site = self._target
-        images = [reference(site, copy) for copy in self._copies(site, turns)]
-        plan = Plan(
-            kind=ImageChange.name,
-            headline=f"Scheduling mirror snapshots of {count_images(len(turns))} in {site.name}",
-            commands=[(SCHEDULE, {"image": image}) for image in images],
-            note={"images": [image["id"] for image in images]},
+        interval = interval_for(self._run.reading.plan.target_age)
+        places = sorted({(copy.pool, copy.namespace) for copy in self._copies(site, turns)})
+        commands = [
+            (
+                SCHEDULE,
+                {
+                    "pool": site.pools[pool],
+                    "pool_id": pool,
+                    "namespace": namespace,
+                    "interval": interval,
+                },
+            )
+            for pool, namespace in places
+        ]
+        headline = f"Scheduling mirror snapshots of {count_images(len(turns))} in {site.name}"
+        self._run.submit(
+            site, Plan(kind=ImageChange.name, headline=headline, commands=commands), turns
         )
-        self._run.submit(site, plan, turns)
 
     def _accepted_clients(self, turn: Turn) -> list[str] | None:
         """Return the addresses that may have the image open; None for all."""
@@ -191,9 +202,9 @@ class Moving:
         operation = self._operation
         skipped = operation.count(Stage.SKIPPED)
         done = operation.count(Stage.DONE)
-        sentences = [f"{done} of {count_images(len(operation.turns) - skipped)} moved"]
+        sentences = [f"It has moved {done} of {count_images(len(operation.turns) - skipped)}"]
         if skipped:
-            sentences.append(f"{count_images(skipped)} skipped")
+            sentences[0] += f", and skipped {skipped} more"
         if not operation.open_turns:
             operation.end(". ".join(sentences))
             return

@@ -234,7 +234,9 @@ class PlanLoop:
         if operation is None:
             self._begin_automatic(reading)
         quiet = time.monotonic() - self._changed_at
-        return 0.0 if has_more else min(MAX_PAUSE_SECONDS, MIN_PAUSE_SECONDS + quiet / 10)
+        # While it only waits, its readings must leave time to rbd-mirror and to other queries
+        pause = max(MIN_PAUSE_SECONDS + quiet / 10, time.time() - reading.at)
+        return 0.0 if has_more else min(MAX_PAUSE_SECONDS, pause)
 
     def _settle(self, operation: Operation) -> bool:
         """Take over the outcomes of its requests. Return whether it may take a step."""

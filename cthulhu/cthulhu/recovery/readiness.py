@@ -62,12 +62,13 @@ def assess(reading: Reading, prerequisites: Sequence[ReadinessCheck]) -> Readine
     checks = [ReadinessCheck("contact", _of_contact(reading)), *prerequisites]
     if plan.namespaces:
         found = [*judged.values()]
-        checks += [
-            ReadinessCheck("not_mirrored", _of_not_mirrored(reading)),
-            ReadinessCheck("copies", _worst_of([(image.spec, image.copy) for image in found])),
-            ReadinessCheck("age", _of_age(plan, found)),
-            ReadinessCheck("drill", _of_drills(plan, found)),
-        ]
+        verdicts = {
+            "not_mirrored": _of_not_mirrored(reading),
+            "copies": _worst_of([(image.spec, image.copy) for image in found]),
+            "age": _of_age(plan, found),
+            "drill": _of_drills(plan, found),
+        }
+        checks += [ReadinessCheck(name, _if_read(reading, verdicts[name])) for name in verdicts]
     checks += _of_watched("directories", plan.directories, plan.directory_copies)
     checks += _of_watched("zones", plan.zones, plan.zone_copies)
     rows = [_row(reading, image, judged.get(image.global_id)) for image in reading.images]
@@ -133,7 +134,7 @@ def _row(reading: Reading, image: PlanImage, judged: Judged | None) -> RecoveryI
         copy_time=optional_iso(judged.copy_time if judged else 0),
         verified_at=optional_iso(verified.at if verified and not verified.differs_at else 0),
         left_out=image.left_out or None,
-        verdict=verdict,
+        verdict=_if_read(reading, verdict),
     )
 
 
@@ -144,12 +145,16 @@ def _of_contact(reading: Reading) -> Verdict:
     return Verdict.ok("Both clusters answer")
 
 
+def _if_read(reading: Reading, verdict: Verdict) -> Verdict:
+    """Keep a known problem, but no `ok` that rests on the last state of a lost cluster."""
+    contact = _of_contact(reading)
+    return verdict.outdated(contact.reason) if verdict.is_ok and not contact.is_ok else verdict
+
+
 def _of_not_mirrored(reading: Reading) -> Verdict:
     specs = [image.spec for image in reading.images if not image.global_id]
     if specs:
         return Verdict.warning(f"Not mirrored: {listed(specs, NAMED)}")
-    if any(site.error for site in reading.sites.values()):
-        return Verdict.unknown("Images may have been created in the cluster that cannot be read")
     return Verdict.ok("All images are mirrored")
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from calamari_api.inputs import Input
 from calamari_api.resources import recovery_plan as api
 from cthulhu.manager import Manager
 from cthulhu.recovery import rows
@@ -56,27 +57,26 @@ class RecoveryPlanResource(ServiceResource):
         fsid: str | None,
         identifier: str,
         command: str,
-        arguments: Any,
+        arguments: Input | None,
         caller: Caller,
     ) -> Result:
         keeper = manager.recovery
         loop = keeper.get(identifier)
-        match command:
-            case "check":
+        match command, arguments:
+            case "check", _:
                 keeper.check(loop)
                 return Result(200, rows.row_of(loop))
-            case "preview":
-                kind = api.Kind(arguments.kind)
-                return Result(200, keeper.preview(loop, kind, arguments.to, arguments.images).row())
-            case "set_up":
+            case _, api.RecoveryPreview(kind=kind, to=to, images=images):
+                return Result(200, keeper.preview(loop, api.Kind(kind), to, images).row())
+            case "set_up", _:
                 return Result(201, keeper.set_up(loop, caller).row())
-            case "drill":
+            case _, api.RecoveryDrill():
                 return Result(201, keeper.drill(loop, arguments, caller).row())
-            case "switch" | "failover" | "failback":
+            case _, api.RecoveryMove():
                 return Result(201, keeper.move(loop, api.Kind(command), arguments, caller).row())
-            case "resume":
+            case "resume", _:
                 return Result(200, keeper.resume(loop, caller).row())
-            case "cancel":
+            case "cancel", _:
                 return Result(200, keeper.cancel(loop, caller).row())
         return super().apply(manager, fsid, identifier, command, arguments, caller)
 

@@ -26,7 +26,7 @@ from . import cache, mirror_copies
 from .kinds import ImageRunner
 from .mirror_copies import Copy, Known
 from .mirror_pairs import Pair, has_own_writes, is_demoted, is_whole
-from .mirror_sites import Sites, is_in_contact, neighbours_of
+from .mirror_sites import Site, Sites, is_in_contact, neighbours_of
 from .mirror_verdicts import judge_daemons
 from .targets import Target, ask
 
@@ -43,6 +43,8 @@ class Checked(msgspec.Struct):
     """Each global id with the image's id in this cluster."""
     override: Override
     keep: bool = True
+    has_source: bool = True
+    """False for a resync that was accepted without a primary to fetch."""
 
     def as_note(self) -> dict[str, Any]:
         return {NOTE: msgspec.to_builtins(self), "images": [*self.images.values()]}
@@ -53,16 +55,20 @@ class Reports(msgspec.Struct):
     reports: list[Report]
 
 
-def pair_of(target: Target) -> Pair:
+def pair_of(target: Target, expects_loss: bool = False) -> Pair:
     """Read the image in all clusters that have it. Raises Conflict, and a 503 without an answer."""
     target.require_mirrored()
-    sites = Sites.read(target.view, [target.pool.name])
+    sites = Sites.read(target.view, [target.pool.name], expects_loss)
     if sites.own.error:
         raise ClusterUnavailable(f"The state of mirroring cannot be read: {sites.own.error}")
     for copy in sites.own.copies.values():
         if copy.key == target.image.key:
             return sites.pair(copy)
     raise Conflict(f"The state of mirroring of {target.spec} cannot be read")
+
+
+def accepts_loss(override: Override) -> bool:
+    return override.accepts_kind(WRITES_LOST) or bool(override.objects_of(WRITES_LOST))
 
 
 def risks_of_promotion(view: ClusterView, pair: Pair) -> list[Risk]:
@@ -162,7 +168,10 @@ class Resync(Gated):
         return not survey.unread and all(copy.resync_requested for copy in unchanged)
 
     def verdict(self, request: UserRequest, view: ClusterView) -> Verdict:
-        ((global_id, former_id),) = _checked_of(request).images.items()
+        checked = _checked_of(request)
+        if not checked.has_source:
+            return Done("rbd-mirror makes the new copy when it finds a primary")
+        ((global_id, former_id),) = checked.images.items()
         with contextlib.suppress(CalamariError):
             mirror_copies.refresh(view, cache.rbd_pools(view))
         known = view.state(Known)
@@ -218,20 +227,27 @@ class GatedRunner(ImageRunner):
         view, checked = self._cluster.view, _checked_of(self.request)
         if checked.override.force:
             return True
-        sites = Sites.read(view, checked.pools)
+        sites = Sites.read(view, checked.pools, accepts_loss(checked.override))
         if sites.own.error:
-            self._set_status(self.request, f"Waiting to check it again: {sites.own.error}")
-            gevent.sleep(driver.RETRY)
-            return False
+            return self._check_later(sites.own)
         copies = [sites.own.copies.get(global_id) for global_id in checked.images]
         why = "An image has been replaced, or cannot be read"
         if all(copy and copy.id == checked.images[copy.global_id] for copy in copies):
             pairs = [sites.pair(copy) for copy in copies if copy]
             risks = (risk for pair in pairs for risk in self._kind.risks(view, pair, checked))
             why = next((risk.detail for risk in risks if not checked.override.accepts(risk)), "")
-        if why:
-            self._fail("not_safe", f"It was not sent, because it is no longer safe. {why}")
-        return not why
+        if not why:
+            return True
+        for site in sites.others:
+            if site.error and is_in_contact(site.view) and site.copies.keys() & checked.images:
+                return self._check_later(site)
+        self._fail("not_safe", f"It was not sent, because it is no longer safe. {why}")
+        return False
+
+    def _check_later(self, slow: Site) -> bool:
+        self._set_status(self.request, f"Waiting to check it again. {slow.why_unread}")
+        gevent.sleep(driver.RETRY)
+        return False
 
     def _resolve_interrupted(self, why: str) -> None:
         try:

@@ -14,7 +14,7 @@ from .targets import Target
 
 
 def loss_of(target: Target) -> RbdMirrorLoss:
-    return loss_in(pair_of(target))
+    return loss_in(pair_of(target, expects_loss=True))
 
 
 def loss_in(pair: Pair) -> RbdMirrorLoss:

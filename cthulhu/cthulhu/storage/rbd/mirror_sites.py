@@ -67,7 +67,7 @@ class Site:
         error = view.why_stale(SyncType.OSD_MAP) or ""
         if timeout <= PEER_TIMEOUT_SECONDS and time.monotonic() < silence.until:
             error = error or silence.error
-        if not error:
+        if found and not error:
             try:
                 survey = mirror_copies.read(view, found, timeout, with_others)
             except CalamariError as failure:
@@ -139,9 +139,11 @@ class Sites:
     others: Sequence[Site]
 
     @classmethod
-    def read(cls, view: ClusterView, pools: Sequence[str]) -> Sites:
+    def read(cls, view: ClusterView, pools: Sequence[str], expects_loss: bool) -> Sites:
+        """Read all of them. With `expects_loss`, the other clusters get less time to answer."""
         own = gevent.spawn(Site.read, view, pools, mirror_copies.TIMEOUT)
-        others = read_together(neighbours_of(view), pools, PEER_TIMEOUT_SECONDS)
+        timeout = PEER_TIMEOUT_SECONDS if expects_loss else mirror_copies.TIMEOUT
+        others = read_together(neighbours_of(view), pools, timeout)
         return cls(own.get(), others)
 
     def pair(self, own: Copy) -> Pair:

@@ -108,7 +108,7 @@ def disable(target: Target, arguments: RbdDisableMirroring) -> Plan | None:
 def promote(target: Target, arguments: RbdPromote) -> Plan | None:
     if target.require_mirrored().primary:
         return None
-    pair = mirror_gate.pair_of(target)
+    pair = mirror_gate.pair_of(target, mirror_gate.accepts_loss(arguments.override))
     if pair.own.primary:
         return None
     if not is_whole(pair.own) and pair.own.mode == "snapshot":

@@ -49,7 +49,9 @@ def plan_of(target: Target, pair: Pair, override: Override, keep: bool) -> Plan:
     plan = target.plan(f"Resyncing image {target.spec} from {source}; {outcome}", commands)
     warning = f"{target.spec} in {pair.here} is fetched again from {source}, and {outcome}"
     images = {pair.own.global_id: pair.own.id}
-    checked = mirror_gate.Checked([target.pool.name], images, override, keep)
+    checked = mirror_gate.Checked(
+        [target.pool.name], images, override, keep, bool(sighting.is_primary)
+    )
     return replace(
         plan,
         kind=mirror_gate.RESYNC,
