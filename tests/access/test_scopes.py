@@ -209,3 +209,15 @@ def test_what_creates_or_replaces_needs_both_permissions(db: None, cthulhu: Fake
     assert status(Permission.CREATE, Permission.UPDATE) == 202
     (call,) = cthulhu.calls
     assert (call.method, call.body) == ("PUT", {"value": "2"})
+
+
+def test_the_set_up_of_a_recovery_plan_needs_the_scopes_of_what_it_creates(
+    db: None, cthulhu: FakeCthulhu
+) -> None:
+    def status(*scopes: Scope) -> int:
+        grants = dict.fromkeys(scopes, frozenset([Permission.READ, Permission.UPDATE]))
+        client = client_of(make_role("-".join(scopes), grants))
+        return client.post("/api/v2/recovery_plan/vms/set_up").status_code
+
+    assert status(Scope.RBD) == status(Scope.RBD, Scope.CEPHX) == 403
+    assert status(Scope.RBD, Scope.CEPHX, Scope.ORCHESTRATOR) != 403

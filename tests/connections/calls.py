@@ -31,9 +31,10 @@ NO_OBJECTS = {
     "key": "node1",
     "osd_removal": "0",
     "plugin": "none",
+    "recovery_plan": "none",
     "rolling_reboot": "00000000-0000-4000-8000-000000000000",
 }
-"""A healthy cluster without disks and agents has none of these, so 404 is right for these ids."""
+"""A single healthy cluster without disks and agents has none of these, so 404 is right for these ids."""
 OF_HOSTS = ("daemon", "disk", "host", "orchestrator", "osd_removal", "rolling_reboot", "service")
 QUERIES = {
     "GET difference": "since={now}",

@@ -26,6 +26,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
 
 WORKS, CAP, AGENT, ABSENT = "works", "needs a cap", "needs an agent", "has no object"
 NO_ORCHESTRATOR = "needs an orchestrator"
+NO_SECOND_CLUSTER = "needs a second cluster"
 CREATE_MOVEMENT = "POST cluster/{fsid}/movement"
 LIMIT = 60
 """Seconds for a reply, and for a request."""
@@ -155,6 +156,8 @@ class Sweep:
             changes = not call.action
         if call.resource in NO_OBJECTS:
             allowed |= {ABSENT}
+        if str(call) == "POST recovery_plan":  # tests/recovery has two connections
+            return {NO_SECOND_CLUSTER}
         if call.runs_daemons:
             return allowed | {ABSENT, AGENT, CAP, NO_ORCHESTRATOR}
         if self.profile == "read_only" and is_write and changes:
@@ -183,6 +186,8 @@ class Sweep:
             outcome = self._judge(status, body)
             if call.runs_daemons and re.match("40[09] ", outcome):
                 return NO_ORCHESTRATOR
+            if status == 400 and body.get("field") == "secondary":
+                return NO_SECOND_CLUSTER
             may_appear = outcome == ABSENT and call.resource not in NO_OBJECTS
             is_late = call.method == "GET" and outcome.startswith("503 ")
             patience = LIMIT if is_late else 15 * (may_appear and not call.runs_daemons)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -149,3 +150,17 @@ def test_the_failback_of_the_manual_keeps_the_writes_of_both_sides(sites):
     assert once(berlin, "records", [kept]) == {kept: [0, 1, 3]}
     assert [snapshot["name"] for snapshot in berlin.rbd_json("snap", "ls", kept)] == ["own"]
     berlin.server.wait_for(lambda: "Mirrored images have diverged" not in alerts(sites), 120, 2)
+
+
+def test_of_two_promotions_at_once_only_one_is_sent(sites):
+    berlin, munich = sites
+    spec = f"{POOL}/contested"
+    mirrored_images(berlin, munich, [spec])
+    run(berlin, spec, "demote")
+    berlin.server.wait_for(lambda: not risks(munich, spec, "promote"), 120, 1)
+    with ThreadPoolExecutor(2) as threads:
+        replies = [*threads.map(lambda site: call(site, spec, "promote"), sites)]
+    for reply in replies:
+        if reply.status_code == 202:
+            berlin.server.wait_for_request(reply.json()["request_id"], 120)
+    assert sorted(once(site, "is_primary", [spec])[spec] for site in sites) == [False, True]

@@ -134,3 +134,18 @@ def test_a_bad_plan_is_refused_with_its_field(site, plan, change, error, field):
         site.call("POST", "recovery_plan", **body | change)
     assert refusal.value.field == field
     assert [row["id"] for row in site.call("GET", "recovery_plan")] == ["dr"]
+
+
+@pytest.mark.parametrize("lost", ["monitor", "second_site"])
+def test_no_verdict_is_ok_while_either_cluster_is_lost(site, plan, lost):
+    def states():
+        row = site.call("GET", plan)
+        judged = [row, *row["checks"], *site.call("GET", f"{plan}/images")]
+        return {part["verdict"]["state"] for part in judged}
+
+    site.command(plan, "check")
+    assert "ok" in states()
+    getattr(site, lost).is_lost = True
+    assert "ok" not in states()
+    site.command(plan, "check")
+    assert "ok" not in states()

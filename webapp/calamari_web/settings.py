@@ -212,6 +212,7 @@ SPECTACULAR_SETTINGS = {
             "wait",
             "rbd_image",
             "finding",
+            "recovery_plan",
         ],
         "ScheduleUnitEnum": ["hours", "days", "weeks", "months", "years"],
         "QuotaKindEnum": ["bucket", "s3_user", "subvolume"],

@@ -1,0 +1,63 @@
+"""A failover works while the first site is dead, even after a restart, and a failback keeps both sides' writes."""
+
+from __future__ import annotations
+
+import time
+
+import pytest
+
+from tests.fixtures.mirrored_images import mirrored_images, once
+from tests.fixtures.two_sites import POOL, peer, two_sites
+
+from .history import epoch
+from .plans import Plan
+
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+
+SPECS = [f"{POOL}/disk-{number}" for number in range(5)]
+UNMIRRORED = f"{POOL}/forgotten"
+OF_CSI = f"{POOL}/csi-vol-0f8fad5b-d9cb-469f-a165-70867728950e"
+
+
+def test_the_site_is_lost_and_returns(new_path):
+    with two_sites(new_path("sites")) as (berlin, munich):
+        server = berlin.server
+        peer(berlin, munich)
+        mirrored_images(berlin, munich, [*SPECS, OF_CSI])
+        once(berlin, "create", [UNMIRRORED], 1 << 20)
+        plan = Plan.create(berlin, munich)
+        assert UNMIRRORED in plan.check()["not_mirrored"]["reason"]
+        assert "two_primaries" in [risk["code"] for risk in plan.post("failover").json()["risks"]]
+        written_at = once(berlin, "write", SPECS, 1)
+        server.wait_for(lambda: plan.check()["age"]["state"] == "ok", 60, 2)
+        time.sleep(12)  # cthulhu stores what it has read every ten seconds
+        berlin.lose()
+        server.restart("cthulhu", 9)
+        munich.wait_for_contact()
+
+        assert plan.post("switch").status_code == 503
+        assert plan.check()["contact"]["state"] == "unknown"
+        preview = plan.post("preview", kind="failover").json()
+        steps = {step["id"]: step for step in preview["images"]}
+        assert (preview["to"], steps[UNMIRRORED]["stage"]) == (munich.fsid, "skipped")
+        assert steps[OF_CSI]["status"] == "ceph-csi replicates it itself"
+        assert all(0 < epoch(steps[spec]["lost_since"]) <= written_at[spec] for spec in SPECS)
+        assert [risk["code"] for risk in preview["risks"]] == ["left_behind", "writes_lost"]
+        assert plan.post("failover").status_code == 409
+        accepted = [entry for risk in preview["risks"] for entry in risk["accept"]]
+        assert plan.run("failover", accept_risks=accepted)["state"] == "complete"
+        once(munich, "write", SPECS, 2)
+        assert once(munich, "is_primary", [OF_CSI]) == {OF_CSI: False}
+
+        berlin.come_back()
+        berlin.start_mirror()
+        server.wait_for(lambda: plan.check()["copies"]["state"] == "error", 120, 2)
+        assert "left_behind" in [risk["code"] for risk in plan.post("switch").json()["risks"]]
+        wrong_way = plan.post("failback", to="munich").json()
+        assert "discards_newest" in [risk["code"] for risk in wrong_way["risks"]]
+        server.wait_for(lambda: not plan.post("preview", kind="failback").json()["risks"], 90, 2)
+        row = plan.run("failback", 600)
+        assert once(berlin, "records", SPECS) == {spec: [0, 2] for spec in SPECS}
+        assert once(munich, "is_primary", SPECS) == dict.fromkeys(SPECS, False)
+        kept = [step["kept_as"] for step in row["images"] if step["id"] in SPECS]
+        assert once(berlin, "records", kept) == {spec: [0, 1] for spec in kept}
