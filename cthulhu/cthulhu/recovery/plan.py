@@ -48,6 +48,8 @@ class RecoveryPlan(Stored, kw_only=True):
     """By fsid: the images without a copy, as last seen."""
     directory_copies: list[WatchedCopy] = []
     zone_copies: list[WatchedCopy] = []
+    late_zones: list[str] = []
+    """Those whose copy was too old when that could last be judged."""
 
     @property
     def fsids(self) -> tuple[str, str]:

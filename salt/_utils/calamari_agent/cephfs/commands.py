@@ -6,7 +6,7 @@ from typing import Any
 
 from ..mon_client import MonClient
 from ..own_commands import Arguments, commands_of
-from . import mount, removal, schedules, sessions
+from . import mirroring, mount, removal, schedules, sessions
 
 MAX_SUBDIRECTORIES = 1000
 BROWSING_TIME = 5.0
@@ -37,6 +37,9 @@ COMMANDS = commands_of(
         "fail": removal.fail,
         "rm": removal.remove,
         "rm pool": removal.remove_pool,
+        "mirror peers": mirroring.peers,
+        "mirror states": mirroring.states,
+        "mirror snapshots": mirroring.snapshots,
         "schedule ls": schedules.listed,
         "schedule target": schedules.target,
         "schedule room": schedules.room,

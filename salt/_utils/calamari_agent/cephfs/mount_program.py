@@ -15,7 +15,7 @@ import signal
 import sys
 import time
 from ctypes import byref, c_size_t, c_void_p
-from typing import Any, Dict, Iterator, Optional, Tuple
+from typing import Any, Dict, Iterator, List, Optional, Tuple
 
 _IS_DIRECTORY = 4
 _STATX_INO = 0x100
@@ -35,6 +35,14 @@ class _Entry(ctypes.Structure):
         ("length", ctypes.c_ushort),
         ("type", ctypes.c_ubyte),
         ("name", ctypes.c_char * 256),
+    )
+
+
+class _SnapInfo(ctypes.Structure):
+    _fields_ = (
+        ("id", ctypes.c_uint64),
+        ("count", c_size_t),
+        ("metadata", ctypes.POINTER(ctypes.c_char_p * 2)),
     )
 
 
@@ -76,19 +84,35 @@ class Mount:
             self._lib.ceph_closedir(self._handle, directory)
 
     def attribute(self, path: bytes, name: str) -> Optional[str]:
-        value = ctypes.create_string_buffer(64)
-        size = self._lib.ceph_getxattr(self._handle, path, name.encode(), value, c_size_t(64))
+        value = ctypes.create_string_buffer(256)
+        size = self._lib.ceph_getxattr(self._handle, path, name.encode(), value, c_size_t(256))
         return None if size == -errno.ENODATA else value.raw[: _checked(size)].decode()
 
     def set_attribute(self, path: bytes, name: str, value: bytes) -> None:
         size = c_size_t(len(value))
         _checked(self._lib.ceph_setxattr(self._handle, path, name.encode(), value, size, 0))
 
-    def snapshots(self, path: bytes) -> Iterator[str]:
+    def snapshot_directory(self, path: bytes) -> bytes:
         name = ctypes.create_string_buffer(256)
         _checked(self._lib.ceph_conf_get(self._handle, b"client_snapdir", name, c_size_t(256)))
-        for found, _ in self.entries(path + b"/" + name.value):
+        return path + b"/" + name.value
+
+    def snapshots(self, path: bytes) -> Iterator[str]:
+        for found, _ in self.entries(self.snapshot_directory(path)):
             yield found.decode(errors="replace")
+
+    def snapshot_facts(self, path: bytes) -> Dict[str, Any]:
+        """Return its id and time, and the id of its original if cephfs-mirror has made it."""
+        info = _SnapInfo()
+        _checked(self._lib.ceph_get_snap_info(self._handle, path, byref(info)))
+        metadata = {key: value for key, value in info.metadata[: info.count]}  # noqa: C416
+        self._lib.ceph_free_snap_info_buffer(byref(info))
+        source_id = metadata.get(b"primary_snap_id", b"")
+        return {
+            "id": info.id,
+            "created": float(self.attribute(path, "ceph.snap.btime") or 0),
+            "source_id": int(source_id) if source_id.isdigit() else None,
+        }
 
     def inode(self, path: bytes) -> int:
         statx = (ctypes.c_uint64 * 32)()  # `struct ceph_statx` has it at byte 24
@@ -150,6 +174,33 @@ def count_snapshots(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
     return found
 
 
+def mirror_snapshots(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
+    """List the snapshots of those `paths` that are reached within `seconds`."""
+    found: Dict[str, Any] = {}
+    end = time.monotonic() + task["seconds"]
+    for directory in task["paths"]:
+        try:
+            found[directory] = _own_snapshots(mount, directory.encode())
+        except (FileNotFoundError, NotADirectoryError):
+            found[directory] = None
+        if time.monotonic() > end:
+            break
+    return {"origin": mount.attribute(path, "ceph.mirror.info") or "", "directories": found}
+
+
+def _own_snapshots(mount: Mount, path: bytes) -> List[Dict[str, Any]]:
+    directory = mount.snapshot_directory(path)
+    found = []
+    for name, _ in list(mount.entries(directory)):
+        if name.startswith(b"_"):  # it belongs to a parent directory
+            continue
+        try:
+            found.append(mount.snapshot_facts(directory + b"/" + name))
+        except FileNotFoundError:
+            continue  # removed meanwhile
+    return found
+
+
 def set_quotas(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
     if task["inode"] not in (None, mount.facts(path)["inode"]):
         raise OSError(errno.EBUSY, "The directory was replaced after this request was made")
@@ -157,7 +208,10 @@ def set_quotas(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
         mount.set_attribute(path, _NUMBERS[key], str(value).encode())
 
 
-_VERBS = {verb.__name__: verb for verb in (browse, content, snapshots, count_snapshots, set_quotas)}
+_VERBS = {
+    verb.__name__: verb
+    for verb in (browse, content, snapshots, count_snapshots, mirror_snapshots, set_quotas)
+}
 
 
 def main(conf: str, keyring: str) -> None:

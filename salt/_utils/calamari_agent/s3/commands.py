@@ -12,7 +12,7 @@ from ..mon_client import MonClient
 from ..own_commands import Arguments, commands_of
 from ..protocol.packing import packed
 from ..protocol.problems import CommandError
-from . import bucket_removal, bucket_scan, buckets, certificates, own_user, users
+from . import bucket_removal, bucket_scan, buckets, certificates, own_user, users, zone_sync
 from .admin import Admin, is_in_use
 from .endpoints import endpoints
 from .signed import NoAnswer
@@ -87,6 +87,9 @@ COMMANDS = commands_of(
         "in-use": lambda client, _: is_in_use(client),
         "certificates": lambda client, _: certificates.of_gateways(client),
         "other-zones": _other_zones,
+        "sync status": zone_sync.status,
+        "sync heads": zone_sync.heads,
+        "sync pending": zone_sync.pending,
         **{words: _with_admin(run) for words, run in _ON_GATEWAY.items()},
     },
 )

@@ -5,6 +5,7 @@ from __future__ import annotations
 import errno
 import hashlib
 import json
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
@@ -116,8 +117,15 @@ def _indexed_key(client: MonClient, endpoint: Endpoint, user: dict[str, Any]) ->
 
 def run(client: MonClient, endpoint: Endpoint, *words: str, limit: float = LIMIT) -> str:
     """The output, which may have secrets. Raises CommandError."""
-    _require_osd_caps(client)
-    options = "--log-file=", "--admin-socket=", *endpoint.zone_args
+    require_osd_caps(client)
+    return run_in_zone(client, endpoint.zone_args, *words, limit=limit)
+
+
+def run_in_zone(
+    client: MonClient, zone_args: Sequence[str], *words: str, limit: float = LIMIT
+) -> str:
+    """Run `radosgw-admin` for a caller that has called `require_osd_caps`. Raises CommandError."""
+    options = "--log-file=", "--admin-socket=", *zone_args
     line = ["radosgw-admin", *client.credentials.args(client.conf), *options, *words]
     done = programs.run(client.tools.command(line), limit=limit, dies_with_us=True)
     if not done["status"]:
@@ -162,7 +170,7 @@ def _info(client: MonClient, endpoint: Endpoint) -> dict[str, Any] | None:
         raise
 
 
-def _require_osd_caps(client: MonClient) -> None:
+def require_osd_caps(client: MonClient) -> None:
     """From Ceph 18 on, OSDs ignore a key without OSD caps, and radosgw-admin would wait for ever.
     OSDs that hang look the same, and a gateway answers from its cache meanwhile."""
     try:
