@@ -121,6 +121,7 @@ request show 1a
 request wait 1a
 request cancel 1a
 rbd top
+recovery create a --primary ceph --secondary lab --namespaces p,p/n --target-age 5m
 recovery show a
 recovery check a --fail-on error
 recovery images a
@@ -274,6 +275,8 @@ def reply_to(call, calls):
         sealed = seal({"key": "secret", "secret_key": "secret"}, call.body["public_key"])
         more = {"conf": "", "pending": False, "access_key": "K", "endpoints": ["http://a"]}
         return {"sealed": sealed, **more}
+    if parts == ["recovery_plan"] and call.method == "POST":
+        return RECOVERY_PLAN
     if len(parts) == 1 and (call.method == "GET" or parts[0].startswith("service_")):
         return LISTS.get(parts[0], [])
     if parts == ["cluster", FSID]:
@@ -297,7 +300,7 @@ def reply_to(call, calls):
         return {"id": FSID, "cluster": "ceph", "paused": False}
     if parts[0] == "recovery_plan":
         replies = {"images": [], "operations": [RECOVERY_OPERATION], "check": RECOVERY_PLAN}
-        return replies.get(parts[2], RECOVERY_OPERATION) if parts[2:] else RECOVERY_PLAN
+        return replies.get(parts[-1], RECOVERY_OPERATION) if parts[2:] else RECOVERY_PLAN
     if parts[0] == "disk":
         return ROW | {"id": "n1:dm-1"}
     removed = any(each.path.endswith("remove_module") for each in calls)

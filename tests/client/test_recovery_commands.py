@@ -8,7 +8,7 @@ import pytest
 
 RISK = {"code": "writes_lost", "detail": "Writes may be lost", "accept": ["writes_lost:vms/a"]}
 STEP = {"id": "vms/a", "stage": "promoting", "status": "", "lost_since": None, "kept_as": None}
-LOSING = STEP | {"lost_since": "2026-01-31T02:00:00+00:00"}
+LOSING = STEP | {"lost_since": "2026-01-31T02:00:00+00:00", "status": "2 minutes may be lost"}
 PREVIEW = 200, {"headline": "Failing over", "to": "f", "images": [LOSING], "risks": [RISK]}
 IS_UP = 200, {}
 """The client asks whether the server is up before a call that it cannot repeat."""
@@ -45,7 +45,7 @@ def test_a_dry_run_shows_the_loss_and_the_risks_and_sends_nothing_else(scripted,
     scripted.listen(PREVIEW)
     ran = typed("calamari recovery failover vms --dry-run")
     assert ran.status == 0
-    assert "writes since 2026-01-31T02:00:00Z" in ran.out
+    assert "vms/a  promoting  2 minutes may be lost" in ran.out
     assert "Risk writes_lost: Writes may be lost" in ran.out
     assert [call.path for call in scripted.calls] == ["/api/v2/recovery_plan/vms/preview"]
 

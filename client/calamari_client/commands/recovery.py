@@ -21,6 +21,15 @@ from .subjects import Subject
 PLAN = "recovery_plan"
 
 
+def _create(options: argparse.Namespace, calls: Calls) -> None:
+    plan = calls.send(PLAN, "create", fields=options.fields).data
+    tell(f"The plan {plan['id']} is created")
+    if plan["namespaces"]:
+        tell(
+            f"To peer its pools and mirror its images: {calls.program} recovery set-up {plan['id']}"
+        )
+
+
 def _show(options: argparse.Namespace, calls: Calls) -> Row:
     plan: Row = calls.read(PLAN, options.id)
     output.print_plan(plan)
@@ -59,6 +68,13 @@ def _preview(options: argparse.Namespace, calls: Calls) -> Row:
     preview: Row = calls.send(PLAN, "preview", options.id, options.fields).data
     output.print_preview(preview)
     return preview
+
+
+def _set_up(options: argparse.Namespace, calls: Calls) -> None:
+    """Run the set-up, and print the checks, which have the commands for what it could not do."""
+    _run(options, calls)
+    if not options.no_wait:
+        output.print_checks(calls.send(PLAN, "check", options.id).data)
 
 
 def _move(options: argparse.Namespace, calls: Calls) -> Any:
@@ -189,20 +205,19 @@ CLUSTERS = (
 OPERATION = local(
     "OPERATION", "Show the images of the operation whose id begins like this", nargs="?"
 )
-CREATED = "The plan {id} is created. `recovery set-up {id}` peers its pools and mirrors its images"
 
 # fmt: off
 SUBJECTS = (
     Subject("recovery", PLAN, help="Disaster recovery: verify mirrored images, switch and fail over", id=NAME, commands=[
         command("list", "list", columns=output.PLANS, help="List the recovery plans"),
         command("show", "get", run=_show, help="Show whether a plan is ready, and each of its checks"),
-        command("create", "create", argument("PLAN", "name"), *CLUSTERS, says=CREATED),
+        command("create", "create", argument("PLAN", "name"), *CLUSTERS, run=_create),
         command("update", "update", says="The plan {id} is changed"),
         command("delete", "delete", says="The plan {id} is deleted. Its images are still mirrored"),
         command("check", "check", *judging.OPTIONS, run=_check, audited=False),
         command("images", "get images", run=_images),
         command("operations", "get operations", OPERATION, run=_operations),
-        command("set-up", "set_up", NO_WAIT, run=_run),
+        command("set-up", "set_up", NO_WAIT, run=_set_up),
         command("drill", "drill", IMAGES, NO_WAIT, run=_run),
         *(command(verb, verb, *MOVING, run=_move) for verb in ("switch", "failover", "failback")),
         command("preview", "preview", argument("KIND", "kind"), IMAGES, TO, run=_preview, audited=False),

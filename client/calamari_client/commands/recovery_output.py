@@ -31,11 +31,6 @@ def _copy_age(time: str | None) -> str:
     return f"up to {int(count) + 1} {unit}"
 
 
-def _possible_loss(step: Row) -> str | None:
-    since = step["lost_since"]
-    return f"writes since {cell('time', since)} ({_copy_age(since)})" if since else None
-
-
 def _open_operation(plan: Row) -> str | None:
     operation = plan["operation"]
     if operation is None or operation["ended_at"]:
@@ -69,8 +64,9 @@ def image_columns(plan: Row) -> Columns:
 def print_steps(steps: list[Row]) -> None:
     """Print images of a preview or an operation, without the columns that none of them fills."""
     columns = dict(fields(image="id", stage="stage"))
-    if any(step["lost_since"] for step in steps):
-        columns |= fields(possible_loss=_possible_loss)
+    # Until an image is promoted, its status tells the possible loss
+    if any(step["lost_since"] and step["stage"] == "done" for step in steps):
+        columns |= fields(may_lack_writes_since="lost_since")
     if any(step["kept_as"] for step in steps):
         columns |= fields("kept_as")
     if steps:
@@ -84,6 +80,11 @@ def print_preview(preview: Row) -> None:
         print(printable(f"Risk {risk['code']}: {risk['detail']}"))
     if not preview["risks"]:
         print("No risk was found")
+
+
+def print_checks(plan: Row) -> None:
+    for line in _checks(plan):
+        print(printable(line))
 
 
 def print_plan(plan: Row) -> None:
@@ -120,9 +121,14 @@ def _summary(plan: Row) -> Iterator[str]:
 def _checks(plan: Row) -> Iterator[str]:
     if plan["checks"]:
         yield from ("", "Checks")
+    first_with: dict[str, str] = {}
     for check in plan["checks"]:
-        verdict = check["verdict"]
-        yield f"  {verdict['state']:<9}{check['name']:<14}{verdict['reason']}".rstrip()
+        reason = check["verdict"]["reason"]
+        # A lost cluster makes most checks unknown for the same long reason
+        first = first_with.setdefault(reason, check["name"])
+        if reason and first != check["name"]:
+            reason = f"The reason is that of {first}"
+        yield f"  {check['verdict']['state']:<9}{check['name']:<14}{reason}".rstrip()
         for command in check["commands"]:
             yield from (f"      {line}" for line in command.splitlines())
 

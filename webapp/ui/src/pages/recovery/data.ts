@@ -57,6 +57,7 @@ export function useRecoveryContext() {
       t,
       format,
       clusters,
+      can,
       /** Whether the role has this permission in all of these clusters. */
       may: (permission: Permission, fsids: readonly string[] = []) => can("rbd", permission) && fsids.every(hasCluster),
       /** Goes to a plan's page, or to the list. */

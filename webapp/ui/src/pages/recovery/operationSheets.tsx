@@ -25,7 +25,7 @@ const refresh = [keys.recovery(), keys.work()];
 
 /** Returns the operations that the role may start for these images. Without any, they are for the whole plan. */
 export function operationActions(context: Context, plan: Plan, images: readonly PlanImage[] = []): RowAction[] {
-  const { t, may, clusters } = context;
+  const { t, may, can, clusters } = context;
   if (plan.namespaces.length === 0) return [];
   const hasBoth = may("update", clustersOf(plan));
   const move = (kind: Move) => (from: Focus) =>
@@ -34,7 +34,7 @@ export function operationActions(context: Context, plan: Plan, images: readonly 
     {
       key: "setUp",
       label: t("setUp.label"),
-      when: hasBoth && images.length === 0,
+      when: hasBoth && can("cephx", "update") && can("orchestrator", "update") && images.length === 0,
       run: (from) => setUp(context, plan, from),
     },
     { key: "drill", label: t("drill.label"), when: hasBoth, run: (from) => drill(context, plan, images, from) },
