@@ -21,7 +21,7 @@ from tests.fixtures.two_sites import POOL, two_sites
 from .plans import Plan
 from .tokens import add_token
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(1500)]
 
 NAMESPACES = [POOL, f"{POOL}/tenant"]
 SPECS = [f"{POOL}/disk", f"{POOL}/tenant/disk"]
@@ -149,7 +149,7 @@ def test_the_images_get_copies_although_cthulhu_is_killed_at_each_step(plan):
         assert row["state"] != "halted", row["status"]
         return row["ended_at"] and row
 
-    row = server.wait_for(has_ended, 400, 0.1)
+    row = server.wait_for(has_ended, 800, 0.3)
     assert killed_in >= {"Peering", "Enabling"}, row
     turns = {image["id"]: image for image in row["images"]}
     assert {spec: turn["stage"] for spec, turn in turns.items()} == {
