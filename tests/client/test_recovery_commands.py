@@ -84,6 +84,7 @@ def test_a_declined_move_is_not_sent(scripted, typed):
         ("drill", operation("complete", "drill"), 0, ""),
         ("drill", operation("complete", "drill", "differs"), 1, "It is complete"),
         ("drill", operation("complete", "drill", "skipped"), 1, "has proved nothing"),
+        ("set-up", operation("incomplete", "set_up", "skipped"), 1, "incomplete"),
         ("resume", operation("halted"), 1, "`calamari recovery resume vms`"),
         ("resume", operation("cancelled"), 1, "It is cancelled"),
         ("cancel", operation("cancelled"), 0, ""),

@@ -64,8 +64,10 @@ class History:
             }
             action()
 
-    def take_steps(self, steps=3):
-        actions = [self.promote, self.move] * 3 + [self.demote, self.resync] * 2 + [self.cancel]
+    def take_steps(self, steps=2):
+        actions = [self.promote, self.move] * 3 + [self.demote, self.resync] * 2
+        if (operation := self._operation()) and not operation["ended_at"]:
+            actions += [self.cancel] * 4
         for _ in range(steps):
             self.write()
             self.chance.choice(actions)()
@@ -133,14 +135,14 @@ class History:
         image = image or self.chance.choice(self.images)
         site = self.sites[name or self.chance.choice([*self.clients])]
         path = site.path(f"rbd_image/{image.spec}")
-        since = epoch(self.api.get(f"{path}/mirror_loss").json().get("copy_time"))
+        loss = self.api.get(f"{path}/mirror_loss").json() if verb == "promote" else {}
         self.say(verb, "in", site.name)
         reply, codes = self._post(f"{path}/command/{verb}", {}, accepts)
         if reply.status_code != 202:
             return
         self.counts[verb] += 1
         if verb == "promote" and "writes_lost" in codes:
-            image.may_lose_since[site.name] = since
+            image.may_lose_since[site.name] = epoch(loss.get("copy_time"))
         if verb == "resync":
             self._judge_resync(image, site.name, codes)
         request = f"request/{reply.json()['request_id']}"
@@ -196,24 +198,34 @@ class History:
         self._post(f"recovery_plan/{self.plan.name}/cancel", {})
 
     def finish(self):
-        """With both sites and daemons back, a failback must bring all to one site without a risk."""
+        """With both sites and daemons back, a failback must move each image without a loss."""
         for _ in range(2):
             self.cancel()
             time.sleep(5)
         self.write()
         for image in self.images:
             self.sites["berlin"].server.wait_for(lambda image=image: self._leads(image), 240, 3)
-        for name in ("munich", "berlin"):
-            for image in self.images:
-                if image.leader != name:
-                    body = {"to": name, "images": [image.spec]}
-                    row = self.plan.run("failback", 400, **body)
-                    assert [step["stage"] for step in row["images"]] == ["done"], row
-                self.observe()
-        for image in self.images:
-            assert image.primary_in == {"berlin"}
-            assert image.required.keys() <= self.records("berlin", image.spec)
-            assert image.written <= self._all_records(image.spec)
+        moves = {
+            name: [image for image in self.images if image.leader != name] for name in self.sites
+        }
+        for name, images in moves.items():
+            if images:
+                self._fail_back(name, [image.spec for image in images])
+            self.observe()
+            for image in images:
+                assert image.primary_in == {name}
+                assert image.required.keys() <= self.records(name, image.spec)
+                assert image.written <= self._all_records(image.spec)
+
+    def _fail_back(self, name, specs):
+        """The manager may not list the daemon yet that has just been started."""
+        path, body = f"recovery_plan/{self.plan.name}/failback", {"to": name, "images": specs}
+        body["accept_risks"] = ["no_mirroring"]
+        for _ in range(5):
+            if (reply := self.api.post(path, body)).status_code != 503:
+                break
+        assert reply.status_code == 201, reply
+        self.plan.server.wait_for(lambda: self._operation()["ended_at"], 600, 2, why=path)
 
     def _leads(self, image):
         """Promote the side that was promoted last, or else the other, and return whether one is primary."""

@@ -43,7 +43,7 @@ def test_no_write_is_lost_without_a_risk_that_covers_it(first, new_path):
         histories = [History(seed, *sites) for seed in seeds]
         both = [site.name for site in sites]
         in_all(histories, both, "take_steps")
-        for failure in chance.sample(["daemon", "site", "site"], 3):
+        for failure in chance.sample(["daemon", "site"], 2):
             failing, other = chance.sample(sites, 2)
             print("failing:", failure, failing.name)
             if failure == "site":

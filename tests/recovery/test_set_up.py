@@ -190,7 +190,10 @@ def test_a_later_image_is_mirrored_unasked_and_a_second_set_up_changes_nothing(p
     assert [spec] in [[image["id"] for image in row["images"]] for row in automatic()]
 
     requests = plan.server.admin.get("request").json()["count"]
-    assert plan.run("set_up")["status"] == "Mirroring was enabled for 0 images. 2 images skipped"
+    assert (
+        plan.run("set_up")["status"]
+        == "Mirroring was enabled for 0 images, and 2 could not be mirrored"
+    )
     assert plan.server.admin.get("request").json()["count"] == requests
 
 

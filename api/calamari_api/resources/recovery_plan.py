@@ -56,6 +56,7 @@ class State(StrEnum):
     HALTED = "halted"
     CANCELLING = "cancelling"
     COMPLETE = "complete"
+    INCOMPLETE = "incomplete"
     CANCELLED = "cancelled"
 
 
@@ -136,7 +137,8 @@ class RecoveryOperationRow(msgspec.Struct, kw_only=True):
     to: str | None
     """The fsid of the cluster in which the images become primary"""
     state: Annotated[str, one_of(*map(str, State))]
-    """It is `halted` after repeated failures, until it is resumed"""
+    """It is `halted` after repeated failures, until it is resumed. A set-up that a person has to
+    finish ends as `incomplete`"""
     status: str
     images: list[RecoveryStepRow]
     user: str

@@ -171,6 +171,8 @@ def _require_success(calls: Calls, plan: str, operation: Row) -> None:
         program = f"{calls.program} recovery"
         advice = f"Run `{program} resume {plan}` to try again, or `{program} cancel {plan}`"
         raise RequestFailed(f"The operation has halted: {status}. {advice}", code="halted")
+    if operation["state"] == "incomplete":
+        raise RequestFailed(status, code="incomplete")
     if operation["state"] == "cancelled":
         raise RequestFailed(status, code="cancelled")
     stages = {step["stage"] for step in operation["images"]}

@@ -36,7 +36,7 @@ def next_step(kind: Kind, reading: Reading, to: str, image: PlanImage | None) ->
     target = reading.sites[to]
     pair = reading.pair_in(to, image)
     if pair and pair.own.primary and pair.own.is_scheduled is False and not _conflicts(kind, pair):
-        return Step(Stage.PROMOTING, "It gets a mirror snapshot schedule", Action.SCHEDULE)
+        return Step(Stage.PROMOTING, "It will get a mirror snapshot schedule", Action.SCHEDULE)
     if kind is Kind.FAILOVER:
         return _of_failover(pair, target.name)
     if pair is None:
@@ -76,7 +76,7 @@ def _of_conflict(kind: Kind, pair: Pair) -> Step:
     if not pair.other.primary:
         why = f"Both clusters have writes of their own, and it is not primary in {pair.peer.name}"
         return Step(Stage.SKIPPED, f"{why}: promote it there first")
-    status = f"Its content in {pair.here} is kept as another image, and then replaced"
+    status = f"Its content in {pair.here} will be kept as another image, and then replaced"
     return Step(
         Stage.RESYNCING, status, Action.DEMOTE_TARGET if pair.own.primary else Action.RESYNC
     )
@@ -95,7 +95,11 @@ def _of_switch(pair: Pair, source: str) -> Step:
             return Step(Stage.WAITING, "rbd-mirror needs a primary to copy", Action.PROMOTE_SOURCE)
         return Step(Stage.RESYNCING, f"Waiting for a complete copy in {pair.here}")
     if other.primary and is_following(own):
-        return Step(Stage.DEMOTING, f"It is demoted in {source}", Action.DEMOTE_SOURCE)
+        return Step(
+            Stage.DEMOTING,
+            f"It will be demoted in {source}, and promoted in {pair.here}",
+            Action.DEMOTE_SOURCE,
+        )
     if other.primary:
         return Step(Stage.WAITING, f"Waiting until rbd-mirror of {pair.here} copies it")
     if is_following(own):

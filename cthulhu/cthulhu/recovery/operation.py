@@ -77,7 +77,7 @@ class Operation(Stored, kw_only=True):
     """Its `fsid` is the cluster that the images move to, or else the plan's primary.
 
     running ◄──► halted      after repeated failures, until it is resumed
-       ├──► complete
+       ├──► complete | incomplete
        └──► cancelling ──► cancelled
 
     `state` derives these from the fields, and nothing changes after `ended_at`.
@@ -103,13 +103,15 @@ class Operation(Stored, kw_only=True):
     cancelled: str = ""
     """Why it is to end early."""
     outcome: str = ""
+    is_incomplete: bool = False
+    """A set-up has ended, and a person has to do the rest."""
 
     @property
     def state(self) -> State:
         if self.cancelled:
             return State.CANCELLED if self.ended_at else State.CANCELLING
         if self.ended_at:
-            return State.COMPLETE
+            return State.INCOMPLETE if self.is_incomplete else State.COMPLETE
         return State.HALTED if self.halted else State.RUNNING
 
     @property

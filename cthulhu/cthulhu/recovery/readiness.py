@@ -22,6 +22,7 @@ VALID_SECONDS = 180.0
 MAX_DRILL_AGE_SECONDS = 90 * 86400
 """For a plan without a schedule of drills."""
 NAMED = 5
+NO_FAULT = "Each mirrored image has one primary and a complete copy"
 
 
 @dataclass(frozen=True)
@@ -52,6 +53,9 @@ class Readiness:
     @property
     def verdict(self) -> Verdict:
         found = Verdict.worst((check.verdict for check in self.checks), "Nothing was checked")
+        contact = _of_contact(self.reading)
+        if not contact.is_ok and found.reason != contact.reason:
+            return Verdict(found.state, f"{contact.reason}. {found.reason}")
         return Verdict.ok() if found.is_ok else found
 
 
@@ -64,7 +68,7 @@ def assess(reading: Reading, prerequisites: Sequence[ReadinessCheck]) -> Readine
         found = [*judged.values()]
         verdicts = {
             "not_mirrored": _of_not_mirrored(reading),
-            "copies": _worst_of([(image.spec, image.copy) for image in found]),
+            "copies": _worst_of([(image.spec, image.copy) for image in found], NO_FAULT),
             "age": _of_age(plan, found),
             "drill": _of_drills(plan, found),
         }
@@ -176,10 +180,9 @@ def _of_age(plan: RecoveryPlan, images: Sequence[Judged]) -> Verdict:
     untimed = [image for image in images if not image.copy_time]
     if_well = ""
     if timed:
-        spread = duration(timed[-1].copy_time - timed[0].copy_time)
-        if_well = (
-            f"The oldest copy is from {moment(timed[0].copy_time)}, {spread} before the newest"
-        )
+        if_well = f"The oldest copy is from {moment(timed[0].copy_time)}"
+        if spread := timed[-1].copy_time - timed[0].copy_time:
+            if_well += f", {duration(spread)} before the newest"
     return _worst_of([(image.spec, image.age) for image in (*timed, *untimed)], if_well)
 
 

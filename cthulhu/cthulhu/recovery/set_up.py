@@ -66,12 +66,14 @@ def advance(run: Run, deployer: Deployer) -> None:
         if _prepare_pools(run, usable):
             return
     except MissingCap as error:
+        operation.is_incomplete = True
         operation.end(f"The set-up is incomplete. {error.detail}")
         return
     if _mirror_images(run):
         return
     notes = _deploy(run, deployer) if usable else []
     if not operation.requests:
+        operation.is_incomplete = bool(obstacles)
         beginning = ["The set-up is incomplete"] if obstacles else []
         operation.end(". ".join([*beginning, _count(run), *notes, *obstacles.values()]))
 
@@ -235,4 +237,4 @@ def _count(run: Run) -> str:
     operation = run.operation
     sentence = f"Mirroring was enabled for {count_images(operation.count(Stage.DONE))}"
     skipped = operation.count(Stage.SKIPPED)
-    return f"{sentence}. {count_images(skipped)} skipped" if skipped else sentence
+    return f"{sentence}, and {skipped} could not be mirrored" if skipped else sentence

@@ -101,7 +101,7 @@ class Pair:
                 return 0
             if has_all_of(other, own):
                 return own.marks[-1].time
-            return _own_marks(other)[0].time if has_own_writes(other) else 0
+            return next((mark.time for mark in _own_marks(other)), 0)
         copied = last_complete(own)
         times = [own.copy_time]
         if copied and other and own.mode == "snapshot":

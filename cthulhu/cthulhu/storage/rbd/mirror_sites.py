@@ -64,7 +64,8 @@ class Site:
             return cls(view, {}, Survey(), "Calamari has no state of it")
         found = {pool.id: pool.name for pool in held.data.pools if pool.name in pools}
         silence = view.state(_Silence)
-        error = view.why_stale(SyncType.OSD_MAP) or ""
+        # The cause may have addresses, which a role for the other cluster must not see
+        error = "" if is_in_contact(view) else "There is no contact with it"
         if timeout <= PEER_TIMEOUT_SECONDS and time.monotonic() < silence.until:
             error = error or silence.error
         if found and not error:

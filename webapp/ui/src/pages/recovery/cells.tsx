@@ -11,6 +11,7 @@ const STATE_LOOKS: Record<Operation["state"], Look> = {
   running: { tone: "info", icon: "play" },
   halted: { tone: "err", icon: "user" },
   cancelling: { tone: "warn", icon: "clock" },
+  incomplete: { tone: "warn", icon: "warning" },
   cancelled: { tone: "quiet", icon: "cancel" },
   // It is not green, because a drill that has found a difference is complete, too.
   complete: { tone: "quiet", icon: "ok" },
