@@ -48,14 +48,14 @@ def assert_nothing_is_deleted(site, spec):
 
 def test_after_a_split_brain_the_copy_is_fetched_again(calamari, sites):
     _, west, spec = mirrored(calamari, sites, "split")
-    west.ctl("mirror", "promote", spec, "--accept-risk=writes_lost")
+    west.ctl("mirror", "promote", spec, "--accept-risk=writes_lost", "--accept-risk=two_primaries")
     west.rbd("bench", "--io-type=write", "--io-size=4", "--io-total=4", spec)
     west.ctl("mirror", "demote", spec)
     calamari.wait_for(lambda: "split-brain" in west.rbd("mirror", "image", "status", spec), 200, 3)
     assert west.rbd("export", spec, "-") != "east"
-    assert "Resyncing image" in west.ctl("mirror", "resync", spec).stdout
-    # The copy is gone for a moment
-    calamari.wait_for(lambda: west.copy_time() and not west.mirroring()["problem"], PATIENCE, 3)
+    assert risks_of_resync(west) == ["discards_newest"]
+    reply = resync(west, accept_risks=["discards_newest"])
+    assert not calamari.wait_for_request(reply.json()["request_id"], PATIENCE)["error"]
     assert west.rbd("export", spec, "-") == "east"
 
 

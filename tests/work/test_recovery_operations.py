@@ -149,3 +149,22 @@ def test_no_verdict_is_ok_while_either_cluster_is_lost(site, plan, lost):
     assert "ok" not in states()
     site.command(plan, "check")
     assert "ok" not in states()
+
+
+def test_the_plan_shows_the_new_primaries_as_soon_as_a_switch_has_ended(site, plan):
+    site.command(plan, "switch")
+    ended(site, plan)
+    assert [row["primary_in"] for row in site.call("GET", f"{plan}/images")] == [[SECOND]] * 2
+    assert site.call("GET", plan)["active"] == SECOND
+
+
+def test_a_failback_goes_to_the_cluster_that_was_lost_even_if_that_is_the_secondary(site, plan):
+    site.command(plan, "switch")
+    ended(site, plan)
+    site.wait(20)
+    site.second_site.is_lost = True
+    site.command(plan, "failover", accept_risks=["writes_lost"])
+    ended(site, plan)
+    site.second_site.is_lost = False
+    preview = site.command(plan, "preview", kind="failback")
+    assert (preview["to"], preview["risks"]) == (SECOND, [])

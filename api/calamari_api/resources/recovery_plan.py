@@ -245,7 +245,8 @@ class RecoveryDrill(Input):
 class RecoveryMove(AcceptsRisks, kw_only=True):
     to: Cluster | Unset = UNSET
     """The cluster in which the images become primary. By default, a switch and a failover go to the
-    cluster that is not active, and a failback goes to the plan's primary"""
+    cluster that is not active, and a failback goes to the cluster with outdated images, or else to
+    the plan's primary"""
     images: Ids = []
     """By default, all images of the plan"""
 

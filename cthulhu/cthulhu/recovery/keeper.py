@@ -230,7 +230,9 @@ class RecoveryKeeper:
         )
         if to is UNSET:
             answering = [fsid for fsid, site in reading.sites.items() if not site.error]
-            to = plan.fsid if kind is Kind.FAILBACK else plan.other(reading.active)
+            to = plan.other(reading.active)
+            if kind is Kind.FAILBACK:
+                to = reading.outdated or plan.fsid
             if kind is Kind.FAILOVER and len(answering) == 1:
                 to = answering[0]
         return move_preview.preview(kind, reading, to, specs)

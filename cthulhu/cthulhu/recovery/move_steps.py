@@ -51,7 +51,10 @@ def next_step(kind: Kind, reading: Reading, to: str, image: PlanImage | None) ->
 
 def _of_failover(pair: Pair | None, target: str) -> Step:
     if pair and pair.own.primary:
-        return Step(Stage.DONE, f"It is primary in {target}")
+        status = f"It is primary in {target}"
+        if pair.peer and pair.peer.is_current and pair.other and pair.other.primary:
+            status += f", and also in {pair.peer.name}. {pair.last_promotion}: it needs a failback"
+        return Step(Stage.DONE, status)
     if pair is None or not is_whole(pair.own) or pair.own.resync_requested:
         return Step(Stage.SKIPPED, f"{target} has no complete copy of it")
     status = "Nothing is lost" if pair.is_proved_complete else pair.loss

@@ -12,7 +12,7 @@ from uuid import uuid4
 import gevent
 from gevent.event import Event
 
-from calamari_api.resources.recovery_plan import Kind
+from calamari_api.resources.recovery_plan import Kind, ReadinessCheck
 
 from ..base.timers import scaled
 from ..cluster.view import ClusterView
@@ -63,6 +63,7 @@ class PlanLoop:
     def __init__(self, plan: RecoveryPlan, shared: Shared) -> None:
         self.plan = plan
         self.readiness: Readiness | None = None
+        self._prerequisites: list[ReadinessCheck] = []
         self._shared = shared
         self._woken = Event()
         self._greenlets: list[gevent.Greenlet[..., None]] = []
@@ -160,7 +161,7 @@ class PlanLoop:
                 continue
             is_from_backup = pause.after_restore and operation.created_at < pause.created_at
             if is_from_backup or operation.kind is not Kind.FAILOVER:
-                return str(pause)
+                return f"{pause} (cluster {self.plan.cluster_names[fsid]})"
         return ""
 
     # Reading
@@ -170,13 +171,17 @@ class PlanLoop:
         return Reading.of(self.plan, views, timeout)
 
     def judge(self, reading: Reading) -> None:
-        """Assess a reading, and store what a failover would need of it."""
-        plan = self.plan
+        """Check the prerequisites, which needs further queries, and assess a reading."""
         self._judged_at = time.monotonic()
-        found = prerequisites.checks(reading, self._shared.deployer) if plan.namespaces else []
-        if self.readiness and self.readiness.reading.at > reading.at:
-            return
-        self.readiness = readiness.assess(reading, found)
+        found = prerequisites.checks(reading, self._shared.deployer) if self.plan.namespaces else []
+        self._prerequisites = found
+        newest = self.readiness.reading if self.readiness else reading
+        self._assess(newest if newest.at > reading.at else reading)
+
+    def _assess(self, reading: Reading) -> None:
+        """Judge the images, and store what a failover would need of them."""
+        plan = self.plan
+        self.readiness = readiness.assess(reading, self._prerequisites)
         plan.active = reading.active
         plan.cluster_names = {fsid: site.name for fsid, site in reading.sites.items()}
         sites = reading.sites.values()
@@ -227,6 +232,8 @@ class PlanLoop:
         is_failover = operation is not None and operation.kind is Kind.FAILOVER
         reading = self.read(PEER_TIMEOUT_SECONDS if is_failover else mirror_copies.TIMEOUT)
         has_more = False
+        if operation:
+            _follow_renames(operation, reading)
         if operation and may_advance and operation.ended_at is None:
             has_more = self._advance(operation, reading)
         if is_due or (operation and operation.ended_at):
@@ -286,9 +293,14 @@ class PlanLoop:
                 Moving(run).advance()
         except CalamariError as error:
             self._note_failure(operation, error.detail)
-        self.save(operation)
-        if operation.as_work().progress != progress:
+        has_progress = operation.as_work().progress != progress
+        if has_progress:
             self._changed_at = time.monotonic()
+        # Whoever sees the operation's end must not get the images' state from before it
+        is_newest = self.readiness is not None and self.readiness.reading.at <= reading.at
+        if is_newest and (has_progress or operation.ended_at):
+            self._assess(reading)
+        self.save(operation)
         return has_more
 
     def _begin_automatic(self, reading: Reading) -> None:
@@ -310,3 +322,10 @@ class PlanLoop:
                 self._automatic_at = time.monotonic()
                 with suppress(CalamariError):
                     self._shared.requests.submit(site.fsid, removal, Caller(user=AUTOMATIC))
+
+
+def _follow_renames(operation: Operation, reading: Reading) -> None:
+    """Give each image its present name, by which the operation holds it."""
+    for turn in operation.open_turns:
+        if image := reading.mirrored.get(turn.global_id):
+            turn.spec = image.spec

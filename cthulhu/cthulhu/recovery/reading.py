@@ -135,6 +135,16 @@ class Reading:
         other = self.plan.other(former)
         return other if counts[other] > counts[former] else former
 
+    @property
+    def outdated(self) -> str:
+        """Return the fsid of the cluster whose images a failover has left behind; empty if none."""
+        for image in self.mirrored.values():
+            fsid = self.plan.other(self.leading(image))
+            pair = self.pair_in(fsid, image)
+            if pair and not image.left_out and (pair.own.primary or pair.is_superseded):
+                return fsid
+        return ""
+
     def verified(self, image: PlanImage) -> Verified | None:
         found = self.plan.verified.get(image.global_id)
         # A cluster that was removed has no known images
