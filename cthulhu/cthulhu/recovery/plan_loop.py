@@ -94,6 +94,10 @@ class PlanLoop:
         found = self._shared.operations.by_id.values()
         return [operation for operation in found if operation.plan == self.plan.id]
 
+    def stored_operations(self, count: int = KEPT_OPERATIONS) -> list[Operation]:
+        """Return the last ones as they are on disk, newest first. A crash must not take back an end."""
+        return self._shared.operations.stored_states(self.operations[::-1][:count])
+
     @property
     def open_operation(self) -> Operation | None:
         return next((found for found in self.operations if found.ended_at is None), None)

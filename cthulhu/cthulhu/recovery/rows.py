@@ -51,7 +51,7 @@ def images_of(loop: PlanLoop) -> list[RecoveryImageRow]:
 def row_of(loop: PlanLoop) -> RecoveryPlanRow:
     plan, readiness = loop.plan, loop.readiness
     images = readiness.images if readiness else []
-    operations = loop.operations
+    operations = loop.stored_operations(1)
     return RecoveryPlanRow(
         id=plan.name,
         primary=plan.fsid,
@@ -74,6 +74,6 @@ def row_of(loop: PlanLoop) -> RecoveryPlanRow:
         directory_copies=_as_of_now(loop, plan.directory_copies),
         zone_copies=_as_of_now(loop, plan.zone_copies),
         last_drill=optional_iso(plan.drilled_at),
-        operation=operations[-1].row(with_images=False) if operations else None,
+        operation=operations[0].row(with_images=False) if operations else None,
         read_at=optional_iso(readiness.reading.at if readiness else None),
     )

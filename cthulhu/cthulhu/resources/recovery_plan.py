@@ -27,7 +27,7 @@ class RecoveryPlanResource(ServiceResource):
                 loop.judge(loop.read())
             return rows.images_of(loop)
         if name == "operations":
-            return [operation.row() for operation in reversed(loop.operations)]
+            return [operation.row() for operation in loop.stored_operations()]
         return super().detail(manager, fsid, identifier, name, query)
 
     def create(

@@ -56,7 +56,12 @@ class Table(Generic[R]):
 
     def as_stored(self, fsid: str) -> list[R]:
         """Return what is on disk, newest first. Nobody may act on a grant that a crash takes back."""
-        return [self._decoded(self._stored[record.id]) for record in reversed(self.of(fsid))]
+        return self.stored_states(self.of(fsid)[::-1])
+
+    def stored_states(self, records: Sequence[R]) -> list[R]:
+        """Return these records as they are on disk, without those that are not there yet."""
+        stored = (self._stored.get(record.id) for record in records)
+        return [self._decoded(data) for data in stored if data is not None]
 
     def get(self, fsid: str, identifier: str) -> R:
         found = self.by_id.get(identifier)
