@@ -107,6 +107,7 @@ def body_of(operation: Operation, ids: Mapping[str, Any]) -> Any:
         "light": {"light": "ident", "on": True},
         "plan": document,
         "plan_revert": {"version": 1},
+        "preview": {"kind": "switch"} if resource == "recovery_plan" else {},
         "purge": {"confirm": ids["cluster_spec"]},
         "revert": {"version": 1},
         "start_upgrade": {"version": "18.2.7"},

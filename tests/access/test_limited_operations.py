@@ -89,7 +89,7 @@ def their_state(two: TwoClusters) -> Any:
     paths = [f"{name}/{ids[name]}" for name in ids if name not in ("alert", "metrics", "disk")]
     paths += [f"metrics/board/{ids['metrics']}", f"server/{fqdn(IDLE_HOST)}", "cluster?fields=id"]
     paths += [f"cluster/{THEIRS}/{name}" for name in ("request", "host", "disk", "pool", "service")]
-    changing = r"'(age|update_time|last_contact|clock_ahead)': [^,}]+"
+    changing = r"'(age|update_time|last_contact|clock_ahead|read_at)': [^,}]+"
     rows = {path: re.sub(changing, "", str(get(two.admin, path))) for path in paths}
     return rows, two.theirs.epoch, two.key_changes, len(two.manager.hosts.all())
 
@@ -210,7 +210,9 @@ def test_changes_to_the_own_cluster_are_admitted_and_leave_the_other(
         if b'"cluster_limited"' in reply.content and operation.words[0] in (*ids, "{fsid}"):
             refused.add(f"{operation.words[0]} {operation.words[-1]}")
     assert not wrong, "\n".join(map(str, wrong))
-    assert refused == {"cluster cluster", "key key", "key {id}", "server debug_job"}
+    # The member has only one of its plan's clusters
+    of_plans = {f"recovery_plan {it}" for it in ("{id}", "set_up", "drill", "switch", "failback")}
+    assert refused == {"cluster cluster", "key key", "key {id}", "server debug_job", *of_plans}
     assert their_state(two)[:3] == before[:3]
 
 

@@ -16,6 +16,8 @@ class RecoveryPlanViewSet(ResourceViewSet):
     def initial(self, request: Request, *args: Any, **kwargs: Any) -> None:
         """Refuse a set-up to a role that could not create its cephx user and daemons itself."""
         super().initial(request, *args, **kwargs)
+        if request.method != "POST":
+            return
         role = role_of_request(request)
         if kwargs.get("command") == "set_up" and not may_update(
             role, Scope.CEPHX, Scope.ORCHESTRATOR
