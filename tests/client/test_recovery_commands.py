@@ -16,7 +16,7 @@ REFUSAL = 409, {"code": "conflict", "detail": RISK["detail"], "field": None, "ri
 
 
 def operation(state, kind="failover", stage="done"):
-    ended_at = "2026-01-31T03:00:00+00:00" if state in ("complete", "cancelled") else None
+    ended_at = "2026-01-31T03:00:00+00:00" if state not in ("running", "halted") else None
     row = {
         "id": "1a",
         "kind": kind,

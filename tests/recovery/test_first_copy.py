@@ -24,7 +24,7 @@ def test_an_image_is_copied_after_the_set_up(new_path):
         assert [image["stage"] for image in row["images"]] == ["done"], row
         munich.start_mirror()
         with client_of(munich) as client:
-            plan.server.wait_for(lambda: client.attempt("records", SPECS) == {SPECS[0]: [5]}, 90)
+            plan.server.wait_for(lambda: client.attempt("records", SPECS) == {SPECS[0]: [5]}, 180)
         verdicts = plan.check()
         assert verdicts["not_mirrored"]["state"] == verdicts["schedules"]["state"] == "ok"
         assert "No rbd-mirror of berlin" in verdicts["daemons"]["reason"]

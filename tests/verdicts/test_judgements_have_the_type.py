@@ -49,13 +49,13 @@ def test_each_judgement_of_the_schema_has_a_verdict_beside_it(schema: Schema) ->
     assert bare == WITHOUT_VERDICT
 
 
-@pytest.mark.thorough
 OF_TWO_CLUSTERS = {
     f"{row}.verdict" for row in ("RecoveryPlan", "ReadinessCheck", "RecoveryImage", "WatchedCopy")
 }
 """work/test_recovery_operations.py and recovery/test_watched.py read these after a loss."""
 
 
+@pytest.mark.thorough
 def test_each_verdict_is_named_as_one_and_is_in_a_reply_that_is_tested(schema: Schema) -> None:
     declared = {
         f"{component}.{name}"
