@@ -169,7 +169,7 @@ class RecoveryKeeper:
         loop = self._loops[plan.name] = PlanLoop(plan, self._shared)  # the name is taken from now
         try:
             self.plans.save(plan)
-        except Exception:
+        except Exception:  # a plan that was not stored must not keep its name
             del self._loops[plan.name]
             raise
         loop.start()

@@ -133,7 +133,7 @@ class PlanLoop:
         listed[operation.id] = operation  # another call must see it while it is written
         try:
             self.save(operation)
-        except Exception:
+        except Exception:  # an operation that was not stored must not run
             del listed[operation.id]
             raise
         ended = [found for found in self.operations if found.ended_at]
