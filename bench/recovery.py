@@ -23,7 +23,7 @@ IMAGES = 200
 MAX_RATIO = 1.5
 CEPH_20 = Path("/var/cache/calamari/forky")
 OURS, THEIRS = f"{POOL}/calamari", f"{POOL}/rbd"
-SETTLE_SECONDS = 20
+SETTLE_SECONDS = 15
 
 
 def specs_in(namespace: str) -> list[str]:
@@ -52,13 +52,12 @@ def run() -> Report:
             ours += _timed(OURS, source, target, lambda *_: plan.run("switch", 900))
         _compare(report, "switch", ours / 2, theirs / 2)
 
+        time.sleep(SETTLE_SECONDS)  # in the middle of a copy, `rbd` would never end
         berlin.lose()
         berlin.server.wait_for(lambda: plan.check()["contact"]["state"] != "ok", 120, 2)
-        time.sleep(SETTLE_SECONDS)
         began = time.monotonic()
         plan.run("failover", 900, accept_risks=["writes_lost"])
         ours = time.monotonic() - began
-        time.sleep(SETTLE_SECONDS)
         began = time.monotonic()
         munich.rbd("mirror", "pool", "promote", "--force", THEIRS)
         _compare(report, "failover", ours, time.monotonic() - began)

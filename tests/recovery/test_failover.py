@@ -61,3 +61,34 @@ def test_the_site_is_lost_and_returns(new_path):
         assert once(munich, "is_primary", SPECS) == dict.fromkeys(SPECS, False)
         kept = [step["kept_as"] for step in row["images"] if step["id"] in SPECS]
         assert once(berlin, "records", kept) == {spec: [0, 1] for spec in kept}
+
+
+def test_a_site_is_lost_in_the_middle_of_a_copy(new_path):
+    """Ceph's own forced promotion then waits for ever for rbd-mirror, which waits for its peer."""
+
+    def half_copied():
+        listings = {spec: munich.rbd_json("snap", "ls", "--all", spec) for spec in SPECS}
+        return [spec for spec in SPECS if not listings[spec][-1]["namespace"]["complete"]]
+
+    with two_sites(new_path("sites")) as (berlin, munich):
+        peer(berlin, munich)
+        mirrored_images(berlin, munich, SPECS, 64 << 20)
+        berlin.server.wait_for(lambda: not half_copied(), 60, 1)
+        wanted = once(munich, "checksum", SPECS)
+        plan = Plan.create(berlin, munich)
+        for spec in SPECS:
+            berlin.rbd("bench", "--io-type=write", "--io-size=1M", "--io-total=60M", spec)
+        once(berlin, "snapshot", SPECS)
+        berlin.server.wait_for(lambda: len(half_copied()) > 1, 60, 0)
+        berlin.lose()
+        stuck = half_copied()
+        assert len(stuck) > 1
+        berlin.server.wait_for(lambda: plan.check()["contact"]["state"] != "ok", 120, 2)
+
+        assert plan.run("failover", 120, accept_risks=["writes_lost"])["state"] == "complete"
+        assert set(once(munich, "is_primary", SPECS).values()) == {True}
+        assert once(munich, "checksum", stuck) == {spec: wanted[spec] for spec in stuck}
+
+        berlin.come_back()
+        berlin.start_mirror()
+        mirrored_images(berlin, munich, [f"{POOL}/later"])

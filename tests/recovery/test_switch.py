@@ -52,6 +52,8 @@ def never_two_primaries(source, target):
 def switch_with_kills(plan):
     """Kill cthulhu when the operation is stored, and when each of its requests is seen running."""
     server, killed_in = plan.server, set()
+    for site in (plan.berlin, plan.munich):  # the last switch may have ended with a kill
+        site.wait_for_contact()
     started = plan.start("switch")
     server.restart("cthulhu", 9)
 

@@ -56,7 +56,7 @@ def relevant(commands: Iterable[Command]) -> list[Command]:
         elif (
             prefix.startswith(_BEGINNINGS)
             or prefix in (CREATE_OSD, UPMAPS)
-            or _changed_image(prefix, arguments)
+            or _changed_images(prefix, arguments)
         ):
             found.append((prefix, arguments))
     return found
@@ -77,18 +77,17 @@ def written(commands: Iterable[Command]) -> Iterator[tuple[Claim, str]]:
             yield from ((claims.weight_of(osd), "1") for osd in given["ids"])
         elif prefix == "osd reweight" and given["weight"]:
             yield claims.weight_of(given["id"]), str(given["weight"])
-        elif image := _changed_image(prefix, given):
-            yield Claim(claims.IMAGE, image), ""
+        else:
+            yield from ((Claim(claims.IMAGE, spec), "") for spec in _changed_images(prefix, given))
 
 
-def _changed_image(prefix: str, given: Arguments) -> str:
-    """Return the image whose mirroring or name the command changes; empty if there is none."""
-    if prefix not in (rbd.CHANGE, rbd.RENAME) or "image" not in given:
-        return ""
-    if prefix == rbd.CHANGE and tuple(given["args"][:2]) not in _OF_MIRRORING:
-        return ""
-    image = given["image"]
-    return str(Spec(image["pool"], image["namespace"], image["name"]))
+def _changed_images(prefix: str, given: Arguments) -> list[str]:
+    """Return the images whose mirroring or name the command changes."""
+    is_of_mirroring = prefix == rbd.CHANGE and tuple(given["args"][:2]) in _OF_MIRRORING
+    images = given["images"] if prefix == rbd.CHANGE_MANY else []
+    if "image" in given and (is_of_mirroring or prefix == rbd.RENAME):
+        images = [given["image"]]
+    return [str(Spec(image["pool"], image["namespace"], image["name"])) for image in images]
 
 
 def resized_pools(commands: Iterable[Command]) -> set[str]:

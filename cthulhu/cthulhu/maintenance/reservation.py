@@ -11,7 +11,7 @@ from calamari_api.resources.host_reservation import HostReservationRow, State
 from calamari_api.risks import PGS_INACTIVE, Override
 from calamari_api.verdict import ERROR, UNKNOWN, Verdict
 
-from ..base.clock import from_epoch, iso
+from ..base.clock import from_epoch, iso, optional_iso
 from ..rados.flags.scopes import ScopedFlag
 from ..rados.holds.hold import Hold, Holder, why_contested
 from ..rados.holds.settings import Flag
@@ -195,7 +195,3 @@ class Reservation(Stored, kw_only=True):
             return (-1,) if verdict.is_unknown else None
         is_away = self.state is State.RETURNING and self.back_at is None and self.expires_at
         return None if is_away else (self.pgs_to_recover,)
-
-
-def optional_iso(seconds: float | None) -> str | None:
-    return None if seconds is None else iso(from_epoch(seconds))

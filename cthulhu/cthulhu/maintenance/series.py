@@ -15,11 +15,10 @@ from calamari_api.resources.rolling_reboot import (
     RollingRebootRow,
 )
 
-from ..base.clock import from_epoch, iso
+from ..base.clock import from_epoch, iso, optional_iso
 from ..movement import windows
 from ..work.claims import VERSION, Work
 from ..work.table import Stored
-from .reservation import optional_iso
 
 _INTERRUPTED = HostStage.WAITING, HostStage.SKIPPED
 NEXT_STAGES: Final = {

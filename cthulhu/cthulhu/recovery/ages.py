@@ -9,6 +9,7 @@ from typing import Any, TypeVar
 from calamari_api.resources.recovery_plan import WatchedCopy
 from calamari_api.verdict import Verdict
 
+from ..base.clock import optional_iso
 from ..cluster import agent_commands
 from ..cluster.command_output import typed
 from ..cluster.sync_objects import SyncType
@@ -16,7 +17,6 @@ from ..cluster.view import ClusterView
 from ..errors import ClusterUnavailable
 from ..storage.rbd.mirror_pairs import duration
 from ..storage.rbd.mirror_sites import is_in_contact
-from .operation import optional_iso
 
 TIMEOUT_SECONDS = 60.0
 T = TypeVar("T")

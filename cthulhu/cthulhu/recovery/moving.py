@@ -7,7 +7,6 @@ from collections.abc import Sequence
 
 from msgspec.structs import replace
 
-from calamari_agent.protocol.rbd_peering import SCHEDULE
 from calamari_api.resources.recovery_plan import Kind, Stage
 from calamari_api.risks import (
     DISCARDS_NEWEST,
@@ -30,7 +29,7 @@ from ..storage.rbd.specs import Spec
 from ..storage.rbd.targets import Target
 from .move_steps import Action, next_step
 from .operation import Turn
-from .pool_steps import interval_for
+from .pool_steps import schedule_command
 from .run import Run, change_many, count_images, read_many
 
 MAX_RESYNCS_PER_PASS = 8
@@ -126,20 +125,9 @@ class Moving:
         if not turns:
             return
         site = self._target
-        interval = interval_for(self._run.reading.plan.target_age)
+        target_age = self._run.reading.plan.target_age
         places = sorted({(copy.pool, copy.namespace) for copy in self._copies(site, turns)})
-        commands = [
-            (
-                SCHEDULE,
-                {
-                    "pool": site.pools[pool],
-                    "pool_id": pool,
-                    "namespace": namespace,
-                    "interval": interval,
-                },
-            )
-            for pool, namespace in places
-        ]
+        commands = [schedule_command(site, *place, target_age) for place in places]
         headline = f"Scheduling mirror snapshots of {count_images(len(turns))} in {site.name}"
         self._run.submit(
             site, Plan(kind=ImageChange.name, headline=headline, commands=commands), turns

@@ -18,7 +18,7 @@ from calamari_api.resources.recovery_plan import (
 )
 from calamari_api.risks import Override
 
-from ..base.clock import from_epoch, iso
+from ..base.clock import from_epoch, iso, optional_iso
 from ..work.claims import IMAGE, Claim, Work
 from ..work.table import Stored
 
@@ -27,10 +27,6 @@ AUTOMATIC = "calamari"
 FINAL_STAGES = Stage.DONE, Stage.DIFFERS, Stage.SKIPPED
 COPY_SECONDS = 6 * 3600.0
 """For this long, it is normal that rbd-mirror copies an image."""
-
-
-def optional_iso(seconds: float | None) -> str | None:
-    return iso(from_epoch(seconds)) if seconds else None
 
 
 class Turn(msgspec.Struct, kw_only=True):

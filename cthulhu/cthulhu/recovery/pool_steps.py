@@ -28,11 +28,22 @@ def interval_for(target_age: int) -> int:
     return 60 * max(1, target_age // SNAPSHOTS_PER_TARGET_AGE // 60)
 
 
-def schedule_words(half: Half, namespace: str) -> list[str]:
-    """Return the command that gives one namespace a schedule which meets the target age."""
-    minutes = interval_for(half.reading.plan.target_age) // 60
-    place = "--pool", half.pool, "--namespace", namespace
+def schedule_words(pool: str, namespace: str, target_age: int) -> list[str]:
+    """Return the command line that gives one namespace a schedule which meets the target age."""
+    minutes = interval_for(target_age) // 60
+    place = "--pool", pool, "--namespace", namespace
     return ["rbd", "mirror", "snapshot", "schedule", "add", *place, f"{minutes}m"]
+
+
+def schedule_command(site: Site, pool_id: int, namespace: str, target_age: int) -> Command:
+    pool = site.pools[pool_id]
+    return rbd_peering.SCHEDULE, {
+        "pool": pool,
+        "pool_id": pool_id,
+        "namespace": namespace,
+        "interval": interval_for(target_age),
+        "__words__": schedule_words(pool, namespace, target_age),
+    }
 
 
 def next_steps(halves: Sequence[Half]) -> list[Step]:
@@ -108,16 +119,8 @@ def _schedule(half: Half) -> Iterator[Step]:
         raise ClusterUnavailable(
             f"The manager of {half.site.name} does not list its mirror snapshot schedules"
         )
-    interval = interval_for(half.reading.plan.target_age)
     commands = [
-        _command(
-            rbd_peering.SCHEDULE,
-            half,
-            schedule_words(half, namespace),
-            pool_id=half.pool_id,
-            namespace=namespace,
-            interval=interval,
-        )
+        schedule_command(half.site, half.pool_id, namespace, half.reading.plan.target_age)
         for namespace in half.unscheduled_namespaces
     ]
     if commands:

@@ -118,7 +118,7 @@ def _of_schedules(half: Half) -> Finding:
         what = f"{site.name} has no mirror snapshot schedule for {listed(missing, NAMED)}"
         return Finding(Verdict.warning(f"{what}: {NOT_SET_UP}"))
     slow = {
-        half.spec(namespace): (interval, shlex.join(schedule_words(half, namespace)))
+        half.spec(namespace): (interval, shlex.join(_schedule_words(half, namespace)))
         for namespace in half.namespaces
         if (interval := half.interval(namespace)) and interval >= target_age
     }
@@ -140,7 +140,7 @@ def _slow_images(half: Half) -> Iterator[tuple[str, tuple[int, str]]]:
         if copy is None or image.left_out or copy.pool != half.pool_id or not copy.is_scheduled:
             continue
         if copy.interval and copy.interval >= half.reading.plan.target_age:
-            words = [*schedule_words(half, copy.namespace), f"--image={copy.name}"]
+            words = [*_schedule_words(half, copy.namespace), f"--image={copy.name}"]
             yield image.spec, (copy.interval, shlex.join(words))
 
 
@@ -209,3 +209,7 @@ def _of_users(reading: Reading) -> Finding:
         f"{standby.name}. Add the users or caps there, and give their keys to the clients"
     )
     return Finding(Verdict.warning(what), [in_cluster(standby, line) for line in lacking.values()])
+
+
+def _schedule_words(half: Half, namespace: str) -> list[str]:
+    return schedule_words(half.pool, namespace, half.reading.plan.target_age)

@@ -9,11 +9,11 @@ from dataclasses import dataclass
 from calamari_api.resources.recovery_plan import ReadinessCheck, RecoveryImageRow, WatchedCopy
 from calamari_api.verdict import Verdict
 
+from ..base.clock import optional_iso
 from ..errors import listed
 from ..storage.rbd.mirror_pairs import Pair, duration, is_whole, moment
 from ..storage.rbd.mirror_verdicts import STOPPED, judge
 from .drill import describe_difference
-from .operation import optional_iso
 from .plan import RecoveryPlan
 from .reading import PlanImage, Reading
 from .run import count_images

@@ -15,8 +15,8 @@ from calamari_api.resources.recovery_plan import (
 )
 from calamari_api.verdict import Verdict
 
+from ..base.clock import optional_iso
 from ..storage.rbd.mirror_sites import is_in_contact
-from .operation import optional_iso
 from .plan_loop import PlanLoop
 
 NOT_READ = "The clusters have not been read yet"

@@ -55,7 +55,7 @@ def read_zones(
     """Return a row for each of the plan's zones. It raises nothing."""
     try:
         return zone_ages.read(plan, primary, secondary)
-    except Exception:
+    except Exception:  # an unexpected reply about a zone must not stop the plan's other checks
         log.exception("Reading the zones of the recovery plan %s", plan.name)
         return _unknown(plan.zones, plan.zone_copies)
 

@@ -6,7 +6,7 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from calamari_agent.protocol.rbd import DEFAULT_INTERVAL, SCHEDULE, noted_interval
+from calamari_agent.protocol.rbd import CHANGE_MANY, DEFAULT_INTERVAL, SCHEDULE, noted_interval
 from calamari_api.inputs import UNSET, Unset
 from calamari_api.resources.preview import Warned
 from calamari_api.resources.rbd_image import (
@@ -119,9 +119,9 @@ def promote(target: Target, arguments: RbdPromote) -> Plan | None:
     risks = mirror_gate.risks_of_promotion(target.view, pair)
     require_accepted(arguments.override, risks)
     loses_writes = any(risk.code == WRITES_LOST for risk in risks)
-    force = ["--force"] if loses_writes else []
     effect = {"mirroring": {"primary": True}}
-    commands = [target.command("mirror image promote", *force, effect=effect)]
+    orderly = target.command("mirror image promote", effect=effect)
+    commands = [_forced_promotion(target) if loses_writes else orderly]
     # Schedules are not mirrored: without one here, the other cluster would get no more updates
     if pair.own.mode == "snapshot":
         commands.append(_schedule(target, None))
@@ -130,6 +130,15 @@ def promote(target: Target, arguments: RbdPromote) -> Plan | None:
     plan = target.plan(f"Promoting image {target.spec}", commands)
     plan = replace(plan, kind=mirror_gate.PROMOTION, note=checked.as_note())
     return _with_loss(plan, loss_in(pair), arguments.max_loss) if loses_writes else plan
+
+
+def _forced_promotion(target: Target) -> Command:
+    """Unlike `rbd`, the agent's command ends even if rbd-mirror waits for the lost cluster."""
+    return CHANGE_MANY, {
+        "action": "promote",
+        "images": [target.reference | {"force": True}],
+        "__words__": ["rbd", "mirror", "image", "promote", *target.args, "--force"],
+    }
 
 
 def _with_loss(plan: Plan, loss: RbdMirrorLoss, most: int | Unset) -> Plan:

@@ -9,19 +9,24 @@ and `images`. It writes `[errno, result]` for each image. Containers bring Pytho
 
 # ruff: noqa: UP006, UP035
 
+import contextlib
 import ctypes
 import errno
 import hashlib
 import json
 import sys
+import threading
 from concurrent.futures import ThreadPoolExecutor
-from ctypes import byref, c_bool, c_char_p, c_int64, c_size_t, c_uint64, c_void_p
-from typing import Any, Dict, List
+from ctypes import byref, c_bool, c_char_p, c_int64, c_size_t, c_uint32, c_uint64, c_void_p
+from typing import Any, Callable, Dict, List
 
 AT_ONCE = 32
 """Most of the time, an image waits for a monitor or for rbd-mirror."""
 READERS_AT_ONCE = 4
 SNAPSHOT_MODE = 1
+STUCK_SECONDS = 12.0
+"""A working rbd-mirror closes an image within one of the promotion's waits of five seconds."""
+BLOCKLIST_SECONDS = 3600
 READ_ONLY = "clients", "checksums"
 
 Given = Dict[str, Any]
@@ -44,22 +49,18 @@ def _checked(result: int) -> int:
 class Actions:
     """Each public method is an action on one open image, and may be repeated."""
 
-    def __init__(self, rbd: Any, image: c_void_p, own_instance: int) -> None:
+    def __init__(
+        self, rbd: Any, image: c_void_p, own_instance: int, blocklist: Callable[[bytes], None]
+    ) -> None:
         self._rbd = rbd
         self._image = image
         self._own_instance = own_instance
+        self._blocklist = blocklist
 
     def clients(self, given: Given) -> List[str]:
         """Return the addresses of those that have it open, except for the `daemons`."""
-        count = c_size_t(16)
-        while True:
-            found = (_Watcher * count.value)()
-            result = self._rbd.rbd_watchers_list(self._image, found, byref(count))
-            if result != -errno.ERANGE:
-                break
-        _checked(result)
         ignored = {self._own_instance, *given["daemons"]}
-        watchers = [watcher for watcher in found[: count.value] if watcher.instance not in ignored]
+        watchers = [watcher for watcher in self._watchers() if watcher.instance not in ignored]
         return sorted({_without_type(watcher.address.decode()) for watcher in watchers})
 
     def demote(self, given: Given) -> None:
@@ -73,8 +74,28 @@ class Actions:
         _checked(self._rbd.rbd_mirror_image_demote(self._image))
 
     def promote(self, given: Given) -> None:
-        if not self._is_primary():
+        if self._is_primary():
+            return
+        has_ended = threading.Event()
+        watchdog = threading.Thread(target=self._release, args=(given["daemons"], has_ended))
+        watchdog.start()
+        try:
             _checked(self._rbd.rbd_mirror_image_promote(self._image, c_bool(given["force"])))
+        finally:
+            has_ended.set()
+            watchdog.join()
+
+    def _release(self, daemons: List[int], has_ended: threading.Event) -> None:
+        """Blocklist each of the `daemons` that keeps the image open, until the promotion has ended.
+
+        A forced promotion waits until rbd-mirror has closed the image. If the other cluster was lost
+        in the middle of a copy, rbd-mirror waits for it without a limit, and so never does.
+        """
+        while not has_ended.wait(STUCK_SECONDS):
+            with contextlib.suppress(OSError):  # the next round tries again
+                for watcher in self._watchers():
+                    if watcher.instance in daemons:
+                        self._blocklist(watcher.address)
 
     def enable(self, given: Given) -> None:
         """Set the `metadata`, and mirror it by snapshots."""
@@ -102,6 +123,16 @@ class Actions:
             count = _checked(self._rbd.rbd_read(self._image, c_uint64(offset), length, buffer))
             found.append(hashlib.sha256(memoryview(buffer)[:count]).hexdigest()[:16])
         return found
+
+    def _watchers(self) -> List[_Watcher]:
+        count = c_size_t(16)
+        while True:
+            found = (_Watcher * count.value)()
+            result = self._rbd.rbd_watchers_list(self._image, found, byref(count))
+            if result != -errno.ERANGE:
+                break
+        _checked(result)
+        return list(found[: count.value])
 
     def _is_primary(self) -> bool:
         info = _MirrorInfo()
@@ -148,12 +179,17 @@ class Connection:
             snapshot = given["snapshot"].encode() if "snapshot" in given else None
             _checked(open_image(pool, given["id"].encode(), byref(image), snapshot))
             try:
-                actions = Actions(rbd, image, rados.rados_get_instance_id(self._handle))
+                own_instance = rados.rados_get_instance_id(self._handle)
+                actions = Actions(rbd, image, own_instance, self._blocklist)
                 return getattr(actions, self._action)(given)
             finally:
                 rbd.rbd_close(image)
         finally:
             rados.rados_ioctx_destroy(pool)
+
+    def _blocklist(self, address: bytes) -> None:
+        seconds = c_uint32(BLOCKLIST_SECONDS)
+        _checked(self._rados.rados_blocklist_add(self._handle, address, seconds))
 
     def close(self) -> None:
         self._rados.rados_shutdown(self._handle)

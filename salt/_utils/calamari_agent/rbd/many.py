@@ -59,6 +59,13 @@ def _run(client: MonClient, arguments: Arguments, limit: float) -> list[Any]:
     }
     if arguments["action"] in ("clients", "demote"):
         job["images"] = _with_daemons(client, arguments["images"])
+    if arguments["action"] == "promote":
+        forced = _with_daemons(client, [image for image in job["images"] if image["force"]])
+        daemons = {(image["pool"], image["id"]): image["daemons"] for image in forced}
+        job["images"] = [
+            image | {"daemons": daemons.get((image["pool"], image["id"]), [])}
+            for image in job["images"]
+        ]
     results = _in_worker(client, job, limit)
     if any(code == errno.EPERM for code, _ in results):
         if not own_caps.obtain(client, caps.TO_CHANGE):
