@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import struct
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import Any
 
 import rados
@@ -44,7 +44,9 @@ def make_mixed(ioctx: Any, count: int) -> None:
     fill_up(ioctx, count)
 
 
-def fill_up(ioctx: Any, count: int) -> None:
+def fill_up(
+    ioctx: Any, count: int, name_of: Callable[[int], str] = f"{ORIGINAL}-{{}}".format
+) -> None:
     """Add copies of a plain image's RADOS objects, which is much faster than librbd."""
     with rbd.Image(ioctx, ORIGINAL, read_only=True) as image, rados.ReadOpCtx() as read:
         entries, _ = ioctx.get_omap_vals(read, "", "", 1000)
@@ -52,7 +54,7 @@ def fill_up(ioctx: Any, count: int) -> None:
         header = {key: value or b"" for key, value in entries}
         object_map = ioctx.read(f"rbd_object_map.{image.id()}", 1 << 20)
     existing = len(rbd.RBD().list(ioctx))
-    ids = {f"{ORIGINAL}-{number}": f"c0de{number:08x}" for number in range(existing, count)}
+    ids = {name_of(number): f"c0de{number:08x}" for number in range(existing, count)}
     for name, image_id in ids.items():
         prefix = _encoded(f"rbd_data.{image_id}")
         _set_omap(ioctx, f"rbd_header.{image_id}", {**header, "object_prefix": prefix})

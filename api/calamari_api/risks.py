@@ -72,6 +72,11 @@ MIRRORED_CLONE = _code("mirrored_clone", "Ceph corrupts the copy of a clone that
 DAMAGED_COPY = _code("damaged_copy", "A drill has found that the copy differs from the primary.")
 LEFT_BEHIND = _code("left_behind", "Images without a usable copy would stay in the other cluster.")
 
+OWNED = _code("owned", "The volume's platform would not know of the change, and could fail.")
+UNMAPPABLE = _code("unmappable", "The kernel's client may be unable to map the image again.")
+ADVISORY = OWNED, UNMAPPABLE
+"""They refuse only people, and scripts in a protected cluster. Other scripts get a warning."""
+
 
 class Risk(msgspec.Struct, frozen=True):
     """A reason for a refusal that the caller can accept."""
@@ -143,7 +148,7 @@ class AcceptsRisks(Input, kw_only=True):
 
     @property
     def override(self) -> Override:
-        return Override(getattr(self, "force", False) is True, tuple(self.accept_risks))
+        return accepted_in(self)
 
 
 class AffectsAvailability(AcceptsRisks, kw_only=True):
@@ -159,3 +164,9 @@ class AffectsAvailability(AcceptsRisks, kw_only=True):
 def override_of(arguments: AcceptsRisks | None) -> Override:
     """For a backend whose commands do not all take arguments."""
     return arguments.override if arguments else NOTHING_ACCEPTED
+
+
+def accepted_in(given: object) -> Override:
+    """Return what any input accepts, whether or not it has the base `AcceptsRisks`."""
+    is_forced = getattr(given, "force", False) is True
+    return Override(is_forced, tuple(getattr(given, "accept_risks", ())))

@@ -57,6 +57,7 @@ from .standby.servers import ManagementServers
 from .storage.cephfs import kinds as cephfs_kinds
 from .storage.cephfs.schedule_watch import ScheduleWatch
 from .storage.nfs import kinds as nfs_kinds
+from .storage.protection import Protection
 from .storage.rbd import kinds as rbd_kinds
 from .storage.rbd import mirror_gate
 from .storage.rbd.mirror_verdicts import CONFLICTS, STOPPED
@@ -64,6 +65,7 @@ from .storage.rbd.mirror_watch import MirrorWatch
 from .storage.rbd.schedules import Schedules
 from .storage.s3 import kinds as s3_kinds
 from .storage.subvolumes import kinds as subvolume_kinds
+from .storage.usage import owners
 from .storage.usage.load.watch import LoadWatch
 from .storage.usage.quotas import Quotas
 from .storage.used_by import finders
@@ -144,6 +146,7 @@ class Manager(Core):
         self.recovery.after_judging.append(lambda fsid: self._evaluate_now(fsid, READINESS))
         self.mirrors.after_round.append(lambda fsid: self._evaluate_now(fsid, DIVERGED))
         self.labels = Labels(store)
+        self.protection = Protection(store, self.clusters)
         self.fleet = Fleet(
             self.labels,
             self.connections,
@@ -159,10 +162,11 @@ class Manager(Core):
         muting.register(requests)
         mirror_gate.register(requests)
         finders.register()
+        owners.register()
         CephadmWork(self.foreign).register()
         # A feature comes after those that it depends on
         for feature in (
-            self.connections,
+            *(self.connections, self.protection),
             *(self.notifier, self.alerts, self.housekeeper, self.agents, self.plugins, self.holds),
             *(self.orchestrator, self.stops, self.modules, self.declared, self.diamond),
             *(self.rbd_schedules, self.mirrors, self.load, self.quotas, self.management_servers),

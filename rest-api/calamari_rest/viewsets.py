@@ -14,6 +14,7 @@ from rest_framework.response import Response
 from rest_framework.viewsets import ViewSet
 
 from calamari_api.formats import CLUSTER
+from calamari_api.risks import ADVISORY
 from calamari_api.scopes import Permission
 from cthulhu import wire
 from cthulhu.rpc.client import Options, Reply
@@ -184,7 +185,10 @@ class ResourceViewSet(CalamariView, ViewSet):
         partial = request.method == "PATCH"
         body = read_body(request, serializer_class, partial=partial, kwargs=self.kwargs)
         for name in self.endpoint.deleting if partial else ():
-            if body.get(name) and not permits(role_of_request(request), self, "DELETE"):
+            given = body.get(name)
+            if name == "accept_risks":
+                given = [entry for entry in given or () if entry.partition(":")[0] not in ADVISORY]
+            if given and not permits(role_of_request(request), self, "DELETE"):
                 raise PermissionDenied(f"`{name}` deletes data, which this role may not")
         return body
 

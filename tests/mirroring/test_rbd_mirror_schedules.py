@@ -77,9 +77,14 @@ def test_a_forced_promotion_says_that_its_loss_is_unknown(images):
         words = "rbd", "mirror", verb, spec, *more, "--cluster", images.calamari.fsid
         return images.calamari.server.ctl(*words, check=False)
 
-    assert "is not known" in ctl("loss").stdout
-    assert "--max-loss: The age" in ctl("promote", "--force", "--max-loss=1d").stderr
-    assert "any number of writes may be lost" in ctl("promote", "--force").stdout
+    # Without a peer, nobody else can have written
+    peer = images.rbd("mirror", "pool", "peer", "add", images.pool, "client.mirror@lost").strip()
+    try:
+        assert "is not known" in ctl("loss").stdout
+        assert "--max-loss: The age" in ctl("promote", "--force", "--max-loss=1d").stderr
+        assert "any number of writes may be lost" in ctl("promote", "--force").stdout
+    finally:
+        images.rbd("mirror", "pool", "peer", "remove", images.pool, peer)
     assert schedule_of(images, "demoted") == ["15m"]
 
 

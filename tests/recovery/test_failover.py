@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from tests.fixtures.mirrored_images import mirrored_images, once
+from tests.fixtures.mirrored_images import mirrored_images, once, wait_for_copies
 from tests.fixtures.two_sites import POOL, peer, two_sites
 
 from .history import epoch
@@ -72,23 +72,31 @@ def test_a_site_is_lost_in_the_middle_of_a_copy(new_path):
 
     with two_sites(new_path("sites")) as (berlin, munich):
         peer(berlin, munich)
-        mirrored_images(berlin, munich, SPECS, 64 << 20)
-        berlin.server.wait_for(lambda: not half_copied(), 60, 1)
-        wanted = once(munich, "checksum", SPECS)
-        plan = Plan.create(berlin, munich)
+        for site in (berlin, munich):
+            site.ceph.ceph("osd", "pool", "create", "data", "1")
+            site.rbd("pool", "init", "data")
         for spec in SPECS:
-            berlin.rbd("bench", "--io-type=write", "--io-size=1M", "--io-total=60M", spec)
+            berlin.rbd("create", "--size=1M", "--data-pool=data", spec)
+        once(berlin, "write", SPECS, 0)
+        once(berlin, "mirror", SPECS)
+        wait_for_copies(berlin, munich, SPECS)
+        berlin.server.wait_for(lambda: not half_copied(), 60, 1)
+        plan = Plan.create(berlin, munich)
+        once(berlin, "write", SPECS, 1)
+        # The data pool stops first, so that each copy begins and cannot end
+        for setting in ("size", "min_size"):
+            berlin.ceph.ceph("osd", "pool", "set", "data", setting, "2")
+        berlin.server.wait_for(lambda: "peered" in berlin.ceph.ceph("pg", "stat"), 60, 1)
         once(berlin, "snapshot", SPECS)
-        berlin.server.wait_for(lambda: len(half_copied()) > 1, 60, 0)
+        berlin.server.wait_for(lambda: half_copied() == SPECS, 60, 1)
         berlin.lose()
-        stuck = half_copied()
-        assert len(stuck) > 1
         berlin.server.wait_for(lambda: plan.check()["contact"]["state"] != "ok", 120, 2)
 
         assert plan.run("failover", 120, accept_risks=["writes_lost"])["state"] == "complete"
         assert set(once(munich, "is_primary", SPECS).values()) == {True}
-        assert once(munich, "checksum", stuck) == {spec: wanted[spec] for spec in stuck}
+        assert once(munich, "records", SPECS) == {spec: [0] for spec in SPECS}
 
-        berlin.come_back()
+        berlin.ceph.start()
+        berlin.ceph.ceph("osd", "pool", "set", "data", "min_size", "1")
         berlin.start_mirror()
         mirrored_images(berlin, munich, [f"{POOL}/later"])

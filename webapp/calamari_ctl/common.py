@@ -67,7 +67,9 @@ class Calls(calls.Calls):
         client, resource, id, body = self.client, call.resource, call.id or "", call.body or {}
         if call.if_match or (call.method == "GET" and id and resource != "request"):
             client = self._tagging
-        caller = replace(self.caller, if_match=call.if_match, dry_run=call.dry_run)
+        caller = replace(
+            self.caller, if_match=call.if_match, dry_run=call.dry_run, is_strict=call.is_strict
+        )
         options = rpc.Options(
             fsid=call.fsid, query=[*call.query.items()], caller=caller, timeout=call.timeout
         )

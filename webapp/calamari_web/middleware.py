@@ -11,6 +11,7 @@ from django.http import HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
 from django.utils.cache import patch_vary_headers
 
+from calamari_api.resources import orphan_search
 from calamari_rest.metrics.web_counters import counters
 from calamari_rest.problems import problem_response
 
@@ -86,8 +87,10 @@ def limits(get_response: GetResponse) -> GetResponse:
             length = int(request.META.get("CONTENT_LENGTH") or 0)
         except ValueError:
             return problem_response(400, "bad_request", "Content-Length is not a number")
-        if length > settings.CALAMARI_MAX_BODY:
-            detail = f"The body may have {settings.CALAMARI_MAX_BODY} bytes at most"
+        takes_lists = request.path.rstrip("/").endswith("/orphan_search")
+        most = orphan_search.MAX_BODY if takes_lists else settings.CALAMARI_MAX_BODY
+        if length > most:
+            detail = f"The body may have {most} bytes at most"
             return _closing(problem_response(413, "too_large", detail))
         if request.META.get("HTTP_TRANSFER_ENCODING"):
             return _closing(problem_response(411, "length_required", "Content-Length is needed"))

@@ -110,6 +110,10 @@ class DamagedShard(msgspec.Struct):
     errors: list[str]
     host: str | None
     disk: str | None
+    image: str | None = None
+    """The RBD image that the object is a part of"""
+    owner: str | None = None
+    """The owner of that image"""
 
 
 class DamagedPg(msgspec.Struct):

@@ -57,6 +57,8 @@ class LoadConsumer(msgspec.Struct, kw_only=True):
     """The host name or address of a client"""
     path: str | None = None
     """What a CephFS client has mounted"""
+    owner: str | None = None
+    """The owner of the image or of the mounted subvolume, such as `the claim shop/postgres`"""
     ops: float
     """Reads, writes and metadata requests, as far as known"""
     bytes: float | None

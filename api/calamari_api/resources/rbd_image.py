@@ -32,6 +32,7 @@ from calamari_api.inputs import (
     at_most,
     between,
 )
+from calamari_api.owners import Owner
 from calamari_api.risks import AcceptedRisks, AcceptsRisks, Override, require_known
 from calamari_api.scopes import Scope
 from calamari_api.verdict import Verdict
@@ -46,7 +47,7 @@ MIRROR_PROBLEMS = (
 )
 
 
-class RbdOwner(msgspec.Struct, frozen=True, gc=False):
+class RbdOwner(Owner, frozen=True, gc=False):
     """What an image belongs to, according to its name and metadata."""
 
     kind: Annotated[str, one_of("kubernetes", "proxmox", "cinder", "nova", "glance")]
@@ -253,8 +254,11 @@ class RbdImageCreate(RbdImageSettings, kw_only=True):
     source, unless this is null"""
     object_size: Bytes | Unset = UNSET
     """A power of two from 4 KiB to 32 MiB; Ceph's default is 4 MiB"""
+    accept_risks: AcceptedRisks = []
+    """Proceed despite these risks: `owned`, or the entries `accept` of a refusal's `risks`"""
 
     def check(self) -> None:
+        require_known(self.accept_risks)
         sources = [name for name in ("size", "clone_of", "copy_of") if getattr(self, name)]
         if len(sources) != 1:
             message = "Give exactly one of size, clone_of and copy_of"
@@ -276,8 +280,8 @@ class RbdImageUpdate(RbdImageSettings):
     """Shrink the image even if it is in use, or turn off `journaling` even if the other cluster
     then deletes its mirrored copy"""
     accept_risks: Annotated[AcceptedRisks, DELETES_DATA] = []
-    """Proceed despite these risks: `in_use`, `deletes_copy`, or the entries `accept` of a refusal's
-    `risks`. Any other risk still refuses"""
+    """Proceed despite these risks: `in_use`, `deletes_copy`, `owned`, `unmappable`, or the entries
+    `accept` of a refusal's `risks`. Any other risk still refuses"""
 
     # It cannot inherit these from `AcceptsRisks`: only one base of a Struct may have fields
     def check(self) -> None:
@@ -294,6 +298,10 @@ class RbdImageRemove(AcceptsRisks):
     keep_days: Annotated[int, at_most(3650)] | Unset = UNSET
     """For this many days, purging the image is the risk `still_kept`. By default Calamari may purge
     it at once, and other tools after 100 hours"""
+
+
+class RbdFlatten(AcceptsRisks):
+    pass
 
 
 class RbdBlocklist(AcceptsRisks):
@@ -386,7 +394,7 @@ RESOURCE = Resource(
     delete=Operation("Move the image to the trash, unless it is in use", DELETE, WITH_KEY),
     commands={
         "remove": Operation("Move the image to the trash", DELETE, WITH_KEY, RbdImageRemove),
-        "flatten": Operation("Copy the parent's data into the clone", UPDATE, WITH_KEY),
+        "flatten": Operation("Copy the parent's data into the clone", UPDATE, WITH_KEY, RbdFlatten),
         "blocklist": Operation(
             "Blocklist a client of the image and remove its locks", UPDATE, WITH_KEY, RbdBlocklist
         ),

@@ -34,6 +34,8 @@ class RbdImageLoad(msgspec.Struct):
     """Mean seconds of a read; null without reads"""
     write_latency: float | None
     """Mean seconds of a write; null without writes"""
+    owner: str | None = None
+    """Such as `the claim shop/postgres`"""
 
 
 class RbdLoadRow(msgspec.Struct):

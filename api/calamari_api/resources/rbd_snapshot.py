@@ -16,7 +16,7 @@ from calamari_api.declaration import (
     Resource,
 )
 from calamari_api.formats import PATH, Time, one_of
-from calamari_api.inputs import EXACT, UNSET, Id, Input, Name, Unset, at_most
+from calamari_api.inputs import EXACT, UNSET, Id, Name, Unset, at_most
 from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
@@ -42,17 +42,21 @@ class RbdSnapshotRow(msgspec.Struct, gc=False):
     created_at: Time | None
 
 
-class RbdSnapshotCreate(Input):
+class RbdSnapshotCreate(AcceptsRisks):
     image: Id
     name: Name
     """The snapshot's name, without `/` and `@`"""
 
 
-class RbdSnapshotUpdate(Input):
+class RbdSnapshotUpdate(AcceptsRisks):
     name: Annotated[str, at_most(4096), EXACT] | Unset = UNSET
     """The new name, without `/` and `@`"""
     protected: bool | Unset = UNSET
     """Protect the snapshot from deletion"""
+
+
+class RbdSnapshotRemove(AcceptsRisks):
+    pass
 
 
 class RbdRollback(AcceptsRisks):
@@ -78,6 +82,7 @@ RESOURCE = Resource(
     ),
     delete=Operation("Delete the snapshot", DELETE, WITH_KEY),
     commands={
-        "rollback": Operation("Roll the image back to the snapshot", DELETE, WITH_KEY, RbdRollback)
+        "remove": Operation("Delete the snapshot", DELETE, WITH_KEY, RbdSnapshotRemove),
+        "rollback": Operation("Roll the image back to the snapshot", DELETE, WITH_KEY, RbdRollback),
     },
 )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from calamari_api.declaration import DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import PATH, Time
-from calamari_api.inputs import UNSET, Input, Name, Unset
+from calamari_api.inputs import UNSET, Name, Unset
 from calamari_api.resources.rbd_image import RbdImageRow
 from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
@@ -23,7 +23,7 @@ class RbdTrashRow(RbdImageRow, gc=False):
     removal that is running or was broken off"""
 
 
-class RbdRestore(Input):
+class RbdRestore(AcceptsRisks):
     name: Name | Unset = UNSET
     """The name of the restored image; by default its earlier name"""
 

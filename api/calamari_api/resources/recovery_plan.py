@@ -102,6 +102,8 @@ class RecoveryImageRow(msgspec.Struct, kw_only=True):
 
     id: str
     """`pool/name` or `pool/namespace/name`"""
+    owner: str | None = None
+    """Such as `the claim shop/postgres`"""
     global_id: str | None
     """It is the same in both clusters. null: the image is not mirrored"""
     primary_in: list[str]
@@ -120,6 +122,8 @@ class RecoveryStepRow(msgspec.Struct, kw_only=True):
 
     id: str
     """The image"""
+    owner: str | None = None
+    """Such as `the claim shop/postgres`"""
     stage: Annotated[str, one_of(*map(str, Stage))]
     status: str
     lost_since: Time | None = None

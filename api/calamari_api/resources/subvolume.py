@@ -20,13 +20,15 @@ from calamari_api.declaration import (
 )
 from calamari_api.formats import PATH, Time, one_of
 from calamari_api.inputs import BLANK, UNSET, Bytes, Id, Input, Int32, InvalidInput, Name, Unset
+from calamari_api.owners import Owner
+from calamari_api.risks import AcceptedRisks, AcceptsRisks, require_known
 from calamari_api.scopes import Scope
 
 MAX_MEASURED = 200
 _CLONED = ("quota_bytes", "mode", "uid", "gid", "data_pool", "namespace_isolated")
 
 
-class SubvolumeOwner(msgspec.Struct, frozen=True, gc=False):
+class SubvolumeOwner(Owner, frozen=True, gc=False):
     """What a subvolume belongs to, as its name and metadata say."""
 
     kind: Annotated[str, one_of("kubernetes", "manila")]
@@ -79,6 +81,8 @@ class SubvolumeRow(msgspec.Struct, frozen=True, gc=False):
     """Why a clone has failed, or why it is unreadable"""
     measured_at: Time | None = None
     """When its details were read; null if they have not been read yet"""
+    created: str | None = None
+    """When it was created, in the time zone of the manager's host, which Ceph does not name"""
 
 
 class SubvolumeUser(msgspec.Struct):
@@ -145,11 +149,23 @@ class SubvolumeCreate(NewName):
             raise InvalidInput.of("mode", "Must be three or four octal digits, such as 755")
 
 
-class SubvolumeUpdate(Input):
+class SubvolumeUpdate(AcceptsRisks):
     quota_bytes: Bytes | Unset | None = UNSET
     """The size limit; 0 or null removes it"""
     allow_below_used: bool = False
     """Set the quota even if it is below the used bytes, which stops all writing"""
+
+
+class SubvolumeRemove(ConfirmedRemoval):
+    accept_risks: AcceptedRisks = []
+    """Proceed despite these risks: `owned`, or the entries `accept` of a refusal's `risks`"""
+
+    def check(self) -> None:
+        require_known(self.accept_risks)
+
+
+class SubvolumeCancelClone(AcceptsRisks):
+    pass
 
 
 class SubvolumeAuthorize(Input):
@@ -204,9 +220,11 @@ RESOURCE = Resource(
         "deauthorize": Operation(
             "Revoke a cephx user's access to the subvolume", UPDATE, WITH_KEY, SubvolumeDeauthorize
         ),
-        "cancel_clone": Operation("Cancel a clone that is being copied", UPDATE, WITH_KEY),
+        "cancel_clone": Operation(
+            "Cancel a clone that is being copied", UPDATE, WITH_KEY, SubvolumeCancelClone
+        ),
         "remove": Operation(
-            "Delete the subvolume with all its data", DELETE, WITH_KEY, ConfirmedRemoval
+            "Delete the subvolume with all its data", DELETE, WITH_KEY, SubvolumeRemove
         ),
     },
 )

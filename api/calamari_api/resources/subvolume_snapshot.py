@@ -8,6 +8,7 @@ from calamari_api.declaration import CREATE, DELETE, WITH_KEY, Operation, Parame
 from calamari_api.formats import PATH
 from calamari_api.inputs import Id
 from calamari_api.resources.subvolume import NewName
+from calamari_api.risks import AcceptedRisks, AcceptsRisks, require_known
 from calamari_api.scopes import Scope
 
 
@@ -30,6 +31,16 @@ class SubvolumeSnapshotRow(msgspec.Struct):
 
 class SubvolumeSnapshotCreate(NewName):
     subvolume: Id
+    accept_risks: AcceptedRisks = []
+    """Proceed despite these risks: `owned`, or the entries `accept` of a refusal's `risks`"""
+
+    def check(self) -> None:
+        super().check()
+        require_known(self.accept_risks)
+
+
+class SubvolumeSnapshotRemove(AcceptsRisks):
+    pass
 
 
 RESOURCE = Resource(
@@ -52,4 +63,7 @@ RESOURCE = Resource(
     ),
     create=Operation("Create a snapshot of a subvolume", CREATE, WITH_KEY, SubvolumeSnapshotCreate),
     delete=Operation("Delete the snapshot", DELETE, WITH_KEY),
+    commands={
+        "remove": Operation("Delete the snapshot", DELETE, WITH_KEY, SubvolumeSnapshotRemove)
+    },
 )

@@ -23,6 +23,7 @@ NOUNS = {
     "nfs_export": "NFS export",
     "cephx_user": "cephx user",
     "session": "",
+    "owner": "",
 }
 """The kinds of dependents. The name of a client says what it is."""
 RELATIONS = (
@@ -32,6 +33,7 @@ RELATIONS = (
 KINDS = (
     "pool",
     "rbd_image",
+    "rbd_snapshot",
     "filesystem",
     "subvolume_group",
     "subvolume",

@@ -20,7 +20,8 @@ from .transport import Call, Transport
 
 
 class Asker:
-    """Scripts also run on terminals. So it asks only with --ask, or in place of a refusal.
+    """Scripts also run on terminals. So it asks only with --ask, or in place of a refusal. On a
+    terminal, advisory risks are refusals too.
 
     It accepts exactly the risks that it has shown, so one that appears later is asked about again.
     """
@@ -36,6 +37,7 @@ class Asker:
         if self._if_match is not None:
             call = replace(call, if_match=quoted(self._if_match))
         seen = Reply(404)
+        call = replace(call, is_strict=self._asks or is_interactive())
         if self._asks:
             seen = self._read(call)
             call = self._agree(call, seen)
@@ -112,7 +114,8 @@ class Asker:
             mark = "OPENS DATA TO EVERYBODY" if each["to"] == "everybody" else "Widens access"
             _tell(f"{mark}: {each['message']}")
         for each in plan.get("warnings", ()):
-            _tell(f"Warning: {each['message']}")
+            if each.get("field") != "accept_risks":  # the call's own reply has those
+                _tell(f"Warning: {each['message']}")
 
 
 def without_advice(error: ApiError) -> str:

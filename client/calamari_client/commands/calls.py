@@ -104,6 +104,8 @@ class Calls:
         except KeyboardInterrupt:
             detail = "Interrupted. The change may have been made: check before a retry"
             raise OutcomeUnknown(detail, code="interrupted") from None
+        for warning in (reply.data or {}).get("warnings", ()) if reply.status == 202 else ():
+            self.warn(f"warning: {warning}")
         if reply.status != 304:
             self.changed = True
             if reply.data is not None and not request_of(reply):

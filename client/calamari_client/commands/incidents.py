@@ -37,7 +37,8 @@ def _show(options: argparse.Namespace, calls: Calls) -> Any:
         lines += ["", f"PG {it['id']} is inconsistent. {it['verdict']}"]
         for shard in it["shards"]:
             where = ", ".join(filter(None, (f"osd.{shard['osd']}", shard["host"], shard["disk"])))
-            lines.append(f"  {shard['object']} ({where}): {', '.join(shard['errors'])}")
+            whose = " of ".join(filter(None, map(shard.get, ("object", "image", "owner"))))
+            lines.append(f"  {whose} ({where}): {', '.join(shard['errors'])}")
         lines += [f"  {line}" for line in _step(it)]
     for line in [*lines, *([""] if row["notes"] else []), *row["notes"]]:
         tell(f"{line}\n")

@@ -36,7 +36,11 @@ def top(options: argparse.Namespace, calls: Calls) -> Any:
         print(NOTHING[load["state"]])
         return load
     head = ("IMAGE", "READS/S", "WRITES/S", "READ MIB/S", "WRITE MIB/S", "READ MS", "WRITE MS")
-    table(map(_cells, load["images"]), head)
+    rows = [_cells(row) for row in load["images"]]
+    owners = [row.get("owner") for row in load["images"]]
+    if any(owners):
+        rows = [[*cells, owner or "-"] for cells, owner in zip(rows, owners)]
+    table(rows, (*head, "OWNER") if any(owners) else head)
     return load
 
 

@@ -50,10 +50,14 @@ PLANS = fields(
 OPERATIONS = fields("id", "started_at", "user", "kind", "state", "status")
 
 
+def _with_owner(image: Row) -> str:
+    return f"{image['id']} ({image['owner']})" if image.get("owner") else str(image["id"])
+
+
 def image_columns(plan: Row) -> Columns:
     names = cluster_names(plan)
     return fields(
-        image="id",
+        image=_with_owner,
         primary_in=lambda image: [names.get(fsid, fsid) for fsid in image["primary_in"]],
         age_of_copy=lambda image: image["global_id"] and _copy_age(image["copy_time"]),
         verified=lambda image: _ago(image["verified_at"], "never"),
@@ -63,7 +67,7 @@ def image_columns(plan: Row) -> Columns:
 
 def print_steps(steps: list[Row]) -> None:
     """Print images of a preview or an operation, without the columns that none of them fills."""
-    columns = dict(fields(image="id", stage="stage"))
+    columns = dict(fields(image=_with_owner, stage="stage"))
     # Until an image is promoted, its status tells the possible loss
     if any(step["lost_since"] and step["stage"] == "done" for step in steps):
         columns |= fields(may_lack_writes_since="lost_since")

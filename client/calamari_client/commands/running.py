@@ -26,6 +26,7 @@ from . import (
     movement,
     nfs,
     orchestrator,
+    owners,
     programs,
     rbd,
     recovery,
@@ -55,6 +56,7 @@ MODULES = (
     s3,
     cephx,
     usage,
+    owners,
 )
 DEPLOYING = hosts, maintenance, orchestrator, declared, mgr_module
 SUBJECTS = [

@@ -31,6 +31,7 @@ def _days(row: Row) -> str:
 
 LOAD = fields(
     *("source", "object", "user", "host"),
+    owner=lambda row: row.get("owner"),
     **{"ops/s": "ops"},
     read=_rate("read_bytes"),
     written=_rate("write_bytes"),

@@ -214,3 +214,11 @@ class MirroredImages:
     copies: int
     """How many images are copies of another cluster's primaries."""
     gap: str = ""
+
+
+@dataclass(frozen=True)
+class OwnedVolumes:
+    by_platform: Mapping[str, int]
+    """How many images and subvolumes each kind of owner has."""
+    is_protected: bool
+    gap: str = ""

@@ -51,6 +51,8 @@ class ClusterView:
         """The display name: that of its cluster spec, or else `own_name`."""
         self.connection: Connected | None = None
         """Set if the server's own minion reaches it with a key."""
+        self.protects_owned = False
+        """Advisory risks refuse the calls of scripts too."""
         self.sync_objects = sync_objects
         self.manager_contact = ManagerContact(sync_objects)
         self.servers = servers

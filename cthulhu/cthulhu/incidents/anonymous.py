@@ -25,6 +25,8 @@ _FORMS = {
     r"|(?<![\w:])(?:[0-9a-f]{1,4}:){5,7}[0-9a-f]{1,4}(?![\w:])",
     "object": r"(?<=:[0-9a-f]{8}:)[^:]*:[^:]*:.*?(?=:(?:head|snapdir|[0-9a-f]+)(?![\w-])|$)"
     r"|(?<=“)[^”]*",
+    "owner": r"(?<=\bthe )(?:claim|VolumeSnapshot\w*|PersistentVolume|Kubernetes volume|Proxmox VM"
+    r"|Cinder volume|Nova instance|Glance image) [\w./-]*\w(?: of the namespace [\w.-]*\w)?",
     "client": r"(?<=\bclient\.)(?!admin\b|\d+\b)[\w.-]*\w",
     "daemon": r"(?<=\b(?:mon|mgr|mds|rgw)\.)(?!\d+\b)[\w.-]*\w",
 }

@@ -5,10 +5,12 @@ from __future__ import annotations
 from collections.abc import Collection
 from contextlib import suppress
 
+from ..cluster.owners import owner_label
 from ..cluster.view import ClusterView
 from ..errors import CalamariError
 from ..storage.rbd import cache, load, targets
 from ..storage.rbd.inventory import qos_in
+from ..storage.rbd.owners import owner_of
 from .evidence import BusyImage, Load, Round
 
 MOST_IMAGES = 5
@@ -37,9 +39,11 @@ def collect(view: ClusterView, found: Round, watched: Collection[str]) -> None:
     for spec in (*examined, *by_ops, *by_bytes):
         name = str(spec)
         found.images[name] = BusyImage(loads[spec], known[name].id if name in known else "")
+        found.images[name].owner = owner_label(view, "rbd_image", name)
     for spec in dict.fromkeys(examined):
         with suppress(CalamariError):  # the key may not read images, and so cannot limit one
             if (image := targets.look_up(view, spec)) and not image.error:
                 it = found.images[str(spec)]
                 it.id = image.id
                 it.qos = qos_in(image.metadata)
+                it.owner = owner.label if (owner := owner_of(image)) else None

@@ -26,6 +26,7 @@ from ..errors import AgentFailed, CalamariError
 from . import busy_images, damage
 from .background_work import BackgroundWork
 from .case import osds_in
+from .damaged_objects import image_and_owner, images_for
 from .evidence import Crash, HostEvidence, InconsistentPg, Latency, OsdEvidence, Process, Round
 from .latency import LatencyWatch
 from .layout import Layout
@@ -246,3 +247,7 @@ class Collector:
             pgs[pgid].gap = error.detail
         else:
             pgs[pgid] = listing
+        objects = pgs[pgid].objects
+        images = images_for(self._view, (entry.name for entry in objects))
+        for entry in objects:
+            entry.image, entry.owner = image_and_owner(images, pgid, entry.name)

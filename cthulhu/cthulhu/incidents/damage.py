@@ -32,15 +32,19 @@ def from_log(pgid: str, lines: Iterable[str]) -> list[InconsistentObject]:
 
 
 def damaged(case: Case) -> list[DamagedPg]:
-    def row(name: str, shard: Shard) -> DamagedShard:
+    def row(entry: InconsistentObject, shard: Shard) -> DamagedShard:
         place = case.layout.places.get(shard.osd)
         host, disk = (place.host, place.disk or None) if place else (None, None)
-        return DamagedShard(name, shard.osd, shard.shard, shard.errors, host, disk)
+        return DamagedShard(
+            entry.name, shard.osd, shard.shard, shard.errors, host, disk, entry.image, entry.owner
+        )
 
     return [
         DamagedPg(
             pgid,
-            [row(*it) for it in bad_shards(pg)][:MOST_SHARDS],
+            [row(it, shard) for it in pg.objects for shard in it.shards if shard.errors][
+                :MOST_SHARDS
+            ],
             *_verdict(case.layout.osd_map, pgid, pg),
         )
         for pgid, pg in case.now.inconsistent.items()

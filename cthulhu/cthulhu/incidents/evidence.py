@@ -98,6 +98,8 @@ class InconsistentObject(Struct):
     name: str
     errors: list[str] = []
     shards: list[Shard] = []
+    image: str | None = None
+    owner: str | None = None
 
 
 class InconsistentPg(Struct):
@@ -136,6 +138,7 @@ class BusyImage(Struct):
     id: str = ""
     qos: dict[str, int] | None = None
     """None if the image was not read."""
+    owner: str | None = None
 
 
 class Round(Struct):

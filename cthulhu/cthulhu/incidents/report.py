@@ -6,7 +6,13 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 
 from calamari_agent.protocol.secret_rule import hidden_text
-from calamari_api.resources.incident import IncidentRow, SavedGraph, Suspect, TimelineEntry
+from calamari_api.resources.incident import (
+    DamagedShard,
+    IncidentRow,
+    SavedGraph,
+    Suspect,
+    TimelineEntry,
+)
 
 from ..base.clock import from_epoch
 from . import anonymous
@@ -50,7 +56,7 @@ class Report:
         lines += self._list("## Ruled out", (f"{it.name}: {it.reason}" for it in row.ruled_out))
         for pg in row.damaged:
             shards = (
-                f"“{it.object}” on osd.{it.osd} ({it.host}, {it.disk}): {', '.join(it.errors)}"
+                f"“{it.object}”{_whose(it)} on osd.{it.osd} ({it.host}, {it.disk}): {', '.join(it.errors)}"
                 for it in pg.shards
             )
             lines += self._list(f"## Inconsistent PG {pg.id}", [pg.verdict, *shards])
@@ -163,3 +169,9 @@ class Report:
 
 def _moment(time: str) -> str:
     return time[:19].replace("T", " ")
+
+
+def _whose(shard: DamagedShard) -> str:
+    """Quotation marks delimit the names, so that an anonymous report replaces them."""
+    owner = f" of “{shard.owner}”" if shard.owner else ""
+    return f" in the image “{shard.image}”{owner}" if shard.image else ""

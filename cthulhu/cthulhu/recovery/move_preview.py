@@ -93,6 +93,7 @@ class _Check:
             Turn(
                 spec=image.spec,
                 global_id=image.global_id,
+                owner=self._reading.owner_of(image.spec),
                 stage=step.stage,
                 status=step.status,
                 lost_since=lost_since.get(image.global_id, 0),

@@ -34,6 +34,7 @@ class Turn(msgspec.Struct, kw_only=True):
 
     spec: str
     global_id: str = ""
+    owner: str | None = None
     stage: Stage = Stage.WAITING
     status: str = ""
     request: str = ""
@@ -62,6 +63,7 @@ class Turn(msgspec.Struct, kw_only=True):
     def row(self) -> RecoveryStepRow:
         return RecoveryStepRow(
             id=self.spec,
+            owner=self.owner,
             stage=str(self.stage),
             status=self.status,
             lost_since=optional_iso(self.lost_since),

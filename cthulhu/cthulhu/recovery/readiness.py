@@ -133,6 +133,7 @@ def _row(reading: Reading, image: PlanImage, judged: Judged | None) -> RecoveryI
         primary_in = [site.fsid for site in sites if image.spec in reading.not_mirrored_specs(site)]
     return RecoveryImageRow(
         id=image.spec,
+        owner=reading.owner_of(image.spec),
         global_id=image.global_id or None,
         primary_in=primary_in,
         copy_time=optional_iso(judged.copy_time if judged else 0),

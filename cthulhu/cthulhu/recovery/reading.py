@@ -11,17 +11,17 @@ from typing import TypeVar
 
 from calamari_agent.protocol.rbd import TEMPORARY
 
+from ..cluster.owners import owner_label
 from ..cluster.view import ClusterView
 from ..errors import Invalid
 from ..storage.rbd import mirror_copies
 from ..storage.rbd.mirror_copies import Copy, Listed
 from ..storage.rbd.mirror_pairs import Pair, has_own_writes
 from ..storage.rbd.mirror_sites import Site, read_together
-from ..storage.rbd.owners import owner_of
+from ..storage.rbd.owners import owner_of, replicating_platform
 from ..storage.rbd.reports import Image
 from .plan import RecoveryPlan, Verified
 
-REPLICATING_OWNERS = {"kubernetes": "ceph-csi", "cinder": "Cinder"}
 T = TypeVar("T", bound=Listed)
 
 
@@ -80,6 +80,11 @@ class Reading:
                 left_out = self._why_excluded(spec) or _why_left_to_owner(copy)
                 found[global_id] = PlanImage(spec, global_id, copies, left_out)
         return found
+
+    def owner_of(self, spec: str) -> str | None:
+        """Return the label of an image's owner. Only the primary's cluster may have its record."""
+        labels = [owner_label(site.view, "rbd_image", spec) or "" for site in self.sites.values()]
+        return max(labels, key=lambda label: ("/" in label, label)) or None
 
     def not_mirrored(self, site: Site) -> list[Listed]:
         """Return the images of a cluster that should have a copy, and are not mirrored."""
@@ -161,6 +166,5 @@ class Reading:
 def _why_left_to_owner(copy: Copy) -> str:
     """Return which platform has enabled the mirroring. It would undo a promotion that it did not make."""
     owner = owner_of(Image(copy.pool, copy.namespace, copy.id, copy.name))
-    if copy.enabled_by_calamari or owner is None or owner.kind not in REPLICATING_OWNERS:
-        return ""
-    return f"{REPLICATING_OWNERS[owner.kind]} replicates it itself"
+    platform = None if copy.enabled_by_calamari else replicating_platform(owner)
+    return f"{platform} replicates it itself" if platform else ""

@@ -30,6 +30,8 @@ class Caller:
     clusters: frozenset[str] | None = None
     """The fsids that it is limited to; None: all clusters."""
     if_match: str | None = None
+    is_strict: bool = False
+    """Advisory risks refuse its calls."""
     covered: tuple[str, ...] = ()
     """The members of an object that its ETag covers; none: all."""
 

@@ -7,6 +7,7 @@ from typing import Any
 import msgspec
 
 from calamari_api.resources.preview import Warned
+from calamari_api.risks import Risk
 
 from ..cluster.queries import Command as Command
 from .expectations import Expectation
@@ -37,6 +38,7 @@ class Plan(msgspec.Struct, kw_only=True):
     - `about`: resource and id of the changed object; only the resource if it has no id yet.
     - `identities`: kind, name and id of objects that the agent checks first (`identities.py`).
     - `warnings`: shown in previews.
+    - `advisory_risks`: see `advisory_risks.py`.
     - `opens`: how it widens access to data; shown in previews. See `RequestFactory.openings`.
     - `is_routine`: one of very many, so only its failure is an event.
     """
@@ -51,5 +53,6 @@ class Plan(msgspec.Struct, kw_only=True):
     about: list[str] = []
     identities: list[tuple[str, str, int | None]] = []
     warnings: list[Warned] = []
+    advisory_risks: list[Risk] = []
     opens: list[Opening] = []
     is_routine: bool = False

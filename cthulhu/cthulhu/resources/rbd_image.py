@@ -38,7 +38,7 @@ class RbdImageRequestFactory(RequestFactory):
     def remove(self, identifier: str, arguments: api.RbdImageRemove) -> Plan | None:
         return mirror_trash.remove(self._find(identifier), arguments)
 
-    def flatten(self, identifier: str) -> Plan | None:
+    def flatten(self, identifier: str, arguments: api.RbdFlatten) -> Plan | None:
         return changes.flatten(self._find(identifier))
 
     def blocklist(self, identifier: str, arguments: api.RbdBlocklist) -> Plan | None:

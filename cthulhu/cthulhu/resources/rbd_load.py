@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from calamari_agent.protocol.rbd_load import RATES
 from calamari_api.resources.rbd_load import RbdImageLoad, RbdLoadRow
+from cthulhu.cluster.owners import owner_label
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import ClusterResource
 from cthulhu.storage.rbd.load import latency, measure
+from cthulhu.storage.usage.owners import list_images
 
 
 class RbdLoadResource(ClusterResource):
@@ -16,6 +18,8 @@ class RbdLoadResource(ClusterResource):
 
     def rows(self, view: ClusterView) -> RbdLoadRow:
         state, images = measure(view)
+        if images:
+            list_images(view)
         rows = [
             RbdImageLoad(
                 id=str(image),
@@ -25,6 +29,7 @@ class RbdLoadResource(ClusterResource):
                 **{name: figures[name] for name in RATES},
                 read_latency=latency(figures["read_latency"], figures["read_ops"]),
                 write_latency=latency(figures["write_latency"], figures["write_ops"]),
+                owner=owner_label(view, "rbd_image", str(image)),
             )
             for image, figures in images.items()
         ]

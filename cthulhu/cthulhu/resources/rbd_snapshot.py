@@ -28,6 +28,9 @@ class RbdSnapshotRequestFactory(RequestFactory):
         return snapshots.update(*self._find(identifier), change)
 
     def delete(self, identifier: str) -> Plan | None:
+        return self.remove(identifier, api.RbdSnapshotRemove())
+
+    def remove(self, identifier: str, arguments: api.RbdSnapshotRemove) -> Plan | None:
         return snapshots.remove(*self._find(identifier))
 
     def rollback(self, identifier: str, arguments: api.RbdRollback) -> Plan | None:

@@ -59,6 +59,8 @@ class Sender:
     """The fsids that the user is limited to; None: all clusters."""
     if_match: str | None = None
     """Write only if the object still has one of these ETags."""
+    is_strict: bool = False
+    """Advisory risks refuse the write."""
 
     def headers(self) -> dict[str, str]:
         # quote(): a user name may hold any Unicode character, a header may not.
@@ -69,6 +71,8 @@ class Sender:
             headers[wire.IF_MATCH] = self.if_match
         if self.dry_run:
             headers[wire.DRY_RUN] = "1"
+        if self.is_strict:
+            headers[wire.PREFER] = wire.STRICT
         if self.clusters is not None:
             headers[wire.CLUSTERS] = msgspec.json.encode(sorted(self.clusters)).decode()
         return headers

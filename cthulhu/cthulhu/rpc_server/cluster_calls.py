@@ -17,7 +17,7 @@ from gevent.lock import Semaphore
 
 from calamari_api.catalogue import declarations
 from calamari_api.common import AT, RequestAccepted
-from calamari_api.risks import AcceptsRisks, Override
+from calamari_api.risks import AcceptsRisks, accepted_in
 
 from ..base.yielding import Yielder
 from ..cluster.monitor import ClusterMonitor
@@ -30,6 +30,7 @@ from ..listing.parameters import parse
 from ..listing.rows import Orders, Scanned, query_rows
 from ..listing.tags import Tag
 from ..manager import Manager
+from ..requests import advisory_risks
 from ..requests.caller import call_of
 from ..requests.dry_run import dry_run_of
 from ..requests.factory import input_of
@@ -297,18 +298,20 @@ class ClusterCalls:
                 check(None)  # that the object has changed is the better explanation
             raise
         check(plan)
+        if plan is None:
+            return Answer.of(dry_run_of(None)) if caller.dry_run else Answer(304)
+        given = input_of(resource.name, method, "".join(rest[2:]), attributes)
+        warnings = advisory_risks.enforce(cluster.view, plan, accepted_in(given), caller.is_strict)
         if caller.dry_run:
             return Answer.of(dry_run_of(plan))
-        if plan is None:
-            return Answer(304)
         plan.about = plan.about or [resource.name, *rest[:1]]
         if resource.takes_json:
             parts = ["cluster", fsid, resource.name, *rest]
             caller = replace(caller, call=call_of(method, parts, attributes))
-        override = _override_in(resource, method, rest, attributes)
+        override = given.override if isinstance(given, AcceptsRisks) else None
         with self._manager.guard.admitting(cluster.view, plan.commands, override):
             request = self._manager.requests.submit(fsid, plan, caller)
-        return Answer.of(RequestAccepted(request), 202)
+        return Answer.of(RequestAccepted(request, warnings), 202)
 
     def _existing(self, cluster: ClusterMonitor, resource: ClusterResource, text: str) -> Any:
         """The id of an existing object. Raises NotFound."""
@@ -437,14 +440,6 @@ def _row_type(resource: ClusterResource) -> type | None:
     declared = declarations().get(resource.name)
     row = declared and (declared.listed or declared.row)
     return row if isinstance(row, type) and issubclass(row, msgspec.Struct) else None
-
-
-def _override_in(
-    resource: ClusterResource, method: str, rest: list[str], attributes: dict[str, Any]
-) -> Override | None:
-    """Return what a call has accepted; None if its input cannot accept risks."""
-    given = input_of(resource.name, method, "".join(rest[2:]), attributes)
-    return given.override if isinstance(given, AcceptsRisks) else None
 
 
 def _versions(cluster: ClusterMonitor, resource: ClusterResource) -> str:

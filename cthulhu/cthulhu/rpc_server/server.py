@@ -26,6 +26,7 @@ from ..manager import Manager
 from ..monitoring.prometheus.exporter import Exporter
 from ..remote.gateway import Gateway
 from ..resource import AnyResource, Caller, ClusterResource, Query
+from ..storage.usage.owner_series import OwnerSeries
 from .bulk import parse_bulk
 from .call_times import CallTimes
 from .cluster_calls import Answer, ClusterCalls, problem_of
@@ -129,7 +130,8 @@ class RpcServer:
             raise NotFound.of("cluster", fsid)
         if fsid is not None and (method, parts) == ("GET", ["prometheus"]):
             cluster = self._manager.cluster(fsid)
-            return Answer.of(cluster.view.state(Exporter).families(cluster, self._interval))
+            families = cluster.view.state(Exporter).families(cluster, self._interval)
+            return Answer.of([*families, *cluster.view.state(OwnerSeries).families(cluster.view)])
         if not isinstance(resource, AnyResource) or (
             isinstance(resource, ClusterResource) and fsid is None
         ):
@@ -224,6 +226,7 @@ def _caller(environ: dict[str, Any], call: str, body: bytes) -> Caller:
         dry_run=dry_run,
         clusters=clusters,
         if_match=header(wire.IF_MATCH),
+        is_strict=header(wire.PREFER) == wire.STRICT,
         covered=tuple(filter(None, (header(wire.ETAG_FIELDS) or "").split(","))),
     )
 

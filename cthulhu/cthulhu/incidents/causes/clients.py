@@ -106,7 +106,9 @@ def _narrow(case: Case, it: Hypothesis, pool: str, demand: Demand, senders: list
         else:
             is_it = name * name.startswith(f"{pool}/")
         if is_it and share(image.load) >= MOST / 1.5:
-            it.subject, it.advice = Subject("image", name, f"the load on the image {name}"), "image"
+            whose = f" of {image.owner}" if image.owner else ""
+            it.subject = Subject("image", name, f"the load on the image {name}{whose}")
+            it.advice = "image"
             it.support("busy_image", image=name, ops=image.load.ops, bytes=image.load.bytes)
             break
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from ...cluster.owners import owner_label
 from ...cluster.sync_objects import SyncType
 from ...cluster.view import ClusterView
 from ...metrics.measures import Measure, Scope
@@ -51,10 +52,17 @@ def phrase(scope: str, identifier: str, view: ClusterView) -> str:
     if scope == STALLED.scope:
         return f"the wait of {name}"
     if scope == MIRROR_OVERDUE.scope:
-        return f"image '{name}'"
+        return f"image '{name}'{_owner(view, scope, identifier)}"
     if scope == READINESS.scope:
         return f"plan '{name}'"
-    return f"host {name}" if scope == Scope.HOST else f"{QUOTA_NOUNS.get(scope, scope)} '{name}'"
+    if scope == Scope.HOST:
+        return f"host {name}"
+    return f"{QUOTA_NOUNS.get(scope, scope)} '{name}'{_owner(view, scope, identifier)}"
+
+
+def _owner(view: ClusterView, resource: str, identifier: str) -> str:
+    label = owner_label(view, resource, identifier)
+    return f" of {label}" if label else ""
 
 
 def began(rule: Rule, alert: Alert, name: str) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 from msgspec.structs import replace
@@ -16,20 +16,26 @@ from calamari_api.resources.rbd_image import (
     RbdImageRemove,
     RbdImageUpdate,
 )
-from calamari_api.risks import DELETES_COPY, IN_USE, Risk
+from calamari_api.risks import DELETES_COPY, IN_USE, UNMAPPABLE, Risk
 
 from ...errors import Conflict, InUse, Invalid
 from ...requests.plan import Command, Plan
 from ...risk_check import RiskCheck, require_accepted
-from . import validation
+from ..owner_risks import Unsafe
+from . import cache, validation
 from .creation import require_free
 from .inventory import QOS
 from .kinds import ImageChange
+from .owners import is_owners_metadata, owner_of
 from .reports import DEFAULT_DEFERMENT, Image
-from .targets import FULL, Target
+from .targets import FULL, Target, WithoutMirror
 
 BLOCKLIST_SECONDS = 7 * 86400.0
 """Ceph's default of an hour would let a frozen client write again over a weekend."""
+_NOT_FOR_KERNELS = {
+    "journaling": "No Linux kernel supports the feature journaling",
+    "object-map": "Linux before 5.3 does not support the feature object-map",
+}
 
 
 def update(target: Target, change: RbdImageUpdate) -> Plan | None:
@@ -38,15 +44,18 @@ def update(target: Target, change: RbdImageUpdate) -> Plan | None:
     image, commands = target.image, list(_metadata(target, change))
     is_long = shrinks = False
     check = RiskCheck(change.override)
+    unsafe = [Unsafe.METADATA] if commands and any(map(is_owners_metadata, change.metadata)) else []
     if change.features is not UNSET:
         commands += (changed := list(_features(target, change.features)))
         if "journaling" not in change.features and (risk := _risk_without_journal(target)):
             check.add(risk)
         is_long = bool(changed)
+        unsafe += [Unsafe.FEATURES] if changed else []
     if (size := change.size) is not UNSET:
         if not MIN_SIZE <= size <= MAX_SIZE:
             raise Invalid("Must be a number of bytes from 512 to 1 PiB", field="size")
         shrinks = size < (image.size or 0)
+        unsafe.append(Unsafe.SHRINK if shrinks else Unsafe.GROW)
         if shrinks:
             target.require("shrink", "size")
         if shrinks and not (change.allow_shrink or change.force):
@@ -63,6 +72,7 @@ def update(target: Target, change: RbdImageUpdate) -> Plan | None:
         place = place_args(target.pool.name, image.namespace, "dest-")
         _, arguments = target.command("rename", *place, f"--dest={name}", effect={"name": name})
         commands.append((RENAME, arguments))
+        unsafe.append(Unsafe.RENAME)
     if shrinks:
         target.require_unused(check)
     check.require_accepted()
@@ -72,7 +82,27 @@ def update(target: Target, change: RbdImageUpdate) -> Plan | None:
         name for name in ("name", "size", "features", "qos", "metadata") if name in change.given()
     ]
     headline = f"Changing {', '.join(names)} of image {target.spec}"
-    return target.plan(headline, commands, is_long=is_long or shrinks)
+    plan = target.plan(headline, commands, unsafe=unsafe, is_long=is_long or shrinks)
+    if change.features is not UNSET:
+        plan.advisory_risks += risks_for_kernel(target, change.features)
+    return plan
+
+
+def risks_for_kernel(target: Target, features: Collection[str]) -> list[Risk]:
+    """Return the risk that a client which has the image open cannot map it with these features.
+
+    Ceph does not tell the kernel's client from librbd, and a read-only mapping is not seen at all.
+    """
+    present = target.image.features
+    reasons = [
+        why for name, why in _NOT_FOR_KERNELS.items() if name in features and name not in present
+    ]
+    if "exclusive-lock" in present and "exclusive-lock" not in features:
+        reasons.append("The kernel's option `exclusive` needs the feature exclusive-lock")
+    if not reasons or not (use := WithoutMirror.of(target).risk_of_use()):
+        return []
+    detail = f"{use.detail}. {reasons[0]}, so such a client could not map the image again"
+    return [Risk.of(UNMAPPABLE, detail, [target.spec])]
 
 
 def _differences(image: Image, change: RbdImageUpdate) -> RbdImageUpdate:
@@ -158,7 +188,9 @@ def remove(target: Target, arguments: RbdImageRemove, *further: Risk) -> Plan:
         "trash move", *expiry, effect={"trash": {}}, unused=check.override, operation="remove"
     )
     headline = f"Moving image {target.spec} to the trash"
-    return target.plan(headline, [command], frees_space=True, operation="remove")
+    return target.plan(
+        headline, [command], unsafe=[Unsafe.REMOVE], frees_space=True, operation="remove"
+    )
 
 
 def flatten(target: Target) -> Plan | None:
@@ -168,9 +200,19 @@ def flatten(target: Target) -> Plan | None:
     effect = {"parent": {"id": parent.id, "only_snapshots": False}}
     arguments = target.command("flatten", effect=effect, present=False, operation="flatten")[1]
     command = FLATTEN, {**arguments, "object_map": "object-map" in target.image.features}
-    return target.plan(
-        f"Flattening image {target.spec}", [command], is_long=True, operation="flatten"
-    )
+    headline = f"Flattening image {target.spec}"
+    unsafe = [Unsafe.FLATTEN] if _owner_tracks_parent(target) else []
+    return target.plan(headline, [command], unsafe=unsafe, is_long=True, operation="flatten")
+
+
+def _owner_tracks_parent(target: Target) -> bool:
+    """Proxmox has the parent in the disk's id. Cinder cleans up a volume with its last clone."""
+    owner = owner_of(target.image)
+    if owner is None or owner.kind not in ("proxmox", "cinder"):
+        return False
+    parent = cache.last_known(target.view).images.get(target.image.parent_key or "")
+    parents_owner = owner_of(parent) if parent else None
+    return parents_owner is None or parents_owner.kind != "glance"
 
 
 def blocklist(target: Target, arguments: RbdBlocklist) -> Plan:

@@ -15,9 +15,9 @@ from ...cluster.view import ClusterView
 from ...errors import Conflict, Invalid, NotFound
 from ...requests.plan import Plan
 from ...requests.query_expectations import AnswerHas
+from ..owner_risks import Unsafe
 from . import cache, validation
 from .kinds import ImageChange, LongImageChange
-from .reports import Image
 from .specs import Spec, parse_image, parse_snapshot
 from .targets import Target, look_up, pool_named, reference, require_writable
 
@@ -36,15 +36,17 @@ def plan_creation(view: ClusterView, new: RbdImageCreate) -> Plan:
     require_writable(view, pool)
     arguments: dict[str, Any] = {}
     images: list[str] = []
+    risks = []
     if not (origin := new.clone_of or new.copy_of):
         words = ["create", *place_args(pool.name, spec.namespace), f"--size={new.size}B"]
         headline = f"Creating image {spec}"
     else:
         field = "clone_of" if new.clone_of else "copy_of"
         headline, arguments, source = _from_source(view, field, origin, spec)
-        images = [source.id]
-        data_pool = view.osd_map.pool_by_id.get(source.data_pool or -1)
-        stays = new.copy_of and source.pool == pool.id
+        images = [source.image.id]
+        risks = source.risks_for_owner([Unsafe.CLONE] if new.clone_of else [])
+        data_pool = view.osd_map.pool_by_id.get(source.image.data_pool or -1)
+        stays = new.copy_of and source.pool.id == pool.id
         if data_pool and stays and new.data_pool is UNSET:  # `rbd copy` would drop it
             require_writable(view, data_pool, "data_pool")
             options.append(f"--data-pool={data_pool.name}")
@@ -67,12 +69,13 @@ def plan_creation(view: ClusterView, new: RbdImageCreate) -> Plan:
         asks=[AnswerHas((agent.STATE, target), {"metadata": {agent.DONE_BY: token}})],
         note={"images": images},
         about=["rbd_image", str(spec)],
+        advisory_risks=risks,
     )
 
 
 def _from_source(
     view: ClusterView, field: str, text: str, spec: Spec
-) -> tuple[str, dict[str, Any], Image]:
+) -> tuple[str, dict[str, Any], Target]:
     """The headline, the agent's arguments, and the source."""
     is_clone = field == "clone_of"
     origin = (parse_snapshot if is_clone or "@" in text else parse_image)(text, field)
@@ -89,7 +92,7 @@ def _from_source(
     more = clone_format if is_clone else []
     _, arguments = source.command(verb, *more, snapshot=snapshot, operation=verb)
     headline = f"{'Cloning' if is_clone else 'Copying'} {origin} to {spec}"
-    return headline, arguments, source.image
+    return headline, arguments, source
 
 
 def _options(view: ClusterView, new: RbdImageCreate) -> list[str]:

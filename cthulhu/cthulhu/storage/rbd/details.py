@@ -13,9 +13,8 @@ from calamari_api.resources.rbd_image import RbdClient, RbdMirrorSite, RbdUsage
 from ...cluster.command_output import typed
 from ...errors import Conflict
 from ..cephx.sessions import users_by_address
-from . import mirroring
 from .mirror_loss import loss_of
-from .targets import Target
+from .targets import Target, WithoutMirror
 
 MAX_MEASURING = 4
 """Without an object map, `rbd du` asks the OSDs for every object."""
@@ -28,7 +27,7 @@ def _clients(target: Target) -> list[RbdClient]:
     users = users_by_address(target.view) if watching or locking else {}
     daemons = set[str]()
     if watching and target.image.mirroring:
-        others = mirroring.WithoutMirror(target.view, target.pool, target.image).watchers()
+        others = WithoutMirror.of(target).watchers()
         daemons = watching.keys() - {each.address for each in others}
     return [
         RbdClient(at, client, users.get(at), at in watching, at in locking, at in daemons)

@@ -18,7 +18,7 @@ from calamari_api.risks import DELETES_COPY, Risk
 from ...errors import Conflict
 from ...requests.plan import Command, Plan
 from . import changes, mirroring, trash
-from .targets import Target
+from .targets import Target, WithoutMirror
 
 WAS_MIRRORED = "calamari.mirrored"
 """Metadata of an image in the trash: `<image id>:<mode>`. Clones inherit metadata."""
@@ -35,7 +35,7 @@ def remove(target: Target, arguments: RbdImageRemove) -> Plan:
     damage = "the other cluster deletes its copy"
     warning = f"{target.spec} is mirrored: {damage}, regardless of keep_days"
     # rbd-mirror keeps a primary open, which is no further risk
-    in_use = mirroring.WithoutMirror(target.view, target.pool, image)
+    in_use = WithoutMirror.of(target)
     plan = changes.remove(in_use, arguments, Risk.of(DELETES_COPY, warning, [target.spec]))
     value = f"{image.id}:{image.mirroring.mode}"
     mark = target.command(

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from msgspec.structs import replace
 
 from calamari_agent.protocol.rbd import CHANGE_MANY, DEFAULT_INTERVAL, SCHEDULE, noted_interval
@@ -21,11 +19,12 @@ from calamari_api.risks import MIRRORED_CLONE, NOT_PRIMARY, WRITES_LOST, Risk
 from ...errors import Conflict
 from ...requests.plan import Command, Plan
 from ...risk_check import RiskCheck, require_accepted
+from ..owner_risks import Unsafe
 from . import cache, changes, mirror_copies, mirror_gate
 from .mirror_loss import loss_in
 from .mirror_pairs import CLONE_FAULT, is_whole
 from .mirror_sites import Site
-from .targets import Target
+from .targets import Target, WithoutMirror
 
 
 def enable(target: Target, arguments: RbdEnableMirroring) -> Plan | None:
@@ -47,7 +46,13 @@ def enable(target: Target, arguments: RbdEnableMirroring) -> Plan | None:
         detail = f"{target.spec} is a clone. {CLONE_FAULT}. With `flatten`, it is flattened first"
         risk = Risk.of(MIRRORED_CLONE, detail, [target.spec])
         require_accepted(arguments.override, [risk], field="flatten")
-    plan = target.plan(headline, commands, is_long=bool(flattening))
+    # Ceph enables the feature by itself
+    adds_journal = mode == "journal" and "journaling" not in image.features
+    unsafe = [Unsafe.FEATURES] if adds_journal else []
+    plan = target.plan(headline, commands, unsafe=unsafe, is_long=bool(flattening))
+    plan.advisory_risks += flattening.advisory_risks if flattening else []
+    if adds_journal:
+        plan.advisory_risks += changes.risks_for_kernel(target, [*image.features, "journaling"])
     if _has_peer(target) is False:
         warning = f"pool {target.pool.name} has no peer, so nothing is copied yet"
         plan.headline += f"; {warning}"
@@ -83,7 +88,7 @@ def _reschedule(target: Target, interval: int | None) -> Plan | None:
     if copy and copy.is_scheduled and copy.interval == noted and interval in (None, noted):
         return None
     headline = f"Scheduling mirror snapshots of image {target.spec}"
-    return target.plan(headline, [_schedule(target, interval)])
+    return target.plan(headline, [_schedule(target, interval)], unsafe=[])
 
 
 def _schedule(target: Target, interval: int | None) -> Command:
@@ -102,7 +107,8 @@ def disable(target: Target, arguments: RbdDisableMirroring) -> Plan | None:
         detail = f"{target.spec} is not the primary: disable it there, or it gets no more updates"
         require_accepted(arguments.override, [Risk.of(NOT_PRIMARY, detail, [target.spec])])
     command = target.command("mirror image disable", *force, effect={"mirroring": None})
-    return target.plan(f"Disabling mirroring of image {target.spec}", [command])
+    headline = f"Disabling mirroring of image {target.spec}"
+    return target.plan(headline, [command], unsafe=target.unsafe_for_replication)
 
 
 def promote(target: Target, arguments: RbdPromote) -> Plan | None:
@@ -127,7 +133,9 @@ def promote(target: Target, arguments: RbdPromote) -> Plan | None:
         commands.append(_schedule(target, None))
     images = {pair.own.global_id: pair.own.id}
     checked = mirror_gate.Checked([target.pool.name], images, arguments.override)
-    plan = target.plan(f"Promoting image {target.spec}", commands)
+    plan = target.plan(
+        f"Promoting image {target.spec}", commands, unsafe=target.unsafe_for_replication
+    )
     plan = replace(plan, kind=mirror_gate.PROMOTION, note=checked.as_note())
     return _with_loss(plan, loss_in(pair), arguments.max_loss) if loses_writes else plan
 
@@ -148,20 +156,11 @@ def _with_loss(plan: Plan, loss: RbdMirrorLoss, most: int | Unset) -> Plan:
     return replace(plan, headline=headline, warnings=[Warned("force", loss.message)])
 
 
-class WithoutMirror(Target):
-    """rbd-mirror keeps a primary open. If a demotion had to accept that, real clients would
-    go unnoticed."""
-
-    @property
-    def reference(self) -> dict[str, Any]:
-        return {**super().reference, "without_mirror": True}
-
-
 def demote(target: Target, arguments: RbdDemote) -> Plan | None:
     if target.require_mirrored().primary is False:
         return None
-    target = WithoutMirror(target.view, target.pool, target.image)
+    target = WithoutMirror.of(target)
     target.require_unused(RiskCheck(arguments.override))
     effect = {"mirroring": {"primary": False}}
     command = target.command("mirror image demote", effect=effect, unused=arguments.override)
-    return target.plan(f"Demoting image {target.spec}", [command])
+    return target.plan(f"Demoting image {target.spec}", [command], unsafe=[Unsafe.DEMOTE])

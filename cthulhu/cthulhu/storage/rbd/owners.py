@@ -4,39 +4,83 @@ from __future__ import annotations
 
 import re
 
+from calamari_agent.protocol.rbd import INTERVAL
+from calamari_api.owners import PLATFORMS
 from calamari_api.resources.rbd_image import RbdOwner
 
-from .reports import Image
+from .reports import Image, Snapshot
 
-_UUID = r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
+UUID = r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
+CSI = "csi.storage.k8s.io"
 _NAMES = re.compile(
     r"(?:vm|base)-(?P<proxmox>\d+)-.+"
-    rf"|volume-(?P<cinder>{_UUID})(?:\..+)?"
-    rf"|(?P<nova>{_UUID})_disk(?:\..+)?"
-    rf"|csi-(?:vol|snap)-(?P<kubernetes>{_UUID})(?:-temp)?"
-    rf"|(?P<glance>{_UUID})"
+    rf"|volume-(?P<cinder>{UUID})(?:\..+)?"
+    rf"|(?P<nova>{UUID})_disk(?:\..+)?"
+    rf"|csi-(?:vol|snap)-(?P<kubernetes>{UUID})(?:-temp)?"
+    rf"|(?P<glance>{UUID})"
 )
-_CSI = "csi.storage.k8s.io"
-_BLOCKED = {"kubernetes": "Kubernetes", "cinder": "Cinder", "nova": "Nova", "glance": "Glance"}
-"""Proxmox deletes all snapshots with a disk; these delete only their own."""
+_TYPES = {"proxmox": "vm", "nova": "instance", "glance": "image"}
+_OWN_SNAPSHOTS = {
+    "cinder": re.compile(rf"snapshot-{UUID}|.*\.clone_snap|backup\..*"),
+    "glance": re.compile("snap"),
+    "nova": re.compile("snap|nova-resize|[0-9a-f]{32}"),
+    "kubernetes": re.compile(rf".*{UUID}(?:-temp)?"),
+    # Its users choose the names
+    "proxmox": re.compile("(?!calamari-|scheduled-).*"),
+}
+_OWN_METADATA = "csi.", "rbd.csi.", ".rbd."
+_DELETE_ONLY_OWN_SNAPSHOTS = "kubernetes", "cinder", "nova", "glance"
+_REPLICATING = {"kubernetes": "ceph-csi", "cinder": "Cinder"}
 
 
 def owner_of(image: Image) -> RbdOwner | None:
-    for kind in ("pvc", "volumesnapshot") if image.metadata else ():
-        if name := image.metadata.get(f"{_CSI}/{kind}/name"):
-            return RbdOwner("kubernetes", name, image.metadata.get(f"{_CSI}/{kind}/namespace"))
+    for key, type_ in (("pvc", "claim"), ("volumesnapshot", "snapshot")) if image.metadata else ():
+        if name := image.metadata.get(f"{CSI}/{key}/name"):
+            namespace = image.metadata.get(f"{CSI}/{key}/namespace")
+            return RbdOwner.of("kubernetes", type_, name, namespace)
     if image.csi and image.csi[0]:
-        return RbdOwner("kubernetes", image.csi[0], image.csi[1] or None)
+        type_ = "snapshot_content" if image.csi_snapshot else "persistent_volume"
+        return RbdOwner.of("kubernetes", type_, name_in_kubernetes(image), image.csi[1])
     found = _NAMES.fullmatch(image.name)
-    if not found or not found.lastgroup:
+    if not found or not (kind := found.lastgroup):
         return None
     # Others name images by a UUID, too. Glance deletes its snapshot before it uses the trash
-    if found.lastgroup == "glance" and not (image.snapshot("snap") or image.trash):
+    if kind == "glance" and not (image.snapshot("snap") or image.trash):
         return None
-    return RbdOwner(found.lastgroup, found[found.lastgroup])
+    return RbdOwner.of(kind, _TYPES.get(kind, "volume"), found[kind])
+
+
+def name_in_kubernetes(image: Image) -> str:
+    """Return the name of its PersistentVolume or VolumeSnapshotContent; empty if it is not known."""
+    requested = image.csi[0] if image.csi else ""
+    if requested and image.csi_snapshot:
+        # Both names end with the uid of the VolumeSnapshot
+        uid = re.search(f"{UUID}$", requested)
+        return f"snapcontent-{uid[0]}" if uid else requested
+    named = (image.metadata.get(f"{CSI}/{key}/name") for key in ("volumesnapshotcontent", "pv"))
+    return requested or next(filter(None, named), "")
 
 
 def blocked_by_snapshots(image: Image) -> str | None:
     """The name of its platform, if that cannot delete an image with somebody else's snapshots."""
     owner = owner_of(image)
-    return _BLOCKED.get(owner.kind) if owner else None
+    return PLATFORMS[owner.kind] if owner and owner.kind in _DELETE_ONLY_OWN_SNAPSHOTS else None
+
+
+def owner_of_snapshot(image: Image, snapshot: Snapshot) -> RbdOwner | None:
+    """Return the image's owner if that has made the snapshot, or may have."""
+    owner = owner_of(image)
+    return owner if owner and _OWN_SNAPSHOTS[owner.kind].fullmatch(snapshot.name) else None
+
+
+def is_owners_metadata(key: str) -> bool:
+    return key.startswith(_OWN_METADATA)
+
+
+def replicating_platform(owner: RbdOwner | None) -> str | None:
+    """Return the name of the owner's software, if that can mirror its images itself."""
+    return _REPLICATING.get(owner.kind) if owner else None
+
+
+def is_mirrored_by_owner(image: Image) -> bool:
+    return INTERVAL not in image.metadata and replicating_platform(owner_of(image)) is not None

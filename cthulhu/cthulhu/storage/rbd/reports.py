@@ -74,7 +74,9 @@ class Image(msgspec.Struct, frozen=True, gc=False):
     migration: str | None = None
     trash: Trash | None = None
     csi: tuple[str, str] | None = None
-    """The name of its PersistentVolume, and its Kubernetes namespace."""
+    """The name under which Kubernetes has asked for it, and its Kubernetes namespace."""
+    csi_snapshot: bool = False
+    """ceph-csi has made it for a snapshot."""
     group: Group | None = None
     encrypted_clone: bool | None = None
     """None: it is no clone, its first object is its parent's, or the agent may not read data."""

@@ -46,7 +46,8 @@ def plan_of(target: Target, pair: Pair, override: Override, keep: bool) -> Plan:
     # It only sets a flag, so it can be repeated
     commands.append(target.command("mirror image resync"))
     outcome = f"its content is kept as {kept}" if keep else "its content is deleted"
-    plan = target.plan(f"Resyncing image {target.spec} from {source}; {outcome}", commands)
+    headline = f"Resyncing image {target.spec} from {source}; {outcome}"
+    plan = target.plan(headline, commands, unsafe=target.unsafe_for_replication)
     warning = f"{target.spec} in {pair.here} is fetched again from {source}, and {outcome}"
     images = {pair.own.global_id: pair.own.id}
     checked = mirror_gate.Checked(

@@ -62,7 +62,9 @@ def commands_for(
     own = [each for each in _own(schedule, slot, target.image) if each.name != name]
     keeps = [name, *(each.id for each in own[: schedule.keep - 1])]
     deletions = _deletions(target, own[schedule.keep - 1 :], found, keeps)
-    return _attempts(target.plan("", [snapshots.create_command(target, name), *deletions]))
+    return _attempts(
+        target.plan("", [snapshots.create_command(target, name), *deletions], unsafe=[])
+    )
 
 
 def commands_in_trash(
@@ -76,7 +78,7 @@ def commands_in_trash(
     last = _name(schedule, slot - timedelta(seconds=schedule.keep * schedule.interval))
     expired = [each for each in _own(schedule, slot, target.image) if each.name <= last]
     deletions = _deletions(target, expired, found, [])
-    return _attempts(target.plan("", deletions, frees_space=True)) if deletions else []
+    return _attempts(target.plan("", deletions, unsafe=[], frees_space=True)) if deletions else []
 
 
 def _name(schedule: Schedule, time: datetime) -> str:

@@ -12,7 +12,9 @@ from calamari_api.risks import Override
 from ...errors import Conflict, listed
 from ...requests.plan import Command, Plan
 from ...risk_check import RiskCheck
+from ..owner_risks import Unsafe
 from . import cache, validation
+from .owners import blocked_by_snapshots, owner_of_snapshot
 from .reports import Snapshot
 from .targets import Target
 
@@ -37,7 +39,8 @@ def create(target: Target, name: str) -> Plan:
     _require_free(target, validation.name(name))
     spec = target.spec._replace(snapshot=name)
     headline = f"Creating snapshot {spec}"
-    plan = target.plan(headline, [create_command(target, name)])
+    unsafe = [Unsafe.SNAPSHOT] if blocked_by_snapshots(target.image) else []
+    plan = target.plan(headline, [create_command(target, name)], unsafe=unsafe)
     plan.about = ["rbd_snapshot", str(spec)]
     plan.asks = []  # a listed snapshot may be unfinished, so the agent looks again after a crash
     return plan
@@ -58,7 +61,7 @@ def update(target: Target, snapshot: Snapshot, change: RbdSnapshotUpdate) -> Pla
         words = f"--dest-snap={name}", f"--dest={target.image.name}"
         commands.append(target.command("snap rename", *words, snapshot=snapshot, effect=effect))
     headline = f"Changing snapshot {target.spec._replace(snapshot=snapshot.name)}"
-    return target.plan(headline, commands) if commands else None
+    return target.plan(headline, commands, unsafe=_unsafe(target, snapshot)) if commands else None
 
 
 def remove(target: Target, snapshot: Snapshot) -> Plan:
@@ -66,7 +69,10 @@ def remove(target: Target, snapshot: Snapshot) -> Plan:
     if snapshot.protected:
         raise Conflict(f"Snapshot {spec} is protected", field="protected")
     return target.plan(
-        f"Deleting snapshot {spec}", [remove_command(target, snapshot)], frees_space=True
+        f"Deleting snapshot {spec}",
+        [remove_command(target, snapshot)],
+        unsafe=_unsafe(target, snapshot),
+        frees_space=True,
     )
 
 
@@ -78,7 +84,7 @@ def rollback(target: Target, snapshot: Snapshot, override: Override) -> Plan:
     headline = f"Rolling image {target.spec} back to snapshot {snapshot.name}"
     # The agent's command tells by its token whether it is done, and removes its mark even then
     commands = [(agent.ROLLBACK, {**arguments, "token": uuid4().hex})]
-    return target.plan(headline, commands, is_long=True)
+    return target.plan(headline, commands, unsafe=[Unsafe.ROLLBACK], is_long=True)
 
 
 def require_no_clones(target: Target, snapshot: Snapshot | None, field: str | None = None) -> None:
@@ -89,6 +95,10 @@ def require_no_clones(target: Target, snapshot: Snapshot | None, field: str | No
         raise Conflict(
             f"These clones need it: {listed(names, 5)}. Flatten or purge them", field=field
         )
+
+
+def _unsafe(target: Target, snapshot: Snapshot) -> list[Unsafe]:
+    return [Unsafe.CHANGE_SNAPSHOT] if owner_of_snapshot(target.image, snapshot) else []
 
 
 def _require_free(target: Target, name: str) -> None:

@@ -7,7 +7,7 @@ plan from that list; the agent checks every image again.
 from __future__ import annotations
 
 import errno
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -27,8 +27,10 @@ from ...errors import CommandRefused, Conflict, InUse, NotFound, listed
 from ...requests.plan import Command, Plan
 from ...requests.query_expectations import AnswerHas
 from ...risk_check import RiskCheck
+from ..owner_risks import Unsafe, risks_for
 from . import cache
 from .kinds import ImageChange, LongImageChange
+from .owners import is_mirrored_by_owner, owner_of
 from .reports import Image, Snapshot
 from .restrictions import OPERATIONS, restrictions_of, why_unaddressable
 from .specs import Spec
@@ -212,12 +214,14 @@ class Target:
         headline: str,
         commands: Sequence[Command],
         *,
+        unsafe: Iterable[Unsafe],
         is_long: bool = False,
         frees_space: bool = False,
         operation: str = "change",
     ) -> Plan:
         """After a crash it is complete if all are `command`s with an effect that the image shows,
-        and is repeated otherwise. Raises Conflict."""
+        and is repeated otherwise. `unsafe` says what it does that the image's owner has to know of;
+        it has no default, so that each operation declares it. Raises Conflict."""
         image = self.image
         if not image.trash:
             self.require(operation)
@@ -235,4 +239,26 @@ class Target:
             commands=list(commands),
             asks=[*asks] if len(effects) == len(commands) else [],
             note={"images": [image.id, *([image.parent.id] if image.parent else [])]},
+            advisory_risks=self.risks_for_owner(unsafe),
         )
+
+    @property
+    def unsafe_for_replication(self) -> list[Unsafe]:
+        """For `plan`, if it changes the image's part in mirroring."""
+        return [Unsafe.REPLICATION] if is_mirrored_by_owner(self.image) else []
+
+    def risks_for_owner(self, unsafe: Iterable[Unsafe]) -> list[Risk]:
+        return risks_for(owner_of(self.image), str(self.spec), unsafe)
+
+
+class WithoutMirror(Target):
+    """rbd-mirror keeps a primary open. If a demotion had to accept that, real clients would
+    go unnoticed."""
+
+    @classmethod
+    def of(cls, target: Target) -> WithoutMirror:
+        return cls(target.view, target.pool, target.image)
+
+    @property
+    def reference(self) -> dict[str, Any]:
+        return {**super().reference, "without_mirror": True}

@@ -11,6 +11,7 @@ from ...base.clock import from_epoch
 from ...errors import Conflict, InUse
 from ...requests.plan import Plan
 from ...risk_check import require_accepted
+from ..owner_risks import Unsafe
 from . import snapshots, validation
 from .creation import require_free
 from .reports import Trash
@@ -24,7 +25,8 @@ def restore(target: Target, arguments: RbdRestore) -> Plan:
     spec = target.spec._replace(name=validation.name(arguments.name or target.image.name))
     require_free(target.view, spec)
     command = target.command("trash restore", f"--image={spec.name}", effect={"trash": None})
-    return target.plan(f"Restoring image {spec} from the trash", [command])
+    unsafe = [] if spec == target.spec else [Unsafe.RENAME]
+    return target.plan(f"Restoring image {spec} from the trash", [command], unsafe=unsafe)
 
 
 def purge(target: Target, arguments: RbdPurge) -> Plan:
@@ -57,7 +59,7 @@ def purge(target: Target, arguments: RbdPurge) -> Plan:
     unused = NOTHING_ACCEPTED if is_whole else None
     commands.append(target.command("trash remove", *words, effect={}, present=False, unused=unused))
     headline = f"Purging image {target.spec} from the trash"
-    return target.plan(headline, commands, is_long=True, frees_space=True)
+    return target.plan(headline, commands, unsafe=[Unsafe.PURGE], is_long=True, frees_space=True)
 
 
 def _entry(target: Target) -> Trash:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from calamari_agent.protocol.subvolumes import CLONING
-from calamari_api.common import ConfirmedRemoval
 from calamari_api.inputs import UNSET
 from calamari_api.resources import subvolume as api
 from calamari_api.resources.subvolume import SubvolumeRow, SubvolumeUpdate
@@ -12,6 +11,7 @@ from ...errors import Conflict
 from ...requests.factory import RequestFactory
 from ...requests.plan import Plan
 from ..confirmation import rounded_size
+from ..owner_risks import Unsafe, risks_for
 from . import access, inventory
 from .command_lines import line
 from .creation import plan_creation
@@ -44,7 +44,7 @@ class SubvolumeRequestFactory(RequestFactory):
                 field="quota_bytes",
             )
         wanted = {"path": row.path, "quota_bytes": quota}
-        return plan(
+        planned = plan(
             f"Changing the quota of the subvolume {place}",
             "resize",
             place,
@@ -52,12 +52,17 @@ class SubvolumeRequestFactory(RequestFactory):
             line("subvolume resize", place, quota or "inf", no_shrink=not below),
             [answers("contents", place, wanted)],
         )
+        planned.advisory_risks = risks_for(row.owner, row.id, [Unsafe.QUOTA])
+        return planned
 
     def delete(self, identifier: str) -> Plan:
-        return self.remove(identifier, ConfirmedRemoval())
+        return self.remove(identifier, api.SubvolumeRemove())
 
-    def remove(self, identifier: str, arguments: ConfirmedRemoval) -> Plan:
-        return plan_removal(self.view, parse_subvolume(identifier), arguments)
+    def remove(self, identifier: str, arguments: api.SubvolumeRemove) -> Plan:
+        planned = plan_removal(self.view, parse_subvolume(identifier), arguments)
+        row = inventory.one(self.view, identifier)
+        planned.advisory_risks = risks_for(row.owner, row.id, [Unsafe.REMOVE])
+        return planned
 
     def authorize(self, identifier: str, arguments: api.SubvolumeAuthorize) -> Plan | None:
         return access.plan_authorize(self.view, self._complete(identifier), arguments)
@@ -65,14 +70,14 @@ class SubvolumeRequestFactory(RequestFactory):
     def deauthorize(self, identifier: str, arguments: api.SubvolumeDeauthorize) -> Plan | None:
         return access.plan_deauthorize(self.view, self._complete(identifier), arguments)
 
-    def cancel_clone(self, identifier: str) -> Plan | None:
+    def cancel_clone(self, identifier: str, arguments: api.SubvolumeCancelClone) -> Plan | None:
         row = inventory.one(self.view, identifier)
         if row.state == "canceled":
             return None
         if row.state not in CLONING:
             raise Conflict(f"{row.id} is not being cloned: it is {row.state}")
         place = parse_subvolume(row.id)
-        return plan(
+        planned = plan(
             f"Canceling the clone {place}",
             "cancel_clone",
             place,
@@ -80,6 +85,8 @@ class SubvolumeRequestFactory(RequestFactory):
             line("clone cancel", place),
             [answers("contents", place, {"state": "canceled"})],
         )
+        planned.advisory_risks = risks_for(row.owner, row.id, [Unsafe.CANCEL_CLONE])
+        return planned
 
     def _complete(self, identifier: str) -> SubvolumeRow:
         row = inventory.one(self.view, identifier)

@@ -12,6 +12,7 @@ from .names import SubvolumeId
 
 _UUID = r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
 _NAMES = re.compile(rf"csi-vol-(?P<kubernetes>{_UUID})|(?P<manila>{_UUID})")
+_TYPES = {"kubernetes": "volume", "manila": "share"}
 
 
 class SubvolumeDetails(msgspec.Struct):
@@ -29,6 +30,7 @@ class SubvolumeDetails(msgspec.Struct):
     clone_of: str | None = None
     clone_percent: float | None = None
     error: str | None = None
+    created: str | None = None
     never_written: bool = False
     csi: dict[str, str] | None = None
     """CSI's metadata; None if it was not read."""
@@ -41,14 +43,19 @@ def named(identifier: str) -> SubvolumeRow:
     place = SubvolumeId.of(identifier)
     found = _NAMES.fullmatch(place.name)
     kind = found.lastgroup if found else None
-    owner = SubvolumeOwner(kind, found[kind]) if found and kind else None
+    owner = SubvolumeOwner.of(kind, _TYPES[kind], found[kind]) if found and kind else None
     return SubvolumeRow(identifier, place.filesystem, place.group, place.name, owner)
+
+
+def is_owners_snapshot(name: str) -> bool:
+    """The names that ceph-csi and Manila give to snapshots contain a UUID."""
+    return re.search(_UUID, name) is not None
 
 
 def detailed(last: SubvolumeRow, details: SubvolumeDetails, when: str) -> SubvolumeRow:
     owner = last.owner if details.csi is None else named(last.id).owner
     if details.csi and (claim := details.csi.get("pvc/name")):
-        owner = SubvolumeOwner("kubernetes", claim, details.csi.get("pvc/namespace"))
+        owner = SubvolumeOwner.of("kubernetes", "claim", claim, details.csi.get("pvc/namespace"))
     used, quota = details.used_bytes, details.quota_bytes
     return msgspec.structs.replace(
         last,

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from calamari_agent.protocol.subvolumes import PREFIX
+from calamari_api.resources import subvolume_snapshot as api
 from calamari_api.resources.subvolume_snapshot import SubvolumeSnapshotCreate, SubvolumeSnapshotRow
 
 from ...cluster.command_output import typed
@@ -12,10 +13,12 @@ from ...cluster.view import ClusterView
 from ...errors import Conflict, Invalid, NotFound, listed
 from ...requests.factory import RequestFactory
 from ...requests.plan import Plan
+from ..owner_risks import Unsafe, risks_for
 from . import inventory
 from .command_lines import line
 from .names import parse_subvolume, parts_of
 from .plans import answers, plan
+from .rows import is_owners_snapshot
 
 
 def of(view: ClusterView, subvolumes: Sequence[str], **only: str) -> list[SubvolumeSnapshotRow]:
@@ -41,6 +44,8 @@ def one(view: ClusterView, identifier: str) -> SubvolumeSnapshotRow:
 
 
 class SubvolumeSnapshotRequestFactory(RequestFactory):
+    commands = api.RESOURCE.commands
+
     def create(self, new: SubvolumeSnapshotCreate) -> Plan:
         name = new.name
         try:
@@ -52,7 +57,7 @@ class SubvolumeSnapshotRequestFactory(RequestFactory):
         if of(self.view, [row.id], name=name):
             raise Conflict(f"{row.id}/{name} exists already", field="name")
         place = parse_subvolume(row.id)
-        return plan(
+        planned = plan(
             f"Creating the snapshot {name} of the subvolume {place}",
             "create_snapshot",
             place,
@@ -61,14 +66,19 @@ class SubvolumeSnapshotRequestFactory(RequestFactory):
             [answers("contents", place, {"path": row.path, "snapshots": [name]})],
             ["subvolume_snapshot", f"{place}/{name}"],
         )
+        planned.advisory_risks = risks_for(row.owner, row.id, [Unsafe.SNAPSHOT])
+        return planned
 
     def delete(self, identifier: str) -> Plan:
+        return self.remove(identifier, api.SubvolumeSnapshotRemove())
+
+    def remove(self, identifier: str, arguments: api.SubvolumeSnapshotRemove) -> Plan:
         row = one(self.view, identifier)
         if row.has_pending_clones:
             clones = listed(row.pending_clones, 3) or "its clones"
             raise Conflict(f"{row.id} is being cloned: wait for {clones}, or cancel the cloning")
         place = parse_subvolume(row.subvolume)
-        return plan(
+        planned = plan(
             f"Deleting the snapshot {row.name} of the subvolume {place}",
             "remove_snapshot",
             place,
@@ -76,3 +86,7 @@ class SubvolumeSnapshotRequestFactory(RequestFactory):
             line("subvolume snapshot rm", place, row.name),
             [answers("contents", place, {"snapshots": [row.name]}, False)],
         )
+        if is_owners_snapshot(row.name):
+            owner = inventory.one(self.view, row.subvolume).owner
+            planned.advisory_risks = risks_for(owner, row.subvolume, [Unsafe.CHANGE_SNAPSHOT])
+        return planned

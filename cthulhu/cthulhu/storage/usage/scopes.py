@@ -8,6 +8,8 @@ from ...wire import HIDDEN_SCOPES
 
 SCOPE_OF = {
     "rbd_image": "rbd",
+    "owner": "cluster",
+    "rbd_snapshot": "rbd",
     "rbd_client": "rbd",
     "filesystem": "cephfs",
     "fs_client": "cephfs",

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from ...cluster.dependents import FINDERS, Finder
-from . import cephx, exports, files, images, objects
+from collections.abc import Callable
+
+from ...cluster.dependents import FINDERS, Finder, Findings, Subject
+from . import cephx, exports, files, images, objects, owners
 
 _IMAGES, _EXPORTS = ("rbd_image", "rbd_client"), ("nfs_export",)
 
@@ -21,10 +23,11 @@ def register() -> None:
             Finder((*_EXPORTS, "nfs_cluster"), exports.of_pool),
             Finder(("cephx_user",), cephx.users_of_pool, guards=False),
         ],
-        rbd_image=[Finder(_IMAGES, images.of_image)],
+        rbd_image=[Finder(_IMAGES, images.of_image), _of_owner(owners.of_image)],
+        rbd_snapshot=[Finder(("rbd_image",), images.of_snapshot), _of_owner(owners.of_snapshot)],
         filesystem=[*of_directory, subvolumes],
         subvolume_group=[*of_directory, subvolumes],
-        subvolume=of_directory,
+        subvolume=[*of_directory, _of_owner(owners.of_subvolume)],
         bucket=[Finder(_EXPORTS, exports.of_bucket)],
         s3_user=[
             # The gateway's own count of the buckets guards the deletion.
@@ -37,3 +40,8 @@ def register() -> None:
             Finder(_EXPORTS, exports.of_cephx_user),
         ],
     )
+
+
+def _of_owner(find: Callable[[Subject], Findings]) -> Finder:
+    """Deletions do not ask it: they have the advisory risk `owned`."""
+    return Finder(("owner",), find, guards=False)

@@ -19,6 +19,7 @@ from ..rbd import cache
 from ..rbd.inventory import RbdInventory
 from ..rbd.reports import Image
 from ..rbd.targets import Watcher
+from .owners import snapshot_of
 from .subjects import pool_of
 
 WATCHERS_PER_JOB = 20
@@ -53,6 +54,14 @@ def of_image(subject: Subject) -> Findings:
     if image := listed.inventory.by_id.get(subject.id):
         yield from _clones(listed.inventory, [image])
         yield from _clients(subject, listed.inventory, [image], exactly=True)
+    yield from _gaps(listed)
+
+
+def of_snapshot(subject: Subject) -> Findings:
+    listed = _listed(subject)
+    if found := snapshot_of(subject):
+        for clone in listed.inventory.clones_of(found[0], found[1].id):
+            yield _dependent(listed.inventory, clone, "clone")
     yield from _gaps(listed)
 
 

@@ -20,6 +20,7 @@ from ..s3 import users as s3_users
 from ..subvolumes import groups
 from ..subvolumes import inventory as subvolumes
 from ..usage.scopes import SCOPE_OF, visible
+from .owners import snapshot_of
 from .subjects import pool_of
 
 MAX_DEPENDENTS = 100
@@ -76,6 +77,7 @@ def _has_key(subject: Subject) -> bool:
 _EXISTS: Mapping[str, Callable[[Subject], object]] = {
     "pool": pool_of,
     "rbd_image": lambda it: it.id in images.readable(it.view, in_background=False).inventory.by_id,
+    "rbd_snapshot": snapshot_of,
     "filesystem": lambda it: ranks.named(ranks.mirrored(it.view), it.id),
     "subvolume_group": lambda it: any(row.id == it.id for row in groups.current(it.view)),
     "subvolume": lambda it: subvolumes.one(it.view, it.id),

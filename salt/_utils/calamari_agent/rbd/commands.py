@@ -62,14 +62,22 @@ def watchers(client: MonClient, image: Arguments) -> list[Row]:
     """The clients that have it open. `without_mirror`: except for rbd-mirror daemons, which also
     watch the object `rbd_mirroring`."""
     found = _watchers_of(client, image, f"rbd_header.{image['id']}")
-    daemons = _watchers_of(client, image, "rbd_mirroring") if image.get("without_mirror") else []
+    daemons = _mirror_daemons(client, image) if image.get("without_mirror") else []
     return [each for each in found if each not in daemons]
 
 
 def mirror_instances(client: MonClient, image: Arguments) -> list[int]:
     """Return the instance ids of the rbd-mirror daemons of all sites that watch this namespace."""
-    found = _watchers_of(client, image, "rbd_mirroring")
-    return [int(watcher["client"].rpartition(".")[2]) for watcher in found]
+    return [int(watcher["client"].rpartition(".")[2]) for watcher in _mirror_daemons(client, image)]
+
+
+def _mirror_daemons(client: MonClient, image: Arguments) -> list[Row]:
+    try:
+        return _watchers_of(client, image, "rbd_mirroring")
+    except CommandError as error:
+        if error.code != errno.ENOENT:  # the namespace has never been mirrored
+            raise
+        return []
 
 
 def _watchers_of(client: MonClient, image: Arguments, name: str) -> list[Row]:

@@ -27,7 +27,8 @@ MAX_OBJECT_MAP = 64 << 20
 NO_ID = "-"
 """For an image that has format 1, or is on its way to the trash, or does not exist."""
 _GROUPS, _FIRST_OBJECT = "rbd_group_directory", f".{0:016x}"
-_CSI_VOLUME = re.compile(r"csi-vol-([0-9a-f-]{36})")
+_OF_CSI = re.compile(r".*([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})(?:-temp)?", re.DOTALL)
+"""ceph-csi names an image by a prefix of the user's choice and a UUID."""
 
 
 @dataclass
@@ -206,8 +207,10 @@ def _more_reads(entry: Entry, row: Row) -> list[Read]:
         reads.append(entry.read(f"rbd_object_map.{entry.id}", length=length))
     if row.get("mirroring", {}).get("mode") == "journal":
         reads.append(entry.read(f"journal.{entry.id}", "tag_"))
-    if volume := _CSI_VOLUME.fullmatch(row["name"]):
-        reads.append(entry.read(f"csi.volume.{volume[1]}", "csi.vol"))
+    if named := _OF_CSI.fullmatch(row["name"]):
+        other = {"csi-vol-": "snap", "csi-snap-": "volume"}.get(row["name"][: named.start(1)])
+        kinds = [kind for kind in ("volume", "snap") if kind != other]
+        reads += [entry.read(f"csi.{kind}.{named[1]}", "csi.") for kind in kinds]
     if group := row.get("group"):
         reads.append(Read(group["pool"], entry.namespace, _GROUPS, f"id_{group['id']}"))
     if "parent" in row and not row["parent"]["only_snapshots"]:
@@ -234,5 +237,15 @@ def _add(row: Row, read: Read, found: Found) -> None:
         with contextlib.suppress(UnknownFormat):
             row["mirroring"]["primary"] = formats.journal_is_primary(found.omap)
     else:
-        keys = b"csi.volname", b"csi.volume.owner"
-        row["csi"] = [found.omap.get(key, b"")[:253].decode(errors="replace") for key in keys]
+        _add_csi(row, read.name.startswith("csi.snap."), found.omap)
+
+
+def _add_csi(row: Row, is_snapshot: bool, omap: Mapping[bytes, bytes]) -> None:
+    """Add ceph-csi's record, unless it is about another image, such as the original of a copy."""
+    keys = b"csi.snapname" if is_snapshot else b"csi.volname", b"csi.volume.owner", b"csi.imagename"
+    requested, namespace, image = (
+        omap.get(key, b"")[:253].decode(errors="replace") for key in keys
+    )
+    if image in ("", row["name"].removesuffix("-temp")):
+        row["csi"] = [requested, namespace]
+        row["csi_snapshot"] = is_snapshot

@@ -1,0 +1,1 @@
+"""Finds the volumes that their platforms no longer list."""

@@ -1,0 +1,206 @@
+"""Comparison: which volumes the lists lack, and whether that proves anything. It asks no cluster."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cached_property
+
+from calamari_api.owners import PLATFORMS
+from calamari_api.resources.orphan_search import MissingVolume, ReadList
+
+from ...base.yielding import yielding
+from .lists import OPENSTACK, Entry, PlatformList
+from .volumes import Volume
+
+FEW = 3
+"""Up to this many unlisted volumes are no sign of a second installation."""
+_OF_OPENSTACK = "cinder", "nova", "glance"
+_PARTIAL = {
+    "cinder": "It may have only one project",
+    "nova": "It may have only one project",
+    "glance": "It may lack hidden images, community images and those of other projects",
+    "proxmox": "It may have only one node, or lack the containers",
+}
+
+
+class Comparison:
+    """With `is_complete`, the operator vouches that the lists cover all users of the cluster."""
+
+    def __init__(
+        self, volumes: Sequence[Volume], lists: Sequence[PlatformList], is_complete: bool
+    ) -> None:
+        self._lists = lists
+        self._is_complete = is_complete
+        self._by_key = defaultdict[str, list[Volume]](list)
+        for volume in yielding(volumes):
+            for key in volume.keys:
+                self._by_key[key].append(volume)
+        for found in lists:
+            if found.kind == OPENSTACK:
+                found.kind = self._kind_by_matches(found)
+        keys = {key for found in lists for entry in found.entries for key in entry.keys}
+        owned = [volume for volume in volumes if volume.owner]
+        self.listed = [volume for volume in owned if not keys.isdisjoint(volume.keys)]
+        others = [volume for volume in owned if keys.isdisjoint(volume.keys)]
+        kinds = {found.kind for found in lists}
+        self.unlisted = [volume for volume in others if _kind(volume) in kinds]
+        self.without_list = Counter(_kind(it) for it in others if _kind(it) not in kinds)
+        self._platforms = {kind: _Platform(self, kind) for kind in kinds}
+
+    def volumes_of(self, entry: Entry) -> list[Volume]:
+        return [volume for key in entry.keys for volume in self._by_key.get(key, ())]
+
+    def lists_of(self, kind: str) -> list[PlatformList]:
+        return [found for found in self._lists if found.kind == kind]
+
+    def _kind_by_matches(self, found: PlatformList) -> str:
+        volumes = (volume for entry in found.entries for volume in self.volumes_of(entry))
+        kinds = Counter(_kind(volume) for volume in volumes if _kind(volume) in _OF_OPENSTACK)
+        return kinds.most_common(1)[0][0] if kinds else OPENSTACK
+
+    def doubt(self, volume: Volume, in_use: Mapping[tuple[str, str], Volume]) -> str:
+        """Return why an unlisted volume may still have its owner; empty if nothing suggests that.
+
+        `in_use` has an unlisted volume that a client has open, by its platform and place.
+        """
+        kind = _kind(volume)
+        if other := in_use.get((kind, volume.place)):
+            return f"The lists are incomplete or old: they also lack {other.id}, which is in use"
+        return next(self._platforms[kind].doubts(volume, self._is_complete), "")
+
+    def missing(self) -> Iterator[MissingVolume]:
+        for kind, platform in sorted(self._platforms.items()):
+            for found, entry in platform.unmatched:
+                if kind == "nova" or entry.backend not in platform.backends:
+                    continue
+                reason = "The cluster has no such volume"
+                if trashed := self.volumes_of(entry):
+                    reason = f"It is in the trash, as {trashed[0].id}"
+                elif not entry.is_exact:
+                    reason += ", unless it has another name or is stored elsewhere"
+                yield MissingVolume(entry.name, found.file, reason)
+
+    def summaries(self) -> Iterator[ReadList]:
+        for found in self._lists:
+            matched = sum(bool(self.volumes_of(entry)) for entry in yielding(found.entries))
+            doubts = [*found.doubts]
+            if not matched:
+                doubts.append("None of its entries has a volume in this cluster")
+            elif not (self._is_complete or self._platforms[found.kind].covers_all):
+                doubts.append(_PARTIAL[found.kind])
+            name = PLATFORMS.get(found.kind, "OpenStack")
+            yield ReadList(found.file, name, len(found.entries), matched, doubts)
+
+
+class _Platform:
+    """What the lists of one platform say together."""
+
+    def __init__(self, comparison: Comparison, kind: str) -> None:
+        self._kind = kind
+        self._lists = comparison.lists_of(kind)
+        self._listed = [volume for volume in comparison.listed if _kind(volume) == kind]
+        self._listed_in = Counter(volume.place for volume in self._listed)
+        self._unlisted_in = Counter(it.place for it in comparison.unlisted if _kind(it) == kind)
+        self.backends: set[str | None] = set()
+        """Those that are in this cluster."""
+        self.unmatched: list[tuple[PlatformList, Entry]] = []
+        for found in self._lists:
+            for entry in yielding(found.entries):
+                if any(it.resource != "rbd_trash" for it in comparison.volumes_of(entry)):
+                    self.backends.add(entry.backend)
+                elif entry.backend is not None:
+                    self.unmatched.append((found, entry))
+
+    @cached_property
+    def covers_all(self) -> bool:
+        return any(found.covers_all for found in self._lists)
+
+    @cached_property
+    def _entries(self) -> list[Entry]:
+        return [entry for found in self._lists for entry in found.entries]
+
+    @cached_property
+    def _has_snapshots(self) -> bool:
+        return any(entry.is_snapshot for entry in self._entries)
+
+    @cached_property
+    def _has_tables(self) -> bool:
+        return not all(entry.is_exact for entry in self._entries)
+
+    @cached_property
+    def _times(self) -> dict[str, list[int | str]]:
+        """When the listed volumes of each resource were created, in order."""
+        found = defaultdict[str, list[int | str]](list)
+        for volume in self._listed:
+            found[volume.resource] += [volume.created] if volume.created else []
+        return {resource: sorted(times) for resource, times in found.items()}
+
+    @cached_property
+    def _aliases(self) -> dict[int | None, Entry]:
+        """By their sizes, the entries without a volume that may have one under another name."""
+        return {
+            entry.size: entry
+            for _, entry in self.unmatched
+            if not entry.is_exact
+            if self._kind == "cinder"
+            or (self._kind == "kubernetes" and entry.backend in ("", *self.backends))
+        }
+
+    @cached_property
+    def _last_keys(self) -> dict[bool, str]:
+        """The greatest key of the volumes and of the snapshots. Lists are sorted by them."""
+        keys = sorted((entry.is_snapshot, _padded(entry.keys[0])) for entry in self._entries)
+        return dict(keys)
+
+    def doubts(self, volume: Volume, is_complete: bool) -> Iterator[str]:
+        for found in self._lists:
+            yield from (f"{found.file}: {doubt}" for doubt in found.doubts)
+        if not self._listed:
+            yield "None of the lists' entries has a volume in this cluster"
+        if self._kind == "kubernetes":
+            yield from self._doubts_of_kubernetes(volume)
+        if alias := self._aliases.get(volume.size) or self._aliases.get(None):
+            field = "`name_id`" if self._kind == "cinder" else "volume handles"
+            yield f"It may be {alias.name}, which has no volume here: the list lacks the {field}"
+        if not is_complete:
+            yield from self._doubts_of_coverage(volume)
+        times = self._times.get(volume.resource)
+        if not times or not volume.created:
+            yield "It is not known whether it is newer than the lists"
+        elif volume.created >= times[-1]:  # type: ignore[operator]
+            yield "It is newer than every listed volume, so the lists may be older than it"
+        elif self._may_be_cut_off(volume, volume.created <= times[0], is_complete):  # type: ignore[operator]
+            yield "It would come after the last entry, so the list may be cut off"
+
+    def _doubts_of_kubernetes(self, volume: Volume) -> Iterator[str]:
+        if volume.is_snapshot and not self._has_snapshots:
+            yield "It is a snapshot, and the lists have no VolumeSnapshotContent"
+        if self._has_tables and not volume.key("pv:"):
+            yield "A table does not show which PersistentVolume has it. Save the list with `-o json`"
+
+    def _doubts_of_coverage(self, volume: Volume) -> Iterator[str]:
+        if not self.covers_all:
+            yield _PARTIAL[self._kind].replace("It ", "The list ")
+        listed, unlisted = self._listed_in[volume.place], self._unlisted_in[volume.place]
+        if not listed:
+            yield f"The lists have nothing in {volume.place}, which another installation may use"
+        elif unlisted > max(listed, FEW):
+            yield f"The lists lack most volumes in {volume.place}, so they may be incomplete"
+
+    def _may_be_cut_off(self, volume: Volume, is_oldest: bool, is_complete: bool) -> bool:
+        """OpenStack lists the newest first, and a limit leaves no trace. Others sort by name."""
+        is_whole = all(found.is_whole for found in self._lists)
+        if self._kind in _OF_OPENSTACK:
+            return is_oldest and not (is_whole and is_complete)
+        key = f"vm:{volume.key('vm:')}" if self._kind == "proxmox" else f"pv:{volume.key('pv:')}"
+        return not is_whole and _padded(key) > self._last_keys.get(volume.is_snapshot, "")
+
+
+def _padded(key: str) -> str:
+    """Return a key that sorts the ids of guests as numbers."""
+    return f"vm:{key[3:]:0>12}" if key.startswith("vm:") else key
+
+
+def _kind(volume: Volume) -> str:
+    return volume.owner.kind if volume.owner else ""

@@ -1,0 +1,244 @@
+"""PlatformList: what one file says about the volumes of one platform."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from ...base.yielding import yielding
+from ..rbd.owners import UUID
+from . import tables
+from .documents import UnreadableList, documents_in
+
+OPENSTACK = "openstack"
+"""The kind of a list whose columns do not tell volumes, instances and images apart."""
+PAGE_SIZE = 1000
+"""The default of Cinder's and Nova's largest reply."""
+_UUID = re.compile(UUID)
+_CEPH_DRIVERS = "rbd.csi.ceph.com", "cephfs.csi.ceph.com"
+_IN_KUBECTL = re.compile(
+    rf"(?:persistentvolume|(?P<content>volumesnapshotcontent)[\w.]*)/(?P<named>\S+)"
+    rf"|(?P<bare>pvc-{UUID}|snapcontent-{UUID})"
+)
+_GUEST = re.compile(r"(?:qemu|lxc)/(\d+)")
+_DISK = re.compile(
+    r"\b(?:(?:ide|sata|scsi|virtio|efidisk|tpmstate|unused|mp)\d+|rootfs|vmstate)\"?: *\"?"
+    r"(?:file=|volume=)?([\w.-]+):(?:base-\d+-[\w.-]+/)?((?:vm|base)-(\d+)-[\w.-]+)"
+)
+_PROJECTS = "osvoltenantattrtenantid", "tenantid", "projectid", "project"
+_NAME_ID = "osvolmigstatusattrnameid"
+_COLUMNS_OF = {
+    "nova": {"networks", "flavor", "addresses"},
+    "cinder": {"attachedto", "attachments", "bootable", _NAME_ID},
+    "glance": {"diskformat", "visibility"},
+}
+_SETTLED = "available", "in-use", "active", "reserved"
+
+
+@dataclass(frozen=True)
+class Entry:
+    """A volume, a snapshot or a guest."""
+
+    name: str
+    keys: tuple[str, ...]
+    """A volume with one of these keys is its own: see `volumes.Volume.keys`."""
+    backend: str | None = None
+    """Entries with the same backend are in the same cluster. None: it need not have a volume."""
+    size: int | None = None
+    is_snapshot: bool = False
+    is_exact: bool = True
+    """False: its volume can have another name, which this list does not show."""
+
+
+@dataclass
+class PlatformList:
+    file: str
+    kind: str
+    entries: list[Entry] = field(default_factory=list)
+    doubts: list[str] = field(default_factory=list)
+    """Signs that a part of it is missing."""
+    is_whole: bool = True
+    """Its format proves that its end is not cut off."""
+    covers_all: bool = False
+    """It is known to have all projects or nodes."""
+    projects: set[str] = field(default_factory=set)
+
+
+class _Reader:
+    """Collects the records of one file, which may be about several platforms."""
+
+    def __init__(self, file: str) -> None:
+        self.file = file
+        self.lists: dict[str, PlatformList] = {}
+        self.doubts: list[str] = []
+
+    def of(self, kind: str) -> PlatformList:
+        if kind not in self.lists:
+            self.lists[kind] = PlatformList(self.file, kind, covers_all=kind == "kubernetes")
+        return self.lists[kind]
+
+    def add_document(self, document: Any) -> None:
+        for record in yielding(self._records(document)):
+            if not isinstance(record, dict):
+                continue
+            if "apiVersion" in record or ("metadata" in record and "spec" in record):
+                self._add_object(record)
+            else:
+                self.add_row({tables.plain(str(key)): value for key, value in record.items()})
+
+    def _records(self, document: Any) -> list[Any]:
+        if not isinstance(document, dict):
+            return document if isinstance(document, list) else []
+        if isinstance(document.get("ids"), dict):  # /etc/pve/.vmlist
+            return [{"id": f"qemu/{vmid}"} for vmid in document["ids"]]
+        has_more = _member(document, "metadata", "continue") or document.get("next")
+        if has_more or document.get("volumes_links") or document.get("servers_links"):
+            self.doubts.append("It is only one page of a longer list")
+        # kubectl prints the members in alphabetical order
+        if "items" in document and "kind" not in document:
+            self.doubts.append("It is cut off: its last lines, with `kind: List`, are missing")
+        for name in ("items", "volumes", "servers", "images", "data"):
+            if isinstance(document.get(name), list):
+                return list(document[name])
+        return [document]
+
+    def _add_object(self, record: dict[str, Any]) -> None:
+        """Add a PersistentVolume or a VolumeSnapshotContent. The API's own lists have no `kind`."""
+        name, kind = _member(record, "metadata", "name"), record.get("kind")
+        is_snapshot = bool(_member(record, "spec", "volumeSnapshotRef", "name"))
+        if kind not in (None, "PersistentVolume", "VolumeSnapshotContent") or not name:
+            return
+        if not isinstance(record.get("spec"), dict):
+            self.doubts.append(f"{name} is cut off")
+        driver = _member(record, "spec", "csi", "driver") or _member(record, "spec", "driver")
+        handle = (
+            _member(record, "spec", "csi", "volumeHandle")
+            or _member(record, "status", "snapshotHandle")
+            or _member(record, "spec", "source", "snapshotHandle")
+        )
+        names = [
+            _member(record, "spec", "csi", "volumeAttributes", "imageName"),
+            _member(record, "spec", "csi", "volumeAttributes", "subvolumeName"),
+            _member(record, "spec", "rbd", "image"),
+            handle,  # of a static volume
+        ]
+        paths = [
+            _member(record, "spec", "csi", "volumeAttributes", "rootPath"),
+            _member(record, "spec", "cephfs", "path"),
+        ]
+        names += [part for path in paths for part in path.split("/")[3:4]]
+        keys = [f"pv:{name}", *(f"name:{text}" for text in names if text)]
+        if _UUID.fullmatch(handle[-36:]):
+            keys.append(f"uuid:{handle[-36:]}")
+        # A handle begins with the id of the cluster, and ends with those of the pool and the volume
+        backend = f"{driver} {handle[:-54]}" if handle and driver.endswith(_CEPH_DRIVERS) else None
+        if is_snapshot and driver.endswith("cephfs.csi.ceph.com"):
+            backend = None  # it is inside a subvolume, which has to stay for it
+            keys.append(f"uuid:{_member(record, 'spec', 'source', 'volumeHandle')[-36:]}")
+        self.of("kubernetes").entries.append(Entry(name, (*keys,), backend, None, is_snapshot))
+
+    def add_row(self, row: Mapping[str, Any]) -> bool:
+        """Add a row of a table, or an object of OpenStack or Proxmox. Return whether it is one."""
+        first = str(row.get(tables.FIRST, ""))
+        identifier = str(row.get("id", first)).lower()
+        if _IN_KUBECTL.fullmatch(first) or row.keys() & {"reclaimpolicy", "readytouse"}:
+            return self._add_row_of_kubectl(first, row)
+        guest = _GUEST.fullmatch(identifier)
+        vmid = guest[1] if guest else str(row.get("vmid", ""))
+        if vmid.isdecimal():
+            self.of("proxmox").entries.append(Entry(f"VM {vmid}", (f"vm:{vmid}",)))
+            self.of("proxmox").covers_all |= bool(guest)
+        elif _UUID.fullmatch(identifier):
+            self._add_row_of_openstack(identifier, row)
+        else:
+            return identifier.startswith(("node/", "storage/", "pool/", "sdn/", "network/"))
+        return True
+
+    def _add_row_of_kubectl(self, first: str, row: Mapping[str, Any]) -> bool:
+        found = _IN_KUBECTL.fullmatch(first)
+        name = found["named"] or found["bare"] if found else first
+        is_snapshot = "readytouse" in row or name.startswith("snapcontent-")
+        is_snapshot |= bool(found and found["content"])
+        backend = str(row.get("driver" if is_snapshot else "storageclass", ""))
+        if not found and not (row.get("reclaimpolicy") or row.get("deletionpolicy")):
+            return False
+        entry = Entry(name, (f"pv:{name}",), backend, None, is_snapshot, is_exact=False)
+        self.of("kubernetes").entries.append(entry)
+        return True
+
+    def _add_row_of_openstack(self, identifier: str, row: Mapping[str, Any]) -> None:
+        kinds = [kind for kind, columns in _COLUMNS_OF.items() if row.keys() & columns]
+        found = self.of(kinds[0] if kinds else OPENSTACK)
+        found.projects |= {str(row[key]) for key in _PROJECTS if row.get(key)}
+        # Glance hides some images even from an administrator
+        found.covers_all = len(found.projects) > 1 and found.kind in ("cinder", "nova")
+        ids = identifier, *_UUID.findall(str(row.get(_NAME_ID)))
+        size = str(row.get("size", ""))
+        is_settled = str(row.get("status", "available")).lower() in _SETTLED
+        backend = str(row.get("volumetype") or row.get("type") or "")
+        found.entries.append(
+            Entry(
+                name=f"{identifier} ({row['name']})" if row.get("name") else identifier,
+                keys=tuple(f"uuid:{uuid}" for uuid in ids),
+                backend=backend if is_settled and found.kind != "nova" else None,
+                size=int(size) << 30 if size.isdecimal() and len(size) < 8 else None,
+                is_exact=_NAME_ID in row,
+            )
+        )
+
+    def add_table(self, text: str) -> None:
+        table = tables.read(text)
+        unread = []
+        for number, row in yielding(table.rows):
+            # Prompts and titles have no columns, and the rest of a wrapped row has no id
+            is_expected = bool(row.get("id") or re.match(r"pvc-|[0-9a-f]{8}", row[tables.FIRST]))
+            is_in_table = len(row) > 2 or not row.get("id")
+            if not self.add_row(row) and is_expected and is_in_table:
+                unread.append(number)
+        if unread:
+            self.doubts.append(f"Line {unread[0]} cannot be read: it may be cut off or wrapped")
+        if table.has_borders and not table.is_closed:
+            self.doubts.append("It is cut off: the last border of its table is missing")
+        for found in self.lists.values():
+            found.is_whole = table.is_closed
+
+    def add_disks(self, text: str) -> None:
+        """Add the disks that configurations of Proxmox name, which may be another guest's."""
+        for storage, name, vmid in dict.fromkeys(_DISK.findall(text)):
+            entries = self.of("proxmox").entries
+            entries.append(Entry(f"{storage}:{name}", (f"name:{name}",), storage))
+            entries.append(Entry(f"VM {vmid}", (f"vm:{vmid}",)))
+
+
+def _member(record: Any, *path: str) -> str:
+    for name in path:
+        record = record.get(name) if isinstance(record, dict) else None
+    return record if isinstance(record, str) else ""
+
+
+def lists_in(file: str, text: str) -> Iterator[PlatformList]:
+    """Yield the file's list for each platform. Raises UnreadableList."""
+    reader = _Reader(file)
+    documents = documents_in(file, text)
+    if documents is None:
+        reader.add_table(text)
+    else:
+        for document in documents.values:
+            reader.add_document(document)
+        for found in reader.lists.values():
+            found.is_whole = documents.is_whole
+    if "-disk-" in text:
+        reader.add_disks(text)
+    if not reader.lists:
+        raise UnreadableList.of(
+            file,
+            "It lists no PersistentVolume, OpenStack volume, instance or image, or Proxmox guest. "
+            "An empty list is refused, because every volume would look like an orphan",
+        )
+    for found in reader.lists.values():
+        found.doubts += dict.fromkeys(reader.doubts)
+        if len(found.entries) == PAGE_SIZE and found.kind in ("cinder", "nova", OPENSTACK):
+            found.doubts.append(f"It has exactly {PAGE_SIZE} entries, which is one page of the API")
+        yield found

@@ -1,0 +1,66 @@
+"""Asks the cluster whether clients have the unlisted volumes open."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from calamari_agent.protocol.rbd import READ_MANY
+
+from ...cluster.command_output import typed
+from ...cluster.view import ClusterView
+from ...errors import CalamariError, listed
+from ..cephfs import clients
+from ..rbd.specs import Spec
+from ..rbd.targets import reference
+from .volumes import Volume
+
+TIMEOUT_SECONDS = 60.0
+MAX_IMAGES = 2000
+"""With more unlisted images than this, the lists are not those of this cluster."""
+
+
+class Uses:
+    def __init__(self, view: ClusterView, volumes: Sequence[Volume]) -> None:
+        self.open: dict[Volume, str] = {}
+        """Each volume that is in use, with its clients."""
+        self.unknown: dict[Volume, str] = {}
+        """Each volume whose clients are not known, with the reason."""
+        images = [volume for volume in volumes if volume.image]
+        subvolumes = [volume for volume in volumes if not volume.image]
+        too_many = f"only {MAX_IMAGES} images are asked for their clients"
+        self.unknown |= dict.fromkeys(images[MAX_IMAGES:], too_many)
+        for ask, some in ((self._of_images, images[:MAX_IMAGES]), (self._of_mounts, subvolumes)):
+            try:
+                if some:
+                    ask(view, some)
+            except CalamariError as error:
+                self.unknown |= dict.fromkeys(some, error.detail)
+
+    def _of_images(self, view: ClusterView, volumes: Sequence[Volume]) -> None:
+        pools = view.osd_map.pool_by_id
+        images = [volume.image for volume in volumes if volume.image]
+        places = [
+            reference(pools[image.pool], Spec("", image.namespace, image.name), image.id)
+            for image in images
+        ]
+        command = READ_MANY, {"action": "clients", "images": places}
+        answer = view.asker.ask([command], TIMEOUT_SECONDS, resume=False)[0]
+        results = typed(answer, list[tuple[int, list[str] | str]])
+        for volume, (_, result) in zip(volumes, results, strict=True):
+            if not isinstance(result, list):
+                self.unknown[volume] = "it cannot be opened"
+            elif result:
+                self.open[volume] = listed(result, 3)
+
+    def _of_mounts(self, view: ClusterView, volumes: Sequence[Volume]) -> None:
+        found = clients.fetch(view)
+        mounts = {
+            "/".join([row.filesystem, *(row.root or "").split("/")[2:4]]): row.label
+            for row in found.rows
+            if (row.root or "").startswith("/volumes/")
+        }
+        for volume in volumes:
+            if volume.id in mounts:
+                self.open[volume] = mounts[volume.id]
+            elif volume.id.partition("/")[0] in found.silent:
+                self.unknown[volume] = found.why_unknown("an MDS does not answer").detail
