@@ -45,8 +45,8 @@ def run(stack: Stack) -> Report:
 def _search(stack: Stack, packed: str) -> float:
     began = time.monotonic()
     body = {"files": [{"gzip": packed}]}
-    status, _, reply = stack.api.call("POST", f"cluster/{stack.fsid}/orphan_search", body)
+    reply = stack.api.call("POST", f"cluster/{stack.fsid}/orphan_search", body)
     seconds = time.monotonic() - began
-    assert status == 200, reply
-    assert len(json.loads(reply)["candidates"]) == IMAGES // EVERY
+    assert reply.status == 200, reply.data
+    assert len(json.loads(reply.data)["candidates"]) == IMAGES // EVERY
     return seconds
