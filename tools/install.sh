@@ -51,7 +51,7 @@ case $kind in hosts | test) packages+=(qemu-utils qemu-block-extra ceph-fuse fus
 # A package of its own from Debian 13 on
 case $kind in hosts | test) grep -qs '^12' /etc/debian_version || packages+=(ceph-volume) ;; esac
 [ "$kind" != test ] || packages+=(chromium-headless-shell postgresql carbon-c-relay systemd-container mmdebstrap
-  keepalived slapd nginx curl jq nftables libfaketime python3-apt e2fsprogs)
+  keepalived slapd nginx prometheus-alertmanager curl jq nftables libfaketime python3-apt e2fsprogs)
 [ "$kind" != bench ] || packages+=(chromium)
 # `calamari serve` itself names the packages of Ceph that it lacks
 [ -z "$on_any_linux" ] || for_python=() packages=()

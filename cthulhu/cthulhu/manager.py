@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import partial
 from typing import Any
 
 from .availability.guard import ChangeGuard
@@ -39,6 +40,7 @@ from .monitoring.alerts.watch import AlertWatch
 from .monitoring.archiving.housekeeper import Housekeeper
 from .monitoring.health import muting
 from .monitoring.notifications.notifier import Notifier
+from .monitoring.notifications.silences import Silences
 from .monitoring.plugins.monitor import PluginMonitor
 from .movement.movements import Movements
 from .movement.surveys import Surveys
@@ -47,6 +49,8 @@ from .orchestrator.hosts import HostInventory
 from .orchestrator.package_versions import Sources
 from .orchestrator.stops import Stops
 from .persistence.store import Store
+from .problems.of_schedules import of_schedules
+from .problems.watch import ProblemWatch
 from .provisioning.agents import AgentKeeper
 from .provisioning.diamond import DiamondKeeper
 from .rados.holds.keeper import Holds
@@ -91,7 +95,8 @@ class Manager(Core):
         self.connections = ConnectionKeeper(
             config, store, self.stream, eventer, self.gateway, self.cluster_table, requests
         )
-        self.notifier = Notifier(store)
+        self.silences = Silences(store, eventer)
+        self.notifier = Notifier(store, self.silences)
         self.load = LoadWatch()
         self.quotas = Quotas(store, self.clusters)
         self.mirrors = MirrorWatch(store, self.clusters)
@@ -147,6 +152,16 @@ class Manager(Core):
         self.mirrors.after_round.append(lambda fsid: self._evaluate_now(fsid, DIVERGED))
         self.labels = Labels(store)
         self.protection = Protection(store, self.clusters)
+        fs_schedules = ScheduleWatch(eventer, self.clusters)
+        self.problems = ProblemWatch(
+            self,
+            self.notifier,
+            self.alerts,
+            self.incidents,
+            self.labels.of,
+            lambda fsid: bool(self.hosts.all(fsid)),
+            [partial(of_schedules, self.rbd_schedules, fs_schedules)],
+        )
         self.fleet = Fleet(
             self.labels,
             self.connections,
@@ -170,9 +185,9 @@ class Manager(Core):
             *(self.notifier, self.alerts, self.housekeeper, self.agents, self.plugins, self.holds),
             *(self.orchestrator, self.stops, self.modules, self.declared, self.diamond),
             *(self.rbd_schedules, self.mirrors, self.load, self.quotas, self.management_servers),
-            *(ScheduleWatch(eventer, self.clusters), self.movements, self.surveys),
+            *(fs_schedules, self.movements, self.surveys),
             *(self.checkups, self.history, self.incidents),
-            *(self.maintenance, self.recovery, self.labels),
+            *(self.maintenance, self.recovery, self.labels, self.problems),
         ):
             feature.register(self.hooks)
 

@@ -27,6 +27,7 @@ from django.utils import timezone
 from rest_framework.exceptions import AuthenticationFailed
 
 from cthulhu.base.redaction import redacted_body, redacted_query
+from cthulhu.metrics.disk_space import DiskSpace
 from cthulhu.persistence.audit import (
     API,
     CTL,
@@ -64,9 +65,8 @@ def audit_trail(get_response: GetResponse) -> GetResponse:
             return get_response(request)
         record = _described(request)
         if not _begin(record):
-            refusal = problem_response(
-                503, "audit_unavailable", "The audit trail cannot be written; nothing was changed"
-            )
+            detail = f"The audit trail cannot be written{_if_disk_is_full()}; nothing was changed"
+            refusal = problem_response(503, "audit_unavailable", detail)
             refusal.headers["Retry-After"] = "5"
             return refusal
         started = time.perf_counter()
@@ -137,6 +137,12 @@ def _drop(rows: Any, most: int | None = None) -> int:
             break
         dropped += AuditRecord.objects.filter(id__in=ids).delete()[0]
     return dropped
+
+
+def _if_disk_is_full() -> str:
+    """The caller may not have signed in, so this names no path."""
+    is_full = DiskSpace.of(settings.CONFIG.state_dir).is_full
+    return ", because the server's disk is full" if is_full else ""
 
 
 def _is_audited(request: HttpRequest) -> bool:

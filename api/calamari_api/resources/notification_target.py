@@ -27,19 +27,23 @@ from calamari_api.inputs import (
 from calamari_api.resources.alert_rule import AlertSeverity
 from calamari_api.scopes import Scope
 
-Format = Annotated[str, one_of("json", "teams", "google_chat", "discord")]
-TargetKind = Annotated[str, one_of("email", "webhook")]
+Format = Annotated[str, one_of("json", "slack", "teams", "google_chat", "discord")]
+TargetKind = Annotated[
+    str, one_of("email", "webhook", "alertmanager", "pagerduty", "apprise", "heartbeat")
+]
+Content = Annotated[str, one_of("events", "problems")]
 Security = Annotated[str, one_of("starttls", "tls", "none")]
 
 
 class NotificationTargetRow(msgspec.Struct):
-    """A mail or webhook target for events, and its delivery status."""
+    """A receiver of notifications, and its delivery status."""
 
     id: int
     name: str
     """A unique name for the target"""
     kind: TargetKind
-    """Whether notifications are sent by email or to a webhook"""
+    """How it is reached. `apprise` is for chats and push services. A `heartbeat` is called every minute
+    for as long as Calamari works"""
     enabled: bool
     """Whether notifications are sent to this target"""
     severity: AlertSeverity
@@ -56,7 +60,7 @@ class NotificationTargetRow(msgspec.Struct):
     port: int | None
     security: Security | None
     username: str | None
-    """The user name for the SMTP server"""
+    """The user name for the SMTP server, or for HTTP's basic authentication"""
     sender: str | None
     """The email address that notifications come from"""
     recipients: list[str]
@@ -68,7 +72,7 @@ class NotificationTargetRow(msgspec.Struct):
     calamari_url: str | None
     """Calamari's URL, for the links in messages"""
     has_secret: bool
-    """Whether an SMTP password or a signing secret is set"""
+    """Whether a password, a header, a routing key or a signing secret is set"""
     last_sent: Time | None
     """Time of the last successful delivery"""
     failing_since: Time | None
@@ -76,6 +80,13 @@ class NotificationTargetRow(msgspec.Struct):
     error: str | None
     """The last delivery error"""
     next_attempt: Time | None
+    sends: Content | None = None
+    """Whether it gets each event, or one message for each problem and one for its end. The default is
+    `events` for email and webhooks"""
+    skip_expected: bool = False
+    """It gets no problem that Calamari's own work explains. Setting this also selects `problems`"""
+    ca_certificate: str | None = None
+    """The CA that signs its server's certificate, as PEM. It replaces those of the system"""
 
 
 class NotificationTargetUpdate(Input):
@@ -94,17 +105,24 @@ class NotificationTargetUpdate(Input):
     """The encryption of the connection to the SMTP server. The default is starttls"""
     username: Annotated[Name, BLANK] | Unset = UNSET
     password: Annotated[str, at_most(1000), BLANK, EXACT, SECRET] | Unset = UNSET
-    """The password for the SMTP server"""
+    """The password of that user"""
     sender: Email | Unset = UNSET
     recipients: Annotated[list[Email], between(1, 100)] | Unset = UNSET
     webhook_url: Annotated[str, at_most(2000), SECRET] | Unset = UNSET
-    """The URL to which each notification is posted as JSON"""
+    """The URL of the webhook, the Alertmanager or the heartbeat, or one in Apprise's form"""
     format: Format | Unset = UNSET
     """The format of the webhook's body. By default it is inferred from the URL"""
     calamari_url: Annotated[str, at_most(500), BLANK] | Unset = UNSET
     """The base URL of the links in notifications. The default is the URL of this API call"""
     webhook_secret: Annotated[str, at_most(1000), BLANK, EXACT, SECRET] | Unset = UNSET
     """The key for the HMAC-SHA256 of the body, which is sent in X-Calamari-Signature"""
+    headers: Annotated[str, at_most(8000), BLANK, EXACT, SECRET] | Unset = UNSET
+    """Further HTTP headers, with one `Name: value` in each line"""
+    routing_key: Annotated[str, at_most(100), SECRET] | Unset = UNSET
+    """The integration key of PagerDuty's Events API v2"""
+    ca_certificate: Annotated[str, at_most(100_000), BLANK, EXACT] | Unset = UNSET
+    sends: Content | Unset = UNSET
+    skip_expected: bool | Unset = UNSET
 
     def check(self) -> None:
         check_label_names(self.labels or ())
@@ -120,7 +138,7 @@ _change = partial(Operation, retry=NEVER, replies={200: NotificationTargetRow}, 
 RESOURCE = Resource(
     name="notification_target",
     scope=Scope.HEALTH,
-    help="Email and webhook recipients of events, with their delivery status. Only superusers can "
+    help="The receivers of problems and events, with their delivery status. Only superusers can "
     "change them; passwords and webhook paths are never returned. `test` sends a test "
     "notification and returns any error.",
     row=NotificationTargetRow,

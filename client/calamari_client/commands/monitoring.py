@@ -95,8 +95,6 @@ SUBJECTS = (
             command("unmute", "delete", says="{id} is no longer muted")]),
     Subject("alert rule", "alert_rule", [command("list", "list", columns=fields(
         "id", "name", "scope", "measure", "condition", "threshold", "severity", "enabled"))]),
-    Subject("alert target", "notification_target", [command("list", "list", columns=fields(
-        "id", "name", "kind", "severity", "enabled", "last_sent", "error"))]),
     Subject("request", "request", help="Requests: changes and their progress", commands=[
         command("list", "list", switch("--running", "List only those that have not ended"),
                 run=request_list, columns=fields(

@@ -10,6 +10,10 @@ from ..persistence.health import ActiveCheck, MuteNote
 from ..persistence.store import Store
 from .maps import Health
 
+NO_CONTACT = "CALAMARI_NO_CONTACT"
+"""The history has a row with this code for each time in which Ceph's health was not known."""
+_NO_CONTACT_MESSAGE = "Calamari had no contact with the cluster"
+
 
 class HealthLog:
     """Stores the difference between consecutive health reports."""
@@ -35,6 +39,7 @@ class HealthLog:
         cleared = [
             (code, self._messages.get(code, active.message))
             for code, active in self._open.items()
+            if code != NO_CONTACT
             if code not in health.checks or health.checks[code].severity != active.severity
         ]
         for code, _ in cleared:
@@ -49,6 +54,18 @@ class HealthLog:
         if cleared or raised:
             self._store.later(table.record, self._fsid, cleared, raised, when)
         self._drop_notes(health)
+
+    def on_lost_contact(self, since: datetime) -> None:
+        if NO_CONTACT not in self._open:
+            active = self._open[NO_CONTACT] = ActiveCheck(
+                NO_CONTACT, "HEALTH_ERR", _NO_CONTACT_MESSAGE, since
+            )
+            self._store.later(table.record, self._fsid, [], [active], since)
+
+    def on_contact(self) -> None:
+        if self._open.pop(NO_CONTACT, None):
+            cleared = [(NO_CONTACT, _NO_CONTACT_MESSAGE)]
+            self._store.later(table.record, self._fsid, cleared, [], now())
 
     def since(self, code: str) -> datetime | None:
         """When an active check was first seen; None if it is not active."""

@@ -6,21 +6,26 @@ Runs carbon-cache.py with these workarounds:
 - carbon's unused protobuf receiver fails to import with a current protobuf, and Twisted warns
   about incomplete TLS support. Both imports are blocked.
 - with a full disk carbon logs a traceback per point of each new series, so the log is limited.
+
+It also writes nothing while the disk is nearly full, so that the database keeps the last room.
 """
 
 from __future__ import annotations
 
 import argparse
+import errno
 import runpy
 import sys
 import time
 from collections.abc import Callable
+from functools import lru_cache
 from pathlib import Path
 from typing import Any, TextIO
 
 from ..config import Config, ConfigError
 from . import old_python
 from .carbon_files import caches
+from .disk_space import DiskSpace
 
 BLOCKED_IMPORTS = ("carbon.protobuf", "OpenSSL")
 
@@ -63,6 +68,27 @@ class LimitedOutput:
         return getattr(self._target, name)
 
 
+def give_way(path: Path, is_sparse: bool) -> None:
+    """Make whisper refuse what needs more room than the disk can spare."""
+    import whisper
+
+    @lru_cache(maxsize=1)
+    def has_room(second: int) -> bool:
+        return not DiskSpace.of(path).stops_metrics
+
+    def guarded(function: Callable[..., Any]) -> Callable[..., Any]:
+        def call(*arguments: Any, **keywords: Any) -> Any:
+            if not has_room(int(time.monotonic())):
+                raise OSError(errno.ENOSPC, "The disk is nearly full, so metrics give way")
+            return function(*arguments, **keywords)
+
+        return call
+
+    whisper.create = guarded(whisper.create)
+    if is_sparse:  # otherwise a series has all its room already
+        whisper.update_many = guarded(whisper.update_many)
+
+
 def prepare(config: Config, requested: str | None) -> tuple[str, list[str]]:
     """Program and arguments of a carbon-cache in the foreground. Raises ConfigError."""
     settings = config.carbon_config / "carbon.conf"
@@ -85,7 +111,8 @@ def main() -> None:
     )
     given = parser.parse_args()
     try:
-        program, arguments = prepare(Config.load(), given.instance)
+        config = Config.load()
+        program, arguments = prepare(config, given.instance)
     except (ConfigError, OSError) as error:
         print(error, file=sys.stderr)
         sys.exit(2)
@@ -94,6 +121,7 @@ def main() -> None:
     sys.modules.update(dict.fromkeys(BLOCKED_IMPORTS))  # type: ignore[arg-type]
     sys.stdout = LimitedOutput(sys.stdout)
     old_python.install()
+    give_way(config.whisper_path, not config.preallocate)
     runpy.run_path(program, run_name="__main__")
 
 

@@ -178,6 +178,8 @@ class NotificationTargetRecord(models.Model):
     attempts = models.IntegerField(default=0)
     next_attempt = models.DateTimeField(null=True)
     error = models.TextField(default="")
+    problems = models.JSONField(default=list)
+    """The open problems that it was told of (`notifications.news.Told`)."""
 
     class Meta:
         db_table = "cthulhu_notification_target"

@@ -47,6 +47,8 @@ class Target:
     attempts: int = 0
     next_attempt: datetime | None = None
     error: str = ""
+    problems: list[Any] = field(default_factory=list)
+    """The open problems that it was told of."""
 
 
 SETTINGS: Final = (
@@ -79,6 +81,7 @@ class Mark(NamedTuple):
     ends: int | None
     fsid: str | None
     matter: str | None
+    fqdn: str | None = None
 
 
 def load() -> list[Target]:

@@ -9,7 +9,7 @@ from cthulhu.base.clock import iso
 from cthulhu.errors import MethodNotAllowed
 from cthulhu.events.event import Severity
 from cthulhu.manager import Manager
-from cthulhu.monitoring.notifications.kinds import SECRET_CHANGES
+from cthulhu.monitoring.notifications.kinds import HEARTBEAT, SECRET_CHANGES
 from cthulhu.persistence.notifications import Target
 from cthulhu.resource import Caller, Query, Result, ServiceResource
 
@@ -74,7 +74,7 @@ def _row(target: Target) -> api.NotificationTargetRow:
         host=settings.get("host"),
         port=settings.get("port"),
         security=settings.get("security"),
-        username=settings.get("username"),
+        username=settings.get("username") or ("" if target.kind == "email" else None),
         sender=settings.get("sender"),
         recipients=settings.get("recipients", []),
         address=settings.get("address"),
@@ -85,6 +85,9 @@ def _row(target: Target) -> api.NotificationTargetRow:
         failing_since=iso(target.failing_since),
         error=target.error or None,
         next_attempt=iso(target.next_attempt),
+        sends=None if target.kind == HEARTBEAT else settings.get("sends", "events"),
+        skip_expected=settings.get("skip_expected", False),
+        ca_certificate=settings.get("ca_certificate") or None,
     )
 
 

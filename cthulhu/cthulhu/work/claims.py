@@ -77,6 +77,8 @@ class Work:
     user: str = ""
     started_at: datetime | None = None
     claims: Sequence[Claim] = ()
+    explains: Sequence[Claim] = ()
+    """Settings that it accounts for, although others may change them."""
     absence: Absence | None = None
     progress: tuple[str | int, ...] | None = None
     """It changes as the work advances. None: a wait is intended, or has an alert of its own."""

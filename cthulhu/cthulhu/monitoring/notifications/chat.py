@@ -6,6 +6,8 @@ Based on their documentation: Microsoft's "Create and send messages" (Adaptive C
 
 from __future__ import annotations
 
+import html
+import re
 from collections.abc import Callable
 from typing import Any, Final
 from urllib.parse import urlsplit
@@ -18,6 +20,7 @@ TEAMS_LINE: Final = 250
 """Teams accepts 28 KB; at up to four bytes a character, these limits give under 20 in practice."""
 GOOGLE_CHAT_BYTES: Final = 30_000
 """The limit is 32,000 for the whole message."""
+SLACK_CHARACTERS: Final = 3500
 DISCORD_CHARACTERS: Final = 2000
 
 
@@ -50,6 +53,17 @@ def google_chat(message: Message) -> Body:
     return {"text": _as_code(text.replace("<users/", "< users/"), message.link)}
 
 
+def slack(message: Message) -> Body:
+    """Mattermost and Rocket.Chat take this too. Slack reserves `&`, `<` and `>` even in code."""
+    text = without_mentions("\n".join(_lines(message)))[:SLACK_CHARACTERS]
+    return {"text": _as_code(html.escape(text, quote=False), message.link)}
+
+
+def without_mentions(text: str) -> str:
+    """Put a space without width after what could begin a mention."""
+    return re.sub(r"(@|<(?=[!#@]|users/))", "\\1\u200b", text)
+
+
 def discord(message: Message) -> Body:
     room = DISCORD_CHARACTERS - len(_as_code("", message.link))
     text = "\n".join(_lines(message))
@@ -58,6 +72,7 @@ def discord(message: Message) -> Body:
 
 
 BODIES: Final[dict[str, Callable[[Message], Body]]] = {
+    "slack": slack,
     "teams": teams,
     "google_chat": google_chat,
     "discord": discord,
@@ -70,6 +85,8 @@ def format_of(url: str) -> str:
     host = parts.hostname or ""
     if host.endswith((".logic.azure.com", ".api.powerplatform.com")):
         return "teams"
+    if host == "hooks.slack.com" and parts.path.startswith("/services/"):
+        return "slack"
     if host == "chat.googleapis.com":
         return "google_chat"
     # With these suffixes Discord accepts other services' formats.

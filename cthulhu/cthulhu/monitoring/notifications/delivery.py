@@ -14,14 +14,21 @@ import gevent
 from ...base.redaction import ENCRYPTED, OTHER_KEY
 from ...errors import NotDelivered
 from ...persistence.notifications import Target
-from . import mail, webhook
+from . import alertmanager, mail, pagerduty, through_apprise, webhook
 from .message import Message
 
 TIMEOUT: Final = 25.0
 """Seconds for a whole delivery, however slowly the other side answers."""
 
 Send = Callable[[dict[str, Any], dict[str, str], Message], str]
-_SEND: Final[dict[str, Send]] = {"email": mail.send, "webhook": webhook.send}
+_SEND: Final[dict[str, Send]] = {
+    "email": mail.send,
+    "webhook": webhook.send,
+    "heartbeat": webhook.send_heartbeat,
+    "alertmanager": alertmanager.send,
+    "pagerduty": pagerduty.send,
+    "apprise": through_apprise.send,
+}
 
 
 def deliver(target: Target, message: Message) -> str:
@@ -44,9 +51,6 @@ def _error_text(error: Exception) -> str:
     """Never includes a webhook's URL, which is a secret."""
     if isinstance(error, smtplib.SMTPException):
         return mail.error_text(error)
-    if isinstance(error, urllib.error.HTTPError):
-        error.close()
-        return f"The webhook returned {error.code} {error.reason}"
     if isinstance(error, urllib.error.URLError) and isinstance(error.reason, Exception):
         return _error_text(error.reason)
     if isinstance(error, ssl.SSLCertVerificationError):

@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass
+import hashlib
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
 from urllib.parse import quote
 
 from calamari_api.resources.event import EventRow
 
-from ...base.clock import iso, now
+from ...base.clock import from_epoch, iso, now
 from ...events.event import Severity, row_of
 from ...persistence.models import EventRecord
 from ...persistence.notifications import Target
+from .news import News
 
 MAX_SUBJECT = 150
+MAX_PROBLEMS = 20
 TEST = "This is a test from Calamari: events will be sent to this target"
 
 
@@ -30,6 +34,12 @@ class Message:
     link: str = ""
     """The related UI page, if Calamari's URL is configured."""
     is_test: bool = False
+    news: News = field(default_factory=News)
+    """For a target that gets problems."""
+    labels: Mapping[str, dict[str, str]] = field(default_factory=dict)
+    """Those of each problem's cluster, by the problem's key."""
+    is_working: bool = False
+    """Calamari would notice and report a failure now."""
 
     @property
     def text_with_link(self) -> str:
@@ -55,6 +65,36 @@ def message_of(target: Target, records: Sequence[EventRecord], count: int) -> Me
     )
 
 
+def message_of_news(target: Target, news: News) -> Message:
+    """Return one message for all that is new, named after the worst of it."""
+    firing = sorted([*news.begun, *news.worse], key=lambda problem: problem.severity)
+    entries = [(problem.severity.name, problem) for problem in firing]
+    entries += [("RESOLVED", problem) for problem in news.ended]
+    if not entries:
+        return Message(target.series, "", "", 0, [], news=news)
+    lines = []
+    for word, problem in entries[:MAX_PROBLEMS]:
+        since = f"{from_epoch(problem.since):%Y-%m-%d %H:%M:%S} UTC"
+        lines.append(f"{word}: {_line(problem.headline)} (since {since})")
+        if word != "RESOLVED":
+            planned = [f"This is planned: {problem.planned}"] if problem.planned else []
+            lines += [f"  {_line(detail)}" for detail in (*planned, *problem.details)]
+    if len(entries) > MAX_PROBLEMS:
+        lines += ["", f"and {len(entries) - MAX_PROBLEMS} more: see `calamari problems`."]
+    word, first = entries[0]
+    rest = f" (and {len(entries) - 1} more)" if entries[1:] else ""
+    content = [(word, it.key, round(it.since), sorted(it.subjects)) for word, it in entries]
+    return Message(
+        id=f"{target.series}.{hashlib.sha256(repr(content).encode()).hexdigest()[:16]}",
+        subject=_cut(f"{word}: {_line(first.headline)}", MAX_SUBJECT) + rest,
+        text="\n".join(lines) + "\n",
+        count=0,
+        events=[],
+        link=_link(target, first.page),
+        news=news,
+    )
+
+
 def test_message(target: Target) -> Message:
     moment = iso(now())
     text = f"{TEST} ({target.name}, {moment}).\n"
@@ -63,7 +103,11 @@ def test_message(target: Target) -> Message:
 
 
 def _link(target: Target, page: str) -> str:
-    address = target.settings.get("calamari_url", "")
+    return link_to(target.settings, page)
+
+
+def link_to(settings: Mapping[str, Any], page: str) -> str:
+    address = settings.get("calamari_url", "")
     return f"{address.rstrip('/')}/{page}" if address else ""
 
 

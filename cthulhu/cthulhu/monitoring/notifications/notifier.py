@@ -1,4 +1,4 @@
-"""Notifier: the targets, and a DeliveryWorker for each."""
+"""Notifier: the targets, and the workers of each."""
 
 from __future__ import annotations
 
@@ -20,11 +20,14 @@ from ...base.hooks import Hooks
 from ...errors import Invalid, NotDelivered, NotFound
 from ...events.event import Severity
 from ...persistence import notifications as table
-from ...persistence.notifications import PROGRESS, SETTINGS, Target
+from ...persistence.notifications import PROGRESS, SETTINGS, Mark, Target
 from ...persistence.store import Store
 from .delivery import deliver
-from .kinds import Settings, validated
+from .kinds import Settings, sends_events, validated
 from .message import test_message
+from .problem import ProblemSource
+from .problem_worker import ProblemWorker
+from .silences import Silences
 from .worker import DeliveryWorker
 
 NAME_IN_USE = "A target with that name already exists"
@@ -32,96 +35,127 @@ DEFAULTS = {"enabled": True, "severity": int(Severity.WARNING), "lasting": 0, "c
 
 
 class Notifier:
-    """One greenlet per target, so a slow target blocks neither events nor other targets."""
+    """Each target has greenlets of its own, so a slow one blocks neither events nor other targets."""
 
-    def __init__(self, store: Store) -> None:
+    def __init__(self, store: Store, silences: Silences | None = None) -> None:
         self._store = store
-        self._workers: dict[int, DeliveryWorker] = {}
+        self._silences = silences
+        self._source: ProblemSource | None = None
+        self._targets: dict[int, Target] = {}
+        self._of_events: dict[int, DeliveryWorker] = {}
+        self._of_problems: dict[int, ProblemWorker] = {}
         self._lock = RLock()
         """Concurrent changes would leave an orphaned worker running."""
 
     def register(self, hooks: Hooks) -> None:
+        if self._silences:
+            hooks.on_restore.append(self._silences.restore)
         hooks.on_restore.append(self.restore)
         hooks.on_events_stored.append(self.wake)
 
     def restore(self) -> None:
         for target in self._store.run(table.load):
-            self._add(target)
+            self._start(target)
+
+    def follow(self, source: ProblemSource) -> None:
+        """Begin to send the problems of this source."""
+        self._source = source
+        for target in self.targets():
+            self._start(target)
 
     def wake(self) -> None:
         """There are new events."""
-        for worker in self._workers.values():
+        for worker in self._of_events.values():
             worker.wake()
 
     def targets(self) -> Sequence[Target]:
-        return [worker.target for _, worker in sorted(self._workers.items())]
+        return [target for _, target in sorted(self._targets.items())]
 
     def get(self, identifier: str) -> Target:
-        return self._worker(identifier).target
+        try:
+            return self._targets[int(identifier)]
+        except (KeyError, ValueError):
+            raise NotFound.of("notification_target", identifier) from None
 
     def create(self, new: NotificationTargetCreate) -> Target:
         """Raises Invalid, Conflict (name in use)."""
         values = DEFAULTS | _columns(new, validated(new.kind, Settings({}, {}), new))
         values |= {"kind": new.kind, "series": uuid4().hex}
         target = self._store.run_unique(NAME_IN_USE, table.create, values)
-        self._add(target)
+        self._start(target)
         return target
 
     def update(self, identifier: str, change: NotificationTargetUpdate) -> Target:
         """Queued events are sent at once with the new settings. Raises Invalid, Conflict,
         NotFound."""
         with self._lock:
-            worker = self._worker(identifier)
-            known = worker.target
+            target = known = self.get(identifier)
             settings = validated(known.kind, Settings(known.settings, known.secrets), change)
-            worker.stop()
+            self._stop(known)
             try:
                 changed = self._changed(known, _columns(change, settings))
-                self._store.run_unique(NAME_IN_USE, table.save, changed, (*SETTINGS, *PROGRESS))
-                self._workers[known.id] = DeliveryWorker(self._store, changed)
+                names = *SETTINGS, *PROGRESS, "problems"
+                self._store.run_unique(NAME_IN_USE, table.save, changed, names)
+                target = changed
             finally:
-                self._start(self._workers[known.id])
-            return changed
+                self._start(target)
+            return target
 
     def delete(self, identifier: str) -> None:
         with self._lock:
-            worker = self._worker(identifier)
-            worker.stop()
-            del self._workers[worker.target.id]
-            self._store.run(table.delete, worker.target.id)
+            target = self.get(identifier)
+            self._stop(target)
+            del self._targets[target.id]
+            self._store.run(table.delete, target.id)
 
     def test(self, identifier: str) -> Target:
         """Send a test message. Raises NotDelivered."""
-        worker = self._worker(identifier)
-        target = worker.target
+        target = self.get(identifier)
         error = deliver(target, test_message(target))
         if error:
             raise NotDelivered(error)
-        worker.retry()
+        for workers in (self._of_events, self._of_problems):
+            if target.id in workers:
+                workers[target.id].retry()
+        if not sends_events(target):  # it may have nothing left to send
+            target.error, target.failing_since, target.attempts = "", None, 0
         return target
 
     def _changed(self, known: Target, values: dict[str, Any]) -> Target:
         changed = replace(known, **values)
         changed.next_attempt = None
-        if changed.enabled and not known.enabled:
-            # Skip the events from while it was disabled.
+        if (changed.enabled and not known.enabled) or sends_events(changed) != sends_events(known):
+            # Skip the events from while it did not get them.
             changed.told_until, changed.sending_until = self._store.run(table.newest_event), None
             changed.error, changed.failing_since, changed.attempts = "", None, 0
+        has_moved = changed.secrets.get("routing_key") != known.secrets.get("routing_key")
+        if has_moved or sends_events(changed):
+            changed.problems = []
         return changed
 
-    def _worker(self, identifier: str) -> DeliveryWorker:
-        try:
-            return self._workers[int(identifier)]
-        except (KeyError, ValueError):
-            raise NotFound.of("notification_target", identifier) from None
+    def _start(self, target: Target) -> None:
+        """Start those of its workers that do not run yet."""
+        self._targets[target.id] = target
+        if target.enabled and sends_events(target) and target.id not in self._of_events:
+            events = DeliveryWorker(self._store, target, is_silenced=self._is_silenced)
+            self._of_events[target.id] = events
+            events.start()
+        if target.enabled and self._source and self._silences:
+            problems = ProblemWorker(self._store, target, self._source, self._silences)
+            self._of_problems[target.id] = problems
+            problems.start()
 
-    def _add(self, target: Target) -> None:
-        worker = self._workers[target.id] = DeliveryWorker(self._store, target)
-        self._start(worker)
+    def _stop(self, target: Target) -> None:
+        for workers in (self._of_events, self._of_problems):
+            if target.id in workers:
+                workers.pop(target.id).stop()
 
-    def _start(self, worker: DeliveryWorker) -> None:
-        if worker.target.enabled:
-            worker.start()
+    def _is_silenced(self, mark: Mark) -> bool:
+        if self._silences is None:
+            return False
+        labels = self._source.labels_of(mark.fsid) if self._source else {}
+        hosts = [mark.fqdn] if mark.fqdn else []
+        return self._silences.covering(mark.when.timestamp(), mark.fsid, labels, hosts) is not None
 
 
 def _columns(given: NotificationTargetUpdate, settings: Settings) -> dict[str, Any]:

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import ssl
-from functools import cache
+from functools import lru_cache
 
 
-@cache
-def tls() -> ssl.SSLContext:
-    """Uses the system's CA certificates; cached because loading them is slow."""
-    return ssl.create_default_context()
+@lru_cache(maxsize=32)
+def tls(ca_certificate: str = "") -> ssl.SSLContext:
+    """Trust this CA, or else those of the system, whose loading is slow. Raises SSLError."""
+    return ssl.create_default_context(cadata=ca_certificate or None)

@@ -4,23 +4,21 @@ from __future__ import annotations
 
 import hashlib
 import hmac
-import urllib.request
 from typing import Any
 
 import msgspec
 
 from calamari_api.resources.event import EventRow
+from calamari_api.resources.problem import ProblemRow
 
-from ... import __version__
-from .chat import BODIES
+from . import http
+from .chat import BODIES, format_of
 from .message import Message
-from .tls import tls
 
-TIMEOUT = 10.0
 SIGNATURE = "X-Calamari-Signature"
 
 
-class WebhookBody(msgspec.Struct):
+class WebhookBody(msgspec.Struct, omit_defaults=True):
     """`text` is what chat services display. `events` holds at most 100 of `count`."""
 
     id: str
@@ -30,33 +28,32 @@ class WebhookBody(msgspec.Struct):
     count: int
     events: list[EventRow]
     link: str | None
-
-
-class _NoRedirect(urllib.request.HTTPRedirectHandler):
-    """A redirect would turn the POST into an empty GET, which would look like a delivery."""
-
-    def redirect_request(self, *arguments: Any, **keywords: Any) -> None:
-        return None
+    problems: list[ProblemRow] | None = None
+    """For a target that gets problems: those that have begun or got worse."""
+    resolved: list[ProblemRow] | None = None
 
 
 def send(settings: dict[str, Any], secrets: dict[str, str], message: Message) -> str:
-    """Raises OSError, HTTPException. Returns "": there is no partial failure."""
-    url, to_chat = secrets["webhook_url"], BODIES.get(settings.get("format", ""))
-    body = msgspec.json.encode(to_chat(message) if to_chat else _own_body(message))
-    if settings.get("format") == "discord":
+    """Raises as `http.post`. Returns "": there is no partial failure."""
+    url, form = secrets["webhook_url"], settings.get("format", "json")
+    if form == "json" and format_of(url) == "slack":  # targets from before that format existed
+        form = "slack"
+    body = msgspec.json.encode(BODIES[form](message) if form in BODIES else _own_body(message))
+    if form == "discord":
         # Without this, Discord reports success before it validates the message.
         url += "&wait=true" if "?" in url else "?wait=true"
-    headers = {"Content-Type": "application/json", "User-Agent": f"Calamari/{__version__}"}
-    if secrets.get("webhook_secret"):
-        headers[SIGNATURE] = signature(secrets["webhook_secret"], body)
-    request = urllib.request.Request(url, body, headers, method="POST")
-    opener = urllib.request.build_opener(_NoRedirect, urllib.request.HTTPSHandler(context=tls()))
-    with opener.open(request, timeout=TIMEOUT):
-        return ""
+    key = secrets.get("webhook_secret")
+    http.post(url, body, settings, secrets, {SIGNATURE: signature(key, body)} if key else {})
+    return ""
+
+
+def send_heartbeat(settings: dict[str, Any], secrets: dict[str, str], message: Message) -> str:
+    http.post(secrets["webhook_url"], b"{}", settings, secrets)
+    return ""
 
 
 def _own_body(message: Message) -> WebhookBody:
-    subject = f"[Calamari] {message.subject}"
+    subject, news = f"[Calamari] {message.subject}", message.news
     return WebhookBody(
         message.id,
         message.is_test,
@@ -65,6 +62,8 @@ def _own_body(message: Message) -> WebhookBody:
         message.count,
         message.events,
         message.link or None,
+        [it.row() for it in (*news.begun, *news.worse)] if news else None,
+        [it.row() for it in news.ended] if news else None,
     )
 
 

@@ -13,7 +13,7 @@ from gevent.event import Event
 from ...base.clock import now
 from ...errors import NotDelivered
 from ...persistence import notifications as table
-from ...persistence.notifications import PROGRESS, Target
+from ...persistence.notifications import PROGRESS, Mark, Target
 from ...persistence.store import Store
 from . import incidents
 from .delivery import deliver
@@ -37,7 +37,14 @@ class DeliveryWorker:
     target cannot be reached, new events wait for the following message.
     """
 
-    def __init__(self, store: Store, target: Target, clock: Callable[[], datetime] = now) -> None:
+    def __init__(
+        self,
+        store: Store,
+        target: Target,
+        clock: Callable[[], datetime] = now,
+        is_silenced: Callable[[Mark], bool] = lambda _: False,
+    ) -> None:
+        self._is_silenced = is_silenced
         self.target = target
         self._clock = clock
         self._store = store
@@ -67,7 +74,7 @@ class DeliveryWorker:
             if 0 < delay <= BACKOFF[-1]:  # more than that: the clock was set back
                 return delay
         marks, seen = self._store.run(table.waiting, target)
-        remaining = incidents.remaining(marks, target)
+        remaining = incidents.remaining([it for it in marks if self._is_wanted(it)], target)
         if not remaining:
             if target.sending_until is None:
                 # Not worth a write: after a restart they are just filtered again.
@@ -91,6 +98,10 @@ class DeliveryWorker:
         target.error = partial_error
         self._done(target.sending_until)
         return 0.0
+
+    def _is_wanted(self, mark: Mark) -> bool:
+        is_about_itself = mark.matter == f"server.target/{self.target.id}"
+        return not is_about_itself and not self._is_silenced(mark)
 
     def _done(self, until: int) -> None:
         target = self.target

@@ -178,6 +178,7 @@ class Holds:
                 status=hold.status if hold.failure or not hold.holders else status,
                 user=owner.user,
                 started_at=from_epoch(owner.since),
+                explains=[] if is_due else [hold.claim],
                 progress=() if is_due else None,
             )
 

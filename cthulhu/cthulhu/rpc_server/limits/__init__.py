@@ -33,10 +33,12 @@ LIMITS: dict[str, type[Limit]] = {
     "key": hosts.Keys,
     "notification_target": clusters.NotificationTargets,
     "orchestrator": clusters.Orchestrators,
+    "problem": clusters.FiltersItself,
     "recovery_plan": clusters.RecoveryPlans,
     "request": clusters.FiltersItself,
     "search": clusters.FiltersItself,
     "server": hosts.Servers,
+    "silence": clusters.Silences,
     "work": clusters.FiltersItself,
     "work_pause": clusters.Clusters,
 }

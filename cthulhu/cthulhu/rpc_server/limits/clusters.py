@@ -119,6 +119,14 @@ class AlertMutes(Limit):
         return None
 
 
+class Silences(OfCluster):
+    def check_change(self, change: Change) -> None:
+        if change.id is not None:
+            self.get(change.id)
+        elif change.attributes.get("fsid") not in [*self.share.clusters]:
+            raise ClusterLimited.of("A silence that is not limited to one of your clusters")
+
+
 class NotificationTargets(Limit):
     def shown(self, row: Any) -> Any:
         return row if row.clusters and self.share.clusters.issuperset(row.clusters) else None

@@ -43,6 +43,11 @@ class ScheduleWatch:
     def register(self, hooks: Hooks) -> None:
         hooks.on_tick.append(self._tick)
 
+    def failing(self, fsid: str) -> list[str]:
+        """Return the path and the problem of each schedule that has stopped, or will."""
+        watched = (entry for (cluster, _), entry in self._watched.items() if cluster == fsid)
+        return [f"{path}: {code}" for entry in watched for path, code in entry.told.items()]
+
     def _tick(self) -> None:
         before, self._watched = self._watched, {}
         for view in (cluster.view for cluster in self._clusters()):

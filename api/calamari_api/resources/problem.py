@@ -1,0 +1,61 @@
+"""What is wrong now, with one entry for each cause."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import msgspec
+
+from calamari_api.clusters import LABEL
+from calamari_api.declaration import Resource
+from calamari_api.formats import Time, one_of
+from calamari_api.resources.alert_rule import AlertSeverity
+from calamari_api.scopes import Scope
+
+TOPICS = ("contact", "outage", "service", "health", "alert", "work", "schedule", "server")
+
+
+class ProblemRow(msgspec.Struct, kw_only=True):
+    """One cause, with the health checks and alerts that follow from it."""
+
+    id: str
+    """It stays the same for as long as the problem lasts"""
+    fsid: str | None
+    """null: it is a problem of Calamari itself"""
+    cluster: str | None
+    """The name of the cluster"""
+    topic: Annotated[str, one_of(*TOPICS)]
+    """`contact`: the cluster is lost. `outage`: daemons are down. `service`: I/O is slow, blocked or
+    at risk, although no daemon is down. `server`: Calamari itself"""
+    severity: AlertSeverity
+    """The highest that it has had"""
+    title: str
+    details: list[str]
+    hosts: list[str]
+    """The hosts whose daemons are down"""
+    since: Time
+    is_present: bool
+    """false: its signs are gone, and it ends if they stay away"""
+    is_known: bool
+    """false: its cluster is out of contact, so this is the last known state"""
+    planned: str | None
+    """The work that explains it"""
+    silence: str | None
+    """The id of the silence that covers it"""
+    incident: int | None
+    """The open incident that examines it"""
+    page: str
+    """Its page in the web UI, below Calamari's URL"""
+
+
+RESOURCE = Resource(
+    name="problem",
+    scope=Scope.HEALTH,
+    help="What is wrong now in all clusters and in Calamari itself, with one entry for each cause. "
+    "The worst comes first. Notification targets get this list.",
+    row=ProblemRow,
+    is_global=True,
+    serves_limited=True,
+    list_only=True,
+    query=(LABEL,),
+)

@@ -1,0 +1,79 @@
+"""Targets of kind `alertmanager`: Prometheus' Alertmanager, through its API v2.
+
+It forgets an alert that is not repeated, and tells alerts apart by all their labels.
+"""
+
+from __future__ import annotations
+
+import re
+import time
+from typing import Any
+
+import msgspec
+
+from ...base.clock import from_epoch, iso
+from ...base.timers import scaled
+from . import http
+from .message import Message, link_to
+from .problem import Problem
+
+PATH = "/api/v2/alerts"
+VALID_SECONDS = 3600.0
+"""An alert must outlast a restart of Calamari, or it would be resolved and fire again."""
+HEARTBEAT_VALID_SECONDS = max(scaled(150.0), 15.0)
+TEST_SECONDS = 60.0
+
+
+def send(settings: dict[str, Any], secrets: dict[str, str], message: Message) -> str:
+    now, news = time.time(), message.news
+
+    def alert(problem: Problem, ends_at: float) -> dict[str, Any]:
+        return _alert(problem, ends_at, settings, message.labels.get(problem.key, {}))
+
+    alerts = [alert(problem, now) for problem in (*news.ended, *news.replaced)]
+    alerts += [alert(told.problem, now + VALID_SECONDS) for told in news.told]
+    if message.is_test:
+        alerts.append(_own("CalamariTest", "info", message.text.strip(), now + TEST_SECONDS))
+    elif message.is_working:
+        summary = "Calamari watches its clusters. This alert always fires"
+        alerts.append(_own("CalamariHeartbeat", "none", summary, now + HEARTBEAT_VALID_SECONDS))
+    url = secrets["webhook_url"]
+    url = url if PATH in url else url.rstrip("/") + PATH
+    http.post(url, msgspec.json.encode(alerts), settings, secrets)
+    return ""
+
+
+def _alert(
+    problem: Problem, ends_at: float, settings: dict[str, Any], labels: dict[str, str]
+) -> dict[str, Any]:
+    """Only what stays the same while the problem lasts is a label, apart from the severity."""
+    identity = {
+        "alertname": "CalamariProblem",
+        "problem": problem.name,
+        "severity": problem.severity.name.lower(),
+        "fsid": problem.fsid or "",
+    }
+    notes = {f"label_{re.sub(r'[^A-Za-z0-9]', '_', name)}": it for name, it in labels.items()}
+    notes |= {
+        "summary": problem.headline,
+        "description": "\n".join(problem.details),
+        "cluster": problem.cluster or "",
+        "hosts": " ".join(problem.hosts),
+    }
+    alert = {
+        "labels": {name: value for name, value in identity.items() if value},
+        "annotations": {name: value for name, value in notes.items() if value},
+        "startsAt": iso(from_epoch(min(problem.since, ends_at))),
+        "endsAt": iso(from_epoch(ends_at)),
+    }
+    link = link_to(settings, problem.page)
+    return alert | {"generatorURL": link} if link else alert
+
+
+def _own(name: str, severity: str, summary: str, ends_at: float) -> dict[str, Any]:
+    return {
+        "labels": {"alertname": name, "severity": severity},
+        "annotations": {"summary": summary},
+        "startsAt": iso(from_epoch(time.time())),
+        "endsAt": iso(from_epoch(ends_at)),
+    }

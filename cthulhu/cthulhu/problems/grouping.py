@@ -1,0 +1,168 @@
+"""Makes one problem of each cause in a cluster. These functions are pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from calamari_api.resources.incident import IncidentRow
+from calamari_api.resources.work import Kind, State
+
+from ..events.event import Severity
+from ..monitoring.notifications.problem import Problem
+from ..work.claims import Work
+from .outages import Outage
+from .planned import Planned
+from .signs import Role, Sign, shortened
+
+LEAD_SECONDS = 120.0
+"""A sign that began longer than this before an outage does not follow from it."""
+MOST_DETAILS = 20
+
+
+@dataclass(frozen=True)
+class Facts:
+    outages: Sequence[Outage]
+    began_at: Mapping[str, float]
+    """By the name of each outage."""
+    signs: Sequence[Sign]
+    planned_signs: Mapping[str, Work]
+    """By their subjects, the signs that work explains by itself, such as its flags."""
+    work: Sequence[Work]
+    planned: Planned
+    incident: IncidentRow | None
+    now: float
+
+
+def problems_of(facts: Facts) -> list[Problem]:
+    """Return the problems, without their cluster."""
+    outages = [_of_outage(outage, facts) for outage in facts.outages]
+    failures = [problem for problem in outages if not problem.planned]
+    others, service = [], []
+    for sign in facts.signs:
+        work = facts.planned_signs.get(sign.subject)
+        causes = [] if work else _causes(sign, failures or outages)
+        for cause in causes or ([it for it in outages if it.planned][:1] if work else []):
+            _add_effect(cause, sign)
+        if causes or (work and len(failures) < len(outages)):
+            continue
+        if sign.role is Role.OF_ABSENCE:
+            service.append(sign)
+        else:
+            others.append(_of_sign(sign, work))
+    if service:
+        others.insert(0, _of_service(service, None if failures else facts.planned.of_service()))
+    for problem in failures:
+        problem.details += [
+            f"Meanwhile: {it.title}, for {it.planned}" for it in outages if it.planned
+        ]
+    problems = [*outages, *others]
+    problems += _of_work(facts, problems)
+    _add_incident(facts.incident, problems)
+    for problem in problems:
+        problem.details = shortened(problem.details, MOST_DETAILS)
+    return problems
+
+
+def _of_outage(outage: Outage, facts: Facts) -> Problem:
+    since = facts.began_at[outage.name]
+    work = facts.planned.of_outage(outage, facts.now - since)
+    return Problem(
+        name=outage.name,
+        topic="outage",
+        title=outage.title,
+        details=outage.details,
+        subjects=frozenset(outage.daemons),
+        hosts=outage.hosts,
+        since=since,
+        planned=work.name if work else None,
+        page="health",
+    )
+
+
+def _causes(sign: Sign, outages: Sequence[Problem]) -> list[Problem]:
+    if sign.role is Role.OWN:
+        return []
+    return [
+        outage
+        for outage in outages
+        if sign.role is Role.OF_ABSENCE or not outage.planned
+        if sign.since >= outage.since - LEAD_SECONDS
+    ]
+
+
+def _add_effect(cause: Problem, sign: Sign) -> None:
+    cause.effects |= {sign.subject}
+    cause.severity = min(cause.severity, sign.severity)
+    cause.details = [*cause.details, sign.title]
+    if sign.severity <= Severity.ERROR and cause.planned:
+        cause.details.append(f"This goes beyond what {cause.planned} explains")
+        cause.planned = None
+    if sign.severity is Severity.CRITICAL:
+        cause.title += ", and I/O is blocked"
+
+
+def _of_sign(sign: Sign, work: Work | None) -> Problem:
+    return Problem(
+        name=sign.subject.replace(" ", "/"),
+        topic=sign.topic,
+        severity=sign.severity,
+        title=sign.title,
+        details=[*sign.details],
+        subjects=frozenset([sign.subject]),
+        since=sign.since,
+        planned=work.name if work else None,
+        page=sign.page,
+    )
+
+
+def _of_service(signs: Sequence[Sign], work: Work | None) -> Problem:
+    """Return one problem for all signs of slow, blocked or degraded service."""
+    worst, *others = sorted(signs, key=lambda sign: (sign.severity, sign.since, sign.subject))
+    problem = _of_sign(worst, work if worst.severity > Severity.ERROR else None)
+    problem.name, problem.topic = "service", "service"
+    problem.details += [sign.title for sign in others]
+    problem.subjects = frozenset(sign.subject for sign in signs)
+    problem.since = min(sign.since for sign in signs)
+    return problem
+
+
+def _of_work(facts: Facts, problems: Sequence[Problem]) -> Iterator[Problem]:
+    """Yield the work that needs a person, unless that follows from a failure."""
+    failures = [it for it in problems if it.topic == "outage" and not it.planned]
+    for work in facts.work:
+        if work.state is not State.NEEDS_PERSON or work.kind is Kind.REQUEST:
+            continue
+        title, subject = f"{work.name} needs a person", f"work {work.id}"
+        for failure in failures:
+            failure.effects |= {subject}
+            failure.details = [*failure.details, f"{title}: {work.status}"]
+        if not failures:
+            yield Problem(
+                name=f"work/{work.id}",
+                topic="work",
+                title=title,
+                details=[work.status],
+                subjects=frozenset([subject]),
+                since=facts.now,
+                page="work",
+            )
+
+
+def _add_incident(incident: IncidentRow | None, problems: Sequence[Problem]) -> None:
+    """Name the suspect in the problems that the incident examines."""
+    if incident is None:
+        return
+    codes = {f"check {sign.partition(':')[0]}" for sign in incident.signs}
+    for problem in problems:
+        if problem.planned or not (
+            problem.topic in ("outage", "service") or problem.subjects & codes
+        ):
+            continue
+        problem.incident, problem.page = incident.id, f"health/incident/{incident.id}"
+        suspect = next((it for it in incident.suspects if it.confidence != "weak"), None)
+        if suspect and (
+            not problem.hosts or (suspect.host or "").split(".")[0] in ("", *problem.hosts)
+        ):
+            finding = f"The suspect is {suspect.name}, on {suspect.confidence} evidence"
+            problem.details = [". ".join([finding, *suspect.reasons[:1]]), *problem.details]

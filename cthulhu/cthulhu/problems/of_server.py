@@ -1,0 +1,152 @@
+"""ServerWatch: the problems of Calamari itself. It notices them without the database."""
+
+from __future__ import annotations
+
+import contextlib
+import logging
+import os
+import time
+from collections.abc import Iterator
+from pathlib import Path
+
+import gevent
+from django.db import Error as DatabaseError
+
+from ..base.clock import from_epoch
+from ..base.timers import scaled
+from ..config import Config
+from ..events.event import Severity
+from ..metrics.disk_space import MIB, DiskSpace
+from ..monitoring.notifications.notifier import Notifier
+from ..monitoring.notifications.problem import Problem
+from ..monitoring.notifications.problem_worker import subject_of
+from ..persistence import work as rows
+from ..persistence.store import Store
+from ..remote.gateway import Gateway
+
+log = logging.getLogger(__name__)
+
+PROBE_SECONDS = max(scaled(30.0), 3.0)
+DATABASE_SILENT_SECONDS = 2 * PROBE_SECONDS
+DOWNTIME_SECONDS = max(scaled(180.0), 30.0)
+"""A restart or an upgrade takes less."""
+FAILING_SECONDS = max(scaled(120.0), 10.0)
+ALIVE = "alive"
+"""The kind and the id of the record with the time at which a cthulhu last worked."""
+RESERVE = "reserve"
+
+
+class ServerWatch:
+    def __init__(self, config: Config, store: Store, gateway: Gateway, notifier: Notifier) -> None:
+        self._config = config
+        self._store = store
+        self._gateway = gateway
+        self._notifier = notifier
+        self._written_at = time.monotonic()
+        self._database_error = ""
+        self._looked_at: float | None = None
+        """In epoch seconds, because the monotonic clock stands still while a machine sleeps."""
+        self._downtime: Problem | None = None
+
+    def restore(self) -> None:
+        times = [data for data in self._store.run(rows.load, ALIVE) if isinstance(data, float)]
+        self._looked_at = max(times, default=None)
+
+    def start(self) -> None:
+        gevent.spawn(self._probe_forever)
+
+    @property
+    def has_database(self) -> bool:
+        return time.monotonic() - self._written_at < DATABASE_SILENT_SECONDS
+
+    def problems(self, now: float) -> Iterator[Problem]:
+        disks = [*self._of_disks(now)]
+        yield from disks
+        if not self.has_database and not any(it.severity is Severity.ERROR for it in disks):
+            why = self._database_error or "It does not answer"
+            lost = "Calamari still watches the clusters, but stores nothing and refuses changes"
+            title = "Calamari cannot write to its database"
+            yield _problem("database", Severity.ERROR, title, now, why, lost)
+        if error := self._gateway.error:
+            title = "Calamari cannot reach Salt, so it sees no cluster"
+            yield _problem("salt", Severity.ERROR, title, now, error)
+        yield from self._of_targets(now)
+        yield from self._of_downtime(now)
+
+    def _of_disks(self, now: float) -> Iterator[Problem]:
+        disks = {}
+        for path in (self._config.whisper_path, self._config.state_dir):
+            with contextlib.suppress(OSError):
+                disks[path.stat().st_dev] = path, DiskSpace.of(path)
+        for path, space in disks.values():
+            if path == self._config.state_dir:
+                _keep_reserve(path / RESERVE, space)
+            if not space.is_low:
+                continue
+            severity = Severity.ERROR if space.stops_metrics else Severity.WARNING
+            title = f"The disk of {path} is {'full' if space.stops_metrics else 'nearly full'}"
+            details = [f"{space.free // MIB} of {space.total // MIB} MiB are free"]
+            details += [
+                "Calamari creates no new series of metrics until it has more room"
+            ] * space.stops_metrics
+            name = "disk" if path == self._config.state_dir else "disk of metrics"
+            yield _problem(name, severity, title, now, *details)
+
+    def _of_targets(self, now: float) -> Iterator[Problem]:
+        for target in self._notifier.targets():
+            since = target.failing_since.timestamp() if target.failing_since else now
+            if target.enabled and now - since >= FAILING_SECONDS:
+                title = f"The notification target {target.name} cannot be reached"
+                problem = _problem(subject_of(target), Severity.WARNING, title, since, target.error)
+                problem.settle_seconds = 0
+                yield problem
+
+    def _of_downtime(self, now: float) -> Iterator[Problem]:
+        """Yield it for a while after its end, so that every target gets it."""
+        if self._looked_at is not None and now - self._looked_at > DOWNTIME_SECONDS:
+            span = f"{_clock(self._looked_at)} to {_clock(now)} UTC"
+            title = f"Calamari did not run for {round((now - self._looked_at) / 60)} minutes"
+            detail = f"Nothing was watched from {span}"
+            self._downtime = _problem("downtime", Severity.WARNING, title, now, detail)
+            self._downtime.settle_seconds = 0
+        self._looked_at = now
+        if self._downtime and now - self._downtime.since < DOWNTIME_SECONDS:
+            yield self._downtime
+
+    def _probe_forever(self) -> None:
+        while True:
+            try:
+                self._store.run(rows.save, ALIVE, ALIVE, time.time())
+            except DatabaseError as error:
+                self._database_error = " ".join(str(error).split())[:200]
+            else:
+                self._written_at, self._database_error = time.monotonic(), ""
+            gevent.sleep(PROBE_SECONDS)
+
+
+def _problem(subject: str, severity: Severity, title: str, since: float, *details: str) -> Problem:
+    return Problem(
+        name=subject.replace(" ", "/"),
+        topic="server",
+        severity=severity,
+        title=title,
+        details=[*details],
+        subjects=frozenset([subject]),
+        since=since,
+    )
+
+
+def _keep_reserve(path: Path, space: DiskSpace) -> None:
+    """Give the reserved space to the database when the disk is full, and take it back later."""
+    try:
+        if space.is_full:
+            path.unlink(missing_ok=True)
+        elif not path.exists() and not DiskSpace(space.total, space.free - space.reserve).is_low:
+            with open(os.open(path, os.O_WRONLY | os.O_CREAT, 0o600), "wb") as file:
+                os.posix_fallocate(file.fileno(), 0, space.reserve)
+    except OSError as error:
+        log.debug("The reserve %s cannot be changed: %s", path, error)
+
+
+def _clock(seconds: float) -> str:
+    return f"{from_epoch(seconds):%Y-%m-%d %H:%M}"
