@@ -1,5 +1,6 @@
 """What an operator can check or do, by the kind of a suspect or by what is wrong with it."""
 
+ON_WEAK_EVIDENCE = "Change nothing on this evidence. Look at the timeline and the graphs first."
 ADVICE = {
     "disk": "Check its SMART data and its cable, and replace it if it stays slow or has errors.",
     "db_device": "Check its SMART data and its wear. If it fails, all of these OSDs are lost.",
@@ -11,6 +12,8 @@ ADVICE = {
     "no_space": "Enlarge its device with `ceph-bluestore-tool bluefs-bdev-expand`, or replace the OSD.",
     "stopped": "Start the OSDs again: some PGs cannot do without them.",
     "full": "Add OSDs, delete data, or move PGs away from it.",
+    "overweight": "Lower its CRUSH weight until it fits its size.",
+    "monitor_disk": "Make room on the file system of its data directory, and start it if it has ended.",
     "link": "Check the cable, the transceiver, the switch port and the MTU at both ends.",
     "host": "Check its power, its network, its disk controller, its memory and its load.",
     "firewall": "Check its firewall. The ports from ms_bind_port_min to ms_bind_port_max must be open.",

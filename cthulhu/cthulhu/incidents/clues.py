@@ -28,6 +28,14 @@ def clue(code: str, **values: Any) -> Clue:
     return Clue(code, _SOURCES[code], {name: stored(it) for name, it in values.items()})
 
 
+def _amount(size: float) -> str:
+    for unit in ("KiB", "MiB", "GiB"):
+        size /= 1024
+        if size < 1024:
+            return f"{size:.1f} {unit}"
+    return f"{size / 1024:.1f} TiB"
+
+
 class _Formatter(Formatter):
     def format_field(self, value: Any, format_spec: str) -> str:
         if format_spec == "time":
@@ -36,6 +44,8 @@ class _Formatter(Formatter):
             return names_of(value)
         if format_spec == "size":
             return f"{value / 2**20:.1f} MiB"
+        if format_spec == "amount":
+            return _amount(value)
         if format_spec == "setting":
             return "its default" if value is None else str(value)
         return "nothing" if value is None else format(value, format_spec)

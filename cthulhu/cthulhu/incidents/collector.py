@@ -10,6 +10,7 @@ from collections.abc import Callable, Collection, Sequence
 from datetime import UTC, datetime
 from functools import partial
 from itertools import chain, islice
+from pathlib import Path
 
 import gevent
 import msgspec
@@ -23,7 +24,7 @@ from ..cluster.monitor import ClusterMonitor
 from ..cluster.pg_reports import why_figures_are_missing
 from ..cluster.sync_objects import SyncType
 from ..errors import AgentFailed, CalamariError
-from . import busy_images, damage
+from . import busy_images, damage, space
 from .background_work import BackgroundWork
 from .case import osds_in
 from .damaged_objects import image_and_owner, images_for
@@ -83,7 +84,9 @@ class Collector:
         work: BackgroundWork,
         before: Round | None,
         suspected: Sequence[int],
+        metrics: Path | None = None,
     ) -> None:
+        self._before, self._metrics = before, metrics
         self._cluster, self._view, self._layout = cluster, cluster.view, layout
         self._round = found = Round(time.time(), checks_of(cluster))
         found.blocked = {
@@ -123,6 +126,9 @@ class Collector:
         calls["The crash reports"] = partial(self._crashes, since)
         calls["The busiest images"] = partial(busy_images.collect, self._view, found, images)
         calls["What blocks peering"] = self._blocking
+        calls["The fill of the OSDs"] = partial(
+            space.collect, self._view, found, self._before, self._metrics, TIMEOUT
+        )
         lines = found.checks.get("PG_DAMAGED", [])
         pgs = [it[1] for it in map(_INCONSISTENT.match, lines) if it]
         log = [it.text for it in timeline if it.kind == "log"]

@@ -12,7 +12,7 @@ from calamari_api.resources.incident import Clue, RuledOut, Suspect
 from . import attempts, damage, steps
 from .advice import ADVICE
 from .case import LEAD, Case, Subject
-from .causes import clients
+from .causes import clients, options, services
 from .clues import clue, sentence
 from .hypothesis import Depth, Hypothesis
 from .judging import Judgement, confidence_of, judge
@@ -44,6 +44,7 @@ def update(incident: Incident, case: Case, stoppable: Container[str] | None = ()
         if attempts.withdrawn(incident) != withdrawn:
             judgement = judge(case, attempts.withdrawn(incident))
     _keep_images(incident, case, judgement)
+    services.recall_full_disks(case, judgement.standing, incident.suspects)
     _review_former(incident, judgement)
     current = [it for it in judgement.standing if not _is_aftermath(incident, it, case.now.when)]
     _add_current(incident, current, case.now.when)
@@ -79,26 +80,40 @@ def _keep_images(incident: Incident, case: Case, judgement: Judgement) -> None:
 def _review_former(incident: Incident, judgement: Judgement) -> None:
     """Of the suspects that this round does not show."""
     current = {it.subject.id for it in judgement.standing}
-    refutations = {it.subject.id: it.refutation for it in judgement.dropped}
+    dropped = {hypothesis.subject.id: hypothesis for hypothesis in judgement.dropped}
     withdrawn = attempts.withdrawn(incident)
     for former in [*incident.suspects]:
         standing = incident.standings.setdefault(former.id, Standing())
         former.step, former.is_current = None, former.id in current
         if former.is_current:
             continue
-        against = (
-            clue("step_did_not_help") if former.id in withdrawn else refutations.get(former.id)
-        )
-        if against and against.code in TROUBLE_HAS_ENDED:
-            against = None
+        against = _against_the_past(dropped.get(former.id), standing)
+        if former.id in withdrawn:
+            against = clue("step_did_not_help")
         is_replaced = any(_replaces(it, former, standing) for it in judgement.standing)
         standing.doubts = standing.doubts + 1 if against or is_replaced else 0
         needed = min(max(1, standing.rounds), MOST_DOUBTS - is_replaced)
-        was_fleeting = standing.rounds == 1 and standing.gravity < GRAVITY[Kind.DOWN]
+        is_slight = standing.gravity < GRAVITY[Kind.DOWN] or former.confidence == "weak"
+        was_fleeting = standing.rounds == 1 and is_slight
         if standing.doubts >= needed or was_fleeting or former.id in withdrawn:
             incident.suspects.remove(former)
             if against:
                 incident.ruled_out.insert(0, _ruled_out(former, against))
+
+
+def _against_the_past(dropped: Hypothesis | None, standing: Standing) -> Clue | None:
+    """Return the refutation of a suspect, unless it only shows that the fault has passed."""
+    if dropped is None or dropped.refutation is None:
+        return None
+    code = dropped.refutation.code
+    if code in TROUBLE_HAS_ENDED or (code == "explained" and _is_fading(dropped, standing)):
+        return None
+    return dropped.refutation
+
+
+def _is_fading(hypothesis: Hypothesis, standing: Standing) -> bool:
+    """Return whether this round shows less of the suspect's mechanism than an earlier one did."""
+    return hypothesis.depth < standing.depth
 
 
 def _replaces(new: Hypothesis, former: Suspect, standing: Standing) -> bool:
@@ -126,13 +141,16 @@ def _add_current(incident: Incident, hypotheses: Sequence[Hypothesis], now: floa
     suspects = {it.id: it for it in incident.suspects}
     for it in hypotheses:
         standing = incident.standings.setdefault(it.subject.id, Standing())
-        standing.rounds, standing.doubts, standing.depth = standing.rounds + 1, 0, it.depth
-        standing.about = [*sorted(it.about, key=str)[:100]]
+        is_fading = it.subject.id in suspects and _is_fading(it, standing)
+        standing.rounds, standing.doubts = standing.rounds + 1, 0
+        if not is_fading:
+            standing.depth, standing.about = it.depth, [*sorted(it.about, key=str)[:100]]
         standing.explains, standing.seen_at = [*sorted(it.explains, key=str)[:200]], now
         standing.gravity = max(
             standing.gravity, *(GRAVITY.get(each.kind, 0) for each in it.explains)
         )
-        has_rival = any(each.code == "rival" for each in it.unchecked)
+        # What is left of a passing fault has many explanations, which say nothing about the fault
+        has_rival = not is_fading and any(each.code == "rival" for each in it.unchecked)
         if standing.rounds == 1:
             it.cannot_check("first_round")
             if (
@@ -162,7 +180,22 @@ def _add_ruled_out(incident: Incident, dropped: Sequence[Hypothesis]) -> None:
         found.pop(suspect.id, None)
         if any(it.code in ("more_demand", "more_work") for it in suspect.clues):
             found.pop(clients.ANY.id, None)
-    incident.ruled_out = [*found.values()][:MOST_RULED_OUT]
+    reasons = [reason for suspect in incident.suspects for reason in suspect.clues]
+    kept = [entry for entry in found.values() if not any(_cites(it, entry) for it in reasons)]
+    incident.ruled_out = kept[:MOST_RULED_OUT]
+
+
+def _cites(reason: Clue, entry: RuledOut) -> bool:
+    """Return whether a suspect's reason is this change, which then has a part in the trouble."""
+    values = reason.values
+    if reason.code == "option_changed":
+        return entry.id == options.subject_of(values["section"], values["option"]).id
+    if reason.code == "option_overridden":
+        return entry.kind == "option" and entry.id.endswith(f":{values['option']}")
+    if reason.code in ("crush_changed_host", "crush_changed_osds"):
+        items = [values.get("host"), *(f"osd.{osd}" for osd in values["osds"])]
+        return entry.id in {f"crush:{item}" for item in items}
+    return "item" in values and entry.id == f"crush:{values['item']}"
 
 
 def _ruled_out(it: Subject | Suspect, against: Clue) -> RuledOut:

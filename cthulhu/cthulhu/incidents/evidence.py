@@ -141,6 +141,23 @@ class BusyImage(Struct):
     owner: str | None = None
 
 
+class Fill(Struct):
+    """Of a full OSD, beside the median of its device class."""
+
+    share: float
+    peers_share: float
+    relative_size: float
+    relative_weight: float
+
+
+class Growth(Struct):
+    """Of the bytes that a pool stores."""
+
+    bytes: float
+    seconds: float
+    stored: float
+
+
 class Round(Struct):
     when: float
     checks: dict[str, list[str]] = {}
@@ -177,3 +194,6 @@ class Round(Struct):
     """The MDS daemons whose beacons the monitors miss."""
     vacated: list[str] = []
     """See `RankWatch`."""
+    fills: dict[int, Fill] = {}
+    growth: dict[int, Growth] = {}
+    """By pool, for those of the full OSDs."""

@@ -141,8 +141,9 @@ class Investigation:
         offers = filter(None, (incident.offer, *(it.offer for it in incident.attempts)))
         images = {it.suspect.partition(":")[2] for it in offers if it.effect == "limit"}
         timeline.add_log(cluster)
+        metrics = self._dependencies.config.whisper_path
         found = Collector(
-            cluster, layout, self._latency, self._work, self._before, suspected
+            cluster, layout, self._latency, self._work, self._before, suspected, metrics
         ).collect(incident.opened_at - 900, timeline.entries, images)
         found.earlier_checks = incident.first_checks
         if cluster.stale:

@@ -21,6 +21,7 @@ from calamari_api.resources.incident import (
 from calamari_api.scopes import Scope
 
 from ..base.clock import from_epoch, iso
+from .advice import ON_WEAK_EVIDENCE
 from .signs import BLOCKED, Sign
 
 T = TypeVar("T")
@@ -32,6 +33,7 @@ PLANNED = "stopped"
 SCOPES = {
     **dict.fromkeys(("pool", "object"), Scope.POOL),
     **dict.fromkeys(("crush", "rule", "item"), Scope.CRUSH),
+    **dict.fromkeys(("crush_changed_host", "crush_changed_osds"), Scope.CRUSH),
     **{"option": Scope.CONFIG, "daemon": Scope.HEALTH, "image": Scope.RBD, "s3_bucket": Scope.S3},
     **{"user": Scope.LOG, "ceph_logs": Scope.LOG},
 }
@@ -50,7 +52,7 @@ class Standing(msgspec.Struct):
     depth: int = 0
     about: list[tuple[str, int | str]] = []
     explains: list[tuple[str, int | str]] = []
-    """These three are those of its last hypothesis."""
+    """These are those of its last hypothesis; `depth` and `about` of the last of its deepest."""
     seen_at: float = 0
 
 
@@ -132,6 +134,7 @@ class Incident(msgspec.Struct):
             }
             return replace(
                 it,
+                advice=ON_WEAK_EVIDENCE if it.confidence == "weak" else it.advice,
                 step=it.step if is_open else None,
                 is_current=it.is_current and is_open,
                 reasons=[reason for reason in it.reasons if reason not in unread],

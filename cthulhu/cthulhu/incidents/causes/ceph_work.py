@@ -5,12 +5,14 @@ Then PGs are in that state, and the OSDs read and write more than the clients ac
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+
+from calamari_api.resources.incident import Clue
 
 from .. import counters, load
 from ..background_work import RUNNING
-from ..case import RECENT_CHANGE, Case, Subject, time_of
-from ..clues import CONTEXT
+from ..case import RECENT_CHANGE, Case, Change, Subject, time_of
+from ..clues import CONTEXT, clue
 from ..hypothesis import Depth, Hypothesis
 from ..symptoms import SLOW, SPREADING, Kind, Symptoms
 from . import options, placement
@@ -27,6 +29,8 @@ OPTIONS = {
     "scrub": re.compile("scrub|mclock_profile"),
     "snaptrim": re.compile("trim|mclock_profile"),
 }
+AT_ONCE_SECONDS = 2.0
+_OSD_ITEM = re.compile(r"item osd\.(\d+)")
 
 
 def hypotheses(case: Case, seen: Symptoms) -> Iterator[Hypothesis]:
@@ -60,12 +64,27 @@ def _subject(kind: str) -> Subject:
     return Subject("work", kind, NAMES[kind])
 
 
+def _of_one_command(case: Case, changes: Sequence[Change]) -> Clue | None:
+    """Describe the newest change of CRUSH as a whole, if it has changed several OSDs."""
+    newest = changes[0]
+    fields = [change.field for change in changes if newest.when - change.when <= AT_ONCE_SECONDS]
+    osds = {int(found[1]) for found in map(_OSD_ITEM.fullmatch, fields) if found}
+    if newest.kind != "crush_node" or len(osds) < 2:
+        return None
+    for host in case.layout.by_host(osds):
+        if osds == {*case.layout.osds_of[host]}:
+            return clue("crush_changed_host", host=host, osds=osds)
+    return clue("crush_changed_osds", osds=osds)
+
+
 def _add_origin(case: Case, it: Hypothesis, kind: str) -> None:
     """What has started the work says nothing about its effect, so it is only context."""
     if kind == "backfill":
         pools = case.layout.osd_map.pool_by_id
         moving = [pools[pool] for pool in case.now.pgs if pool in pools]
-        for change, _, found in [*placement.changes_of(case, moving)][:1]:
+        changes = [*placement.changes_of(case, moving)]
+        for change, _, single in changes[:1]:
+            found = _of_one_command(case, [other for other, _, _ in changes]) or single
             found.source = CONTEXT
             it.clues.append(found)
             it.support_by_author(case, change, "osd ")

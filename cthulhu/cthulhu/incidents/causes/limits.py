@@ -14,6 +14,7 @@ FULL = (
     ("PG_BACKFILL_FULL", "OSD_BACKFILLFULL", "backfillfull_ratio"),
 )
 """The check of the effect, that of the OSDs, and the ratio."""
+OVERWEIGHT_FACTOR = 1.25
 _FOR_RECOVERY = "waiting for missing object", "waiting for degraded object"
 
 
@@ -49,12 +50,32 @@ def hypotheses(case: Case, seen: Symptoms) -> Iterator[Hypothesis]:
             yield it
         for osd in [] if lowered else osds_in(case.now.checks.get(check, []))[:3]:
             it = blocking(case.osd(osd), f"{ratio} {osd}", check)
-            it.advice = "full"
+            _explain_fill(case, it, osd)
             yield it
         break  # an OSD that is full refuses backfill too
     yield from _noup(case, seen)
     yield from _nodown(case, seen)
     yield from _norecover(case, seen)
+
+
+def _explain_fill(case: Case, hypothesis: Hypothesis, osd: int) -> None:
+    """Add why this OSD has filled up, and the advice that fits."""
+    hypothesis.advice = "full"
+    if fill := case.now.fills.get(osd):
+        hypothesis.support("fill", share=fill.share, peers=fill.peers_share)
+        if fill.relative_weight >= OVERWEIGHT_FACTOR * fill.relative_size:
+            hypothesis.support("overweight", weight=fill.relative_weight, size=fill.relative_size)
+            hypothesis.advice = "overweight"
+    osd_map, growth = case.layout.osd_map, case.now.growth
+    if pools := growth.keys() & osd_map.pools_by_osd.get(osd, ()):
+        pool = max(pools, key=lambda number: growth[number].bytes)
+        hypothesis.support(
+            "pool_grew",
+            pool=osd_map.pool_by_id[pool].name,
+            bytes=growth[pool].bytes,
+            minutes=max(1, round(growth[pool].seconds / 60)),
+            stored=growth[pool].stored,
+        )
 
 
 def _flagged(case: Case, flag: str, osds: set[int]) -> set[int]:

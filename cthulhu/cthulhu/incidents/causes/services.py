@@ -5,9 +5,9 @@ Ceph names these in its health details and in its log."""
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
-from calamari_api.resources.incident import Clue
+from calamari_api.resources.incident import Clue, Suspect
 
 from ..case import Case, Subject
 from ..clues import clue
@@ -54,6 +54,31 @@ def hypotheses(case: Case, seen: Symptoms) -> Iterator[Hypothesis]:
             it = Hypothesis(Subject.named("daemon", daemon), Depth.GUESS, {SLOW})
             it.support("ceph_reports", check="SLOW_OPS", quote=line.rstrip("."))
             yield it
+
+
+def recall_full_disks(
+    case: Case, standing: Iterable[Hypothesis], former: Iterable[Suspect]
+) -> None:
+    """Name its full disk among the reasons of a monitor: Ceph drops that check when it has ended."""
+    lines = [
+        *case.now.earlier_checks.get("MON_DISK_CRIT", []),
+        *(
+            reason.values["quote"]
+            for suspect in former
+            for reason in suspect.clues
+            if reason.code == "disk_was_full" or reason.values.get("check") == "MON_DISK_CRIT"
+        ),
+        *case.now.checks.get("MON_DISK_CRIT", []),
+    ]
+    matches = filter(None, map(IN_HEALTH["MON_DISK_CRIT"].match, lines))
+    quotes = {f"daemon:{found[1]}": found.string for found in matches}
+    for hypothesis in standing:
+        checks = {reason.values.get("check") for reason in hypothesis.clues}
+        if hypothesis.subject.id in quotes and checks & {"MON_DOWN", "MON_DISK_CRIT"}:
+            hypothesis.advice = "monitor_disk"
+            if "MON_DISK_CRIT" not in checks:
+                quote = quotes[hypothesis.subject.id]
+                hypothesis.clues.insert(0, clue("disk_was_full", quote=quote))
 
 
 def _failed(case: Case) -> Iterator[tuple[str, Clue]]:
