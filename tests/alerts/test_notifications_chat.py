@@ -113,7 +113,7 @@ def test_a_target_is_sent_its_configured_format(calls: Service, web: WebServer, 
         ("https://chat.googleapis.com/v1/spaces/A/messages?key=1&token=2", "google_chat"),
         ("https://discord.com/api/webhooks/1/abc", "discord"),
         ("https://discord.com/api/webhooks/1/abc/slack", "json"),
-        ("https://hooks.slack.com/services/T/B/X", "json"),
+        ("https://hooks.slack.com/services/T/B/X", "slack"),
         ("https://chat.example.com/hooks/1", "json"),
     ],
 )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
@@ -9,14 +10,14 @@ from calamari_api.resources.incident import IncidentRow
 from calamari_api.resources.work import Kind, State
 
 from ..events.event import Severity
-from ..monitoring.notifications.problem import Problem
+from ..monitoring.notifications.problem import LEAD_SECONDS, Problem
 from ..work.claims import Work
 from .outages import Outage
 from .planned import Planned
 from .signs import Role, Sign, shortened
 
-LEAD_SECONDS = 120.0
-"""A sign that began longer than this before an outage does not follow from it."""
+_OF_EACH_OUTAGE = re.compile(r"check (OSD_(\w+_)?DOWN|MON_DOWN|PG_DEGRADED|OSD_FLAGS)")
+"""They have only one beginning for all outages."""
 MOST_DETAILS = 20
 
 
@@ -36,7 +37,7 @@ class Facts:
 
 def problems_of(facts: Facts) -> list[Problem]:
     """Return the problems, without their cluster."""
-    outages = [_of_outage(outage, facts) for outage in facts.outages]
+    outages = _of_outages(facts)
     failures = [problem for problem in outages if not problem.planned]
     others, service = [], []
     for sign in facts.signs:
@@ -64,9 +65,19 @@ def problems_of(facts: Facts) -> list[Problem]:
     return problems
 
 
-def _of_outage(outage: Outage, facts: Facts) -> Problem:
-    since = facts.began_at[outage.name]
-    work = facts.planned.of_outage(outage, facts.now - since)
+def _of_outages(facts: Facts) -> list[Problem]:
+    """Work that needs a person explains its outage only if a failure elsewhere may be the reason."""
+    ages = [facts.now - facts.began_at[outage.name] for outage in facts.outages]
+    works = [*map(facts.planned.of_outage, facts.outages, ages)]
+    if all(works):
+        works = [work if work and work.state is not State.NEEDS_PERSON else None for work in works]
+    return [
+        _of_outage(outage, facts.began_at[outage.name], work)
+        for outage, work in zip(facts.outages, works, strict=True)
+    ]
+
+
+def _of_outage(outage: Outage, since: float, work: Work | None) -> Problem:
     return Problem(
         name=outage.name,
         topic="outage",
@@ -87,7 +98,7 @@ def _causes(sign: Sign, outages: Sequence[Problem]) -> list[Problem]:
         outage
         for outage in outages
         if sign.role is Role.OF_ABSENCE or not outage.planned
-        if sign.since >= outage.since - LEAD_SECONDS
+        if sign.since >= outage.since - LEAD_SECONDS or _OF_EACH_OUTAGE.fullmatch(sign.subject)
     ]
 
 

@@ -85,7 +85,7 @@ def _down_buckets(osd_map: OsdMap) -> dict[int, str]:
     for osd, paths in osd_map.ancestry.items():
         for bucket in paths[0] if paths and osd in osd_map.osd_by_id else ():
             members[bucket].append(osd)
-    found = {}
+    found: dict[int, str] = {}
     for bucket, osds in sorted(members.items(), key=lambda item: len(item[1])):
         if any(osd_map.osd_by_id[osd].up for osd in osds):
             continue

@@ -1,4 +1,4 @@
-"""Planned: what the register of work explains. Work that needs a person explains nothing."""
+"""Planned: what the register of work explains."""
 
 from __future__ import annotations
 
@@ -25,19 +25,20 @@ class Planned:
     """
 
     def __init__(self, work: Sequence[Work], stopped: Mapping[str, str], is_foreign: bool) -> None:
+        self._all_work = work
         self._work = [entry for entry in work if entry.state is not State.NEEDS_PERSON]
         self._stopped = stopped
         self._is_foreign = is_foreign
 
     def of_outage(self, outage: Outage, seconds: float) -> Work | None:
-        """Return work only if every daemon of the outage is explained."""
+        """Return work only if every daemon of the outage is explained. It may need a person."""
         found = [self._of_daemon(*item, seconds) for item in outage.daemons.items()]
         return found[0] if all(found) else None
 
     def _of_daemon(self, daemon: str, host: str, seconds: float) -> Work | None:
         request = work_id(Kind.REQUEST, self._stopped.get(daemon))
         removed = Claim(OSD, daemon.removeprefix("osd."))
-        for work in self._work:
+        for work in self._all_work:
             absence = work.absence
             if absence and (daemon in absence.daemons or is_same_host(absence.host, host)):
                 return work

@@ -12,6 +12,9 @@ from calamari_api.resources.problem import ProblemRow
 from ...base.clock import from_epoch, iso
 from ...events.event import Severity
 
+LEAD_SECONDS = 120.0
+"""A sign that began longer than this before an outage does not follow from it."""
+
 
 class Problem(msgspec.Struct, kw_only=True):
     """A target's record has those that it was told of, so a new field needs a default."""
@@ -56,7 +59,10 @@ class Problem(msgspec.Struct, kw_only=True):
             return False
         if self.name == former.name or self.subjects & former.subjects:
             return True
-        return bool(self.subjects & former.effects or former.subjects & self.effects)
+        is_recent = former.topic == "contact" or self.since - former.since <= LEAD_SECONDS
+        return bool(
+            self.subjects & former.effects or (is_recent and former.subjects & self.effects)
+        )
 
     def row(self, silence: str | None = None) -> ProblemRow:
         return ProblemRow(
