@@ -5,6 +5,8 @@ from __future__ import annotations
 import base64
 import gzip
 import json
+import time
+from contextlib import suppress
 
 import pytest
 
@@ -36,6 +38,7 @@ OPENSTACK = {form: openstack(form, VOLUMES) for form in ("json", "yaml", "table"
 AS_SAVED = {
     "plain": lambda text: text,
     "by Windows": lambda text: "\ufeff" + text.replace("\n", "\r\n"),
+    "from a ticket": lambda text: f"```\n{text}\n```\n",
     "with a prompt": lambda text: f"[root@node1 ~]# list --all\n{text}\n[root@node1 ~]# \n",
 }
 
@@ -64,6 +67,58 @@ def test_no_beginning_of_a_list_makes_a_listed_volume_an_orphan(form):
         except UnreadableList:
             continue
         assert found <= {images[ORPHAN].name}, end
+
+
+@pytest.mark.parametrize(
+    "forms", ["json json", "yaml yaml", "table table", "json yaml", "json table", "table yaml"]
+)
+def test_lists_that_were_appended_to_one_file_are_all_read(forms):
+    first, second = forms.split()
+    text = kubectl(first, PVS[::2]) + kubectl(second, PVS[1::2])
+    assert [*doubts(compared(OF_CSI, text))] == [OF_CSI[ORPHAN].name]
+
+
+def test_lists_that_jq_has_wrapped_are_all_read():
+    first, second = (json.loads(kubectl("json", part)) for part in (PVS[::2], PVS[1::2]))
+    text = json.dumps([first, {"result": second}])
+    assert doubts(compared(OF_CSI, text)) == {OF_CSI[ORPHAN].name: ""}
+
+
+@pytest.mark.parametrize("form", ["table", "csv"])
+def test_a_volume_that_is_called_id_is_no_heading(form):
+    rows = [row | {"Name": "id"} if at == 3 else row for at, row in enumerate(VOLUMES)]
+    comparison = compared(OF_CINDER, openstack(form, rows), complete=True)
+    assert doubts(comparison) == {OF_CINDER[ORPHAN].name: ""}
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        KUBECTL["table"]
+        + KUBECTL["table"]
+        .splitlines()[1]
+        .replace("block", "other")
+        .replace(min(pv["metadata"]["name"] for pv in PVS), "restored".ljust(40)),
+        "".join(f"{pv['metadata']['name']}\n" for pv in PVS) + "restored\n",
+        "".join(
+            f"{name} 1Gi RWO Retain Bound shop/db block 9d\n"
+            for name in [*sorted(pv["metadata"]["name"] for pv in PVS), "restored"]
+        ),
+    ],
+    ids=["of another class", "only names", "without headings"],
+)
+def test_a_persistent_volume_with_a_name_of_its_own_may_have_any_image(text):
+    assert "restored" in doubts(compared(OF_CSI, text))[OF_CSI[ORPHAN].name]
+
+
+def test_a_volume_that_a_file_mentions_outside_its_entries_is_no_orphan():
+    text = OPENSTACK["value"] + f"and {uid(ORPHAN).upper()}\n"
+    assert "mentions it" in doubts(compared(OF_CINDER, text, complete=True)).popitem()[1]
+
+
+def test_a_record_with_a_damaged_id_is_a_doubt():
+    text = openstack("json", [*VOLUMES, cinder_volume(ORPHAN, ID=uid(ORPHAN)[:20])])
+    assert "cannot be read" in doubts(compared(OF_CINDER, text, complete=True)).popitem()[1]
 
 
 def test_a_volume_that_is_newer_than_the_list_is_uncertain():
@@ -151,6 +206,38 @@ def test_all_disks_of_a_listed_guest_are_its_own(form):
     comparison = compared(images, PROXMOX[form], config)
     assert comparison.unlisted == []
     assert [row.name for row in comparison.missing()] == ["ceph:vm-100-disk-7"]
+
+
+def test_a_table_of_pvesh_that_ends_with_an_inner_border_is_cut_off():
+    images = [image(f"vm-{vmid}-disk-0", vmid) for vmid in (100, 102)]
+    text = "┌──┬──┐\n│ id │ type │\n╞══╪══╡\n│ lxc/102 │ lxc │\n├──┼──┤\n"
+    assert "cut off" in doubts(compared(images, text))["vm-100-disk-0"]
+
+
+def test_a_configuration_may_be_a_table_of_pvesh():
+    config = "│ key │ value │\n│ scsi0   │ ceph:vm-101-disk-0,size=8G │\n└──┴──┘\n"
+    assert compared([image("vm-101-disk-0", 1)], config).unlisted == []
+
+
+ODD = {
+    "blanks": lambda size: " " * size + "x",
+    "empty lines": lambda size: "{" + " \n" * size,
+    "one word": lambda size: "- " + "a" * size,
+    "documents": lambda size: "{}" * (size // 10),
+    "columns": lambda size: "ID" + "  a" * (size // 10) + "\nx" * (size // 100),
+    "disks": lambda size: "-disk- " + "scsi0 " * (size // 12) + "scsi0:" + " " * (size // 2),
+    "colours": lambda size: "\x1b[" + "1;" * size,
+    "prompts": lambda size: "a@" * size,
+}
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize("kind", ODD)
+def test_odd_input_takes_no_quadratic_time(kind):
+    began = time.process_time()
+    with suppress(UnreadableList):
+        compared([], ODD[kind](300_000))
+    assert time.process_time() - began < 3
 
 
 @pytest.mark.parametrize(

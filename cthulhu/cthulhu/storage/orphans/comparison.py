@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
@@ -10,11 +11,14 @@ from calamari_api.owners import PLATFORMS
 from calamari_api.resources.orphan_search import MissingVolume, ReadList
 
 from ...base.yielding import yielding
+from ..rbd.owners import UUID
 from .lists import OPENSTACK, Entry, PlatformList
 from .volumes import Volume
 
 FEW = 3
 """Up to this many unlisted volumes are no sign of a second installation."""
+_UUID = re.compile(UUID)
+_PROVISIONED = re.compile(f"(?:pvc|snapcontent)-{UUID}")
 _OF_OPENSTACK = "cinder", "nova", "glance"
 _PARTIAL = {
     "cinder": "It may have only one project",
@@ -142,20 +146,33 @@ class _Platform:
         return {
             entry.size: entry
             for _, entry in self.unmatched
-            if not entry.is_exact
-            if self._kind == "cinder"
-            or (self._kind == "kubernetes" and entry.backend in ("", *self.backends))
+            if not entry.is_exact and self._may_be_here(entry)
         }
+
+    def _may_be_here(self, entry: Entry) -> bool:
+        """A PersistentVolume that somebody has written by hand can have any storage class."""
+        if self._kind != "kubernetes":
+            return self._kind == "cinder"
+        is_by_hand = not _PROVISIONED.fullmatch(entry.name)
+        return is_by_hand or not entry.backend or entry.backend in self.backends
 
     @cached_property
     def _last_keys(self) -> dict[bool, str]:
-        """The greatest key of the volumes and of the snapshots. Lists are sorted by them."""
-        keys = sorted((entry.is_snapshot, _padded(entry.keys[0])) for entry in self._entries)
+        """The key of the last volume and of the last snapshot. Lists are sorted by them."""
+        lasts = (
+            {it.is_snapshot: _padded(it.keys[0]) for it in found.entries} for found in self._lists
+        )
+        keys = sorted(item for last in lasts for item in last.items())
         return dict(keys)
 
     def doubts(self, volume: Volume, is_complete: bool) -> Iterator[str]:
         for found in self._lists:
             yield from (f"{found.file}: {doubt}" for doubt in found.doubts)
+        uuids = (f"uuid:{uuid}" for uuid in _UUID.findall(" ".join(volume.keys)))
+        keys = {*volume.keys, *uuids}
+        for found in self._lists:
+            if not keys.isdisjoint(found.mentions):
+                yield f"{found.file} mentions it, though not as an entry that can be read"
         if not self._listed:
             yield "None of the lists' entries has a volume in this cluster"
         if self._kind == "kubernetes":

@@ -17,12 +17,15 @@ from ...base.yielding import Yielder
 from ...errors import Invalid
 
 MAX_DEPTH = 64
-_JSON = re.compile(r'^[ \t]*(?:\{\s*["}]|\[\s*[{\]])', re.MULTILINE)
+_JSON_HERE = re.compile(r'[ \t]*(?=\{\s*["}]|\[\s*[{\]])')
+_JSON = re.compile(f"^{_JSON_HERE.pattern}", re.MULTILINE)
 _YAML = re.compile(r"^(?:---[ \t]*$|(?:apiVersion|items|kind|volumes):|- [\w -]+:)", re.MULTILINE)
 _COLOURS = re.compile(r"\x1b\[[0-9;]*[A-Za-z]")
 _PROMPTS = re.compile(
     r"^(?:\[?[\w.-]{1,64}@[^\n#$]{1,200}[#$]|\$|PS [^\n>]{1,200}>)(?: .*)?$", re.MULTILINE
 )
+_FENCES = re.compile(r"^```\w*[ \t]*$", re.MULTILINE)
+_DECODER = json.JSONDecoder()
 _PARSER = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
 
 
@@ -38,16 +41,19 @@ class Documents(NamedTuple):
     values: list[Any]
     is_whole: bool
     """Their format proves that the end is not cut off."""
+    rest: str
+    """The text around them, such as a table. Its lines keep their numbers."""
 
 
 def text_of(file: ListFile, most: int) -> str:
-    """Return the text with plain line ends, and without a terminal's colours and prompts.
+    """Return the text with plain line ends, and without colours, prompts and Markdown's fences.
 
     Raises UnreadableList if it has over `most` bytes.
     """
     text = _decoded(_unpacked(file, most)) if isinstance(file.gzip, str) else str(file.content)
     text = text.removeprefix("\ufeff").replace("\r\n", "\n").replace("\r", "\n")
-    return _PROMPTS.sub("", _COLOURS.sub("", text).replace("\xa0", " "))
+    text = _COLOURS.sub("", text).replace("\xa0", " ")
+    return _FENCES.sub("", _PROMPTS.sub("", text))
 
 
 def _unpacked(file: ListFile, most: int) -> bytes:
@@ -70,31 +76,53 @@ def _decoded(data: bytes) -> str:
     return data.decode(json.detect_encoding(data), errors="replace")
 
 
-def documents_in(file: str, text: str) -> Documents | None:
-    """Return the JSON or YAML documents; None if there are none. Raises UnreadableList."""
-    as_json, as_yaml = _JSON.search(text), _YAML.search(text)
-    if as_json and not (as_yaml and as_yaml.start() < as_json.start()):
-        return Documents([*_json_documents(file, text)], is_whole=True)
-    if as_yaml is None:
-        return None
-    skipped = "\n" * text.count("\n", 0, as_yaml.start())
-    values = _yaml_documents(file, skipped + text[as_yaml.start() :])
-    # Most beginnings of YAML are valid, but kubectl ends a list with its kind
-    last = values[-1] if values else None
-    return Documents(values, isinstance(last, dict) and last.get("kind") == "List")
+def documents_in(file: str, text: str) -> Documents:
+    """Return the JSON and YAML documents, which may follow each other. Raises UnreadableList."""
+    values, rest, end, pause = list[Any](), list[str](), 0, Yielder()
+    while True:
+        as_json = _JSON_HERE.match(text, end) or _JSON.search(text, end)
+        start = as_json.end() if as_json else len(text)
+        as_yaml = _YAML.search(text, end, start)
+        rest.append(text[end : as_yaml.start() if as_yaml else start])
+        if as_yaml:
+            skipped = "\n" * text.count("\n", 0, as_yaml.start())
+            values += _yaml_documents(file, skipped + text[as_yaml.start() :])
+            return Documents(values, bool(values) and _is_closed(values[-1]), "".join(rest))
+        if not as_json:
+            return Documents(values, True, "".join(rest))
+        document, end = _json_document(file, text, start)
+        values.append(document)
+        rest.append("\n" * text.count("\n", start, end))
+        pause()
 
 
-def _json_documents(file: str, text: str) -> Iterator[Any]:
-    decoder, end = json.JSONDecoder(), 0
-    while beginning := _JSON.search(text, end):
-        try:
-            document, end = decoder.raw_decode(text, text.index(beginning[0].lstrip(), end))
-        except json.JSONDecodeError as error:
-            why = f"Its JSON is cut off or damaged in line {error.lineno}: {error.msg}"
-            raise UnreadableList.of(file, why) from None
-        except (RecursionError, ValueError):
-            raise UnreadableList.of(file, "Its JSON is not a platform's list") from None
-        yield document
+def _is_closed(document: Any) -> bool:
+    """Most beginnings of YAML are valid, but kubectl prints the kind of a list after its items."""
+    names = (
+        [name for name in document if name in ("items", "kind")] if type(document) is dict else []
+    )
+    return names == ["items", "kind"]
+
+
+def _json_document(file: str, text: str, start: int) -> tuple[Any, int]:
+    try:
+        return _DECODER.raw_decode(text, start)
+    except json.JSONDecodeError as error:
+        why = f"Its JSON is cut off or damaged in line {error.lineno}: {error.msg}"
+        raise UnreadableList.of(file, why) from None
+    except (RecursionError, ValueError):
+        raise UnreadableList.of(file, "Its JSON is not a platform's list") from None
+
+
+def _mappings(items: list[Any]) -> Iterator[dict[Any, Any]]:
+    """A repeated key begins another mapping: `>>` appends kubectl's lists without a separator."""
+    mapping: dict[Any, Any] = {}
+    for key, value in zip(items[::2], items[1::2], strict=True):
+        if key in mapping:
+            yield mapping
+            mapping = {}
+        mapping[key] = value
+    yield mapping
 
 
 def _yaml_documents(file: str, text: str) -> list[Any]:
@@ -115,7 +143,10 @@ def _yaml_documents(file: str, text: str) -> list[Any]:
                 parents.append(items)
                 items = []
             elif kind is yaml.MappingEndEvent:
-                parents[-1].append(dict(zip(items[::2], items[1::2], strict=True)))
+                if len(parents) == 1:
+                    documents += _mappings(items)
+                else:
+                    parents[-1].append(dict(zip(items[::2], items[1::2], strict=True)))
                 pause()
                 items = parents.pop()
             elif kind is yaml.SequenceEndEvent:

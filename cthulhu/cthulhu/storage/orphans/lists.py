@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ...base.yielding import yielding
+from ...base.yielding import Yielder, yielding
 from ..rbd.owners import UUID
 from . import tables
 from .documents import UnreadableList, documents_in
@@ -16,15 +16,22 @@ OPENSTACK = "openstack"
 """The kind of a list whose columns do not tell volumes, instances and images apart."""
 PAGE_SIZE = 1000
 """The default of Cinder's and Nova's largest reply."""
+MAX_DOUBTS = 5
 _UUID = re.compile(UUID)
 _CEPH_DRIVERS = "rbd.csi.ceph.com", "cephfs.csi.ceph.com"
 _IN_KUBECTL = re.compile(
     rf"(?:persistentvolume|(?P<content>volumesnapshotcontent)[\w.]*)/(?P<named>\S+)"
     rf"|(?P<bare>pvc-{UUID}|snapcontent-{UUID})"
 )
+_STATE_OF_PV = re.compile(
+    r"\s(?:Retain|Delete|Recycle)\s+(?:Bound|Available|Released|Failed|Pending|Terminating)\b"
+)
+_NAME_IN_KUBERNETES = re.compile(r"[a-z0-9][a-z0-9.-]*")
+_VMID = re.compile(r"\b\d{3,9}\b")
 _GUEST = re.compile(r"(?:qemu|lxc)/(\d+)")
 _DISK = re.compile(
-    r"\b(?:(?:ide|sata|scsi|virtio|efidisk|tpmstate|unused|mp)\d+|rootfs|vmstate)\"?: *\"?"
+    r"\b(?:(?:ide|sata|scsi|virtio|efidisk|tpmstate|unused|mp)\d+|rootfs|vmstate)"
+    r"(?:\"? ?:| *[|│]) *\"?"
     r"(?:file=|volume=)?([\w.-]+):(?:base-\d+-[\w.-]+/)?((?:vm|base)-(\d+)-[\w.-]+)"
 )
 _PROJECTS = "osvoltenantattrtenantid", "tenantid", "projectid", "project"
@@ -64,6 +71,8 @@ class PlatformList:
     covers_all: bool = False
     """It is known to have all projects or nodes."""
     projects: set[str] = field(default_factory=set)
+    mentions: set[str] = field(default_factory=set)
+    """The keys `uuid:` and `vm:` of all that stands in its tables, even outside the entries."""
 
 
 class _Reader:
@@ -73,6 +82,7 @@ class _Reader:
         self.file = file
         self.lists: dict[str, PlatformList] = {}
         self.doubts: list[str] = []
+        self.mentions: set[str] = set()
 
     def of(self, kind: str) -> PlatformList:
         if kind not in self.lists:
@@ -80,17 +90,31 @@ class _Reader:
         return self.lists[kind]
 
     def add_document(self, document: Any) -> None:
-        for record in yielding(self._records(document)):
-            if not isinstance(record, dict):
-                continue
-            if "apiVersion" in record or ("metadata" in record and "spec" in record):
-                self._add_object(record)
-            else:
-                self.add_row({tables.plain(str(key)): value for key, value in record.items()})
+        """Add its records, however a program such as jq has wrapped them."""
+        waiting, pause = [document], Yielder()
+        while waiting:
+            pause()
+            value = waiting.pop()
+            if isinstance(value, list):
+                waiting += reversed(value)
+            elif isinstance(value, dict) and not self._add_record(value):
+                waiting += reversed(self._parts(value))
 
-    def _records(self, document: Any) -> list[Any]:
-        if not isinstance(document, dict):
-            return document if isinstance(document, list) else []
+    def _add_record(self, record: dict[str, Any]) -> bool:
+        """Return False if it only contains records."""
+        if "items" in record:
+            return False
+        if "apiVersion" in record or ("metadata" in record and "spec" in record):
+            self._add_object(record)
+            return True
+        row = {tables.plain(str(key)): value for key, value in record.items()}
+        if not row.keys() & {"id", "vmid"}:
+            return False
+        if not self.add_row(row):
+            self.doubts.append(f"The id {row.get('id', row.get('vmid'))!r:.60} cannot be read")
+        return True
+
+    def _parts(self, document: dict[str, Any]) -> list[Any]:
         if isinstance(document.get("ids"), dict):  # /etc/pve/.vmlist
             return [{"id": f"qemu/{vmid}"} for vmid in document["ids"]]
         has_more = _member(document, "metadata", "continue") or document.get("next")
@@ -99,16 +123,16 @@ class _Reader:
         # kubectl prints the members in alphabetical order
         if "items" in document and "kind" not in document:
             self.doubts.append("It is cut off: its last lines, with `kind: List`, are missing")
-        for name in ("items", "volumes", "servers", "images", "data"):
-            if isinstance(document.get(name), list):
-                return list(document[name])
-        return [document]
+        return [*document.values()]
 
     def _add_object(self, record: dict[str, Any]) -> None:
         """Add a PersistentVolume or a VolumeSnapshotContent. The API's own lists have no `kind`."""
         name, kind = _member(record, "metadata", "name"), record.get("kind")
         is_snapshot = bool(_member(record, "spec", "volumeSnapshotRef", "name"))
-        if kind not in (None, "PersistentVolume", "VolumeSnapshotContent") or not name:
+        if kind not in (None, "PersistentVolume", "VolumeSnapshotContent"):
+            return
+        if not name:
+            self.doubts.append("An object without a name is cut off")
             return
         if not isinstance(record.get("spec"), dict):
             self.doubts.append(f"{name} is cut off")
@@ -128,7 +152,7 @@ class _Reader:
             _member(record, "spec", "csi", "volumeAttributes", "rootPath"),
             _member(record, "spec", "cephfs", "path"),
         ]
-        names += [part for path in paths for part in path.split("/")[3:4]]
+        names += [part for path in paths for part in path.split("/") if _UUID.search(part)]
         keys = [f"pv:{name}", *(f"name:{text}" for text in names if text)]
         if _UUID.fullmatch(handle[-36:]):
             keys.append(f"uuid:{handle[-36:]}")
@@ -142,11 +166,11 @@ class _Reader:
     def add_row(self, row: Mapping[str, Any]) -> bool:
         """Add a row of a table, or an object of OpenStack or Proxmox. Return whether it is one."""
         first = str(row.get(tables.FIRST, ""))
-        identifier = str(row.get("id", first)).lower()
+        identifier = str(row.get("id", first)).strip().lower()
         if _IN_KUBECTL.fullmatch(first) or row.keys() & {"reclaimpolicy", "readytouse"}:
             return self._add_row_of_kubectl(first, row)
         guest = _GUEST.fullmatch(identifier)
-        vmid = guest[1] if guest else str(row.get("vmid", ""))
+        vmid = guest[1] if guest else str(row.get("vmid", "")).strip()
         if vmid.isdecimal():
             self.of("proxmox").entries.append(Entry(f"VM {vmid}", (f"vm:{vmid}",)))
             self.of("proxmox").covers_all |= bool(guest)
@@ -190,19 +214,36 @@ class _Reader:
 
     def add_table(self, text: str) -> None:
         table = tables.read(text)
-        unread = []
-        for number, row in yielding(table.rows):
-            # Prompts and titles have no columns, and the rest of a wrapped row has no id
-            is_expected = bool(row.get("id") or re.match(r"pvc-|[0-9a-f]{8}", row[tables.FIRST]))
-            is_in_table = len(row) > 2 or not row.get("id")
-            if not self.add_row(row) and is_expected and is_in_table:
+        counts = {kind: len(found.entries) for kind, found in self.lists.items()}
+        unread, names = list[int](), list[str]()
+        for number, line, row in yielding(table.rows):
+            self.mentions.update(f"uuid:{uuid}" for uuid in _UUID.findall(line.lower()))
+            first = row[tables.FIRST]
+            if len(line) == tables.MAX_LINE:
                 unread.append(number)
+            if self.add_row(row):
+                continue
+            self.mentions.update(f"vm:{vmid}" for vmid in _VMID.findall(line))
+            # Prompts and titles have no columns, and the rest of a wrapped row has no id
+            is_expected = bool(row.get("id") or re.match(r"pvc-|[0-9a-f]{8}", first))
+            if is_expected and (len(row) > 2 or not row.get("id")):
+                unread.append(number)
+            elif _NAME_IN_KUBERNETES.fullmatch(first) and (
+                line.strip() == first or _STATE_OF_PV.search(line)
+            ):
+                names.append(first)
+        if "kubernetes" in self.lists.keys() - counts.keys():
+            # Without headings, only its place among the others shows what a name of one's own is
+            self.of("kubernetes").entries[:0] = [
+                Entry(name, (f"pv:{name}",), "", is_exact=False) for name in names
+            ]
         if unread:
             self.doubts.append(f"Line {unread[0]} cannot be read: it may be cut off or wrapped")
         if table.has_borders and not table.is_closed:
             self.doubts.append("It is cut off: the last border of its table is missing")
-        for found in self.lists.values():
-            found.is_whole = table.is_closed
+        for kind, found in self.lists.items():
+            if len(found.entries) > counts.get(kind, 0):
+                found.is_whole &= table.is_closed
 
     def add_disks(self, text: str) -> None:
         """Add the disks that configurations of Proxmox name, which may be another guest's."""
@@ -222,14 +263,11 @@ def lists_in(file: str, text: str) -> Iterator[PlatformList]:
     """Yield the file's list for each platform. Raises UnreadableList."""
     reader = _Reader(file)
     documents = documents_in(file, text)
-    if documents is None:
-        reader.add_table(text)
-    else:
-        for document in documents.values:
-            reader.add_document(document)
-        for found in reader.lists.values():
-            found.is_whole = documents.is_whole
-    if "-disk-" in text:
+    reader.add_document(documents.values)
+    for found in reader.lists.values():
+        found.is_whole = documents.is_whole
+    reader.add_table(documents.rest)
+    if "-disk-" in text or "-cloudinit" in text:
         reader.add_disks(text)
     if not reader.lists:
         raise UnreadableList.of(
@@ -238,7 +276,8 @@ def lists_in(file: str, text: str) -> Iterator[PlatformList]:
             "An empty list is refused, because every volume would look like an orphan",
         )
     for found in reader.lists.values():
-        found.doubts += dict.fromkeys(reader.doubts)
+        found.doubts += [*dict.fromkeys(reader.doubts)][:MAX_DOUBTS]
+        found.mentions = reader.mentions
         if len(found.entries) == PAGE_SIZE and found.kind in ("cinder", "nova", OPENSTACK):
             found.doubts.append(f"It has exactly {PAGE_SIZE} entries, which is one page of the API")
         yield found
