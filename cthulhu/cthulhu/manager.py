@@ -146,7 +146,9 @@ class Manager(Core):
         self.surveys = Surveys(config, self.clusters, self.movements.ledger_of)
         self.checkups = Checkups(config, store, self.clusters, self._intended_flags)
         self.history = History(store, self.cluster)
-        self.incidents = Incidents(config, store, eventer, self.cluster_table, self.hosts)
+        self.incidents = Incidents(
+            config, store, eventer, self.cluster_table, self.hosts, self.work
+        )
         self.recovery = RecoveryKeeper(store, eventer, self.foreign, servers)
         self.recovery.after_judging.append(lambda fsid: self._evaluate_now(fsid, READINESS))
         self.mirrors.after_round.append(lambda fsid: self._evaluate_now(fsid, DIVERGED))

@@ -152,7 +152,7 @@ def test_an_osd_that_was_stopped_is_accused_only_if_pgs_need_it():
     stop = logged("log", "osd.4 marked itself down and dead", "mon.a")
     row = diagnosed(case(changes=went_down(4), down=[4], timeline=[stop])).row(1)
     assert not row.suspects
-    assert row.conclusion.startswith("This looks planned")
+    assert row.conclusion.startswith("OSDs were stopped in an orderly way")
     blocked = {"inactive": ["invoices"]}
     assert [*suspects(changes=went_down(4), down=[4], timeline=[stop], blocked=blocked)] == [
         "osd:4"

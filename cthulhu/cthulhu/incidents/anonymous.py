@@ -76,6 +76,12 @@ def names_of_suspects(incident: Incident) -> dict[str, str]:
     }
 
 
+def names_of_work(incident: Incident) -> dict[str, str]:
+    """Return the whole names of the work, since a headline can hold any name."""
+    users = {work.user: "user" for work in incident.work if work.user not in _USUAL}
+    return users | {work.name: "work" for work in incident.work}
+
+
 def names_in(cluster: ClusterMonitor, case: Case) -> dict[str, str]:
     """With the kind of each."""
 

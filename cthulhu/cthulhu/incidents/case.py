@@ -15,6 +15,7 @@ from ..cluster.audit_log import LoggedCommand, author
 from ..monitoring.health.affected import affected
 from .evidence import Crash, Failure, Round
 from .layout import Layout
+from .planned import PlannedWork
 from .wording import names_of
 
 LEAD = 60.0
@@ -66,6 +67,7 @@ class Case:
     before: Round | None = None
     """The previous round: counters are compared with it."""
     timeline: Sequence[TimelineEntry] = ()
+    work: Sequence[PlannedWork] = ()
 
     @cached_property
     def changes(self) -> list[Change]:

@@ -9,15 +9,15 @@ from collections.abc import Container, Sequence
 
 from calamari_api.resources.incident import Clue, RuledOut, Suspect
 
-from . import attempts, damage, steps
+from . import attempts, damage, steps, unexplained
 from .advice import ADVICE
 from .case import LEAD, Case, Subject
 from .causes import clients, options, services
 from .clues import clue, sentence
 from .hypothesis import Depth, Hypothesis
 from .judging import Judgement, confidence_of, judge
-from .record import PLANNED, Incident, Standing
-from .symptoms import SPREADING, Kind
+from .record import STOPPED, Incident, Standing
+from .symptoms import SPREADING, Kind, Symptoms
 from .wording import names_of
 
 MOST_SUSPECTS, MOST_RULED_OUT, MOST_REASONS = 8, 12, 6
@@ -52,15 +52,18 @@ def update(incident: Incident, case: Case, stoppable: Container[str] | None = ()
     incident.damaged = damage.merged(incident.damaged, case)
     if stoppable is not None:
         _offer(incident, case, current, stoppable)
-    if stopped := judgement.seen.stopped:
-        incident.notes[PLANNED] = f"{names_of(stopped)}: stopped in an orderly way."
-    if (
-        judgement.seen.failures
-        or judgement.seen.not_joining
-        or case.now.blocked
-        or "SLOW_OPS" in case.now.checks
-    ):
-        incident.notes.pop(PLANNED, None)
+    unexplained.update(incident, case, judgement.seen)
+    _note_stops(incident, case, judgement.seen)
+
+
+def _note_stops(incident: Incident, case: Case, seen: Symptoms) -> None:
+    """Record who has stopped daemons, and whether anything else has gone wrong meanwhile."""
+    for work in seen.planned:
+        work.has_stopped_daemons = True
+    if seen.unplanned:
+        incident.notes[STOPPED] = f"{names_of(seen.unplanned)}: stopped in an orderly way."
+    if seen.failures or seen.not_joining or case.now.blocked or "SLOW_OPS" in case.now.checks:
+        incident.had_fault = True
 
 
 def _keep_images(incident: Incident, case: Case, judgement: Judgement) -> None:

@@ -34,8 +34,10 @@ from ..events.eventer import Eventer
 from ..orchestrator.hosts import HostInventory
 from ..persistence import incidents as table
 from ..persistence.store import Store
-from . import signs
+from ..work.register import Register
+from . import planned, signs
 from .background_work import BackgroundWork
+from .case import LEAD
 from .collector import checks_of
 from .investigation import Dependencies, Investigation
 from .latency import LatencyWatch, Sample
@@ -74,7 +76,9 @@ class Incidents:
         eventer: Eventer,
         clusters: Clusters,
         hosts: HostInventory,
+        work: Register,
     ) -> None:
+        self._work = work
         self._config, self._store, self._clusters, self._hosts = config, store, clusters, hosts
         self._dependencies = Dependencies(config, store, eventer, self._stoppable)
         self._open: dict[str, Investigation] = {}
@@ -105,6 +109,14 @@ class Incidents:
         """Never blocks."""
         current = self._open.get(fsid)
         return current.incident.row(current.number, hidden) if current and current.number else None
+
+    def trouble(self, fsid: str) -> list[str]:
+        """Return the open incident's signs of latency that are present now. It never blocks."""
+        cluster, current = self._clusters.find(fsid), self._open.get(fsid)
+        if not cluster or not current or cluster.stale:
+            return []
+        present = dict(cluster.view.state(_State).latency.signs(time.time()))
+        return [text for key, text in current.incident.signs.items() if key in present]
 
     def get(self, fsid: str, number: int) -> Incident:
         """Raises NotFound."""
@@ -158,9 +170,11 @@ class Incidents:
         """Never blocks. Without contact nothing is known, so nothing opens and nothing ends."""
         cluster, moment, current = self._clusters.find(fsid), time.time(), self._open.get(fsid)
         needed = SyncType.OSD_MAP, SyncType.HEALTH
+        if cluster and current and cluster.sync_objects.peek(SyncType.OSD_MAP):
+            self._record_work(cluster, current.incident, moment)
         if not cluster or cluster.stale or not all(map(cluster.sync_objects.peek, needed)):
             if current:
-                current.sign_at = moment
+                current.on_silence(moment)
             return
         state = cluster.view.state(_State)
         if cluster.sync_objects.peek(SyncType.PG_SUMMARY):
@@ -178,17 +192,25 @@ class Incidents:
             incident = Incident(moment, first_checks=state.checks)
             for it in new:
                 incident.add_sign(it)
+            # The outage that opens it may be older than its sign
+            self._record_work(cluster, incident, moment - LEAD)
             self._begin(cluster, incident)
         elif new and current:
-            for it in new[: MOST_SIGNS - len(current.incident.signs)]:
+            for it in new[: max(0, MOST_SIGNS - len(current.incident.signs))]:
                 current.incident.add_sign(it)
             current.on_new_sign()
         state.checks = checks_of(cluster)
         if current := self._open.get(fsid):
-            if new or any(it.lasts and it.key in current.incident.signs for it in present):
+            has_signs = any(it.lasts and it.key in current.incident.signs for it in present)
+            current.on_look(moment, has_signs)
+            if new or has_signs:
                 current.sign_at = moment
             elif moment - current.sign_at > QUIET:
                 gevent.spawn(self._open.pop(fsid).end, current.sign_at)
+
+    def _record_work(self, cluster: ClusterMonitor, incident: Incident, moment: float) -> None:
+        present = self._work.of(cluster.fsid)
+        planned.record_work(incident.work, present, cluster.view.osd_map, moment)
 
     def _tick(self) -> None:
         for cluster in self._clusters.all() if self._config.incidents else ():

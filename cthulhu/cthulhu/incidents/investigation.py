@@ -25,14 +25,24 @@ from ..persistence import incidents as table
 from ..persistence.store import Store
 from ..remote.jobs import JobFailed, NoAnswer
 from . import attempts, diagnosis, graphs
-from .anonymous import names_in, names_of_suspects
+from .anonymous import names_in, names_of_suspects, names_of_work
 from .background_work import BackgroundWork
 from .case import Case
 from .collector import Collector
 from .evidence import Round
 from .latency import LatencyWatch
 from .layout import Layout
-from .record import GRAPHS, ROUND, TIMELINE, Incident, conclusion, packed, unpacked
+from .record import (
+    GRAPHS,
+    LOST_CONTACT,
+    ROUND,
+    TIMELINE,
+    Incident,
+    LostContact,
+    packed,
+    unpacked,
+    verdict_on,
+)
 from .timeline import Timeline
 
 log = logging.getLogger(__name__)
@@ -46,6 +56,12 @@ FIRST_KEPT, LAST_KEPT = 20, 4
 MOST_EVENTS = 3
 MOST_GAPS = 12
 MAP_WAIT_SECONDS = 5.0
+LASTING_TROUBLE_SECONDS = 120.0
+"""One burst of slow operations is a sign for up to a minute, and must not be announced."""
+NO_SUSPECT = "no suspect"
+"""In `Incident.announced`, for the event about lasting trouble."""
+LOST_CONTACT_SECONDS = 60.0
+MAX_LOST_CONTACTS = 10
 
 
 @dataclass(frozen=True)
@@ -81,12 +97,46 @@ class Investigation:
         self._graphs: list[SavedGraph] = []
         self._before: Round | None = None
         self._leader: str | None = None
+        self._started_at = time.time()
+        self._trouble_seconds = 0.0
+        self._troubled_at: float | None = None
+        self._silent_since: float | None = None
         self._worker = gevent.spawn(self._run)
 
     def on_new_sign(self) -> None:
         self.new_sign_at = time.time()
         if self.incident.rounds < MANY:
             self._since_sign = 0
+            self._woken.set()
+
+    def on_look(self, moment: float, has_signs: bool) -> None:
+        """Note that there is contact, and count the time of unplanned trouble. It never blocks."""
+        if self._silent_since is not None:
+            self.on_silence(moment)
+            self._silent_since = None
+        for lost in self.incident.lost_contacts:
+            if lost.until is None:
+                lost.until = moment
+                self._woken.set()
+        is_troubled, before = has_signs and not self.incident.is_planned, self._trouble_seconds
+        if is_troubled and self._troubled_at is not None:
+            self._trouble_seconds += moment - self._troubled_at
+        self._troubled_at = moment if is_troubled else None
+        if before < LASTING_TROUBLE_SECONDS <= self._trouble_seconds:
+            self._woken.set()
+
+    def on_silence(self, moment: float) -> None:
+        """Record that contact is lost, once that has lasted. It never blocks."""
+        self.sign_at, self._troubled_at = moment, None
+        if self._silent_since is None:
+            self._silent_since = max(self._cluster.update_time.timestamp(), self.incident.opened_at)
+        # After a restart of cthulhu, the cluster gets the same time for its first heartbeat
+        has_lasted = moment - max(self._silent_since, self._started_at) > LOST_CONTACT_SECONDS
+        recorded = self.incident.lost_contacts
+        if has_lasted and not (recorded and recorded[-1].until is None):
+            recorded.append(LostContact(self._silent_since))
+            del recorded[1 : 1 - MAX_LOST_CONTACTS]
+            self.incident.add_sign(LOST_CONTACT)
             self._woken.set()
 
     def stop(self) -> None:
@@ -150,7 +200,9 @@ class Investigation:
             found.gaps.insert(0, "The monitors are out of contact, so the maps are outdated")
         timeline.add_round(found)
         timeline.update(self._dependencies.store, cluster)
-        case = Case(incident.opened_at, layout, found, self._before, timeline.entries)
+        case = Case(
+            incident.opened_at, layout, found, self._before, timeline.entries, incident.work
+        )
         outcomes = [it.outcome for it in incident.attempts]
         stoppable = None if cluster.stale else self._dependencies.stoppable(cluster, layout)
         diagnosis.update(incident, case, stoppable)
@@ -159,6 +211,7 @@ class Investigation:
                 self._emit(Severity.WARNING, "goes on: the step that was taken did not help")
         incident.gaps = found.gaps[:MOST_GAPS]
         incident.names |= names_in(cluster, case) | names_of_suspects(incident)
+        incident.names |= names_of_work(incident)
         self._update_graphs(
             found, latency_order=sorted(latency, key=lambda it: -latency[it].recent)
         )
@@ -198,15 +251,23 @@ class Investigation:
         )
 
     def _announce(self) -> None:
-        """A suspect must lead in two rounds, since the first sign is often only a part of it."""
+        """Emit an event for a new leading suspect, or for lasting trouble that has none.
+
+        A suspect must lead in two rounds, since the first sign is often only a part of it."""
         incident = self.incident
+        if incident.is_planned:
+            return
         first = next((it for it in incident.suspects[:1] if it.confidence != "weak"), None)
         was_leading, self._leader = self._leader, first.id if first else None
         is_new = first and first.id == was_leading and first.id not in incident.announced
         if first and is_new and len(incident.announced) < MOST_EVENTS:
             incident.announced.append(first.id)
-            text = f"{conclusion([first], True)} {first.reasons[0]}"
+            text = f"{verdict_on([first])} {first.reasons[0]}"
             self._emit(Severity.WARNING, f"({next(iter(incident.signs.values()))}). {text}")
+        elif not (first or incident.announced) and self._trouble_seconds >= LASTING_TROUBLE_SECONDS:
+            incident.announced.append(NO_SUSPECT)
+            sign, text = next(iter(incident.signs.values())), incident.row(0).conclusion
+            self._emit(Severity.WARNING, f"({sign}) goes on. {text}")
 
     def _emit(self, severity: Severity, text: str) -> None:
         message = f"Incident {self.number} of cluster '{self._cluster.name}' {text}"

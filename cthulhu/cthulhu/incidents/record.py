@@ -18,18 +18,23 @@ from calamari_api.resources.incident import (
     Suspect,
     TakenStep,
 )
+from calamari_api.resources.work import SCOPE_OF_KIND
 from calamari_api.scopes import Scope
 
 from ..base.clock import from_epoch, iso
 from .advice import ON_WEAK_EVIDENCE
+from .planned import PlannedWork
 from .signs import BLOCKED, Sign
+from .wording import listed
 
 T = TypeVar("T")
 
 TIMELINE, GRAPHS, ROUND = "timeline", "graphs", "round"
 """The names of its evidence; a round has a number too."""
-PLANNED = "stopped"
-"""The topic of the note about OSDs that were stopped in an orderly way."""
+STOPPED = "stopped"
+"""The topic of the note about OSDs that were stopped in an orderly way, and by no known work."""
+LOST_CONTACT = Sign("lost contact", "Calamari has lost contact with the cluster")
+MAX_NAMED_WORK = 4
 SCOPES = {
     **dict.fromkeys(("pool", "object"), Scope.POOL),
     **dict.fromkeys(("crush", "rule", "item"), Scope.CRUSH),
@@ -85,6 +90,30 @@ class Attempt(msgspec.Struct):
         return TakenStep(self.offer.suspect, self.offer.step.summary, when, outcome, undo)
 
 
+class Abnormality(msgspec.Struct):
+    """A measurement that no suspect explains. It is about OSDs, or about paths between hosts."""
+
+    text: str
+    amount: float
+    """It only serves to find the worst measurement."""
+    osds: list[int] = []
+    hosts: list[str] = []
+    is_confirmed: bool = False
+    """It was measured in two rounds."""
+
+
+class LostContact(msgspec.Struct):
+    since: float
+    until: float | None = None
+
+    @property
+    def span(self) -> str:
+        since = f"{from_epoch(self.since):%Y-%m-%d %H:%M:%S}"
+        if self.until is None:
+            return f"from {since} UTC on"
+        return f"from {since} to {from_epoch(self.until):%Y-%m-%d %H:%M:%S} UTC"
+
+
 class Incident(msgspec.Struct):
     """Times are in epoch seconds. It is stored, so a new field needs a default."""
 
@@ -101,13 +130,34 @@ class Incident(msgspec.Struct):
     rounds: int = 0
     collected_at: float | None = None
     announced: list[str] = []
-    """The ids of the suspects for which there was an event."""
+    """The ids of the suspects for which there was an event, and that of trouble without one."""
     names: dict[str, str] = {}
     """What an anonymous report replaces, with the kind of each: the cluster may have lost them."""
     standings: dict[str, Standing] = {}
     ruled_out: list[RuledOut] = []
     offer: Offer | None = None
     attempts: list[Attempt] = []
+    unexplained: dict[str, Abnormality] = {}
+    work: list[PlannedWork] = []
+    had_fault: bool = False
+    """An OSD has failed or I/O was held up, whether or not a suspect was found for that."""
+    lost_contacts: list[LostContact] = []
+
+    @property
+    def is_planned(self) -> bool:
+        """Return whether the register of work explains all that has happened."""
+        has_work = any(work.has_stopped_daemons for work in self.work)
+        return has_work and STOPPED not in self.notes and self._is_only_stops
+
+    @property
+    def _is_only_stops(self) -> bool:
+        accused = {suspect.id for suspect in self.suspects if suspect.confidence != "weak"}
+        has_more = self.had_fault or self.lost_contacts or self._abnormalities
+        return accused <= {"work:backfill"} and not has_more
+
+    @property
+    def _abnormalities(self) -> list[str]:
+        return [found.text for found in self.unexplained.values() if found.is_confirmed]
 
     def add_sign(self, sign: Sign) -> None:
         """That clients are blocked comes first."""
@@ -143,33 +193,70 @@ class Incident(msgspec.Struct):
 
         suspects = [visible(it) for it in self.suspects if is_shown(it.id)]
         damaged = [it if is_open else replace(it, step=None) for it in self.damaged]
-        notes = [*self.notes.values(), *(f"{it.removesuffix('.')}." for it in self.gaps)]
-        is_partial = len(suspects) < len(self.suspects)
+        notes = [
+            f"Calamari had no contact with the cluster {it.span}." for it in self.lost_contacts
+        ]
+        if Scope.OSD not in hidden:
+            notes += [f"No suspect explains this: {text}" for text in self._abnormalities]
+            if work := self._named_work(hidden):
+                notes.append(f"Daemons were down for {work}.")
+            notes += [*self.notes.values(), *(f"{it.removesuffix('.')}." for it in self.gaps)]
         return IncidentRow(
             id=number,
             opened_at=iso(from_epoch(self.opened_at)),
             ended_at=_time(self.ended_at),
             closed_by=self.closed_by,
             signs=[*self.signs.values()],
-            conclusion="Your role may not read all suspects."
-            if is_partial
-            else conclusion(suspects, self.rounds > 1 or not is_open, PLANNED in self.notes),
+            conclusion=self._conclusion(suspects, hidden),
             suspects=suspects,
             damaged=[] if Scope.PG in hidden else damaged,
-            notes=[] if Scope.OSD in hidden else notes,
+            notes=notes,
             collected_at=_time(self.collected_at),
             ruled_out=[it for it in self.ruled_out if is_shown(it.id) and may_read(it.clue)],
             steps=[it.row(is_open) for it in self.attempts if is_shown(it.offer.suspect)],
         )
 
+    def _conclusion(self, shown: Sequence[Suspect], hidden: Collection[str]) -> str:
+        sentences = []
+        if self.lost_contacts:
+            spans = listed([lost.span for lost in self.lost_contacts], 3)
+            sentences.append(
+                f"Calamari had no contact with the cluster {spans}, which may have been an outage."
+            )
+        if self.is_planned:
+            return f"This is planned: daemons were down for {self._named_work(hidden)}."
+        if len(shown) < len(self.suspects):
+            sentences.append("Your role may not read all suspects.")
+        elif STOPPED in self.notes and self._is_only_stops:
+            sentences.append(
+                "OSDs were stopped in an orderly way. No work in Calamari is recorded as the reason."
+            )
+        elif shown:
+            sentences.append(verdict_on(shown))
+        elif self.lost_contacts:
+            sentences.append("The evidence from the rest of the time points to no cause.")
+        elif self.rounds > 1 or self.ended_at is not None:
+            sentences.append("The evidence points to no cause.")
+        else:
+            sentences.append("Evidence is being collected.")
+        if self._abnormalities and Scope.OSD not in hidden:
+            sentences.append(f"No suspect explains this: {self._abnormalities[0]}")
+        return " ".join(sentences)
 
-def conclusion(suspects: Sequence[Suspect], is_collected: bool, is_planned: bool = False) -> str:
-    if is_planned and all(it.id == "work:backfill" for it in suspects):
-        return "This looks planned: OSDs were stopped in an orderly way, and no fault was found."
-    if not suspects:
-        return (
-            "The evidence points to no cause." if is_collected else "Evidence is being collected."
-        )
+    def _named_work(self, hidden: Collection[str]) -> str:
+        """Return the work that has stopped daemons, as far as the caller may read it."""
+        names = [
+            "work that your role may not read"
+            if Scope.TASK in hidden or SCOPE_OF_KIND[work.kind] in hidden
+            else work.name
+            for work in self.work
+            if work.has_stopped_daemons
+        ]
+        return listed([*dict.fromkeys(names)], MAX_NAMED_WORK)
+
+
+def verdict_on(suspects: Sequence[Suspect]) -> str:
+    """Say which of these ranked suspects leads, and on what evidence."""
     first, *others = suspects
     if first.confidence == "weak":
         return f"The evidence is weak. If anything, it points to {first.name}."

@@ -13,6 +13,7 @@ from . import counters, heartbeats, operations
 from .case import LEAD, Case
 from .evidence import Round
 from .operations import LEAST_OPS
+from .planned import PlannedWork, work_behind
 
 STALLED = 5.0
 SLOW_COMMIT, OWN_FACTOR = 0.05, 8
@@ -60,11 +61,21 @@ SPREADING = Kind.SLOW, Kind.QUEUE, Kind.AWAITED, Kind.REQUESTS
 """Trouble in one place brings these about in any other, because operations wait for each other."""
 
 
+class Outages(NamedTuple):
+    failures: dict[int, int]
+    """How often each OSD has failed."""
+    stopped: set[int]
+    """The OSDs that were stopped in an orderly way, or that went down with a host under work."""
+    unplanned: set[int]
+    """Those of them that no work explains."""
+    planned: list[PlannedWork]
+    """The work that explains the others."""
+
+
 class Symptoms:
     def __init__(self, case: Case) -> None:
         now, before = case.now, case.before
-        self.failures, self.stopped = _outages(case)
-        """How often each OSD has failed; and those that were stopped in an orderly way."""
+        self.failures, self.stopped, self.unplanned, self.planned = _outages(case)
         commits = _slow_commits(case)
         self.reads = {osd: it for osd, it in _slow_reads(case).items() if it > commits.get(osd, 0)}
         self.commits = _worst(commits | self.reads, BESIDE_THE_WORST)
@@ -166,20 +177,34 @@ def _inactive(found: Round) -> set[int]:
     }
 
 
-def _outages(case: Case) -> tuple[dict[int, int], set[int]]:
+def _outages(case: Case) -> Outages:
     """An OSD that is up again counts for LEAD more seconds, because it may be flapping."""
     stops = [(int(it[1]), when) for when, it in case.logged(_STOPPED, FLAPPING)]
     counts, failed, stopped = Counter[int](), set[int](), set[int]()
-    for it in case.changes:
-        if (it.kind, it.field, it.after) != ("osd", "up", "false"):
-            continue
+    unplanned, planned = set[int](), list[PlannedWork]()
+    downs = [it for it in case.changes if (it.kind, it.field, it.after) == ("osd", "up", "false")]
+    last_down = {change.name: change.when for change in downs}
+    for it in downs:
         osd = int(it.name.removeprefix("osd."))
         is_recent = it.when >= case.opened_at - LEAD / 2 and osd in case.layout.places
-        if any(osd == each and abs(it.when - when) < LEAD / 2 for each, when in stops):
-            stopped |= {osd} if is_recent else set()
+        is_orderly = any(osd == each and abs(it.when - when) < LEAD / 2 for each, when in stops)
+        is_still_down = osd in case.now.down and it.when == last_down[it.name]
+        still_down_at = case.now.when if is_still_down else None
+        work = work_behind(
+            case.work, it.name, it.when, is_orderly=is_orderly, still_down_at=still_down_at
+        )
+        if work and is_recent:
+            stopped.add(osd)
+            planned.append(work)
+        elif is_orderly and is_recent:
+            stopped.add(osd)
+            unplanned.add(osd)
+        elif work or is_orderly:
+            continue
         elif it.when >= case.opened_at - FLAPPING:
             counts[osd] += 1
             if is_recent and (osd in case.now.down or case.now.when - it.when <= LEAD):
                 failed.add(osd)
     failed |= stopped & case.logged_failures.keys()  # these do not start again
-    return {osd: max(1, counts[osd]) for osd in failed}, stopped - failed
+    failures = {osd: max(1, counts[osd]) for osd in failed}
+    return Outages(failures, stopped - failed, unplanned - failed, planned)

@@ -12,6 +12,7 @@ from calamari_api.resources.incident import Clue, Suspect
 from ..case import Case, Subject
 from ..clues import clue
 from ..hypothesis import Depth, Hypothesis
+from ..planned import PlannedWork, work_behind
 from ..signs import skewed
 from ..symptoms import SLOW, Kind, Symptom, Symptoms
 
@@ -34,6 +35,9 @@ _KEEPS_CAPS = re.compile(r"client\.(\d+) isn't responding to mclientcaps")
 def hypotheses(case: Case, seen: Symptoms) -> Iterator[Hypothesis]:
     requests = seen.of(Kind.REQUESTS)
     for daemon, found in _failed(case):
+        if work := _work_behind(case, daemon, found):
+            seen.planned.append(work)
+            continue
         about = {Symptom(Kind.SERVICE, daemon)}
         it = Hypothesis(Subject.named("daemon", daemon), Depth.PLACE, about, clues=[found])
         it.also = requests if daemon.startswith("mds.") else set()
@@ -54,6 +58,21 @@ def hypotheses(case: Case, seen: Symptoms) -> Iterator[Hypothesis]:
             it = Hypothesis(Subject.named("daemon", daemon), Depth.GUESS, {SLOW})
             it.support("ceph_reports", check="SLOW_OPS", quote=line.rstrip("."))
             yield it
+
+
+def _work_behind(case: Case, daemon: str, found: Clue) -> PlannedWork | None:
+    """Return the work that has taken the daemon's host down, if this clue only shows its absence."""
+    if found.code == "ceph_logs":
+        quote = found.values["quote"]
+        when = max(at for at, _ in case.logged(re.compile(re.escape(quote)), 30))
+        return work_behind(case.work, daemon, when, is_orderly=False)
+    if found.code in ("laggy", "left_its_rank") or found.values.get("check") == "MON_DOWN":
+        # Ceph does not say since when it is absent, so any work of this incident counts
+        for work in reversed(case.work):
+            now = case.now.when
+            if work_behind([work], daemon, work.since, is_orderly=False, still_down_at=now):
+                return work
+    return None
 
 
 def recall_full_disks(
