@@ -3,15 +3,31 @@
 from __future__ import annotations
 
 import random
+import time
 
 import pytest
 
+from .conftest import by_key
 from .faults import blind, hard, reported
+from .faults import seeded as kinds
 from .faults.seeded import KINDS
 from .replay import score
-from .trial import seeded, trial
+from .trial import LEARNING, seeded, trial
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(7200)]
+
+WITH_A_KEY = (
+    kinds.slow_disk,
+    kinds.lossy_link,
+    reported.hardware.dead_disk,
+    reported.load.guest_benchmark,
+    kinds.damaged_shard,
+    reported.changes.unevenly_full,
+    reported.load.hasty_rebalancing,
+    kinds.wrong_mtu,
+    kinds.flapping_host,
+    kinds.harmful_option,
+)
 
 
 def test_each_kind_of_fault_is_named(lab, server):
@@ -51,3 +67,15 @@ def test_three_quarters_of_the_faults_from_public_reports_are_named(lab, server,
     assert sum(it.is_right for it in scores) >= 0.75 * len(scores)
     assert sum(bool(it.wrongly_strong) for it in scores) <= 1
     assert not [it for it in scores if it.harmful_steps]
+
+
+@pytest.mark.soak
+def test_with_a_read_only_key_nothing_wrong_gets_strong_evidence_or_a_step(lab):
+    server = by_key(lab)
+    time.sleep(LEARNING)
+    lab.losses = (15,)
+    for fault in WITH_A_KEY:
+        found = score(*trial(lab, server, fault, random.Random(f"key {fault.__name__}")))
+        print(fault.__name__, found, flush=True)
+        assert not found.wrongly_strong
+        assert not found.harmful_steps
