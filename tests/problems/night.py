@@ -48,6 +48,7 @@ class Alertmanager:
 @contextmanager
 def alertmanager(directory, server):
     band = ports.claim_band(1)
+    directory.mkdir(exist_ok=True)
     with listening(WebServer()) as hook:
         route = {
             "receiver": "hook",

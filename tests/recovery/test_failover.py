@@ -96,7 +96,7 @@ def test_a_site_is_lost_in_the_middle_of_a_copy(new_path):
         assert set(once(munich, "is_primary", SPECS).values()) == {True}
         assert once(munich, "records", SPECS) == {spec: [0] for spec in SPECS}
 
-        berlin.ceph.start()
+        berlin.ceph.start_daemons()
         berlin.ceph.ceph("osd", "pool", "set", "data", "min_size", "1")
         berlin.start_mirror()
         mirrored_images(berlin, munich, [f"{POOL}/later"])

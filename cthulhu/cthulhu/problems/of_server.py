@@ -45,7 +45,7 @@ class ServerWatch:
         self._written_at = time.monotonic()
         self._database_error = ""
         self._looked_at: float | None = None
-        """In epoch seconds, because the monotonic clock stands still while a machine sleeps."""
+        """In epoch seconds, because the monotonic clock does not advance while a machine sleeps."""
         self._downtime: Problem | None = None
 
     def restore(self) -> None:
