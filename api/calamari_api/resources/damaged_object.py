@@ -11,7 +11,7 @@ from calamari_api.formats import one_of
 from calamari_api.scopes import Scope
 
 
-class DamagedObject(msgspec.Struct):
+class RadosObject(msgspec.Struct):
     """An object that a scrub has found inconsistent, or of which no OSD has the newest version."""
 
     pg: str
@@ -30,7 +30,7 @@ class DamagedObject(msgspec.Struct):
 class DamagedObjectRow(msgspec.Struct):
     """The damaged objects of a cluster."""
 
-    objects: list[DamagedObject]
+    objects: list[RadosObject]
     """At most 100 of each placement group and problem"""
     gaps: list[str]
     """What could not be read, so the list may be incomplete"""

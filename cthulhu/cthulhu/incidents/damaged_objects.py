@@ -9,7 +9,7 @@ from contextlib import suppress
 import msgspec
 from gevent.pool import Pool
 
-from calamari_api.resources.damaged_object import DamagedObject, DamagedObjectRow
+from calamari_api.resources.damaged_object import DamagedObjectRow, RadosObject
 
 from ..cluster import agent_commands
 from ..cluster.command_output import typed
@@ -93,7 +93,7 @@ def _add(view: ClusterView, found: DamagedObjectRow, pgid: str, problem: str) ->
         return
     pool = view.osd_map.pool_by_id.get(int(pgid.partition(".")[0]))
     names = names[:MOST_OBJECTS]
-    found.objects += [DamagedObject(pgid, pool.name if pool else "", it, problem) for it in names]
+    found.objects += [RadosObject(pgid, pool.name if pool else "", it, problem) for it in names]
     if count > len(names):
         found.gaps.append(f"PG {pgid} has {count - len(names)} more {problem} objects")
     elif not names:
