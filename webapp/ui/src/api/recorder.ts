@@ -48,9 +48,9 @@ export const recorder = {
   },
 };
 
-/** A preview is read-only, although it is a POST. */
+/** A preview and a search for orphans are read-only, although they are POSTs. */
 function isReadOnly(method: string, path: string): boolean {
-  return method === "GET" || /\/preview(\/|$)/.test(path);
+  return method === "GET" || /\/(preview|orphan_search)(\/|$)/.test(path);
 }
 
 /** A ceph.conf can hold keys and passwords, too. */

@@ -49,7 +49,13 @@ function Loaded({ fsid, kind, id }: Props) {
   const columns: Column<Dependent>[] = [
     { key: "name", title: t("name"), cell: link },
     { key: "kind", title: t("kind"), cell: (row) => t(`kinds.${row.kind}`) },
-    { key: "relation", title: t("relation"), cell: ({ relation }) => t(`relations.${relation}`), optional: true },
+    {
+      key: "relation",
+      title: t("relation"),
+      // The relation `owned` is also that of a bucket to its S3 user, which is the other direction.
+      cell: (row) => t(row.kind === "owner" ? "owns" : `relations.${row.relation}`),
+      optional: true,
+    },
   ];
   return (
     <Card title={t("title")} query={query} lines={2}>

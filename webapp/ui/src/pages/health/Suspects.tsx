@@ -126,7 +126,7 @@ export function DamagedCard({ pgs }: { pgs: Incident["damaged"] }) {
             </div>
             <div className={classes.body}>
               <PageLink page="pgs" id={id} />
-              {shards.map(({ object, osd, shard, host, disk, errors }) => (
+              {shards.map(({ object, osd, shard, host, disk, errors, image, owner }) => (
                 <p key={`${object} ${osd}`}>
                   {t(shard === null ? "replica" : "shard", {
                     object,
@@ -134,6 +134,15 @@ export function DamagedCard({ pgs }: { pgs: Incident["damaged"] }) {
                     place: [`osd.${osd}`, host, disk].filter(Boolean).join(", "),
                     errors: errors.join(", "),
                   })}
+                  {image && (
+                    <span className="calamari-break">
+                      <br />
+                      <PageLink page="images" id={image} className="calamari-inlink">
+                        {t("ofImage", { image })}
+                      </PageLink>
+                      {owner && ` · ${t("ofOwner", { owner })}`}
+                    </span>
+                  )}
                 </p>
               ))}
             </div>

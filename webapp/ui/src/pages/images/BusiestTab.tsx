@@ -3,6 +3,7 @@ import { useMemo } from "react";
 import { Card } from "@/components/Card";
 import { type Column, DataTable, numberColumn } from "@/components/DataTable";
 import { ObjectGraphs } from "@/graphs/ObjectGraphs";
+import { ownerColumn } from "@/storage/owners";
 import { sharedColumns } from "./cells";
 import { type Context, imageQueries, type LoadRow } from "./data";
 import { StaleNote } from "./Notes";
@@ -14,7 +15,7 @@ export function BusiestTab({ context }: { context: Context }) {
   const query = useQuery(imageQueries.load(fsid));
   const columns = useMemo<Column<LoadRow>[]>(() => {
     const column = (
-      key: Exclude<keyof LoadRow, "id" | "pool" | "namespace" | "name">,
+      key: Exclude<keyof LoadRow, "id" | "pool" | "namespace" | "name" | "owner">,
       write: (value: number) => string,
       optional = true,
     ) => numberColumn<LoadRow>(key, t(`busiest.${key}`), (row) => row[key], write, { optional });
@@ -22,6 +23,7 @@ export function BusiestTab({ context }: { context: Context }) {
     const latency = (seconds: number) => t("busiest.ms", { value: format.number(Math.round(seconds * 10_000) / 10) });
     return [
       sharedColumns(context).image,
+      ownerColumn(t("column.owner")),
       column("read_ops", whole, false),
       column("write_ops", whole, false),
       column("read_bytes", format.rate),

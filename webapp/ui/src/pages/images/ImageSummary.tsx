@@ -14,7 +14,7 @@ import { type ClientRow, type Context, imageQueries, type ImageRow } from "./dat
 import classes from "./Images.module.css";
 import { blocklist, QOS, removeMetadata, setMetadata } from "./imageSheets";
 import { CopyFacts } from "./MirrorCopy";
-import { namespaceOf, ownerText } from "./words";
+import { namespaceOf } from "./words";
 
 interface Props {
   context: Context;
@@ -41,7 +41,7 @@ export function ImageSummary({ context, image }: Props) {
             facts={[
               { label: t("column.size"), value: bytes(image.size) },
               { label: t("column.used"), value: bytes(image.used_bytes) ?? (!image.error && t("usage.unknown")) },
-              { label: t("column.owner"), value: ownerText(image.owner) },
+              { label: t("column.owner"), value: image.owner?.label },
               { label: t("column.parent"), value: parentLink(context, image.parent) },
               { label: t("column.opened"), value: <Ago time={image.last_opened} never={t("unknown")} /> },
               { label: t("column.created"), value: image.created_at && format.full(image.created_at) },

@@ -17,6 +17,7 @@ import classes from "./Images.module.css";
 import { createImage } from "./imageSheets";
 import { NamespacesTab } from "./NamespacesTab";
 import { AccessNotes, Running, StaleNote } from "./Notes";
+import { OwnersTab } from "./OwnersTab";
 import { SchedulesCard } from "./SchedulesCard";
 import { SpaceTab } from "./SpaceTab";
 import { TrashTab } from "./TrashTab";
@@ -54,6 +55,7 @@ export default function ImagesPage() {
       content: () => (noPool ? <NoPool context={context} /> : <ImageList context={context} />),
     },
     { key: "busiest", label: t("tab.busiest"), content: () => <BusiestTab context={context} /> },
+    { key: "owners", label: t("tab.owners"), content: () => <OwnersTab context={context} /> },
     {
       key: "trash",
       label: t("tab.trash"),

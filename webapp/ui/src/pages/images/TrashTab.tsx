@@ -9,6 +9,7 @@ import { ifOffered, offered, type RowAction } from "@/components/RowMenu";
 import { type BulkItem, type Focus, openBulk, openForm, openSheet } from "@/components/sheets";
 import { StateMark } from "@/components/StateMark";
 import { Ago } from "@/components/Ago";
+import { skippedAsOwned } from "@/storage/owners";
 import { sharedColumns } from "./cells";
 import { known } from "./checks";
 import { type Context, imageQueries, type TrashRow } from "./data";
@@ -138,7 +139,8 @@ function bulkActions(context: Context, rows: TrashRow[]): RowAction[] {
         busy ||
         refusals(row, verb)[0] ||
         (clones > 0 && t("purge.clones", { count: clones })) ||
-        (until && t("trash.kept", { time: format.full(until) })),
+        (until && t("trash.kept", { time: format.full(until) })) ||
+        skippedAsOwned(row.owner),
       checks: known(
         snapshots > 0 && { key: "snapshots", tone: "warn", text: t("purge.snapshots", { count: snapshots }) },
       ),

@@ -13,6 +13,7 @@ export type TreeRow = Row<"/api/v2/cluster/{fsid}/rbd_clone_tree">;
 export type ScheduleRow = Row<"/api/v2/cluster/{fsid}/rbd_schedule">;
 export type ClientRow = Row<"/api/v2/cluster/{fsid}/rbd_image/{id}/clients">;
 export type LoadRow = Data<"/api/v2/cluster/{fsid}/rbd_load">["images"][number];
+export type OwnerRow = Row<"/api/v2/cluster/{fsid}/owner_usage">;
 
 /**
  * The server looks for changes, and announces them, only for 90 s after the last read. One query of each page
@@ -56,6 +57,8 @@ export const imageQueries = {
   trees: (fsid: string) => rbd(fsid, "rbd_clone_tree", "/api/v2/cluster/{fsid}/rbd_clone_tree"),
   schedules: (fsid: string) => rbd(fsid, "rbd_schedule", "/api/v2/cluster/{fsid}/rbd_schedule"),
   load: (fsid: string) => rbd(fsid, "rbd_load", "/api/v2/cluster/{fsid}/rbd_load", { every: LOAD }),
+  owners: (fsid: string) =>
+    rbd(fsid, "owner_usage", "/api/v2/cluster/{fsid}/owner_usage", { query: { load: "true" }, every: LOAD }),
   /** The ids of the images that match these filters. */
   ids: (fsid: string, filters: Record<string, string>) =>
     rbd(fsid, "rbd_image", "/api/v2/cluster/{fsid}/rbd_image", { query: { ...filters, fields: "id" } }),

@@ -12,11 +12,12 @@ import {
   type Sheet,
 } from "@/components/sheets";
 import { writeBytes } from "@/format/bytes";
+import { skippedAsOwned } from "@/storage/owners";
 import { known, notInUse, OPEN } from "./checks";
 import type { ClientRow, Context, ImageRow, UnusedRow } from "./data";
 import { mirroringOffers } from "./mirroringSheets";
 import { createSchedule } from "./scheduleSheets";
-import { namespaceOf, ownerText, refusals } from "./words";
+import { isOwned, namespaceOf, refusals } from "./words";
 
 type NewImage = Creation<"rbd_image">;
 
@@ -226,16 +227,13 @@ function resize(context: Context, image: ImageRow, returnTo: Focus): void {
   });
 }
 
-function rename({ fsid, t }: Context, { id, name, owner }: ImageRow, returnTo: Focus): void {
+function rename({ fsid, t }: Context, { id, name }: ImageRow, returnTo: Focus): void {
   openForm<Update<"rbd_image">>({
     title: t("rename.title", { name: id }),
     button: t("rename.label"),
     fields: [{ name: "name", label: t("field.name"), required: true }],
     initial: { name },
     changesOnly: true,
-    checks: known(
-      owner !== null && { key: "owner", tone: "warn", text: t("check.owner", { owner: ownerText(owner) }) },
-    ),
     action: (parsed) => update(fsid, "rbd_image", id, parsed),
     headline: () => t("rename.headline", { name: id }),
     returnTo,
@@ -336,9 +334,8 @@ export function removeMetadata({ fsid, t }: Context, { id }: ImageRow, key: stri
   });
 }
 
-function trashWarnings({ t }: Context, { owner, clones, mirroring }: UnusedRow): Check[] {
+function trashWarnings({ t }: Context, { clones, mirroring }: UnusedRow): Check[] {
   const warnings: Check[] = [];
-  if (owner) warnings.push({ key: "owner", tone: "warn", text: t("check.owner", { owner: ownerText(owner) }) });
   if (clones > 0) warnings.push({ key: "clones", tone: "warn", text: t("check.clones", { count: clones }) });
   if (mirroring) warnings.push({ key: "mirrored", tone: "err", text: t("remove.mirrored") });
   return warnings;
@@ -355,7 +352,7 @@ export function bulkActions(context: Context, images: ImageRow[]): RowAction[] {
       input: t("field.name"),
       items: images.map((image) => ({
         name: image.id,
-        refusal: refusals(image, "change")[0],
+        refusal: refusals(image, "change")[0] ?? (isOwned(image) && skippedAsOwned(image.owner)),
         action: (name) => create(fsid, "rbd_snapshot", { image: image.id, name }),
       })),
       returnTo,
@@ -368,7 +365,7 @@ export function bulkActions(context: Context, images: ImageRow[]): RowAction[] {
       danger: true,
       items: images.map((image) => ({
         name: image.id,
-        refusal: refusals(image, "remove")[0],
+        refusal: refusals(image, "remove")[0] ?? skippedAsOwned(image.owner),
         checks: async (signal) =>
           (await notInUse(context, image.id, trashWarnings(context, image))(signal)).map((check) =>
             check.key === OPEN ? { ...check, text: t("check.open") } : check,

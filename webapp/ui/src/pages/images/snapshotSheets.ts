@@ -1,4 +1,4 @@
-import { command, remove, type Update, update } from "@/api/resources";
+import { command, type Update, update } from "@/api/resources";
 import { offered, removeAction, type RowAction } from "@/components/RowMenu";
 import { type Focus, openForm, openSheet } from "@/components/sheets";
 import { known, notInUse } from "./checks";
@@ -129,7 +129,7 @@ function removeSnapshot({ fsid, t }: Context, { id, name, clones }: SnapshotRow,
     checks: known(clones > 0 && { key: "clones", tone: "warn", text: t("check.clones", { count: clones }) }),
     typed: name,
     always: true,
-    actions: [remove(fsid, "rbd_snapshot", id)],
+    actions: [command(fsid, "rbd_snapshot", id, "remove")],
     headline: t("removeSnapshot.headline", { snapshot: id }),
     returnTo,
   });

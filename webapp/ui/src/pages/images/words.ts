@@ -11,7 +11,7 @@ const PLATFORMS = {
 } as const;
 export const OWNER_KINDS = Object.keys(PLATFORMS) as (keyof typeof PLATFORMS)[];
 
-export function ownerText(owner: ImageRow["owner"]): string {
+export function ownerText(owner: Pick<NonNullable<ImageRow["owner"]>, "kind" | "name" | "namespace"> | null): string {
   return owner ? `${PLATFORMS[owner.kind]} ${owner.namespace ? `${owner.namespace}/` : ""}${owner.name}` : "";
 }
 

@@ -9,6 +9,7 @@ import { Cut } from "@/components/Cut";
 import { type Column, DataTable, plainColumn } from "@/components/DataTable";
 import { ObjectLink } from "@/components/ObjectLink";
 import { useFormat } from "@/format/useFormat";
+import { ownerColumn } from "@/storage/owners";
 import { type ConsumerRow, loadQuery, type SourceRow } from "./data";
 import { Sources } from "./Sources";
 
@@ -49,6 +50,7 @@ export function LoadTab() {
         ),
         sort: (row) => row.object,
       },
+      ownerColumn(t("load.owner")),
       plainColumn("source", t("kind"), (row) => t(`one.${row.source}`), { optional: true }),
       {
         key: "client",

@@ -19,6 +19,7 @@ import { pgLook } from "@/maps/pgLook";
 import { useMapTheme } from "@/maps/theme";
 import { PG_COMMANDS } from "./actions";
 import { pgColumns } from "./columns";
+import { DamagedObjects } from "./DamagedObjects";
 import { type PgCells, pgCells, pgQueries, type PgRow, wordCounts } from "./data";
 import { MOST_NAMED, stateWords, useBright, useFilters, useListWords } from "./filters";
 import { PgMap } from "./PgMap";
@@ -36,6 +37,7 @@ export default function PgsPage() {
   return (
     <Page page="pgs" lead={t("lead")}>
       <div className="calamari-stack">
+        <DamagedObjects fsid={fsid} />
         <Card
           title={t("card.map")}
           query={query}

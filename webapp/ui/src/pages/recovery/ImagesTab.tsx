@@ -7,6 +7,7 @@ import { Ago } from "@/components/Ago";
 import { Card } from "@/components/Card";
 import { Cut } from "@/components/Cut";
 import { type Column, DataTable, plainColumn } from "@/components/DataTable";
+import { ownerColumn } from "@/storage/owners";
 import { AgeAtMost, Reason } from "./cells";
 import { type Context, imagesQuery, nameOf, type Plan, type PlanImage } from "./data";
 import { operationActions } from "./operationSheets";
@@ -70,6 +71,7 @@ function imageColumns({ t, clusters }: Context, plan: Plan): Column<PlanImage>[]
       },
       sort: idOf,
     },
+    ownerColumn(t("column.owner")),
     {
       key: "verdict",
       title: t("column.state"),

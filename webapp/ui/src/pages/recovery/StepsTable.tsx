@@ -6,6 +6,7 @@ import { type Look, StateMark } from "@/components/StateMark";
 import { roundedUp, secondsSince } from "@/format/age";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
+import { ownerColumn } from "@/storage/owners";
 import type { Step } from "./data";
 
 const WORKING: Look = { tone: "info", icon: "running" };
@@ -41,6 +42,7 @@ export function StepsTable({ steps, caption, isPreview }: Props) {
   const rows = useMemo(() => steps.toSorted(urgentFirst), [steps]);
   const columns: Column<Step>[] = [
     { key: "id", title: t("column.image"), cell: ({ id }) => <Cut title={id} />, sort: ({ id }) => id },
+    ...(steps.some(({ owner }) => owner) ? [ownerColumn<Step>(t("column.owner"))] : []),
     {
       key: "stage",
       title: t(isPreview ? "column.firstStep" : "column.stage"),

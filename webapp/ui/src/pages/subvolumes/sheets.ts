@@ -1,9 +1,10 @@
-import { type Arguments, command, create, type Creation, remove, type Update, update } from "@/api/resources";
+import { type Arguments, command, create, type Creation, type Update, update } from "@/api/resources";
 import { askToDelete, type Deletable, deletionItem } from "@/components/deletion";
 import { offered, removeAction, type RowAction } from "@/components/RowMenu";
 import { asOptions, type Focus, type FormField, openBulk, openForm, openSheet, type Sheet } from "@/components/sheets";
 import { usedByChecks } from "@/components/usedBy";
 import { writeBytes } from "@/format/bytes";
+import { skippedAsOwned } from "@/storage/owners";
 import {
   type Context,
   type GroupRow,
@@ -161,8 +162,9 @@ export function bulkActions(context: Context, rows: SubvolumeRow[]): RowAction[]
       text: t("snapshot.manyText"),
       button: t("button.create"),
       input: t("field.name"),
-      items: rows.map(({ id }) => ({
+      items: rows.map(({ id, owner }) => ({
         name: id,
+        refusal: skippedAsOwned(owner),
         action: (name) => create(fsid, "subvolume_snapshot", { subvolume: id, name }),
       })),
       returnTo,
@@ -175,7 +177,7 @@ export function bulkActions(context: Context, rows: SubvolumeRow[]): RowAction[]
       danger: true,
       items: rows.map((row) => ({
         ...deletionItem(row.id, deletionOf(fsid, row.id)),
-        refusal: isCloning(row) && t("remove.cloning"),
+        refusal: isCloning(row) ? t("remove.cloning") : skippedAsOwned(row.owner),
       })),
       returnTo,
     });
@@ -299,7 +301,7 @@ export function snapshotActions(
       text: t("snapshot.removeText"),
       button: t("button.delete"),
       danger: true,
-      actions: [remove(fsid, "subvolume_snapshot", snapshot.id)],
+      actions: [command(fsid, "subvolume_snapshot", snapshot.id, "remove")],
       returnTo,
     });
   return offered(context, [
