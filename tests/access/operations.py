@@ -110,5 +110,6 @@ def body_of(operation: Operation, ids: Mapping[str, Any]) -> Any:
         "preview": {"kind": "switch"} if resource == "recovery_plan" else {},
         "purge": {"confirm": ids["cluster_spec"]},
         "revert": {"version": 1},
+        "silence": {"fsid": fsid, "duration": 60, "reason": "new"},
         "start_upgrade": {"version": "18.2.7"},
     }.get(last, document if resource == "cluster_spec" and operation.method == "PUT" else {})

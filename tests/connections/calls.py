@@ -32,6 +32,7 @@ NO_OBJECTS = {
     "osd_removal": "0",
     "plugin": "none",
     "recovery_plan": "none",
+    "silence": "00000000",
     "rolling_reboot": "00000000-0000-4000-8000-000000000000",
 }
 """A single healthy cluster without disks and agents has none of these, so 404 is right for these ids."""
