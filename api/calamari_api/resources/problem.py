@@ -9,6 +9,7 @@ import msgspec
 from calamari_api.clusters import LABEL
 from calamari_api.declaration import Resource
 from calamari_api.formats import Time, one_of
+from calamari_api.resources import incident
 from calamari_api.resources.alert_rule import AlertSeverity
 from calamari_api.scopes import Scope
 
@@ -51,6 +52,7 @@ class ProblemRow(msgspec.Struct, kw_only=True):
 RESOURCE = Resource(
     name="problem",
     scope=Scope.HEALTH,
+    combines=incident.RESOURCE.combines,
     help="What is wrong now in all clusters and in Calamari itself, with one entry for each cause. "
     "The worst comes first. Notification targets get this list.",
     row=ProblemRow,

@@ -19,6 +19,7 @@ from .signs import Role, Sign, shortened
 _OF_EACH_OUTAGE = re.compile(r"check (OSD_(\w+_)?DOWN|MON_DOWN|PG_DEGRADED|OSD_FLAGS)")
 """They have only one beginning for all outages."""
 MOST_DETAILS = 20
+SUSPECT = "The suspect is"
 
 
 @dataclass(frozen=True)
@@ -175,5 +176,5 @@ def _add_incident(incident: IncidentRow | None, problems: Sequence[Problem]) -> 
         if suspect and (
             not problem.hosts or (suspect.host or "").split(".")[0] in ("", *problem.hosts)
         ):
-            finding = f"The suspect is {suspect.name}, on {suspect.confidence} evidence"
+            finding = f"{SUSPECT} {suspect.name}, on {suspect.confidence} evidence"
             problem.details = [". ".join([finding, *suspect.reasons[:1]]), *problem.details]

@@ -42,7 +42,7 @@ class ServerWatch:
         self._store = store
         self._gateway = gateway
         self._notifier = notifier
-        self._written_at = time.monotonic()
+        self._started_at = self._written_at = time.monotonic()
         self._database_error = ""
         self._looked_at: float | None = None
         """In epoch seconds, because the monotonic clock does not advance while a machine sleeps."""
@@ -79,7 +79,9 @@ class ServerWatch:
             with contextlib.suppress(OSError):
                 disks[path.stat().st_dev] = path, DiskSpace.of(path)
         for path, space in disks.values():
-            if path == self._config.state_dir:
+            # A server that ends right after its start should not leave it behind
+            has_run = time.monotonic() - self._started_at > PROBE_SECONDS
+            if path == self._config.state_dir and (has_run or space.is_full):
                 _keep_reserve(path / RESERVE, space)
             if not space.is_low:
                 continue

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from calamari_api.resources.problem import ProblemRow
 from cthulhu.manager import Manager
+from cthulhu.problems.grouping import SUSPECT
 from cthulhu.resource import ONLY_CLUSTERS, Query, ServiceResource
+from cthulhu.wire import HIDDEN_SCOPES
 
 
 class ProblemResource(ServiceResource):
@@ -19,6 +21,8 @@ class ProblemResource(ServiceResource):
                 labels = manager.problems.labels_of(problem.fsid)
                 silence = manager.silences.of_problem(problem, labels)
                 rows.append(problem.row(silence.id if silence else None))
+        for row in rows if query.get(HIDDEN_SCOPES) else ():  # a suspect can be any object
+            row.details = [detail for detail in row.details if not detail.startswith(SUSPECT)]
         return sorted(rows, key=self.id_of)
 
 
