@@ -86,7 +86,9 @@ def is_without_scope(operation: Operation, reply: Any) -> bool:
 
 def their_state(two: TwoClusters) -> Any:
     ids = two.ids[THEIRS]
-    paths = [f"{name}/{ids[name]}" for name in ids if name not in ("alert", "metrics", "disk")]
+    paths = [
+        f"{name}/{ids[name]}" for name in ids if name not in ("alert", "metrics", "disk", "problem")
+    ]
     paths += [f"metrics/board/{ids['metrics']}", f"server/{fqdn(IDLE_HOST)}", "cluster?fields=id"]
     paths += [f"cluster/{THEIRS}/{name}" for name in ("request", "host", "disk", "pool", "service")]
     changing = r"'(age|update_time|last_contact|clock_ahead|read_at)': [^,}]+"

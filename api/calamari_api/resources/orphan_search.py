@@ -45,7 +45,7 @@ class OrphanSearch(Input):
     files: Annotated[list[ListFile], between(1, 1000)]
     """The platforms' lists, as JSON, YAML, CSV or a table"""
     complete: bool = False
-    """The lists cover all projects, nodes and installations that use this cluster"""
+    """The lists cover all projects, nodes and installations that use this cluster, and have no limit"""
     hidden_scopes: Annotated[list[str], INTERNAL] = []
     """Those that the caller may not read"""
 

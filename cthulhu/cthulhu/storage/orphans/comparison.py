@@ -105,7 +105,8 @@ class _Platform:
         self._lists = comparison.lists_of(kind)
         self._listed = [volume for volume in comparison.listed if _kind(volume) == kind]
         self._listed_in = Counter(volume.place for volume in self._listed)
-        self._unlisted_in = Counter(it.place for it in comparison.unlisted if _kind(it) == kind)
+        self._unlisted = [volume for volume in comparison.unlisted if _kind(volume) == kind]
+        self._unlisted_in = Counter(volume.place for volume in self._unlisted)
         self.backends: set[str | None] = set()
         """Those that are in this cluster."""
         self.unmatched: list[tuple[PlatformList, Entry]] = []
@@ -146,7 +147,9 @@ class _Platform:
         return {
             entry.size: entry
             for _, entry in self.unmatched
-            if not entry.is_exact and self._may_be_here(entry)
+            if (not entry.is_exact and self._may_be_here(entry))
+            # Cinder may have migrated it since the list was saved
+            or (self._kind == "cinder" and entry.backend in self.backends)
         }
 
     def _may_be_here(self, entry: Entry) -> bool:
@@ -179,7 +182,7 @@ class _Platform:
             yield from self._doubts_of_kubernetes(volume)
         if alias := self._aliases.get(volume.size) or self._aliases.get(None):
             field = "`name_id`" if self._kind == "cinder" else "volume handles"
-            yield f"It may be {alias.name}, which has no volume here: the list lacks the {field}"
+            yield f"It may be {alias.name}, which has no volume here: the list is old, or lacks the {field}"
         if not is_complete:
             yield from self._doubts_of_coverage(volume)
         times = self._times.get(volume.resource)
@@ -189,6 +192,16 @@ class _Platform:
             yield "It is newer than every listed volume, so the lists may be older than it"
         elif self._may_be_cut_off(volume, volume.created <= times[0], is_complete):  # type: ignore[operator]
             yield "It would come after the last entry, so the list may be cut off"
+        elif self._kind == "cinder" and self._lacks_oldest:
+            yield "The list may be cut off, and a migrated volume's image is newer than its entry"
+
+    @cached_property
+    def _lacks_oldest(self) -> bool:
+        """Whether a list without a visible end lacks a volume that would come after its last one."""
+        if all(found.is_whole for found in self._lists):
+            return False
+        first = self._times["rbd_image"][0]
+        return any(it.created and it.created <= first for it in self._unlisted)  # type: ignore[operator]
 
     def _doubts_of_kubernetes(self, volume: Volume) -> Iterator[str]:
         if volume.is_snapshot and not self._has_snapshots:
