@@ -139,6 +139,11 @@ s3 key show 'acme$a' --access-key K
 s3 key show a
 usage load --source s3_user
 usage quotas
+owners
+orphans --from - --complete
+pg damaged-objects
+problems --label a=b
+silence create --host n1 --for 1h --reason a
 usage pool a
 cephx list
 cephx sessions client.a
@@ -211,6 +216,7 @@ ROW = {
     **dict.fromkeys(("error", "upgrade", "health", "stale", "in_use"), False),
     **dict.fromkeys(("id", "fingerprint", "identity", "plan_id", "new_disk", "disk"), "1"),
     **{"fsid": FSID, "caps": {"mon": "r"}, "document": {}, "state": "Ready", "count": 0},
+    **dict.fromkeys(("lists", "candidates", "missing", "gaps", "details"), ()),
     **{"dependents": (), "counts": {}, "unknown": (), "hidden": ()},
     **{
         "age": 1,

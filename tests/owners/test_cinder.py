@@ -139,7 +139,6 @@ def test_an_old_list_makes_no_volume_an_orphan(images, cloud, form, is_complete)
 
 @pytest.mark.parametrize("form", ["api", "table", "json", "csv"])
 def test_the_head_of_a_list_makes_no_volume_an_orphan(images, cloud, form):
-    """CSV does not show that it is cut off, so `complete` would be believed."""
     head = "".join(cloud.lists[form].splitlines(keepends=True)[:6])
     reply = search(images, head, is_complete=True)
     if form in ("api", "json"):

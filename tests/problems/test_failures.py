@@ -67,4 +67,4 @@ def test_a_disk_a_host_a_site_and_a_flapping_osd_with_a_restart_between(bare, ne
         keys = "host/node2 warning", "host/node3 warning", "contact error", "host/node3 warning"
         assert found == [{key: ["firing", "resolved"]} for key in keys]
         history = bare.admin.get(f"cluster/{site.fsid}/health_history").json()["results"]
-        assert any(row["code"] == "CALAMARI_NO_CONTACT" and row["until"] for row in history)
+        assert any(row["code"] == "CALAMARI_NO_CONTACT" and row["to"] for row in history)

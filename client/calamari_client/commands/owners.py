@@ -66,7 +66,7 @@ def _packed(name: str) -> str:
     except OSError as error:
         raise CommandError(f"{name}: {error.strerror}") from error
     is_packed = data.startswith(b"\x1f\x8b")
-    return base64.b64encode(data if is_packed else gzip.compress(data, 3)).decode()
+    return base64.b64encode(data if is_packed else gzip.compress(data, 3, mtime=0)).decode()
 
 
 def damaged(options: argparse.Namespace, calls: Calls) -> Any:

@@ -71,7 +71,7 @@ def _continued(entry: Told, successor: Problem, is_wanted: bool, news: News, now
     severity = min(former.severity, successor.severity) if is_wanted else former.severity
     problem = replace(successor, name=former.name, since=former.since, severity=severity)
     if successor.topic == "service" != former.topic:  # its resolution names the cause
-        problem.title = former.title
+        problem.title, problem.topic = former.title, former.topic
     has_spread = bool(successor.subjects - entry.subjects - former.effects)
     is_due = has_spread and abs(now - entry.sent_at) >= UPDATE_SECONDS
     if not is_wanted or not (is_due or severity < former.severity):
