@@ -184,7 +184,7 @@ SPECTACULAR_SETTINGS = {
         "KindEnum": ["osd", "pg", "pool", "mon", "mgr", "mds", "rgw", "host", "fs", "flag"],
         "MovementKindEnum": ["balance", "change", "take_over"],
         "ProfileEnum": ["read_only", "manage", "storage"],
-        "TargetKindEnum": ["email", "webhook"],
+        "TargetKindEnum": ["email", "webhook", "alertmanager", "pagerduty", "apprise", "heartbeat"],
         "SeverityEnum": ["CRITICAL", "ERROR", "WARNING", "RECOVERY", "INFO"],
         "LeastSeverityEnum": ["CRITICAL", "ERROR", "WARNING", "INFO"],
         "FindingSeverityEnum": ["ERROR", "WARNING", "INFO"],

@@ -16,7 +16,7 @@ from calamari_api.scopes import Scope
 TOPICS = ("contact", "outage", "service", "health", "alert", "work", "schedule", "server")
 
 
-class ProblemRow(msgspec.Struct, kw_only=True):
+class CurrentProblemRow(msgspec.Struct, kw_only=True):
     """One cause, with the health checks and alerts that follow from it."""
 
     id: str
@@ -55,7 +55,7 @@ RESOURCE = Resource(
     combines=incident.RESOURCE.combines,
     help="What is wrong now in all clusters and in Calamari itself, with one entry for each cause. "
     "The worst comes first. Notification targets get this list.",
-    row=ProblemRow,
+    row=CurrentProblemRow,
     is_global=True,
     serves_limited=True,
     list_only=True,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from calamari_api.resources.problem import ProblemRow
+from calamari_api.resources.problem import CurrentProblemRow
 from cthulhu.manager import Manager
 from cthulhu.problems.grouping import SUSPECT
 from cthulhu.resource import ONLY_CLUSTERS, Query, ServiceResource
@@ -10,11 +10,11 @@ from cthulhu.wire import HIDDEN_SCOPES
 
 
 class ProblemResource(ServiceResource):
-    def id_of(self, row: ProblemRow) -> tuple[bool, int, str, str]:
+    def id_of(self, row: CurrentProblemRow) -> tuple[bool, int, str, str]:
         order = ("CRITICAL", "ERROR", "WARNING", "INFO").index(row.severity)
         return bool(row.planned or row.silence), order, row.since, row.id
 
-    def list(self, manager: Manager, fsid: str | None, query: Query) -> list[ProblemRow]:
+    def list(self, manager: Manager, fsid: str | None, query: Query) -> list[CurrentProblemRow]:
         only, rows = query.get(ONLY_CLUSTERS), []
         for problem in manager.problems.open():
             if only is None or problem.fsid in only:

@@ -7,7 +7,7 @@ from typing import Protocol
 
 import msgspec
 
-from calamari_api.resources.problem import ProblemRow
+from calamari_api.resources.problem import CurrentProblemRow
 
 from ...base.clock import from_epoch, iso
 from ...events.event import Severity
@@ -64,8 +64,8 @@ class Problem(msgspec.Struct, kw_only=True):
             self.subjects & former.effects or (is_recent and former.subjects & self.effects)
         )
 
-    def row(self, silence: str | None = None) -> ProblemRow:
-        return ProblemRow(
+    def row(self, silence: str | None = None) -> CurrentProblemRow:
+        return CurrentProblemRow(
             id=self.key,
             fsid=self.fsid,
             cluster=self.cluster,

@@ -9,7 +9,7 @@ from typing import Any
 import msgspec
 
 from calamari_api.resources.event import EventRow
-from calamari_api.resources.problem import ProblemRow
+from calamari_api.resources.problem import CurrentProblemRow
 
 from . import http
 from .chat import BODIES, format_of
@@ -28,9 +28,9 @@ class WebhookBody(msgspec.Struct, omit_defaults=True):
     count: int
     events: list[EventRow]
     link: str | None
-    problems: list[ProblemRow] | None = None
+    problems: list[CurrentProblemRow] | None = None
     """For a target that gets problems: those that have begun or got worse."""
-    resolved: list[ProblemRow] | None = None
+    resolved: list[CurrentProblemRow] | None = None
 
 
 def send(settings: dict[str, Any], secrets: dict[str, str], message: Message) -> str:
