@@ -54,7 +54,7 @@ function isReadOnly(method: string, path: string): boolean {
 }
 
 /** A ceph.conf can hold keys and passwords, too. */
-const SECRET = /password|secret|webhook_url|^(key|keyring|ceph_conf)$/;
+const SECRET = /password|secret|webhook_url|^(key|keyring|ceph_conf|headers|routing_key)$/;
 
 /** A body as it may be shown and kept. */
 export function withoutSecrets(body: unknown): unknown {

@@ -9,6 +9,7 @@ import { ChecksField } from "./ChecksField";
 import { Equivalent } from "./Equivalent";
 import { changedOnly, type Fault, readForm } from "./forms";
 import { MatrixField } from "./MatrixField";
+import { LAST } from "./MomentInput";
 import { useRisks } from "./Risks";
 import classes from "./Sheet.module.css";
 import { SheetEnd, useChecks } from "./SheetEnd";
@@ -38,6 +39,9 @@ export function FormBody({ form, seen, lockedBy }: { form: Form; seen: Seen; loc
   function submit(event: FormEvent<HTMLFormElement>) {
     event.preventDefault();
     setFaults(found);
+    // A half-typed date has no value, and would pass for an empty field.
+    const dates = event.currentTarget.querySelectorAll<HTMLInputElement>("[type=datetime-local]");
+    if (![...dates].every((date) => date.reportValidity())) return;
     if (confirmation) openSheet(confirmation);
     else if (action)
       send.mutate({
@@ -181,6 +185,8 @@ function Field({ field, value, error, autofocus, onChange }: FieldProps) {
     }
     case "password":
       return <TextInput {...text} type="password" autoComplete="new-password" />;
+    case "moment":
+      return <TextInput {...text} type="datetime-local" max={LAST} />;
     case "bytes":
       return <SizeInput {...text} />;
     case "integer":

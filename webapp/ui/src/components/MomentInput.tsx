@@ -3,7 +3,7 @@ import { type ChangeEvent, useEffect, useRef } from "react";
 import classes from "./MomentInput.module.css";
 
 /** Without it a year has six digits, and whoever types goes on in it. */
-const LAST = "9999-12-31T23:59";
+export const LAST = "9999-12-31T23:59";
 
 /** A date and time in the zone of whoever looks. `moment` is ISO 8601, or empty. */
 export function MomentInput({

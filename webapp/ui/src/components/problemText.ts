@@ -33,6 +33,8 @@ export function problemText(error: unknown, t: TFunction<"common">): string {
       return t("error.unavailable", { detail });
     case "service_unavailable":
       return t("error.service", { detail });
+    case "not_delivered":
+      return t("error.notDelivered", { detail });
     case "permission_denied":
       return t("error.forbidden");
     case "cluster_limited":

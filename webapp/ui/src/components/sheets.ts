@@ -78,6 +78,7 @@ export type FieldKind =
   | "words"
   | "checks"
   | "matrix"
+  | "moment"
   | "area"
   | "code";
 export type FieldValue = string | boolean;
@@ -93,7 +94,7 @@ type Yielding<T> = T extends boolean
     : T extends readonly string[]
       ? { kind: "words" | "checks" | "matrix" }
       : T extends string
-        ? { kind?: "text" | "password" | "select" | "area" | "code" }
+        ? { kind?: "text" | "password" | "select" | "moment" | "area" | "code" }
         : never;
 
 /** A field of a form whose values are V, such as a body of the API. It must be named after a member, and yield its type. */

@@ -36,6 +36,7 @@ import type incidents from "./en/incidents.json";
 import type past from "./en/past.json";
 import type pgs from "./en/pgs.json";
 import type pools from "./en/pools.json";
+import type problems from "./en/problems.json";
 import type recovery from "./en/recovery.json";
 import type requests from "./en/requests.json";
 import type usedBy from "./en/usedBy.json";
@@ -82,6 +83,7 @@ declare module "i18next" {
       past: typeof past;
       pgs: typeof pgs;
       pools: typeof pools;
+      problems: typeof problems;
       recovery: typeof recovery;
       requests: typeof requests;
       usedBy: typeof usedBy;

@@ -1,15 +1,18 @@
+import { Button, Menu } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
-import { useMemo } from "react";
+import { useMemo, useRef } from "react";
 import { useTranslation } from "react-i18next";
 import { queries } from "@/api/queries";
-import { NewButton } from "@/components/buttons";
+import type { ClusterRow } from "@/api/types";
 import { Card } from "@/components/Card";
 import { type Column, DataTable, plainColumn } from "@/components/DataTable";
 import { Hint } from "@/components/Hint";
 import { StateMark } from "@/components/StateMark";
 import { formatDuration, secondsSince } from "@/format/age";
 import { useNow } from "@/format/useNow";
+import { Icon } from "@/icons";
 import { adminQueries, type TargetRow } from "./data";
+import { KINDS } from "./targetFields";
 import { createTarget, targetActions } from "./targetSheets";
 
 /** Notification targets and their delivery status. */
@@ -20,6 +23,7 @@ export function TargetsCard({ superuser }: { superuser: boolean }) {
   const columns = useMemo<Column<TargetRow>[]>(
     () => [
       plainColumn("name", t("targets.name"), (row) => row.name),
+      plainColumn("kind", t("targets.kind"), (row) => t(`targets.kinds.${row.kind}`)),
       {
         key: "to",
         title: t("targets.to"),
@@ -27,9 +31,15 @@ export function TargetsCard({ superuser }: { superuser: boolean }) {
         sort: goesTo,
       },
       {
+        key: "sends",
+        title: t("targets.sends"),
+        cell: (row) => t(`targets.contents.${contentOf(row)}`),
+        optional: true,
+      },
+      {
         key: "severity",
         title: t("targets.severity"),
-        cell: (row) => t(`targets.severities.${row.severity}`),
+        cell: (row) => row.kind !== "heartbeat" && t(`targets.severities.${row.severity}`),
         optional: true,
       },
       { key: "state", title: t("targets.state"), cell: (row) => <State row={row} /> },
@@ -41,14 +51,7 @@ export function TargetsCard({ superuser }: { superuser: boolean }) {
       title={t("tab.notifications")}
       query={query}
       titleHidden
-      actions={
-        superuser &&
-        (["email", "webhook"] as const).map((kind) => (
-          <NewButton key={kind} run={(from) => createTarget(kind, clusters ?? [], t, from)}>
-            {t(kind === "email" ? "targets.createMail" : "targets.createWebhook")}
-          </NewButton>
-        ))
-      }
+      actions={superuser && <AddMenu clusters={clusters ?? []} />}
     >
       {(rows) => (
         <>
@@ -67,6 +70,32 @@ export function TargetsCard({ superuser }: { superuser: boolean }) {
       )}
     </Card>
   );
+}
+
+function AddMenu({ clusters }: { clusters: ClusterRow[] }) {
+  const { t } = useTranslation("admin");
+  const button = useRef<HTMLButtonElement>(null);
+  return (
+    <Menu>
+      <Menu.Target>
+        <Button ref={button} size="xs" leftSection={<Icon name="plus" size={14} />}>
+          {t("targets.create")}
+        </Button>
+      </Menu.Target>
+      <Menu.Dropdown>
+        {KINDS.map((kind) => (
+          <Menu.Item key={kind} onClick={() => createTarget(kind, clusters, t, button.current)}>
+            {t(`targets.kinds.${kind}`)}
+          </Menu.Item>
+        ))}
+      </Menu.Dropdown>
+    </Menu>
+  );
+}
+
+function contentOf(row: TargetRow) {
+  if (row.kind === "heartbeat") return "heartbeat";
+  return row.skip_expected ? "unplanned" : (row.sends ?? "events");
 }
 
 function goesTo(row: TargetRow): string {

@@ -13,10 +13,12 @@ import { FleetTab } from "./FleetTab";
 
 // The first tab needs no table.
 const ListTab = lazy(() => import("./ListTab"));
+const ProblemsTab = lazy(() => import("./ProblemsTab"));
 const DetailsTab = lazy(() => import("./DetailsTab"));
 
 const SEARCH = { label: text() };
 const LISTS = [
+  ["problems", "health"],
   ["alerts", "health"],
   ["incidents", "health"],
   ["findings", "health"],
@@ -35,7 +37,7 @@ export default function ClustersPage() {
       label: t(`tab.${list}`),
       content: () => (
         <Suspense fallback={null}>
-          <ListTab list={list} label={label} />
+          {list === "problems" ? <ProblemsTab label={label} /> : <ListTab list={list} label={label} />}
         </Suspense>
       ),
     })),

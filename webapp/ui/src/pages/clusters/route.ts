@@ -10,5 +10,5 @@ export const page = definePage({
   goKey: "u",
   load: () => import("./ClustersPage"),
   first: () => [fleet.clusters("")],
-  catalogues: ["requests", "events"],
+  catalogues: ["requests", "events", "problems"],
 });

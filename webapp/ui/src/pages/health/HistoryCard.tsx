@@ -16,6 +16,8 @@ import { type HistoryRow, historyKey, historyPath, historyWords } from "@/health
 /** `find` is the table's own: the server looks for it. */
 const SEARCH = { show: choice(["all", "now", "errors"], "all"), find: text() };
 const SHOWS = ["all", "now", "errors"] as const;
+/** Marks a time in which the health was not known. It is no check of Ceph, so it has no page. */
+const NO_CONTACT = "CALAMARI_NO_CONTACT";
 
 /** Every appearance of a check, newest first; of one check alone when its `code` is given. */
 export function HistoryCard({ code }: { code?: string }) {
@@ -60,7 +62,8 @@ function useColumns(withCode: boolean): Column<HistoryRow>[] {
             {
               key: "code",
               title: t("column.code"),
-              cell: (row: HistoryRow) => <PageLink page="health" id={row.code} />,
+              cell: (row: HistoryRow) =>
+                row.code === NO_CONTACT ? row.code : <PageLink page="health" id={row.code} />,
             },
           ]
         : []),

@@ -1,0 +1,113 @@
+import { Group } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
+import { useMemo } from "react";
+import { useTranslation } from "react-i18next";
+import { queries } from "@/api/queries";
+import { PageLink } from "@/app/links";
+import { pagePath } from "@/app/pages";
+import { useReadablePages } from "@/app/useReadablePages";
+import { Card } from "@/components/Card";
+import { type Column, DataTable } from "@/components/DataTable";
+import { LOOK } from "@/components/eventLook";
+import { Hint } from "@/components/Hint";
+import { Moment } from "@/components/Moment";
+import type { RowAction } from "@/components/RowMenu";
+import { StateMark } from "@/components/StateMark";
+import { useCanWrite } from "@/components/useCan";
+import { type ProblemRow, problemsQuery } from "./data";
+import classes from "./Problems.module.css";
+import { createSilence } from "./sheets";
+
+/** What is wrong now, the worst first. The page needs the catalogue `problems`. */
+export function ProblemsCard({ label }: { label?: string }) {
+  const { t } = useTranslation("problems");
+  const query = useQuery(problemsQuery(label));
+  const clusters = useQuery(queries.clusters()).data?.data ?? [];
+  const maySilence = useCanWrite("health", "create");
+  const columns = useColumns();
+  const silence = (row: ProblemRow): RowAction => ({
+    key: "silence",
+    label: t("silence.action"),
+    icon: "clock",
+    run: (returnTo) => createSilence(clusters, t, returnTo, row),
+  });
+  return (
+    <Card title={t("title")} query={query}>
+      {(rows) => (
+        <DataTable
+          caption={t("caption")}
+          columns={columns}
+          rows={rows}
+          rowKey={(row) => row.id}
+          rowName={(row) => row.title}
+          empty={t("empty")}
+          // No silence covers a problem of Calamari itself.
+          actions={maySilence ? (row) => (row.fsid === null ? [] : [silence(row)]) : undefined}
+        />
+      )}
+    </Card>
+  );
+}
+
+function useColumns(): Column<ProblemRow>[] {
+  const { t } = useTranslation("problems");
+  return useMemo(
+    () => [
+      {
+        key: "severity",
+        title: t("severity"),
+        cell: ({ severity }) => <StateMark {...LOOK[severity]}>{t(`severities.${severity}`)}</StateMark>,
+      },
+      { key: "cluster", title: t("cluster"), cell: (row) => row.cluster ?? row.fsid ?? t("server") },
+      { key: "problem", title: t("problem"), cell: (row) => <Problem row={row} /> },
+      { key: "since", title: t("since"), cell: (row) => <Moment time={row.since} />, optional: true },
+    ],
+    [t],
+  );
+}
+
+function Problem({ row }: { row: ProblemRow }) {
+  const { t } = useTranslation("problems");
+  return (
+    <div className={classes.text}>
+      <Title row={row} />
+      {[...new Set(row.details)].map((line) => (
+        <Hint key={line}>{line}</Hint>
+      ))}
+      <Group gap="0 1rem">
+        {row.planned !== null && (
+          <StateMark tone="info" wrap>
+            {t("mark.planned", { work: row.planned })}
+          </StateMark>
+        )}
+        {row.silence !== null && (
+          <StateMark tone="quiet" icon="pause">
+            {t("mark.silenced")}
+          </StateMark>
+        )}
+        {!row.is_present && (
+          <StateMark tone="quiet" icon="recovery" wrap>
+            {t("mark.absent")}
+          </StateMark>
+        )}
+        {!row.is_known && (
+          <StateMark tone="quiet" wrap>
+            {t("mark.unknown")}
+          </StateMark>
+        )}
+      </Group>
+    </div>
+  );
+}
+
+/** `page` is an address such as `cluster/<fsid>/health/OSD_DOWN`. */
+function Title({ row: { page, title } }: { row: ProblemRow }) {
+  const [, fsid, path, id, search] = /^(?:cluster\/([^/]+)\/)?([^/?]+)(?:\/([^?]+))?(?:\?(.*))?$/.exec(page) ?? [];
+  const found = useReadablePages().find((one) => pagePath(one) === path);
+  if (!found) return title;
+  return (
+    <PageLink page={found.name} fsid={fsid} id={id} search={Object.fromEntries(new URLSearchParams(search))}>
+      {title}
+    </PageLink>
+  );
+}
