@@ -253,6 +253,7 @@ LISTS = {
     "rolling_reboot": [UNENDED],
     "search": {"hits": [], "count": 0, "gaps": []},
     "rbd_load": {"state": "idle"},
+    "damaged_object": {"objects": [], "gaps": []},
     "config_option": [ROW | {"section": "osd", "mask": "", "secret": False, "value": "1"}],
     "status": {
         "health": {"status": ""},
@@ -281,6 +282,8 @@ def reply_to(call, calls):
         sealed = seal({"key": "secret", "secret_key": "secret"}, call.body["public_key"])
         more = {"conf": "", "pending": False, "access_key": "K", "endpoints": ["http://a"]}
         return {"sealed": sealed, **more}
+    if parts == ["silence"] and call.method == "POST":
+        return ROW | dict.fromkeys(("starts_at", "ends_at"), "2030-01-31T02:00:00+00:00")
     if parts == ["recovery_plan"] and call.method == "POST":
         return RECOVERY_PLAN
     if len(parts) == 1 and (call.method == "GET" or parts[0].startswith("service_")):
