@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -31,6 +32,9 @@ BEAT_SECONDS = 60 * SCALE
 class Watched:
     def __init__(self, server, ceph, web):
         self.server, self.ceph, self.web = server, ceph, web
+
+    def text_for(self, path):
+        return "".join(body["text"] for body in bodies(self.web, path))
 
     def beats(self):
         return len(bodies(self.web, "/beat"))
@@ -116,6 +120,7 @@ def test_the_database_is_stopped(new_path, monkeypatch):
             database.stop()
             try:
                 told, _ = site.fail_the_cluster()
+                site.server.wait_for(lambda: "out of contact" in site.text_for("/events"), 30, 1)
             finally:
                 database.start()
             assert any("cannot write to its database" in subject for subject in told)
@@ -150,6 +155,8 @@ def test_the_disk_is_filled(new_path, monkeypatch):
             assert any("out of contact" in it["text"] for it in bodies(site.web, "/chat")), told
             titles = [row["title"] for row in server.admin.get("problem").json()]
             assert f"The disk of {state} is full" in titles
-            server.wait_for(lambda: "out of contact" in str(bodies(site.web, "/events")), 60, 1)
+            # SQLite may go on in the room that its files already have
+            lost = re.compile("berlin' is lost|out of contact")
+            server.wait_for(lambda: lost.search(site.text_for("/events")), 60, 1)
     finally:
         subprocess.run(["umount", "--lazy", state], check=True)

@@ -30,6 +30,8 @@ PROBE_SECONDS = max(scaled(30.0), 3.0)
 DATABASE_SILENT_SECONDS = 2 * PROBE_SECONDS
 DOWNTIME_SECONDS = max(scaled(180.0), 30.0)
 """A restart or an upgrade takes less."""
+LOST_SECONDS = max(scaled(40.0), 20.0)
+"""A cluster, or Salt, counts as lost when it has been out of contact for this long."""
 FAILING_SECONDS = max(scaled(120.0), 10.0)
 ALIVE = "alive"
 """The kind and the id of the record with the time at which a cthulhu last worked."""
@@ -69,7 +71,9 @@ class ServerWatch:
             yield _problem("database", Severity.ERROR, title, now, why, lost)
         if error := self._gateway.error:
             title = "Calamari cannot reach Salt, so it sees no cluster"
-            yield _problem("salt", Severity.ERROR, title, now, error)
+            problem = _problem("salt", Severity.ERROR, title, now, error)
+            problem.settle_seconds = LOST_SECONDS
+            yield problem
         yield from self._of_targets(now)
         yield from self._of_downtime(now)
 

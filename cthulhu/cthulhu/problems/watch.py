@@ -28,7 +28,7 @@ from ..orchestrator.disruptions import interrupted_by
 from ..persistence.alerts import Alert, Rule
 from . import signs
 from .grouping import Facts, problems_of
-from .of_server import FAILING_SECONDS, ServerWatch
+from .of_server import FAILING_SECONDS, LOST_SECONDS, ServerWatch
 from .outages import Outage, outages_of
 from .planned import Planned
 from .tracker import FLAPPING_HOLD_SECONDS, HOLD_SECONDS, Tracker
@@ -36,8 +36,6 @@ from .tracker import FLAPPING_HOLD_SECONDS, HOLD_SECONDS, Tracker
 log = logging.getLogger(__name__)
 
 LOOK_SECONDS = max(scaled(5.0), 1.0)
-LOST_SECONDS = max(scaled(40.0), 20.0)
-"""A cluster counts as lost when it has been out of contact for this long."""
 RETURN = "the return"
 """The subject that joins a lost cluster to the daemons that are still down when it is back."""
 _NEEDED = SyncType.OSD_MAP, SyncType.HEALTH
