@@ -165,7 +165,11 @@ def _checks(view: ClusterView, old: Health, new: Health) -> Iterator[Finding]:
             matter = f"health.{code}.worse" if code in before else f"health.{code}"
             yield Finding(_severity_of_level(check.severity), message, matter=matter)
     for code, level in sorted(before.items()):
-        if code not in new.checks:
+        if code.startswith("MON_DISK_") and code not in new.checks and "MON_DOWN" in new.checks:
+            # Ceph drops the checks of a monitor that has left the quorum
+            why = "is no longer reported, perhaps only because a monitor is down"
+            yield Finding(Severity.INFO, f"Health check {code} of cluster '{view.name}' {why}")
+        elif code not in new.checks:
             message = f"Health check {code} of cluster '{view.name}' is over"
             ends = _severity_of_level(level)
             yield Finding(Severity.RECOVERY, message, ends=ends, matter=f"health.{code}")
