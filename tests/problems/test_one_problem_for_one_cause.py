@@ -51,8 +51,8 @@ class Night:
                 for name, role, *severity in signs
             ]
             planned = Planned(work, {}, False)
-            facts = Facts(outages, self._began, made, {}, work, planned, None, self.now)
-            self.tracker.update(problems_of(facts), lambda _: is_known, self.now)
+            facts = Facts(outages, self._began, made, work, planned, None, self.now)
+            self.tracker.update(problems_of(facts), lambda _: is_known, self.now, self.now)
             news = news_for(
                 self.told,
                 self.tracker.open(),
@@ -113,6 +113,21 @@ def test_an_old_crash_report_is_no_part_of_a_new_outage():
     night = Night()
     assert night.passes(600, signs=[CRASH]) == ["begun check/RECENT_CRASH"]
     assert night.passes(600, down("a", 1), signs=[CRASH]) == ["begun host/a"]
+
+
+def test_a_flag_is_no_part_of_an_outage_and_does_not_keep_it_open():
+    night, flag = Night(), ("check OSDMAP_FLAGS", Role.OWN)
+    heard = night.passes(60, down("a", 1), signs=[flag, BLOCKED])
+    assert heard == ["begun host/a", "begun check/OSDMAP_FLAGS"]
+    assert night.passes(200, signs=[flag]) == ["ended host/a"]
+
+
+def test_an_old_outage_is_listed_again_right_after_a_restart():
+    night = Night()
+    night.passes(60, down("a", 1))
+    night.tracker = Tracker()
+    assert night.passes(10, down("a", 1)) == []
+    assert [problem.name for problem in night.tracker.open()] == ["host/a"]
 
 
 def test_nothing_ends_while_the_cluster_is_out_of_contact():

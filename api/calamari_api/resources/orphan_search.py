@@ -66,7 +66,7 @@ class OrphanCandidate(msgspec.Struct, kw_only=True):
     """Its size or quota, in bytes"""
     used_bytes: int | None
     last_write: Time | None
-    """When it was last opened for writing; null for a subvolume. The kernel's client leaves no trace"""
+    """When librbd last wrote to it; null for a subvolume. The kernel's client leaves no trace"""
 
 
 class MissingVolume(msgspec.Struct):

@@ -29,7 +29,7 @@ class CurrentProblemRow(msgspec.Struct, kw_only=True):
     """`contact`: the cluster is lost. `outage`: daemons are down. `service`: I/O is slow, blocked or
     at risk, although no daemon is down. `server`: Calamari itself"""
     severity: AlertSeverity
-    """The highest that it has had"""
+    """It does not fall while the topic stays the same"""
     title: str
     details: list[str]
     hosts: list[str]

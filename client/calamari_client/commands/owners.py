@@ -14,7 +14,7 @@ from ..errors import CommandError
 from .arguments import local
 from .calls import Calls
 from .command import command
-from .output import fields, print_rows, tell
+from .output import Row, fields, print_rows, tell
 from .subjects import Subject
 
 MEASURING_TRIES, MEASURING_PAUSE = 20, 2.0
@@ -22,6 +22,10 @@ USAGE = fields("images", "subvolumes", "size", used="used_bytes")
 CANDIDATES = fields("state", "id", "owner", "size", "last_write", "reason")
 MISSING = fields("name", "file", "reason")
 DAMAGED = fields("pg", "problem", "object", "image", "owner")
+
+
+def _throughput(row: Row) -> str | None:
+    return None if row["bytes"] is None else f"{row['bytes'] / 2**20:.2f} MiB/s"
 
 
 def usage(options: argparse.Namespace, calls: Calls) -> Any:
@@ -32,7 +36,7 @@ def usage(options: argparse.Namespace, calls: Calls) -> Any:
         calls.warn("measuring the load, which takes up to a minute")
         time.sleep(MEASURING_PAUSE)
         rows = calls.read("owner_usage", **options.fields)
-    load = fields("ops", throughput="bytes") if options.fields.get("load") else {}
+    load = fields("ops", throughput=_throughput) if options.fields.get("load") else {}
     print_rows(rows, {**fields(owner="label"), **USAGE, **load})
     if count := sum(row["unmeasured"] for row in rows):
         calls.warn(f"warning: the used space of {count} volumes is not known, and is left out")
@@ -50,8 +54,10 @@ def orphans(options: argparse.Namespace, calls: Calls) -> Any:
     print()
     if report["candidates"]:
         print_rows(report["candidates"], CANDIDATES)
-    else:
+    elif any(read["matched"] for read in report["lists"]):
         print("The lists have every volume that was compared")
+    else:
+        print("No volume was compared")
     if report["missing"]:
         print("\nListed, but not in the cluster:")
         print_rows(report["missing"], MISSING)

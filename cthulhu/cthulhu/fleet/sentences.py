@@ -29,6 +29,7 @@ def of_alert(
     """`findings` are those that the caller may read, by id."""
     if rule.scope == FINDING.scope and alert.object in findings:
         return of_finding(findings[alert.object], view)
-    if why := view.state(messages.Reasons).get(rule.measure, {}).get(alert.object):
+    why = view.state(messages.Reasons).get(rule.measure, {}).get(alert.object)
+    if why and rule.scope != FINDING.scope:  # the caller may not read that finding
         return f"{rule.name}: {why}"
     return messages.began(rule, alert, messages.phrase(rule.scope, alert.object, view))

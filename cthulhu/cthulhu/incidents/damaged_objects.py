@@ -72,6 +72,8 @@ def read(view: ClusterView, with_images: bool) -> DamagedObjectRow:
             row.image, row.owner = image_and_owner(inventory, row.pg, row.object)
         if unnamed := sum(is_of_an_image(row.object) and not row.image for row in found.objects):
             found.gaps.append(f"The images of {unnamed} objects are deleted, or cannot be listed")
+    elif found.objects:
+        found.gaps.append("Your role may not read images, so they are not named")
     return found
 
 

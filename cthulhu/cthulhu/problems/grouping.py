@@ -12,11 +12,11 @@ from calamari_api.resources.work import Kind, State
 from ..events.event import Severity
 from ..monitoring.notifications.problem import LEAD_SECONDS, Problem
 from ..work.claims import Work
-from .outages import Outage
+from .outages import Outage, short_name
 from .planned import Planned
-from .signs import Role, Sign, shortened
+from .signs import DAMAGE, Role, Sign, shortened
 
-_OF_EACH_OUTAGE = re.compile(r"check (OSD_(\w+_)?DOWN|MON_DOWN|PG_DEGRADED|OSD_FLAGS)")
+_OF_EACH_OUTAGE = re.compile(r"check (OSD_(\w+_)?DOWN|MON_DOWN|PG_DEGRADED)")
 """They have only one beginning for all outages."""
 MOST_DETAILS = 20
 SUSPECT = "The suspect is"
@@ -28,8 +28,6 @@ class Facts:
     began_at: Mapping[str, float]
     """By the name of each outage."""
     signs: Sequence[Sign]
-    planned_signs: Mapping[str, Work]
-    """By their subjects, the signs that work explains by itself, such as its flags."""
     work: Sequence[Work]
     planned: Planned
     incident: IncidentRow | None
@@ -40,20 +38,22 @@ def problems_of(facts: Facts) -> list[Problem]:
     """Return the problems, without their cluster."""
     outages = _of_outages(facts)
     failures = [problem for problem in outages if not problem.planned]
-    others, service = [], []
+    others, service, damage = [], [], []
     for sign in facts.signs:
-        work = facts.planned_signs.get(sign.subject)
-        causes = [] if work else _causes(sign, failures or outages)
-        for cause in causes or ([it for it in outages if it.planned][:1] if work else []):
-            _add_effect(cause, sign)
-        if causes or (work and len(failures) < len(outages)):
-            continue
-        if sign.role is Role.OF_ABSENCE:
+        if causes := _causes(sign, failures or outages):
+            for cause in causes:
+                _add_effect(cause, sign)
+        elif sign.role is Role.OF_ABSENCE:
             service.append(sign)
+        elif sign.subject in DAMAGE:
+            damage.append(sign)
         else:
-            others.append(_of_sign(sign, work))
+            others.append(_of_sign(sign))
+    if damage:
+        others.append(_of_several("damage", damage))
+        others[-1].details.append("`calamari pg damaged-objects` names the images and their owners")
     if service:
-        others.insert(0, _of_service(service, None if failures else facts.planned.of_service()))
+        others.append(_of_service(service, None if failures else facts.planned.of_service()))
     for problem in failures:
         problem.details += [
             f"Meanwhile: {it.title}, for {it.planned}" for it in outages if it.planned
@@ -114,7 +114,7 @@ def _add_effect(cause: Problem, sign: Sign) -> None:
         cause.title += ", and I/O is blocked"
 
 
-def _of_sign(sign: Sign, work: Work | None) -> Problem:
+def _of_sign(sign: Sign) -> Problem:
     return Problem(
         name=sign.subject.replace(" ", "/"),
         topic=sign.topic,
@@ -123,19 +123,26 @@ def _of_sign(sign: Sign, work: Work | None) -> Problem:
         details=[*sign.details],
         subjects=frozenset([sign.subject]),
         since=sign.since,
-        planned=work.name if work else None,
         page=sign.page,
     )
 
 
-def _of_service(signs: Sequence[Sign], work: Work | None) -> Problem:
-    """Return one problem for all signs of slow, blocked or degraded service."""
+def _of_several(name: str, signs: Sequence[Sign]) -> Problem:
     worst, *others = sorted(signs, key=lambda sign: (sign.severity, sign.since, sign.subject))
-    problem = _of_sign(worst, work if worst.severity > Severity.ERROR else None)
-    problem.name, problem.topic = "service", "service"
+    problem = _of_sign(worst)
+    problem.name = name
     problem.details += [sign.title for sign in others]
     problem.subjects = frozenset(sign.subject for sign in signs)
     problem.since = min(sign.since for sign in signs)
+    return problem
+
+
+def _of_service(signs: Sequence[Sign], work: Work | None) -> Problem:
+    """Return one problem for all signs of slow, blocked or degraded service."""
+    problem = _of_several("service", signs)
+    problem.topic = "service"
+    if work and problem.severity > Severity.ERROR:
+        problem.planned = work.name
     return problem
 
 
@@ -162,19 +169,16 @@ def _of_work(facts: Facts, problems: Sequence[Problem]) -> Iterator[Problem]:
 
 
 def _add_incident(incident: IncidentRow | None, problems: Sequence[Problem]) -> None:
-    """Name the suspect in the problems that the incident examines."""
+    """Name the suspect in the problems that the incident examines. It may have several faults."""
     if incident is None:
         return
-    codes = {f"check {sign.partition(':')[0]}" for sign in incident.signs}
+    suspects = [it for it in incident.suspects if it.is_current and it.confidence != "weak"]
     for problem in problems:
-        if problem.planned or not (
-            problem.topic in ("outage", "service") or problem.subjects & codes
-        ):
+        if problem.planned or problem.topic not in ("outage", "service"):
             continue
         problem.incident, problem.page = incident.id, f"health/incident/{incident.id}"
-        suspect = next((it for it in incident.suspects if it.confidence != "weak"), None)
-        if suspect and (
-            not problem.hosts or (suspect.host or "").split(".")[0] in ("", *problem.hosts)
-        ):
-            finding = f"{SUSPECT} {suspect.name}, on {suspect.confidence} evidence"
-            problem.details = [". ".join([finding, *suspect.reasons[:1]]), *problem.details]
+        for suspect in suspects:
+            if not problem.hosts or short_name(suspect.host or "") in ("", *problem.hosts):
+                finding = f"{SUSPECT} {suspect.name}, on {suspect.confidence} evidence"
+                problem.details = [". ".join([finding, *suspect.reasons[:1]]), *problem.details]
+                break

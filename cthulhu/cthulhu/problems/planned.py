@@ -66,7 +66,7 @@ class Planned:
         return found[0] if all(found) else None
 
     def _of_flag(self, flag: str, target: str) -> Work | None:
-        for work in self._work:
+        for work in self._all_work:
             for claim in (*work.claims, *work.explains):
                 words = claim.name.split() if claim.type == FLAG else [""]
                 if words[0] == flag and (words[-1] if len(words) > 1 else "") == target:

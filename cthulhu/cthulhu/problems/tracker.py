@@ -54,8 +54,13 @@ class Tracker:
         self._looked_at: float | None = None
 
     def update(
-        self, found: Sequence[Problem], is_known: Callable[[Problem], bool], now: float
+        self,
+        found: Sequence[Problem],
+        is_known: Callable[[Problem], bool],
+        now: float,
+        epoch: float,
     ) -> None:
+        """`epoch` is the present time on the clock of `Problem.since`."""
         step = 0.0 if self._looked_at is None else min(now - self._looked_at, LONGEST_STEP_SECONDS)
         self._looked_at = now
         former, self._tracked = self._tracked, []
@@ -68,7 +73,9 @@ class Tracker:
             free = [it for it in earlier if id(it) not in taken and it.problem.key not in names]
             entry = next(iter(own or sorted(free, key=lambda it: it.problem.since)), None)
             taken |= {id(it) for it in (*own, *free)}
-            self._tracked.append(_seen(entry, problem, step, now))
+            self._tracked.append(
+                _seen(entry, problem, step, now) if entry else _new(problem, now, epoch)
+            )
         for entry in former:
             if id(entry) not in taken and _stays(entry, is_known(entry.problem), now):
                 self._tracked.append(entry)
@@ -82,9 +89,14 @@ class Tracker:
         return any(entry.problem.continues(former) for entry in self._tracked)
 
 
-def _seen(entry: _Tracked | None, found: Problem, step: float, now: float) -> _Tracked:
-    if entry is None:
-        return _Tracked(found, now, planned=found.planned, planned_at=now)
+def _new(found: Problem, now: float, epoch: float) -> _Tracked:
+    """What Ceph has shown since before a restart needs only one more look."""
+    has_lasted = found.settle_seconds is None and epoch - found.since > SETTLE_SECONDS
+    seconds = SETTLE_SECONDS - 0.1 if has_lasted else 0.0
+    return _Tracked(found, now, seconds, planned=found.planned, planned_at=now)
+
+
+def _seen(entry: _Tracked, found: Problem, step: float, now: float) -> _Tracked:
     former = entry.problem
     entry.returns += not former.is_present
     entry.seconds += step
@@ -101,6 +113,7 @@ def _seen(entry: _Tracked | None, found: Problem, step: float, now: float) -> _T
         is_settled = entry.unplanned_seconds >= entry.settle_seconds
         planned = entry.planned = None if is_settled else entry.planned
     is_open = entry.seconds > entry.settle_seconds and not planned and not former.planned
+    is_open &= found.topic == former.topic
     entry.problem = replace(
         found,
         name=former.name,

@@ -87,6 +87,25 @@ class ProblemWatch:
     def open(self) -> Sequence[Problem]:
         return self._open
 
+    def unobserved(self) -> Iterator[Problem]:
+        """Yield a note for each cluster whose problems are not known, until it counts as lost."""
+        lost = {problem.fsid for problem in self._open if problem.topic == "contact"}
+        for cluster in self._core.clusters():
+            since = cluster.view.state(_State).known_since
+            is_known = since is not None and time.monotonic() - since > 2 * LOOK_SECONDS
+            if not is_known and cluster.fsid not in lost:
+                yield Problem(
+                    name="unobserved",
+                    fsid=cluster.fsid,
+                    cluster=cluster.name,
+                    topic="contact",
+                    severity=Severity.INFO,
+                    title="Its problems are not known at the moment",
+                    subjects=frozenset(),
+                    since=time.time(),
+                    page=f"cluster/{cluster.fsid}/health",
+                )
+
     def labels_of(self, fsid: str | None) -> dict[str, str]:
         return self._labels_of(fsid) if fsid else {}
 
@@ -126,7 +145,7 @@ class ProblemWatch:
                 problem.fsid, problem.cluster = cluster.fsid, cluster.name
                 problem.page = f"cluster/{cluster.fsid}/{problem.page}"
                 found.append(problem)
-        self._tracker.update(found, self._is_known, time.monotonic())
+        self._tracker.update(found, self._is_known, time.monotonic(), now)
         before, self._open = self._open, self._tracker.open()
         self._looked_at = time.monotonic()
         self._record(before)
@@ -183,18 +202,16 @@ class ProblemWatch:
         requests = [it for it in self._core.requests.under_way(fsid) if not it.finished]
         stopped = {name: it.id for it in requests if (name := interrupted_by(it.plan))}
         planned = Planned(work, stopped, not self._is_orchestrated(fsid))
-        holders = {
-            code: planned.of_flags(checks[code]) for code in checks.keys() & signs.FLAG_CHECKS
-        }
+        flags = checks.keys() & signs.FLAG_CHECKS
+        own_flags = {f"check {code}" for code in flags if planned.of_flags(checks[code])}
         return Facts(
             outages=outages,
             began_at=_beginnings(cluster, outages, now),
             signs=[
                 *signs.of_clients(cluster, self._incidents.trouble(fsid), now),
-                *signs.of_health(cluster, now),
+                *(sign for sign in signs.of_health(cluster, now) if sign.subject not in own_flags),
                 *signs.of_alerts(cluster, firing),
             ],
-            planned_signs={f"check {code}": holder for code, holder in holders.items() if holder},
             work=work,
             planned=planned,
             incident=self._incidents.open_row(fsid, ()),

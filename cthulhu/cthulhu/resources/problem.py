@@ -16,7 +16,7 @@ class ProblemResource(ServiceResource):
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[CurrentProblemRow]:
         only, rows = query.get(ONLY_CLUSTERS), []
-        for problem in manager.problems.open():
+        for problem in (*manager.problems.open(), *manager.problems.unobserved()):
             if only is None or problem.fsid in only:
                 labels = manager.problems.labels_of(problem.fsid)
                 silence = manager.silences.of_problem(problem, labels)

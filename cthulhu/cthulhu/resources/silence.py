@@ -26,6 +26,9 @@ class SilenceResource(ServiceResource):
         names = [name for server in servers for name in (server.hostname, server.fqdn)]
         if new.host and not any(is_same_host(new.host, name) for name in names):
             raise Invalid(f"There is no host {new.host}", field="host")
+        labels = [manager.labels.of(cluster.fsid) for cluster in manager.clusters()]
+        if new.labels and not any(new.labels.items() <= own.items() for own in labels):
+            raise Invalid("No cluster has these labels", field="labels")
         return Result(201, manager.silences.create(new, caller.user).row())
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:

@@ -192,7 +192,7 @@ class AlertWatch:
 
     def _evaluate(self, rule: Rule, cluster: ClusterMonitor, sampled: Sampled) -> None:
         objects, values, times, is_complete, reasons, may_exist, _ = sampled
-        if messages.measure_of(rule) in EXPLAINED:
+        if messages.measure_of(rule) in (*EXPLAINED, FINDING):
             cluster.view.state(messages.Reasons)[rule.measure] = reasons
         moment, pause = now(), Yielder()
         for begin in range(0, len(objects), BATCH):

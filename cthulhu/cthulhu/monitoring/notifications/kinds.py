@@ -178,7 +178,7 @@ def _origin(url: str, field: str) -> str:
         or " " in url
     ):
         raise Invalid(
-            "Must be a URL without a user name, such as https://chat.example.com/hooks/1",
+            "Must be a URL of HTTP or HTTPS without a user name, such as https://chat.example.com/hooks/1",
             field=field,
         )
     return f"{parts.scheme}://{parts.netloc}"

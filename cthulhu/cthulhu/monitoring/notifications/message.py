@@ -18,7 +18,7 @@ from .news import News
 
 MAX_SUBJECT = 150
 MAX_PROBLEMS = 20
-TEST = "This is a test from Calamari: events will be sent to this target"
+TEST = "This is a test from Calamari: notifications will be sent to this target"
 
 
 @dataclass(frozen=True)
@@ -75,7 +75,10 @@ def message_of_news(target: Target, news: News) -> Message:
     lines = []
     for word, problem in entries[:MAX_PROBLEMS]:
         since = f"{from_epoch(problem.since):%Y-%m-%d %H:%M:%S} UTC"
-        lines.append(f"{word}: {_line(problem.headline)} (since {since})")
+        span = f"since {since}"
+        if word == "RESOLVED":
+            span = f"it began at {since}, {round((now().timestamp() - problem.since) / 60)} minutes ago"
+        lines.append(f"{word}: {_line(problem.headline)} ({span})")
         if word != "RESOLVED":
             planned = [f"This is planned: {problem.planned}"] if problem.planned else []
             lines += [f"  {_line(detail)}" for detail in (*planned, *problem.details)]

@@ -70,7 +70,8 @@ def _continued(entry: Told, successor: Problem, is_wanted: bool, news: News, now
     former = entry.problem
     severity = min(former.severity, successor.severity) if is_wanted else former.severity
     problem = replace(successor, name=former.name, since=former.since, severity=severity)
-    if successor.topic == "service" != former.topic:  # its resolution names the cause
+    if former.topic in ("outage", "contact") and successor.topic not in ("outage", "contact"):
+        # Its effects outlast it, and its resolution names the cause
         problem.title, problem.topic = former.title, former.topic
     has_spread = bool(successor.subjects - entry.subjects - former.effects)
     is_due = has_spread and abs(now - entry.sent_at) >= UPDATE_SECONDS

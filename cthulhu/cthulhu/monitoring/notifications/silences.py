@@ -130,5 +130,5 @@ def _start(text: str, now: float) -> float:
         raise Invalid("Must be a time, such as 2027-01-31T22:00+01:00", field="starts_at") from None
     seconds = (when if when.tzinfo else when.replace(tzinfo=UTC)).timestamp()
     if not now - CLOCK_SLACK_SECONDS <= seconds <= now + 4 * LONGEST:
-        raise Invalid("Must be within the next 360 days", field="starts_at")
+        raise Invalid("Must be in the future, and within 360 days", field="starts_at")
     return seconds

@@ -38,7 +38,11 @@ SHARED = (
 def search(view: ClusterView, given: OrphanSearch, resources: Sequence[str]) -> OrphanReport:
     """Compare the volumes of these `resources`. Raises UnreadableList, and a 503."""
     lists = [*_lists(given.files)]
-    notes: list[str] = []
+    notes = [
+        f"Your role may not read {noun}, so they were not compared"
+        for resource, noun in (("rbd_image", "images"), ("subvolume", "subvolumes"))
+        if resource not in resources
+    ]
     images = _images(view) if "rbd_image" in resources else RbdInventory({}, [], {})
     volumes = [*of_images(images)]
     if "subvolume" in resources and any(found.kind == "kubernetes" for found in lists):
@@ -106,7 +110,7 @@ def _candidates(
             reason=reason,
             size=volume.size,
             used_bytes=volume.used,
-            last_write=optional_iso(volume.image.opened if volume.image else None),
+            last_write=optional_iso(volume.image.modified if volume.image else None),
         )
 
 

@@ -6,6 +6,7 @@ import re
 
 from .inventory import RbdInventory
 from .reports import Image
+from .specs import Spec
 
 _OF_AN_IMAGE = re.compile(
     r"(?:(?P<namespace>.*)/)?"
@@ -14,10 +15,14 @@ _OF_AN_IMAGE = re.compile(
     r"(?:@.*)?"
 )
 """In a separate data pool, the name also has the id of the image's own pool."""
+_BY_NAME = re.compile(r"(?:(?P<namespace>[^/]*)/)?rbd_id\.(?P<name>[^@]+)(?:@.*)?")
 
 
 def image_of_object(inventory: RbdInventory, pool: int, name: str) -> Image | None:
     """Take the object as `[namespace/]name[@snapshot]`."""
+    if named := _BY_NAME.fullmatch(name):
+        spec = Spec(inventory.pools.get(pool, ""), named["namespace"] or "", named["name"])
+        return inventory.by_id.get(str(spec))
     found = _OF_AN_IMAGE.fullmatch(name)
     if found is None:
         return None
@@ -26,4 +31,4 @@ def image_of_object(inventory: RbdInventory, pool: int, name: str) -> Image | No
 
 
 def is_of_an_image(name: str) -> bool:
-    return _OF_AN_IMAGE.fullmatch(name) is not None
+    return bool(_OF_AN_IMAGE.fullmatch(name) or _BY_NAME.fullmatch(name))

@@ -66,6 +66,8 @@ class Image(msgspec.Struct, frozen=True, gc=False):
     data_pool: int | None = None
     created: int = 0
     opened: int = 0
+    modified: int = 0
+    """When librbd last wrote data, to within a minute."""
     parent: Parent | None = None
     snapshots: tuple[Snapshot, ...] = ()
     locks: tuple[RbdLock, ...] = ()

@@ -89,6 +89,8 @@ def header(omap: Mapping[bytes, bytes]) -> Row:
             row.setdefault("snapshots", []).append(_snapshot(Decoder(raw).struct(8)))
         elif key == b"create_timestamp":
             row["created"] = Decoder(raw).time()
+        elif key == b"modify_timestamp":
+            row["modified"] = Decoder(raw).time()
         elif key == b"data_pool_id":
             row["data_pool"] = Decoder(raw).number()
         elif key == b"parent":
