@@ -23,9 +23,7 @@ MIGRATION_STATES = ("error", "preparing", "prepared", "executing", "executed", "
 MIRROR_MODES = ("disabled", "image", "pool", "init-only")
 OBJECT_MAP_HEADER = 18
 _BASICS = struct.Struct("<QQB")
-_PLAIN = frozenset(
-    b"features size order snap_seq object_prefix access_timestamp modify_timestamp".split()
-)
+_PLAIN = frozenset(b"features size order snap_seq object_prefix access_timestamp".split())
 _EXISTING = bytes(bin(byte & 0x55).count("1") for byte in range(256))
 
 
