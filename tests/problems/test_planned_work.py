@@ -68,9 +68,8 @@ def test_patching_is_quiet_until_an_osd_fails_elsewhere(site, cluster, web):  # 
 def test_a_drain_is_quiet(site, cluster, web):  # noqa: F811
     # Its shards need all four hosts
     cluster.ceph.ceph("osd", "pool", "rm", "erasure", "erasure", "--yes-i-really-really-mean-it")
-    with cluster.client.open_ioctx("replicated") as pool:
-        for number in range(200):
-            pool.write_full(f"drained-{number}", bytes(1 << 16))
+    for number in range(200):
+        cluster.write("replicated", f"drained-{number}", bytes(1 << 16))
     time.sleep(10)
     drain = {"kind": "change", "drain": ["node4"], "mark_out": True}
     reply = site.admin.post(site.cluster_path("movement"), drain)
