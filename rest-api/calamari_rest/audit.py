@@ -150,6 +150,8 @@ def _is_audited(request: HttpRequest) -> bool:
         return request.path_info == "/enter"  # a login
     if request.method == "POST" and request.path_info.endswith(("/preview", "/preview/commands")):
         return False  # it only asks what a change would do
+    if request.method == "POST" and request.path_info.endswith("/orphan_search"):
+        return False  # it changes nothing, and its lists are not to be stored
     if request.method == "POST" and re.fullmatch(
         r"/api/v2/cluster_spec/[^/]+/plan", request.path_info
     ):
