@@ -202,6 +202,7 @@ VALUES = {
     "rate_limit": "read_ops=5",
     "daemon": "osd.1",
     "label": "a=b",
+    "ca_certificate": "/dev/null",
     "changes": '[{"method": "PATCH", "path": "osd/1", "body": {"in": false}}]',
 }
 VERDICT = {"state": "ok", "reason": ""}

@@ -46,6 +46,9 @@ def clusters_in(found: Samples) -> set[str | None]:
     return {labels.get("cluster") for name in found if "ceph_" in name for labels, _ in found[name]}
 
 
+OWNERS = "ceph_rbd_image_owner_info"
+
+
 @pytest.fixture
 def statistics() -> Mock:
     return Mock(return_value=STATISTICS)
@@ -75,10 +78,12 @@ def test_each_caller_gets_what_its_role_and_its_clusters_allow(
 
     read: Any = frozenset({Permission.READ})
     narrow = scrape(client_of(make_role("narrow", {Scope.METRICS: read, Scope.POOL: read})))
-    assert whole.keys() - narrow.keys() == {
+    assert whole.keys() - narrow.keys() - {OWNERS} == {
         "ceph_health_detail",
         *(f"ceph_{it}_metadata" for it in ("osd", "mon", "mgr")),
     }
+    wait_for(lambda: OWNERS in scrape(scraped.admin))  # a scrape does not wait for the images
+    assert OWNERS not in scrape(client_of(make_role("plain", {Scope.METRICS: read})))
     assert statistics.call_count == 2, "one query for each cluster, however many scrapes"
 
 

@@ -145,6 +145,7 @@ RESOURCE = Resource(
     is_global=True,
     serves_limited=True,
     bulk=False,
+    timeout=90,
     written="address has_secret",
     create=Operation(
         "Create a notification target",

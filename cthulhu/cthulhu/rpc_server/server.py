@@ -131,7 +131,8 @@ class RpcServer:
         if fsid is not None and (method, parts) == ("GET", ["prometheus"]):
             cluster = self._manager.cluster(fsid)
             families = cluster.view.state(Exporter).families(cluster, self._interval)
-            return Answer.of([*families, *cluster.view.state(OwnerSeries).families(cluster.view)])
+            owners = [] if cluster.stale else cluster.view.state(OwnerSeries).families(cluster.view)
+            return Answer.of([*families, *owners])
         if not isinstance(resource, AnyResource) or (
             isinstance(resource, ClusterResource) and fsid is None
         ):

@@ -35,7 +35,7 @@ def deliver(target: Target, message: Message) -> str:
     """Returns the error for refused recipients, if any. Raises NotDelivered."""
     if ENCRYPTED in str(target.secrets):
         raise NotDelivered(OTHER_KEY)
-    limit = gevent.Timeout(TIMEOUT)
+    limit = gevent.Timeout(None if target.kind == "apprise" else TIMEOUT)  # it has its own
     try:
         with limit:
             return _SEND[target.kind](target.settings, target.secrets, message)

@@ -71,7 +71,8 @@ SCHEMES = frozenset(
     ]
 )
 """Apprise also has services that write to this machine's desktop, logs and devices."""
-TIMEOUT = 20.0
+TIMEOUT = 75.0
+"""Its first start compiles some hundred modules."""
 _READS_FILES = re.compile(r"[?&;][^=&;]*(?:template|file|attach|pgp|cert|store)", re.IGNORECASE)
 
 
