@@ -20,7 +20,7 @@ from unittest import mock
 
 TYPED_VALUES = (
     *("7", "7G", "7h", "on", "day", "none", "192.0.2.7", "2030-01-31T02:00:00Z"),
-    *("a=7", "7=7", "a/b", "a/b@c", "a/b/c", "a/b/c@d", "a/b/c/d"),
+    *("a=7", "7=7", "a/b", "a/b@c", "a/b/c", "a/b/c@d", "a/b/c/d", "/dev/null"),
 )
 """For arguments that the parser checks."""
 
