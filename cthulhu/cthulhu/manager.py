@@ -50,6 +50,7 @@ from .orchestrator.package_versions import Sources
 from .orchestrator.stops import Stops
 from .persistence.store import Store
 from .problems.of_schedules import of_schedules
+from .problems.of_server import ServerWatch
 from .problems.watch import ProblemWatch
 from .provisioning.agents import AgentKeeper
 from .provisioning.diamond import DiamondKeeper
@@ -156,7 +157,12 @@ class Manager(Core):
         self.protection = Protection(store, self.clusters)
         fs_schedules = ScheduleWatch(eventer, self.clusters)
         self.problems = ProblemWatch(
-            self,
+            self.cluster_table,
+            self.gateway,
+            eventer,
+            requests,
+            self.work,
+            ServerWatch(config, store, self.gateway, self.notifier),
             self.notifier,
             self.alerts,
             self.incidents,

@@ -14,10 +14,11 @@ import gevent
 from ..base.hooks import Hooks
 from ..base.timers import scaled
 from ..base.yielding import yielding
+from ..cluster.clusters import Clusters
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.sync_objects import SyncType
-from ..core import Core
 from ..events.event import Severity
+from ..events.eventer import Eventer
 from ..incidents.incidents import Incidents
 from ..monitoring.alerts.contact import without_contact
 from ..monitoring.alerts.watch import AlertWatch
@@ -26,6 +27,9 @@ from ..monitoring.notifications.notifier import Notifier
 from ..monitoring.notifications.problem import Problem
 from ..orchestrator.disruptions import interrupted_by
 from ..persistence.alerts import Alert, Rule
+from ..remote.gateway import Gateway
+from ..requests.collection import RequestCollection
+from ..work.register import Register
 from . import signs
 from .grouping import Facts, problems_of
 from .of_server import FAILING_SECONDS, LOST_SECONDS, ServerWatch
@@ -57,7 +61,12 @@ class ProblemWatch:
 
     def __init__(
         self,
-        core: Core,
+        clusters: Clusters,
+        gateway: Gateway,
+        eventer: Eventer,
+        requests: RequestCollection,
+        work: Register,
+        server: ServerWatch,
         notifier: Notifier,
         alerts: AlertWatch,
         incidents: Incidents,
@@ -65,14 +74,18 @@ class ProblemWatch:
         is_orchestrated: Callable[[str], bool],
         others: Sequence[Callable[[str], Iterable[Problem]]] = (),
     ) -> None:
-        self._core = core
+        self._clusters = clusters
+        self._gateway = gateway
+        self._eventer = eventer
+        self._requests = requests
+        self._work = work
         self._notifier = notifier
         self._alerts = alerts
         self._incidents = incidents
         self._labels_of = labels_of
         self._is_orchestrated = is_orchestrated
         self._others = others
-        self._server = ServerWatch(core.config, core.store, core.gateway, notifier)
+        self._server = server
         self._tracker = Tracker()
         self._open: list[Problem] = []
         self._started_at = time.monotonic()
@@ -90,7 +103,7 @@ class ProblemWatch:
     def unobserved(self) -> Iterator[Problem]:
         """Yield a note for each cluster whose problems are not known, until it counts as lost."""
         lost = {problem.fsid for problem in self._open if problem.topic == "contact"}
-        for cluster in self._core.clusters():
+        for cluster in self._clusters.all():
             since = cluster.view.state(_State).known_since
             is_known = since is not None and time.monotonic() - since > 2 * LOOK_SECONDS
             if not is_known and cluster.fsid not in lost:
@@ -123,8 +136,8 @@ class ProblemWatch:
             return "The problems are not being derived"
         if not self._server.has_database:
             return "The database cannot be written"
-        clusters = self._core.clusters()
-        if self._core.gateway.error or (clusters and all(it.stale for it in clusters)):
+        clusters = self._clusters.all()
+        if self._gateway.error or (clusters and all(it.stale for it in clusters)):
             return "No cluster is in contact"
         targets = [it for it in self._notifier.targets() if it.enabled and it.kind != HEARTBEAT]
         failing = [it.failing_since for it in targets if it.failing_since]
@@ -140,7 +153,7 @@ class ProblemWatch:
     def look(self) -> None:
         now, firing = time.time(), self._firing()
         found = [*self._server.problems(now)]
-        for cluster in yielding(self._core.clusters()):
+        for cluster in yielding(self._clusters.all()):
             for problem in self._of_cluster(cluster, firing[cluster.fsid], now):
                 problem.fsid, problem.cluster = cluster.fsid, cluster.name
                 problem.page = f"cluster/{cluster.fsid}/{problem.page}"
@@ -168,7 +181,7 @@ class ProblemWatch:
 
     def _is_known(self, problem: Problem) -> bool:
         """Return whether the problem's absence means anything. A removed cluster has none."""
-        cluster = self._core.cluster_table.find(problem.fsid) if problem.fsid else None
+        cluster = self._clusters.find(problem.fsid) if problem.fsid else None
         return cluster is None or cluster.view.state(_State).known_since is not None
 
     def _of_cluster(
@@ -178,7 +191,7 @@ class ProblemWatch:
         if cluster.stale or not all(map(cluster.sync_objects.peek, _NEEDED)):
             state.known_since = None
             # Without Salt, all clusters are lost for the same reason
-            if cluster.age is not None and not self._core.gateway.error:
+            if cluster.age is not None and not self._gateway.error:
                 yield _of_contact(cluster, now, "The cluster is out of contact", Severity.ERROR)
             return
         state.known_since = state.known_since or time.monotonic()
@@ -198,8 +211,8 @@ class ProblemWatch:
         self, cluster: ClusterMonitor, firing: list[tuple[Rule, Alert]], now: float
     ) -> Facts:
         fsid, checks = cluster.fsid, cluster.view.health.unmuted
-        work, outages = self._core.work.of(fsid), outages_of(cluster)
-        requests = [it for it in self._core.requests.under_way(fsid) if not it.finished]
+        work, outages = self._work.of(fsid), outages_of(cluster)
+        requests = [it for it in self._requests.under_way(fsid) if not it.finished]
         stopped = {name: it.id for it in requests if (name := interrupted_by(it.plan))}
         planned = Planned(work, stopped, not self._is_orchestrated(fsid))
         flags = checks.keys() & signs.FLAG_CHECKS
@@ -225,16 +238,14 @@ class ProblemWatch:
         for key, problem in are.items():
             if key not in was or problem.severity < was[key].severity:
                 message = ". ".join([problem.title, *problem.details])
-                self._core.eventer.emit(problem.severity, message, matter=f"server.{problem.name}")
+                self._eventer.emit(problem.severity, message, matter=f"server.{problem.name}")
         for key in was.keys() - are.keys():
             former = was[key]
             if former.name != "downtime":
                 message, matter = f"Resolved: {former.title}", f"server.{former.name}"
-                self._core.eventer.emit(
-                    Severity.RECOVERY, message, ends=former.severity, matter=matter
-                )
+                self._eventer.emit(Severity.RECOVERY, message, ends=former.severity, matter=matter)
         lost = {it.fsid: it for it in self._open if RETURN in it.subjects and it.is_present}
-        for cluster in self._core.clusters():
+        for cluster in self._clusters.all():
             state = cluster.view.state(_State)
             if cluster.stale and cluster.fsid in lost:
                 state.was_lost = True
