@@ -1,6 +1,6 @@
 # Calamari beside a cluster of Rook, connected with a cephx key of its own (docs/container-image.md#kubernetes-and-rook).
 # It is in the namespace of the CephCluster, because a pod can mount Secrets only from its own.
-# Calamari lists hosts and disks only if the CephCluster enables the mgr module `rook` (docs/containers.md#rook).
+# Calamari lists hosts and disks only if the CephCluster enables the mgr module `rook` (docs/cephadm.md#rook).
 
 # Rook creates client.calamari, and puts its key into the Secret rook-ceph-client-calamari.
 # These are the caps of the profile `manage`; docs/connections.md has the others.

@@ -78,4 +78,4 @@ def test_the_profiles_of_the_manual_have_the_caps_that_the_agent_asks_for() -> N
         return [dict(re.findall(r"(\w+) '(.*?)'", line)) for line in lines]
 
     assert profiles("connections.md", r"\| `") == [*PROFILES.values(), storage]
-    assert profiles("containers.md", "client.calamari ") == [storage]
+    assert profiles("cephadm.md", "client.calamari ") == [storage]

@@ -1,5 +1,5 @@
 """A cluster of the real cephadm 20 and podman, on a host without Ceph's programs and libraries, joins
-by the commands of docs/containers.md. The tests build on each other."""
+by the commands of docs/cephadm.md. The tests build on each other."""
 
 from __future__ import annotations
 
@@ -22,8 +22,8 @@ pytestmark = MARKS
 
 
 def manual(words: str) -> str:
-    """The only block of commands in docs/containers.md that has these words."""
-    page = (REPOSITORY / "docs/containers.md").read_text()
+    """The only block of commands in docs/cephadm.md that has these words."""
+    page = (REPOSITORY / "docs/cephadm.md").read_text()
     (block,) = [it for it in re.findall(r"```sh\n(.*?)```", page, re.DOTALL) if words in it]
     return block
 
