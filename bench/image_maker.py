@@ -57,11 +57,11 @@ def fill_up(
     ids = {name_of(number): f"c0de{number:08x}" for number in range(existing, count)}
     for name, image_id in ids.items():
         prefix = _encoded(f"rbd_data.{image_id}")
-        _set_omap(ioctx, f"rbd_header.{image_id}", {**header, "object_prefix": prefix})
+        set_omap(ioctx, f"rbd_header.{image_id}", {**header, "object_prefix": prefix})
         ioctx.write_full(f"rbd_object_map.{image_id}", object_map)
         ioctx.write_full(f"rbd_id.{name}", _encoded(image_id))
         entry = {f"name_{name}": _encoded(image_id), f"id_{image_id}": _encoded(name)}
-        _set_omap(ioctx, "rbd_directory", entry)
+        set_omap(ioctx, "rbd_directory", entry)
     _check(ioctx, list(ids.items())[:: max(1, len(ids) // SAMPLES)])
 
 
@@ -80,7 +80,7 @@ def _encoded(text: str) -> bytes:
     return struct.pack("<I", len(text)) + text.encode()
 
 
-def _set_omap(ioctx: Any, name: str, values: dict[str, bytes]) -> None:
+def set_omap(ioctx: Any, name: str, values: dict[str, bytes]) -> None:
     with rados.WriteOpCtx() as write:
         ioctx.set_omap(write, tuple(values), tuple(values.values()))
         ioctx.operate_write_op(write, name)

@@ -30,6 +30,10 @@ def run(stack: Stack) -> Report:
         rbd.RBD().pool_init(ioctx, False)
         rbd.RBD().create(ioctx, image_maker.ORIGINAL, image_maker.SIZE)
         image_maker.fill_up(ioctx, IMAGES + 1, lambda number: f"csi-vol-{uid(number)}")
+        for number in range(1, IMAGES + 1):
+            # Only ceph-csi's record tells which row of a table belongs to an image
+            record = {"csi.volname": f"pvc-{uid('claim', number)}".encode()}
+            image_maker.set_omap(ioctx, f"csi.volume.{uid(number)}", record)
     time.sleep(SETTLING)
     items = [persistent_volume(number) for number in range(1, IMAGES + 1) if number % EVERY]
     for form in ("json", "yaml", "table"):
@@ -48,5 +52,7 @@ def _search(stack: Stack, packed: str) -> float:
     reply = stack.api.call("POST", f"cluster/{stack.fsid}/orphan_search", body)
     seconds = time.monotonic() - began
     assert reply.status == 200, reply.data
-    assert len(json.loads(reply.data)["candidates"]) == IMAGES // EVERY
+    found = len(json.loads(reply.data)["candidates"])
+    assert found == IMAGES // EVERY, found
+    print(f"A search took {seconds:.2f} s", flush=True)
     return seconds
