@@ -67,7 +67,11 @@ def test_a_silence_is_set_in_advance(ui: Ui, calamari: Calamari) -> None:
     ui.field("Start").fill(f"{start:%Y-%m-%dT%H:%M}")
     ui.field("Duration").select_option("other")
     ui.field("Hours").fill("3")
-    ui.confirm("Create the silence")
+    calamari.admin.patch(f"cluster/{calamari.fsid}", {"labels": {"env": "test"}})
+    try:
+        ui.confirm("Create the silence")
+    finally:
+        calamari.admin.patch(f"cluster/{calamari.fsid}", {"labels": {"env": None}})
     expect(ui.row("load tests")).to_contain_text("pending", timeout=PATIENCE)
     (made,) = [one for one in calamari.admin.get("silence").json() if one["state"] == "pending"]
     assert made["labels"] == {"env": "test"}
