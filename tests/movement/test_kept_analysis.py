@@ -53,7 +53,7 @@ def test_a_slow_analysis_is_kept_without_verdicts_after_a_map_change(surveys, vi
     view.state(Latest).cost = SLOW_ANALYSIS_SECONDS
     assert surveys.current(view) == (calculate.return_value, False)
 
-    view.version.return_value = 2
+    view.version.return_value = view.osd_map.placement_hash = 2
     survey, is_stale = surveys.current(view)
     assert is_stale
     assert survey.capacity.survives_host is None
@@ -65,7 +65,7 @@ def test_a_slow_analysis_is_kept_without_verdicts_after_a_map_change(surveys, vi
 
 def test_a_map_change_during_an_analysis_leaves_the_verdicts_to_the_next(surveys, view, calculate):
     def change_map(*arguments):
-        view.version.return_value = 2
+        view.version.return_value = view.osd_map.placement_hash = 2
         return calculate.return_value
 
     calculate.side_effect = change_map
@@ -81,7 +81,7 @@ def test_a_page_without_verdicts_gets_the_next_analysis_as_soon_as_it_may_run(
     surveys.current(view)
     latest = view.state(Latest)
     latest.cost = 6
-    view.version.return_value = 2
+    view.version.return_value = view.osd_map.placement_hash = 2
     surveys.current(view)
     latest.when = latest.tried = latest.when - 61
     surveys._tick()
@@ -89,3 +89,9 @@ def test_a_page_without_verdicts_gets_the_next_analysis_as_soon_as_it_may_run(
         while view.announce.call_count < 2:
             gevent.sleep(0.01)
     assert calculate.call_count == 2
+
+
+def test_a_new_epoch_with_the_same_placement_keeps_the_verdicts(surveys, view, calculate):
+    surveys.current(view)
+    view.version.return_value = 2
+    assert surveys.last_known(view).capacity.host_verdict.is_ok

@@ -237,6 +237,19 @@ class OsdMap(msgspec.Struct, dict=True):
         return found
 
     @cached_property
+    def placement_hash(self) -> int:
+        """A hash of what decides where data may be, except upmaps. A snapshot does not change it."""
+        pools = tuple(
+            (pool.id, pool.size, pool.min_size, pool.rule_id, pool.pg_num, pool.pgp_num)
+            for pool in self.pools
+        )
+        osds = tuple((osd.id, osd.up, osd.state, osd.up_from, osd.weight) for osd in self.osds)
+        ratios = self.backfillfull_ratio, self.full_ratio
+        noout = "noout" in self.flag_names, self.crush_node_flags, self.device_class_flags
+        nested = msgspec.json.encode([self.crush, self.stretch_mode, noout])
+        return hash((pools, osds, ratios, nested))
+
+    @cached_property
     def bucket_ids(self) -> dict[str, int]:
         return {node.name: node.id for node in self.tree.nodes if node.id < 0}
 

@@ -51,6 +51,9 @@ class Latest:
     """Epoch seconds."""
     cost: float = 0.0
     epoch: object = None
+    """Another one calls for a new survey, because upmaps may have changed how full the OSDs are."""
+    placement: int | None = None
+    """The OSD map's `placement_hash`. The verdicts stand as long as that is the same."""
     tried: float = field(default_factory=time.time)
     wanted_at: float = 0.0
     """When `last_known` has last asked for one."""
@@ -93,7 +96,7 @@ class Surveys:
         assert latest.found is not None
         if why := latest.failure or ("" if is_fresh else "A new analysis is running"):
             return _outdated(latest.found, why), True
-        latest.is_awaited = latest.epoch != view.version(SyncType.OSD_MAP)
+        latest.is_awaited = latest.placement != _placement(view)
         if latest.is_awaited:
             return _outdated(latest.found, MAP_HAS_CHANGED), True
         return latest.found, False
@@ -101,14 +104,16 @@ class Surveys:
     def last_known(self, view: ClusterView) -> Surveyed | str:
         """Never blocks: one that is missing or outdated is made meanwhile. A text says why there is none."""
         latest, doubt = view.state(Latest), _doubt(view)
-        is_same = latest.epoch == view.version(SyncType.OSD_MAP)
         pause = max(FOR_READERS, DUTY * latest.cost)
-        if not is_same and not doubt and time.time() - latest.wanted_at > pause:
+        has_moved = latest.placement != _placement(view)
+        if has_moved and not doubt and time.time() - latest.wanted_at > pause:
             latest.wanted_at = time.time()
             gevent.spawn(self._in_background, view)
+        elif has_moved and latest.found is not None:
+            latest.is_awaited = True
         if latest.found is None:
             return doubt or latest.failure or "The capacity has not been analysed yet"
-        why = doubt or latest.failure or ("" if is_same else MAP_HAS_CHANGED)
+        why = doubt or latest.failure or (MAP_HAS_CHANGED if has_moved else "")
         return _outdated(latest.found, why) if why else latest.found
 
     def days_until_unsafe(self, view: ClusterView) -> tuple[float | None, datetime | None, str]:
@@ -145,6 +150,7 @@ class Surveys:
         latest = view.state(Latest)
         with self._turn:
             began, epoch = time.time(), view.version(SyncType.OSD_MAP)
+            placement = _placement(view)
             try:
                 found = calculator.calculate(view, Survey(), self._ledger_of(view.fsid), Surveyed)
             except CalamariError as error:
@@ -170,6 +176,7 @@ class Surveys:
             time.time() - began,
             epoch,
         )
+        latest.placement = placement
         view.announce(RESOURCES if was_known else ["fleet"])
 
     def _growth(self, fsid: str) -> growth.Line | None:
@@ -179,6 +186,10 @@ class Surveys:
             return None
         line = growth.fitted(points) if growth.reach(points) >= growth.MIN_HISTORY else None
         return line if line and line.at_end > 0 else None
+
+
+def _placement(view: ClusterView) -> int | None:
+    return view.osd_map.placement_hash if view.sync_objects.peek(SyncType.OSD_MAP) else None
 
 
 def _doubt(view: ClusterView) -> str:
