@@ -179,6 +179,8 @@ class Manager(Core):
             self.surveys,
             self.work,
             self.recovery,
+            self.problems,
+            self.silences,
         )
         for kinds in (pool_kinds, rbd_kinds, cephfs_kinds, subvolume_kinds, nfs_kinds, s3_kinds):
             kinds.register(requests)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import UTC, datetime, timedelta
+
 import pytest
 
 from calamari_api.catalogue import declarations
@@ -65,6 +67,18 @@ def test_the_same_finding_is_one_row_and_reads_as_a_sentence(troubled):
     (ours,) = get(troubled.admin, "fleet?name=own-spec")
     assert ours["verdict"]["state"] == "error"
     assert "The pool own-pool accepts writes without redundancy" in str(ours["attention"])
+
+
+def test_the_verdict_is_the_first_concern_and_an_accepted_finding_is_folded(troubled, member):
+    (row,) = get(member, "fleet?cluster=own-spec")
+    assert row["verdict"] == {"state": "error", "reason": row["concerns"][0]["title"]}
+    (risk,) = (it for it in row["concerns"] if "min_size_too_low" in it["id"])
+    until = (datetime.now(UTC) + timedelta(days=1)).isoformat()
+    troubled.do("POST", f"cluster/{risk['id']}/accept", {"reason": "a lab", "until": until})
+    (row,) = get(member, f"fleet?cluster={OURS}")
+    assert risk | {"folded": "accepted"} in row["concerns"]
+    assert row["verdict"]["reason"] != risk["title"]
+    assert get(member, f"fleet?cluster={THEIRS}") == []
 
 
 def test_what_a_role_may_not_read_is_in_no_sentence_and_no_hit(troubled):

@@ -7,9 +7,10 @@ from typing import Annotated
 import msgspec
 
 from calamari_api.clusters import LABEL
-from calamari_api.declaration import Resource
+from calamari_api.declaration import Parameter, Resource
 from calamari_api.formats import Time, one_of
-from calamari_api.resources import capacity, finding, incident, movement, work
+from calamari_api.inputs import at_most
+from calamari_api.resources import capacity, finding, incident, movement, problem, work
 from calamari_api.scopes import Scope
 from calamari_api.verdict import Verdict
 
@@ -26,17 +27,70 @@ TOPICS = (
     "work",
     "request",
 )
+URGENCIES = "error", "warning", "unknown", "info"
+ONE_CLUSTER = Parameter(
+    "cluster",
+    Annotated[str, at_most(256)],
+    "Only the cluster with this name or fsid. Its rank is 1",
+)
 
 
 class Attention(msgspec.Struct):
     """Something that an operator should know about a cluster."""
 
     topic: Annotated[str, one_of(*TOPICS)]
-    urgency: Annotated[str, one_of("error", "warning", "unknown", "info")]
+    urgency: Annotated[str, one_of(*URGENCIES)]
     text: str
     """A sentence"""
     object: str | None = None
     """The id of the incident, alert, finding or request"""
+
+
+class Concern(msgspec.Struct, kw_only=True):
+    """A problem, a finding of the checkup, or something that could not be checked."""
+
+    id: str
+    """For a problem, this is its id in `problem` and in notifications"""
+    topic: Annotated[str, one_of(*dict.fromkeys((*TOPICS, *problem.TOPICS)))]
+    urgency: Annotated[str, one_of(*URGENCIES)]
+    title: str
+    details: list[str] = []
+    since: Time | None = None
+    page: str
+    """The page of the web UI on which to act, below Calamari's URL"""
+    hosts: list[str] = []
+    """The hosts whose daemons are down"""
+    check: str | None = None
+    """The code of Ceph's health check, if it is only that check"""
+    planned: str | None = None
+    """The work that explains it"""
+    silence: str | None = None
+    """The id of the silence that covers it"""
+    folded: Annotated[str, one_of("muted", "accepted", "over", "last_known", "note")] | None = None
+    """Why it does not count for the verdict"""
+
+
+class RunningWork(msgspec.Struct):
+    """An entry of `work`."""
+
+    id: str
+    headline: str
+    status: str
+    needs_person: bool
+
+
+class OsdCounts(msgspec.Struct):
+    total: int
+    up: int
+    in_: int = msgspec.field(name="in")
+
+
+class ClientRates(msgspec.Struct):
+    """What all clients do in a second."""
+
+    read_bytes: int
+    write_bytes: int
+    operations: int
 
 
 class FleetRow(msgspec.Struct, kw_only=True):
@@ -46,12 +100,23 @@ class FleetRow(msgspec.Struct, kw_only=True):
     """The fsid"""
     name: str
     rank: int
-    """1 is the worst. Blocked I/O, lost contact and open incidents come before other errors"""
+    """1 is the worst. Lost contact, blocked I/O and open incidents come before other errors"""
     labels: dict[str, str]
     verdict: Verdict
-    """The worst of `attention`; `unknown` without contact"""
+    """The worst of `concerns` that is not folded; `unknown` without contact"""
+    health: str | None
+    """Ceph's own health, such as HEALTH_WARN; null while it is not known"""
+    concerns: list[Concern]
+    """One entry for each cause, the worst first: up to 50, and then up to 50 that are folded"""
+    work: list[RunningWork]
+    """Up to ten, the most urgent first"""
+    osds: OsdCounts | None
+    """null: there is no OSD map yet, or your role may not read it"""
+    io: ClientRates | None
+    """null while the manager's figures are not current"""
     attention: list[Attention]
-    """The most urgent first. Beyond three of a topic, one more sentence counts the rest"""
+    """A sentence for each source, not grouped by cause. The most urgent comes first. Beyond three of
+    a topic, one more sentence counts the rest"""
     stale: bool
     versions: list[str]
     """Those of Ceph that its daemons run, the oldest first; empty if they are not known"""
@@ -81,5 +146,5 @@ RESOURCE = Resource(
     is_global=True,
     serves_limited=True,
     list_only=True,
-    query=(LABEL,),
+    query=(LABEL, ONE_CLUSTER),
 )

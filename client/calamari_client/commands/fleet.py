@@ -41,9 +41,36 @@ def overview(options: argparse.Namespace, calls: Calls) -> Any:
 
 
 def _attention(row: Row) -> Iterator[str]:
-    if row["attention"]:
+    lines = [*concern_lines(row), *(f"{'running':<9}{line}" for line in work_lines(row))]
+    if lines:
         yield from ("", row["name"] + (" (as last known)" if row["stale"] else ""))
-        yield from (f"  {item['urgency']:<9}{item['text']}" for item in row["attention"])
+        yield from (f"  {line}" for line in lines)
+
+
+def concern_lines(row: Row) -> Iterator[str]:
+    """Yield a line for each problem and finding of a cluster, the worst first."""
+    if "concerns" not in row:  # a server of release 2.3
+        yield from (f"{item['urgency']:<9}{item['text']}" for item in row["attention"])
+    for concern in row.get("concerns", ()):
+        if not concern["folded"]:
+            planned = f" (planned: {concern['planned']})" if concern["planned"] else ""
+            silenced = " (silenced)" if concern["silence"] else ""
+            yield f"{concern['urgency']:<9}{concern['title']}{planned}{silenced}"
+            yield from (f"{'':<11}{detail}" for detail in concern["details"][:1])
+
+
+def work_lines(row: Row) -> Iterator[str]:
+    for work in row.get("work", ()):
+        yield f"{work['headline']}: {work['status']}" if work["status"] else work["headline"]
+
+
+def _osds_up(row: Row) -> str | None:
+    osds = None if row["stale"] else row.get("osds")
+    return f"{osds['up']} of {osds['total']}" if osds else None
+
+
+def _size(size: int | None) -> str | None:
+    return None if size is None else rounded(size)
 
 
 def _share(part: int | None, whole: int | None) -> str | None:
@@ -59,9 +86,11 @@ COLUMNS = fields(
     state=lambda row: row["verdict"]["state"],
     ceph="versions",
     raw_used=lambda row: _share(row["raw_used_bytes"], row["raw_bytes"]),
-    stored_of_safe=lambda row: _share(row["stored_bytes"], row["safe_bytes"]),
+    stored=lambda row: _size(row["stored_bytes"]),
+    safe_capacity=lambda row: _size(row["safe_bytes"]),
     safe_until=lambda row: (row["safe_reached_at"] or "")[:10],
     survives_a_host=lambda row: SURVIVES[row["host_verdict"]["state"]],
+    osds_up=_osds_up,
     labels=labels_text,
 )
 

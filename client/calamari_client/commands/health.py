@@ -6,8 +6,9 @@ import argparse
 from collections.abc import Iterator
 from typing import Any
 
+from ..errors import ApiError
 from ..sizes import rounded
-from . import judging
+from . import fleet, judging
 from .calls import Calls
 from .output import Row, cell, printable, tell, verdict_text
 
@@ -53,8 +54,10 @@ def status(options: argparse.Namespace, calls: Calls) -> Any:
         verdict = verdict_of(ceph.get("verdict"), ceph["health"]["status"], reply.stale)
     calls.status = judging.conclude(options, verdict)
     is_known = ceph is not None and verdict["state"] != "unknown"
+    overview = _overview(calls, row["id"])
     lines = [
         ("Cluster", f"{row['display_name']} ({row['id']})"),
+        *(_overview_lines(overview) if overview else ()),
         ("Health", ceph["health"]["status"] if ceph and is_known else verdict_text(verdict)),
         *(_summary(ceph) if ceph else ()),
         ("Data", data),
@@ -62,7 +65,26 @@ def status(options: argparse.Namespace, calls: Calls) -> Any:
     ]
     for label, text in lines:
         print(f"{label:<10}{printable(text)}")
-    return {"verdict": verdict, "cluster": row, "status": ceph}
+    return {"verdict": verdict, "cluster": row, "status": ceph, "overview": overview}
+
+
+def _overview(calls: Calls, fsid: str) -> Row | None:
+    """Return the cluster's row of the fleet; None if the server or the role has no fleet."""
+    try:
+        rows: list[Row] = calls.read("fleet", cluster=fsid)
+    except ApiError:
+        return None
+    return next((row for row in rows if row["id"] == fsid), None)
+
+
+def _overview_lines(row: Row) -> Iterator[tuple[str, str]]:
+    yield "Verdict", "no contact" if row["stale"] else row["verdict"]["state"]
+    for label, lines in (
+        ("Attention", fleet.concern_lines(row)),
+        ("Running", fleet.work_lines(row)),
+    ):
+        for number, line in enumerate(lines):
+            yield "" if number else label, line
 
 
 def _summary(ceph: Row) -> Iterator[tuple[str, str]]:

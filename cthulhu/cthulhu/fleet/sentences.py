@@ -12,15 +12,22 @@ from ..monitoring.alerts import messages
 from ..monitoring.alerts.measures import FINDING
 from ..persistence.alerts import Alert, Rule
 
+URGENCY = {"CRITICAL": "error", "ERROR": "error", "WARNING": "warning", "INFO": "info"}
+"""By the name of a severity."""
 _A_POOL = "A pool "
 
 
-def of_finding(finding: FindingRow, view: ClusterView) -> str:
+def title_of(finding: FindingRow, view: ClusterView) -> str:
     pool = re.fullmatch(r"\w+:pool-(\d+)", finding.id)
     if pool and finding.title.startswith(_A_POOL):
         name = messages.name_of("pool", pool[1], view)
         return f"The pool {name} {finding.title.removeprefix(_A_POOL)}"
-    return f"{finding.title}: {finding.evidence}"
+    return finding.title
+
+
+def of_finding(finding: FindingRow, view: ClusterView) -> str:
+    title = title_of(finding, view)
+    return f"{title}: {finding.evidence}" if title == finding.title else title
 
 
 def of_alert(

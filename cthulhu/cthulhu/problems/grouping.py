@@ -20,6 +20,9 @@ _OF_EACH_OUTAGE = re.compile(r"check (OSD_(\w+_)?DOWN|MON_DOWN|PG_DEGRADED)")
 """They have only one beginning for all outages."""
 MOST_DETAILS = 20
 SUSPECT = "The suspect is"
+MEANWHILE = "Meanwhile:"
+UNEXPLAINED = "This goes beyond what"
+NEEDS_A_PERSON = "needs a person"
 
 
 @dataclass(frozen=True)
@@ -56,7 +59,7 @@ def problems_of(facts: Facts) -> list[Problem]:
         others.append(_of_service(service, None if failures else facts.planned.of_service()))
     for problem in failures:
         problem.details += [
-            f"Meanwhile: {it.title}, for {it.planned}" for it in outages if it.planned
+            f"{MEANWHILE} {it.title}, for {it.planned}" for it in outages if it.planned
         ]
     problems = [*outages, *others]
     problems += _of_work(facts, problems)
@@ -108,7 +111,7 @@ def _add_effect(cause: Problem, sign: Sign) -> None:
     cause.severity = min(cause.severity, sign.severity)
     cause.details = [*cause.details, sign.title]
     if sign.severity <= Severity.ERROR and cause.planned:
-        cause.details.append(f"This goes beyond what {cause.planned} explains")
+        cause.details.append(f"{UNEXPLAINED} {cause.planned} explains")
         cause.planned = None
     if sign.severity is Severity.CRITICAL:
         cause.title += ", and I/O is blocked"
@@ -152,7 +155,7 @@ def _of_work(facts: Facts, problems: Sequence[Problem]) -> Iterator[Problem]:
     for work in facts.work:
         if work.state is not State.NEEDS_PERSON or work.kind is Kind.REQUEST:
             continue
-        title, subject = f"{work.name} needs a person", f"work {work.id}"
+        title, subject = f"{work.name} {NEEDS_A_PERSON}", f"work {work.id}"
         for failure in failures:
             failure.effects |= {subject}
             failure.details = [*failure.details, f"{title}: {work.status}"]

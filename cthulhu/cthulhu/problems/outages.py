@@ -43,11 +43,26 @@ class Outage:
         return [f"Down: {listed(names, 30)}"] if self.is_whole or len(names) > 4 else []
 
 
+@dataclass
+class _Last:
+    """Each reader of the fleet asks for the outages, and grouping them walks the CRUSH tree."""
+
+    inputs: object = None
+    outages: list[Outage] = field(default_factory=list)
+
+
 def outages_of(cluster: ClusterMonitor) -> list[Outage]:
     """Ceph's health decides what counts: a muted check, or an OSD that is also out, does not."""
-    osd_map = cluster.view.osd_map
+    osd_map, down = cluster.view.osd_map, [*_down(cluster)]
+    last = cluster.view.state(_Last)
+    if last.inputs != (osd_map.epoch, down):
+        last.inputs, last.outages = (osd_map.epoch, down), _grouped(osd_map, down)
+    return last.outages
+
+
+def _grouped(osd_map: OsdMap, down: list[tuple[str, str]]) -> list[Outage]:
     by_host = defaultdict[str, dict[str, str]](dict)
-    for daemon, host in _down(cluster):
+    for daemon, host in down:
         by_host[host or daemon][daemon] = host
     outages: dict[str, Outage] = {}
     buckets = _down_buckets(osd_map) if len(by_host) > 1 else {}

@@ -11,10 +11,16 @@ from enum import Enum, auto
 from ..cluster.monitor import ClusterMonitor
 from ..events.event import Severity
 from ..monitoring.alerts import messages
-from ..monitoring.alerts.measures import RESERVATION_OVERDUE, UNSAFE_GRANTS, WITHOUT_CONTACT
+from ..monitoring.alerts.measures import (
+    FINDING,
+    RESERVATION_OVERDUE,
+    UNSAFE_GRANTS,
+    WITHOUT_CONTACT,
+)
 from ..persistence.alerts import Alert, Rule
 
 MOST_LINES = 5
+CHECKUP_PAGE = "health?tab=checkup"
 BLOCKED = "blocked I/O"
 DAMAGE = "check PG_DAMAGED", "check OBJECT_UNFOUND", "check OSD_SCRUB_ERRORS"
 FLAG_CHECKS = "OSD_FLAGS", "OSDMAP_FLAGS"
@@ -102,6 +108,7 @@ def of_alerts(cluster: ClusterMonitor, firing: Iterable[tuple[Rule, Alert]]) -> 
             since=min(alert.since for alert in alerts).timestamp(),
             details=[*texts, *more] if len(alerts) > 1 else (),
             topic="alert",
+            page=CHECKUP_PAGE if rule.scope == FINDING.scope else "health?tab=alerts",
         )
 
 

@@ -64,20 +64,12 @@ class Tracker:
         step = 0.0 if self._looked_at is None else min(now - self._looked_at, LONGEST_STEP_SECONDS)
         self._looked_at = now
         former, self._tracked = self._tracked, []
-        taken: set[int] = set()
-        # A problem keeps its own entry, even if another one could continue that too
-        names = {problem.key for problem in found}
-        for problem in found:
-            earlier = [entry for entry in former if problem.continues(entry.problem)]
-            own = [entry for entry in earlier if entry.problem.key == problem.key]
-            free = [it for it in earlier if id(it) not in taken and it.problem.key not in names]
-            entry = next(iter(own or sorted(free, key=lambda it: it.problem.since)), None)
-            taken |= {id(it) for it in (*own, *free)}
+        for problem, entry in _pairs(found, former):
             self._tracked.append(
                 _seen(entry, problem, step, now) if entry else _new(problem, now, epoch)
             )
         for entry in former:
-            if id(entry) not in taken and _stays(entry, is_known(entry.problem), now):
+            if _stays(entry, is_known(entry.problem), now):
                 self._tracked.append(entry)
 
     def open(self) -> list[Problem]:
@@ -85,8 +77,49 @@ class Tracker:
         problems = [it.problem for it in self._tracked if it.seconds >= it.settle_seconds]
         return sorted(problems, key=lambda it: (bool(it.planned), it.severity, it.since, it.key))
 
+    def with_history(self, fsid: str, found: Sequence[Problem]) -> list[Problem]:
+        """Return what was `found` in a cluster just now, with the ids and beginnings of earlier looks.
+
+        The open problems that are absent, or whose state is not known, follow.
+        """
+        former = [entry for entry in self._tracked if entry.problem.fsid == fsid]
+        problems = []
+        for problem, entry in _pairs(found, former):
+            if entry is None:
+                problems.append(problem)
+                continue
+            known = entry.problem
+            planned = problem.planned or (known.planned if _is_aftermath(problem) else None)
+            problems.append(replace(problem, name=known.name, since=known.since, planned=planned))
+        lasted = [entry.problem for entry in former if entry.seconds >= entry.settle_seconds]
+        return [*problems, *(it for it in lasted if not it.is_present or not it.is_known)]
+
     def may_continue(self, former: Problem) -> bool:
         return any(entry.problem.continues(former) for entry in self._tracked)
+
+
+def _pairs(
+    found: Sequence[Problem], former: list[_Tracked]
+) -> list[tuple[Problem, _Tracked | None]]:
+    """Pair each problem with the entry that it continues, and remove those entries from `former`."""
+    pairs = []
+    taken: set[int] = set()
+    # A problem keeps its own entry, even if another one could continue that too
+    names = {problem.key for problem in found}
+    for problem in found:
+        earlier = [entry for entry in former if problem.continues(entry.problem)]
+        own = [entry for entry in earlier if entry.problem.key == problem.key]
+        free = [it for it in earlier if id(it) not in taken and it.problem.key not in names]
+        entry = next(iter(own or sorted(free, key=lambda it: it.problem.since)), None)
+        taken |= {id(it) for it in (*own, *free)}
+        pairs.append((problem, entry))
+    former[:] = [entry for entry in former if id(entry) not in taken]
+    return pairs
+
+
+def _is_aftermath(problem: Problem) -> bool:
+    """Return whether it can be the recovery after planned work."""
+    return problem.topic == "service" and problem.severity > Severity.ERROR
 
 
 def _new(found: Problem, now: float, epoch: float) -> _Tracked:
@@ -102,10 +135,9 @@ def _seen(entry: _Tracked, found: Problem, step: float, now: float) -> _Tracked:
     entry.seconds += step
     entry.seen_at = now
     planned = found.planned
-    is_aftermath = found.topic == "service" and found.severity > Severity.ERROR
     if planned:
         entry.planned, entry.planned_at, entry.unplanned_seconds = planned, now, 0.0
-    elif is_aftermath and entry.planned and now - entry.planned_at < AFTERMATH_SECONDS:
+    elif _is_aftermath(found) and entry.planned and now - entry.planned_at < AFTERMATH_SECONDS:
         planned = entry.planned
     else:
         entry.unplanned_seconds += step

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from math import inf
 
 import gevent
+from msgspec.structs import replace
 
 from ..base.hooks import Hooks
 from ..base.timers import scaled
@@ -42,6 +43,7 @@ log = logging.getLogger(__name__)
 LOOK_SECONDS = max(scaled(5.0), 1.0)
 RETURN = "the return"
 """The subject that joins a lost cluster to the daemons that are still down when it is back."""
+LOST = "The cluster is out of contact"
 _NEEDED = SyncType.OSD_MAP, SyncType.HEALTH
 
 
@@ -100,6 +102,15 @@ class ProblemWatch:
     def open(self) -> Sequence[Problem]:
         return self._open
 
+    def present(self, cluster: ClusterMonitor, alerts: list[tuple[Rule, Alert]]) -> list[Problem]:
+        """Return a cluster's problems at this moment, however new, and those that have just gone."""
+        now = time.time()
+        if _is_observed(cluster):
+            found = [*self._of_cluster(cluster, alerts, now)]
+        else:
+            found = [_of_contact(cluster, now, LOST, Severity.ERROR)] if cluster.stale else []
+        return self._tracker.with_history(cluster.fsid, [_located(it, cluster) for it in found])
+
     def unobserved(self) -> Iterator[Problem]:
         """Yield a note for each cluster whose problems are not known, until it counts as lost."""
         lost = {problem.fsid for problem in self._open if problem.topic == "contact"}
@@ -154,14 +165,23 @@ class ProblemWatch:
         now, firing = time.time(), self._firing()
         found = [*self._server.problems(now)]
         for cluster in yielding(self._clusters.all()):
-            for problem in self._of_cluster(cluster, firing[cluster.fsid], now):
-                problem.fsid, problem.cluster = cluster.fsid, cluster.name
-                problem.page = f"cluster/{cluster.fsid}/{problem.page}"
-                found.append(problem)
+            problems = self._of_cluster(cluster, firing[cluster.fsid], now)
+            found += [_located(problem, cluster) for problem in problems]
         self._tracker.update(found, self._is_known, time.monotonic(), now)
         before, self._open = self._open, self._tracker.open()
         self._looked_at = time.monotonic()
         self._record(before)
+        self._announce(before)
+
+    def _announce(self, before: Sequence[Problem]) -> None:
+        """Tell open pages of the changes that come with time alone."""
+        was, are = (
+            {(it.fsid, it.key, it.is_present, it.planned) for it in problems}
+            for problems in (before, self._open)
+        )
+        for fsid in {fsid for fsid, *_ in was ^ are if fsid}:
+            if cluster := self._clusters.find(fsid):
+                cluster.view.announce(["fleet"])
 
     def _look_forever(self) -> None:
         while True:
@@ -188,11 +208,11 @@ class ProblemWatch:
         self, cluster: ClusterMonitor, firing: list[tuple[Rule, Alert]], now: float
     ) -> Iterator[Problem]:
         state = cluster.view.state(_State)
-        if cluster.stale or not all(map(cluster.sync_objects.peek, _NEEDED)):
+        if not _is_observed(cluster):
             state.known_since = None
             # Without Salt, all clusters are lost for the same reason
             if cluster.age is not None and not self._gateway.error:
-                yield _of_contact(cluster, now, "The cluster is out of contact", Severity.ERROR)
+                yield _of_contact(cluster, now, LOST, Severity.ERROR)
             return
         state.known_since = state.known_since or time.monotonic()
         state.was_lost &= time.monotonic() - state.known_since < HOLD_SECONDS
@@ -252,6 +272,16 @@ class ProblemWatch:
                 cluster.health_log.on_lost_contact(cluster.update_time)
             elif not cluster.stale:
                 cluster.health_log.on_contact()
+
+
+def _is_observed(cluster: ClusterMonitor) -> bool:
+    return not cluster.stale and all(map(cluster.sync_objects.peek, _NEEDED))
+
+
+def _located(problem: Problem, cluster: ClusterMonitor) -> Problem:
+    """Return the problem with its cluster. The page of work is one for all clusters."""
+    page = problem.page if problem.topic == "work" else f"cluster/{cluster.fsid}/{problem.page}"
+    return replace(problem, fsid=cluster.fsid, cluster=cluster.name, page=page)
 
 
 def _of_contact(cluster: ClusterMonitor, now: float, title: str, severity: Severity) -> Problem:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from calamari_api.resources.fleet import FleetRow
+from calamari_api.resources.fleet import ONE_CLUSTER, FleetRow
+from cthulhu.listing.cluster_names import fsid_of
 from cthulhu.manager import Manager
 from cthulhu.resource import Query, ServiceResource
 from cthulhu.resources.shared.bases import chosen_clusters
@@ -14,7 +15,12 @@ class FleetResource(ServiceResource):
         return row.rank
 
     def list(self, manager: Manager, fsid: str | None, query: Query) -> list[FleetRow]:
-        return manager.fleet.rows(chosen_clusters(manager, query), query.get(HIDDEN_SCOPES, ()))
+        clusters = chosen_clusters(manager, query)
+        if given := query.get(ONE_CLUSTER.name):
+            names = {cluster.fsid: cluster.name for cluster in clusters}
+            fsid = fsid_of(given[-1], lambda: names, ONE_CLUSTER.name)
+            clusters = [cluster for cluster in clusters if cluster.fsid == fsid]
+        return manager.fleet.rows(clusters, query.get(HIDDEN_SCOPES, ()))
 
 
 RESOURCE = FleetResource()

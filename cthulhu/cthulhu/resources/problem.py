@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from calamari_api.resources.problem import CurrentProblemRow
 from cthulhu.manager import Manager
-from cthulhu.problems.grouping import SUSPECT
+from cthulhu.problems.roles import readable
 from cthulhu.resource import ONLY_CLUSTERS, Query, ServiceResource
 from cthulhu.wire import HIDDEN_SCOPES
 
@@ -20,9 +20,8 @@ class ProblemResource(ServiceResource):
             if only is None or problem.fsid in only:
                 labels = manager.problems.labels_of(problem.fsid)
                 silence = manager.silences.of_problem(problem, labels)
-                rows.append(problem.row(silence.id if silence else None))
-        for row in rows if query.get(HIDDEN_SCOPES) else ():  # a suspect can be any object
-            row.details = [detail for detail in row.details if not detail.startswith(SUSPECT)]
+                shown = readable(problem, query.get(HIDDEN_SCOPES, ()))
+                rows.append(shown.row(silence.id if silence else None))
         return sorted(rows, key=self.id_of)
 
 
