@@ -150,7 +150,7 @@ def calamari_side(stack: Stack) -> Side:
     root = f"/cluster/{stack.fsid}"
     below = ("", "/health", "/osds", "/pools", "/crush", "/hosts", "/configuration", "/events")
     return Side(
-        "calamari", stack.server.url, "/login", root, r"Healthy|Warning",
+        "calamari", stack.server.url, "/login", root, r"HEALTH_(OK|WARN)",
         sign_in, tuple(root + path for path in below),
     )  # fmt: skip
 

@@ -38,13 +38,9 @@ def row_of(page: Page, cluster: str) -> Locator:
     return page.get_by_role("row").filter(has_text=cluster[:8])
 
 
-def every_card_is_old(page: Page, at_least: int) -> None:
-    """Each card that has come says that it shows the last known state, or why it shows nothing."""
-    told = page.locator("#content section:has(> div h2)").filter(
-        has_text=re.compile(r"last known state, |no contact with the cluster|as of ")
-    )
-    expect(told.nth(at_least - 1)).to_be_visible(timeout=DONE)
+def says_once_that_it_is_stale(page: Page) -> None:
     expect(page.locator("#content [aria-busy=true]")).to_have_count(0, timeout=DONE)
+    expect(page.locator("#content").get_by_text("last known state")).to_have_count(1)
 
 
 def test_the_lost_one_is_shown_as_lost_and_the_other_works_on(
@@ -67,17 +63,17 @@ def test_the_lost_one_is_shown_as_lost_and_the_other_works_on(
     expect(far).to_contain_text("last: 1 up, 1 / 1 in")
     expect(far).to_contain_text(re.compile("last: (Healthy|Warning|Error|Unknown)"))
     expect(far.get_by_text("all clean")).to_have_count(0)
-    # Its own pages: the chip, a line above everything, and each card.
+    # Its own pages: the chip, and a line above everything.
     expect(chip(other.page)).to_have_text(re.compile("stale .*"), timeout=PATIENCE)
     banner = other.page.get_by_test_id("stale-banner")
     expect(banner).to_contain_text("no contact with the cluster")
     expect(other.row("osd.0")).to_be_visible()
-    every_card_is_old(other.page, 1)
-    for where, cards in (("", 3), ("pools", 1), ("configuration?tab=flags", 2)):
+    says_once_that_it_is_stale(other.page)
+    for where in ("", "pools", "configuration?tab=flags"):
         other.open(where, live=False)
         expect(chip(other.page)).to_have_text(re.compile("stale .*"), timeout=PATIENCE)
         expect(banner).to_be_visible()
-        every_card_is_old(other.page, cards)
+        says_once_that_it_is_stale(other.page)
     # What is asked of it is refused in words, and nothing is pretended.
     other.button("Set noout").click()
     other.dialog.get_by_role("button", name="Set noout").click(timeout=PATIENCE)

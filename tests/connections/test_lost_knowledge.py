@@ -74,7 +74,7 @@ def overview(browser, site):
     page = context.new_page()
     page.goto("/")
     sign_in(page, ADMIN, site.server.password())
-    expect(page.get_by_test_id("health")).to_have_text("Healthy", timeout=PATIENCE)
+    expect(page.get_by_test_id("health")).to_have_text("HEALTH_OK", timeout=PATIENCE)
     yield Ui(page, site.fsid)
     context.close()
 
@@ -176,7 +176,7 @@ def test_without_the_monitor_the_health_is_unknown_and_an_alert_fires(
         site.cluster.start_daemon("mon.a")
     site.wait_for(lambda: "Contact is lost" not in alerts(site), 120)
     assert any(message.endswith("works again") for message in events(site))
-    expect(overview.page.get_by_test_id("health")).to_have_text("Healthy", timeout=120_000)
+    expect(overview.page.get_by_test_id("health")).to_have_text("HEALTH_OK", timeout=120_000)
 
 
 def test_a_revoked_key_makes_the_cluster_stale_although_its_session_lives_on(site, calamari_says):

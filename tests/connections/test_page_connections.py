@@ -17,7 +17,7 @@ from calamari_demo import processes
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.server import ADMIN
 from tests.fixtures.connected import Bare, access_to, connected
-from tests.fixtures.ui.browser import PATIENCE, cut_off, osds_tile, sign_in
+from tests.fixtures.ui.browser import PATIENCE, concern, cut_off, osds_tile, sign_in
 from tests.fixtures.ui.kit import DONE, States, Ui
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
@@ -167,8 +167,7 @@ def test_a_connection_is_made_from_files_and_is_checked_changed_and_deleted(
     expect(ui.button("Open the overview")).to_be_enabled(timeout=2 * DONE)
     States.judge(page, "connected with a problem")
     ui.button("Open the overview").click()
-    ui.card("Health checks").scroll_into_view_if_needed()
-    page.get_by_role("link", name="The connection has a problem").click()
+    concern(page, problem).get_by_role("link").click()
     expect(ui.card("Problems")).to_contain_text(problem, timeout=PATIENCE)
     expect(ui.card("Addresses and user")).to_contain_text("[v2:127.0.0.1:")
     expect(ui.card("What the key allows")).to_contain_text("Manage: allowed")
@@ -313,10 +312,7 @@ def test_the_banner_of_a_stale_cluster_leads_to_its_lost_connection(
                 processes.send(pid, signal.SIGSTOP)
             banner = page.get_by_test_id("stale-banner")
             expect(banner).to_be_visible(timeout=DONE)
-            ui.card("Health checks").scroll_into_view_if_needed()
-            expect(page.get_by_role("link", name="The connection is lost")).to_be_visible(
-                timeout=DONE
-            )
+            expect(concern(page, "The cluster is out of contact")).to_be_visible(timeout=DONE)
             States.judge(page, "stale")
             banner.get_by_role("link", name="Show the connection").click()
             expect(ui.card("Problems")).to_contain_text(

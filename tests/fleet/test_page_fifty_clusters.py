@@ -106,9 +106,11 @@ def test_the_lost_one_and_the_one_with_an_incident_come_first(ui, fleet):
     ui.open("/")
     rows = ui.page.get_by_test_id("fleet-cluster")
     expect(rows).to_have_count(50, timeout=SLOW)
-    expect(rows.nth(0).get_by_role("heading")).to_have_text("backup")
+    expect(rows.nth(0).get_by_role("link").first).to_have_text("backup")
     expect(rows.nth(0).locator("[data-verdict=ok]")).to_have_count(0)
-    expect(rows.nth(1)).to_contain_text("is open", timeout=SLOW)
+    expect(rows.nth(1)).to_contain_text("prod", timeout=SLOW)
+    ui.page.set_viewport_size({"width": 1440, "height": 900})
+    expect(rows.nth(14)).to_be_in_viewport(ratio=0.99)
     judge(ui, "fleet")
 
 
@@ -184,9 +186,7 @@ def test_the_page_is_usable_within_a_second_and_follows_a_change_within_two(ui, 
         fleet.lab.command("osd unset" if number % 2 else "osd set", key="norebalance")
         began = time.monotonic()
         assert processes.wait_until(
-            lambda is_unset=number % 2: (
-                ("norebalance flag(s) set" in lab.text_content()) != is_unset
-            ),
+            lambda is_unset=number % 2: ("norebalance flag(s) set" in lab.inner_html()) != is_unset,
             60,
         )
         changes.append(time.monotonic() - began)

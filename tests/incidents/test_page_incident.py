@@ -63,7 +63,7 @@ def test_a_step_is_taken_from_the_page_and_undone_when_it_does_not_help(browser,
         expect(link).to_be_visible(timeout=60_000)
         States.judge(ui.page, "health with an open incident")
         ui.open("")
-        link.click()
+        ui.page.get_by_role("link", name="Diagnose").first.click()
         expect(ui.card("Conclusion")).to_contain_text(
             f"{OPTION} of osd.1, on strong", timeout=60_000
         )

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import re
+import socket
+import time
 from collections.abc import Iterator
 
 import pytest
 from playwright.sync_api import expect
 
+from cthulhu.config import Config
 from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE, violations
 from tests.fixtures.ui.kit import States, Ui
@@ -38,6 +41,36 @@ def test_the_range_is_in_the_address(ui: Ui) -> None:
     expect(ui.page).to_have_url(re.compile("from=-1h"))
     ui.button("Earlier").click()
     expect(ui.page).to_have_url(re.compile(r"from=\d+&until=\d+|until=\d+.*from=\d+"))
+
+
+def test_a_range_is_chosen_by_its_dates(ui: Ui) -> None:
+    ui.open("graphs")
+    first, last = (ui.page.get_by_label(name, exact=True) for name in ("From", "to"))
+    last.fill("2026-03-02", timeout=PATIENCE)
+    for typed, problem in (("2026-02-31", "Write a date as"), ("2026-03-03", "before the end")):
+        first.fill(typed)
+        first.press("Enter")
+        expect(ui.page.get_by_role("alert").filter(has_text=problem)).to_be_visible()
+    first.fill("2026-03-01 14:00")
+    first.press("Enter")
+    start = ui.page.evaluate("new Date(2026, 2, 1, 14).getTime() / 1000")
+    expect(ui.page).to_have_url(re.compile(f"from={start}"))
+    expect(last).to_have_value("2026-03-02 23:59")
+
+
+def test_a_graph_is_exported_with_its_points(ui: Ui, calamari: Calamari) -> None:
+    name, now = f"ceph.cluster.{calamari.fsid}.client_io.read_op_per_sec", int(time.time())
+    with socket.create_connection(Config.load(calamari.config).carbon_line) as carbon:
+        for back in range(30):
+            carbon.sendall(f"{name} 4711 {now - 10 * back}\n".encode())
+    render = f"/graphite/render?target={name}&from=-1h&format=json"
+    calamari.wait_for(lambda: "4711" in calamari.admin.get(render).text, 60, 1)
+    ui.open("graphs?from=-1h")
+    with ui.page.expect_download() as download:
+        ui.button("Export as CSV: Client operations").click(timeout=PATIENCE)
+    text = download.value.path().read_text(encoding="utf-8-sig")
+    assert text.startswith('time,"read')
+    assert "Z,4711" in text
 
 
 @pytest.mark.usefixtures("no_board")

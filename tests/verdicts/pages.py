@@ -39,7 +39,7 @@ class Shown(NamedTuple):
 
 def addresses_with_verdicts(page: Page, fsid: str) -> list[str]:
     _open(page, f"/cluster/{fsid}")
-    links = page.get_by_role("navigation", name="Pages").get_by_role("link")
+    links = page.locator("#navigation a:not([href*='?'])")
     pages = links.evaluate_all("links => links.map((link) => link.href)")
     found: list[str] = []
     for address in pages:

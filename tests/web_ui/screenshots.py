@@ -56,6 +56,7 @@ RATES = {
     "write_bytes_sec": 400_000,
 }
 HEIGHTS = {1280: 880, 1920: 1080, 390: 844}
+OVERVIEW = {"width": 1440, "height": 900}
 SKELETONS = """
 [...document.querySelectorAll('#content .mantine-Skeleton-root')]
   .some((one) => one.getBoundingClientRect().top < innerHeight)
@@ -169,9 +170,9 @@ def take(demo: Any, given: argparse.Namespace) -> None:
             page = context.new_page()
             for name, where, theme in pictures:
                 page.emulate_media(color_scheme="dark" if theme == "dark" else "light")
-                # The overview's graphs are below the first screen.
-                height = 1055 if (width, where) == (1280, "") else HEIGHTS.get(width, 900)
-                page.set_viewport_size({"width": width, "height": height})
+                window = {"width": width, "height": HEIGHTS.get(width, 900)}
+                is_overview = (width, where) == (1280, "")
+                page.set_viewport_size(OVERVIEW if is_overview else window)
                 size = "" if width == 1280 else f"-{width}"
                 shoot(page, fsid, where, given.out / f"{name}{size}.png")
             context.close()

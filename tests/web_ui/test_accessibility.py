@@ -9,7 +9,7 @@ import pytest
 from playwright.sync_api import Browser, BrowserContext, Page, expect
 
 from tests.fixtures.stack import Calamari
-from tests.fixtures.ui.browser import PATIENCE, open_overview, violations
+from tests.fixtures.ui.browser import PATIENCE, open_overview, show_details, violations
 
 pytestmark = pytest.mark.slow
 
@@ -44,7 +44,7 @@ def test_all_of_the_overview_is_accessible_on_a_phone(context: BrowserContext) -
     page = context.new_page()
     page.set_viewport_size(PHONE)
     open_overview(page)
-    expect(page.get_by_test_id("host").first).to_be_visible(timeout=PATIENCE)
+    show_details(page)
     expect(page.locator("#content [aria-busy=true]")).to_have_count(0, timeout=PATIENCE)
     assert violations(page) == []
 

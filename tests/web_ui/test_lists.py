@@ -15,7 +15,7 @@ from calamari_demo.storage import Gateway
 from tests.fixtures import load
 from tests.fixtures.changes import carried_out
 from tests.fixtures.stack import Calamari
-from tests.fixtures.ui.browser import PATIENCE, cut_off, violations
+from tests.fixtures.ui.browser import PATIENCE, concern, cut_off, show_details, violations
 from tests.fixtures.ui.kit import DONE, Ui
 
 from . import showcase
@@ -62,7 +62,7 @@ def test_no_column_of_any_list_is_cut_off_at_1280_pixels(ui: Ui, images: Any) ->
     ui.open("")
     links = ui.page.locator("#navigation a").evaluate_all("all => all.map(it => it.pathname)")
     found, tables = {}, 0
-    for where in (*links, *OBJECT_PAGES):
+    for where in (*dict.fromkeys(links), *OBJECT_PAGES):
         ui.open(where)
         busy = ui.page.locator("#content [aria-busy=true]")
         expect(busy).to_have_count(0, timeout=DONE)
@@ -96,9 +96,7 @@ def test_names_of_other_objects_are_links(ui: Ui) -> None:
     expect(ui.row("old")).to_contain_text("Expiration: (Days: 9)", timeout=PATIENCE)
 
 
-def test_the_overview_names_alerts_full_quotas_and_failed_requests(
-    ui: Ui, calamari: Calamari
-) -> None:
+def test_the_overview_names_alerts_full_quotas_and_services(ui: Ui, calamari: Calamari) -> None:
     rule = {"name": "ui full", "scope": "subvolume", "measure": "quota_fill", "threshold": 0.5}
     try:
         made = calamari.admin.post("alert_rule", rule | {"condition": "above", "lasting": 0})
@@ -107,14 +105,11 @@ def test_the_overview_names_alerts_full_quotas_and_failed_requests(
         calamari.wait_for(lambda: calamari.admin.get(quotas).json(), 400, 2)
         ui.page.set_viewport_size({"width": 1280, "height": 1200})
         ui.open("")
-        expect(ui.card("Quotas that are full or nearly full")).to_contain_text(
-            f"{PROJECTS} · 95% of its quota", timeout=PATIENCE
+        expect(concern(ui.page, "ui full")).to_contain_text(PROJECTS, timeout=3 * DONE)
+        show_details(ui.page)
+        expect(ui.page.get_by_role("group", name="Quotas")).to_contain_text(
+            "1 full or nearly full", timeout=PATIENCE
         )
-        expect(ui.card("Firing alerts")).to_contain_text("ui full", timeout=3 * DONE)
-        calamari.admin.post(
-            calamari.cluster_path("async_command"), {"command": "rbd info rbd/nowhere"}
-        )
-        expect(ui.card("Failed requests")).to_contain_text("nowhere", timeout=DONE)
         expect(ui.page.get_by_role("group", name="S3 gateways")).to_contain_text("1 running")
         expect(ui.page.get_by_role("group", name="NFS", exact=True)).to_contain_text("3 exports")
         assert violations(ui.page) == []

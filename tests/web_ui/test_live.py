@@ -9,7 +9,7 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from tests.fixtures.stack import Calamari
-from tests.fixtures.ui.browser import PATIENCE, chip, open_overview, osds_tile
+from tests.fixtures.ui.browser import PATIENCE, chip, open_overview, osds_tile, show_details
 
 pytestmark = pytest.mark.slow
 
@@ -38,6 +38,7 @@ def test_what_is_typed_in_a_shell_is_on_the_screen_in_a_moment(
         times.append(seconds_until(overview, text))
     record_property("seconds_to_screen", times)
     assert sorted(times)[len(times) // 2] <= ON_SCREEN_WITHIN, times
+    show_details(overview)
     event = overview.get_by_test_id("event").filter(has_text="marked in").first
     expect(event).to_be_visible(timeout=PATIENCE)
 
@@ -63,11 +64,7 @@ def test_a_second_tab_goes_on_when_the_first_is_closed(
 def test_an_idle_overview_asks_at_most_twice_a_minute(overview: Page, calamari: Calamari) -> None:
     calamari.cluster.wait_for_health()
     # All of it is loaded before it is left alone.
-    for title in ("Activity", "Capacity", "Hosts and monitors"):
-        heading = overview.get_by_role("heading", name=title)
-        heading.scroll_into_view_if_needed(timeout=PATIENCE)
-    monitors = overview.get_by_role("heading", name="Monitors", level=2)
-    expect(monitors).to_be_visible(timeout=PATIENCE)
+    show_details(overview)
     expect(overview.locator("#content [aria-busy=true]")).to_have_count(0, timeout=PATIENCE)
     asked: list[str] = []
     overview.on("request", lambda request: asked.append(request.url))

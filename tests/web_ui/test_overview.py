@@ -12,9 +12,17 @@ import pytest
 from playwright.sync_api import Browser, Locator, Page, Route, expect
 
 from cthulhu.config import Config
-from tests.fixtures.mutes import mutes, permanent_mutes
+from tests.fixtures.mutes import mutes
 from tests.fixtures.stack import Calamari
-from tests.fixtures.ui.browser import PATIENCE, card, open_overview, osds_tile, session_of
+from tests.fixtures.ui.browser import (
+    PATIENCE,
+    card,
+    concern,
+    open_overview,
+    osds_tile,
+    session_of,
+    show_details,
+)
 from tests.fixtures.ui.kit import DONE, States, Ui
 
 pytestmark = pytest.mark.slow
@@ -37,7 +45,7 @@ def test_the_overview_answers_its_questions_with_the_real_cluster(
     overview: Page, calamari: Calamari
 ) -> None:
     calamari.cluster.wait_for_health()
-    expect(overview.get_by_test_id("health")).to_contain_text("Healthy", timeout=PATIENCE)
+    expect(overview.get_by_test_id("health")).to_contain_text("HEALTH_OK", timeout=PATIENCE)
     count = len(calamari.cluster.command("osd ls"))
     expect(osds_tile(overview)).to_have_text(f"{count} up · {count} in")
     expect(tile(overview, "Monitors")).to_contain_text("3 of 3")
@@ -45,29 +53,22 @@ def test_the_overview_answers_its_questions_with_the_real_cluster(
     expect(tile(overview, "Placement groups")).to_contain_text("100% clean", timeout=DONE)
     # After a restart of cthulhu a host is not known yet until it is heard: each 10 s.
     expect(overview.get_by_test_id("hosts")).to_have_text("3 of 3", timeout=DONE)
-    expect(card(overview, "Health checks")).to_contain_text(
-        "muted until unmuted"
-        if any(permanent_mutes(calamari).values())
-        else "Ceph reports no problem."
-    )
-
-    overview.get_by_role("heading", name="Activity").scroll_into_view_if_needed()
+    expect(card(overview, "Running work")).to_be_visible(timeout=PATIENCE)
     expect(card(overview, "Client operations")).to_be_visible(timeout=PATIENCE)
     # In words where nobody collects metrics; tests of metrics may have left some.
     throughput = card(overview, "Client throughput")
     expect(throughput).to_contain_text(re.compile(r"Diamond|B/s"), timeout=PATIENCE)
-    overview.get_by_role("heading", name="Capacity").scroll_into_view_if_needed()
+    show_details(overview)
     osd_map = overview.get_by_role("application", name=f"Map of {count} OSDs")
     expect(osd_map).to_be_visible(timeout=PATIENCE)
     osd_map.focus()
     overview.keyboard.press("ArrowRight")
     expect(overview.get_by_test_id("map-line")).to_contain_text("osd.0, host node1")
 
-    space = card(overview, "Space")
-    expect(space).to_contain_text("free", timeout=PATIENCE)
+    space = card(overview, "Capacity")
+    expect(space).to_contain_text("used", timeout=PATIENCE)
     told = re.compile("No capacity metrics|A forecast needs")
     expect(space).to_contain_text(told, timeout=PATIENCE)
-    overview.get_by_role("heading", name="Hosts and monitors").scroll_into_view_if_needed()
     expect(overview.get_by_test_id("host")).to_have_count(3, timeout=PATIENCE)
     expect(card(overview, "Monitors")).to_contain_text("leader", timeout=PATIENCE)
 
@@ -99,9 +100,8 @@ def test_what_metrics_say_is_drawn_and_each_card_fails_alone(
         route.fulfill(response=reply, body=json.dumps(body))
 
     overview.route("**/metrics/batch?*", broken)
-    expect(card(overview, "Health checks")).to_be_visible(timeout=PATIENCE)
     overview.reload()
-    overview.get_by_role("heading", name="Activity").scroll_into_view_if_needed(timeout=PATIENCE)
+    show_details(overview)
     expect(card(overview, "Client operations")).to_contain_text("the disk is gone", timeout=DONE)
     recovery = card(overview, "Recovery throughput")
     expect(recovery).to_contain_text("MiB/s", timeout=PATIENCE)
@@ -110,22 +110,23 @@ def test_what_metrics_say_is_drawn_and_each_card_fails_alone(
 
 
 @pytest.mark.usefixtures("flagged")
-def test_a_check_is_explained_muted_for_a_while_and_unmuted(
+def test_a_check_is_muted_for_a_while_and_unmuted(
     ui: Ui, calamari: Calamari, browser: Browser
 ) -> None:
     ui.open("")
-    check = ui.page.get_by_test_id("check").filter(has_text="OSDMAP_FLAGS")
+    check = concern(ui.page, "OSDMAP_FLAGS")
     expect(check).to_contain_text("noscrub", timeout=PATIENCE)
-    expect(check).to_contain_text("Cluster-wide flags are set")
-    expect(ui.page.get_by_test_id("health")).to_contain_text("Warning")
+    expect(ui.page.get_by_test_id("health")).to_contain_text("HEALTH_WARN")
 
     who_may_only_read_sees_it_and_no_controls(browser, calamari)
 
     ui.button("Mute OSDMAP_FLAGS").click()
     expect(ui.dialog).to_contain_text("ceph health mute OSDMAP_FLAGS 4h", timeout=PATIENCE)
     ui.confirm("Mute")
-    expect(check).to_contain_text("muted until", timeout=DONE)
-    expect(ui.page.get_by_test_id("health")).to_contain_text("Healthy", timeout=PATIENCE)
+    expect(check).to_have_count(0, timeout=DONE)
+    ui.page.get_by_role("button", name="Muted, accepted or over").click()
+    expect(check).to_contain_text("Muted")
+    expect(ui.page.get_by_test_id("health")).to_contain_text("HEALTH_OK", timeout=PATIENCE)
     (mute,) = mutes(calamari).values()
     assert mute["code"] == "OSDMAP_FLAGS"
     assert mute["ttl"]
@@ -155,7 +156,7 @@ def who_may_only_read_sees_it_and_no_controls(browser: Browser, calamari: Calama
     try:
         open_overview(page)
         expect(page.get_by_role("button", name="Account of reader")).to_be_visible()
-        check = page.get_by_test_id("check").filter(has_text="OSDMAP_FLAGS")
+        check = concern(page, "OSDMAP_FLAGS")
         expect(check).to_contain_text("noscrub", timeout=PATIENCE)
         expect(page.get_by_role("button", name="Mute OSDMAP_FLAGS")).to_have_count(0)
     finally:
@@ -167,7 +168,7 @@ def who_may_only_read_sees_it_and_no_controls(browser: Browser, calamari: Calama
 def test_the_page_is_accessible(states: States) -> None:
     states.check(
         "",
-        resource="health_check",
+        resource="mon",
         loaded="noscrub flag(s) set",
         dialog=lambda ui: ui.button("Mute OSDMAP_FLAGS").click(timeout=PATIENCE),
     )
@@ -195,7 +196,8 @@ def test_an_alert_rule_without_values_is_not_taken_for_one_that_does_not_fire(
     try:
         assert (made := calamari.admin.post("alert_rule", rule)).status_code == 201, made
         ui.open("")
-        expect(ui.card("Alert rules that lack values")).to_be_visible(timeout=PATIENCE)
-        expect(ui.page.get_by_text("No alert is firing")).to_have_count(0)
+        expect(ui.page.get_by_text(re.compile("alert rules? lacks? values"))).to_be_visible(
+            timeout=PATIENCE
+        )
     finally:
         calamari.remove("alert_rule", "ui busy")

@@ -33,9 +33,9 @@ describe("an age", () => {
 
   it("of an earlier day shows the day", () => {
     const now = Date.parse("2026-03-02T12:00:00Z");
-    expect(formatMoment("2026-02-27T12:00:00Z", "en", now)).toContain("Feb");
-    expect(formatMoment("2026-03-02T11:59:00Z", "en", now)).not.toContain("Mar");
-    expect(formatMoment(null, "en", now)).toBe("");
+    expect(formatMoment("2026-02-27T12:00:00Z", now)).toMatch(/^2026-02-2\d \d\d:\d\d:00$/);
+    expect(formatMoment("2026-03-02T11:59:00Z", now)).toMatch(/^\d\d:\d\d:00$/);
+    expect(formatMoment(null, now)).toBe("");
   });
 });
 

@@ -1,19 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { bundles, untilNextPoll } from "@/api/metrics";
 import type { EventRow } from "@/api/types";
-import type { CheckRow } from "@/health/data";
-import { countOsds, flapping, fullOsds, tightQuotas, withoutStarts } from "@/pages/overview/data";
+import { flapping, tightQuotas, withoutStarts } from "@/pages/overview/data";
 import { pgCounts, pgStates } from "@/pages/overview/pgs";
 import { recoveryOf } from "@/requests/recovery";
-
-const check = (id: string, severity: string, more: Partial<CheckRow> = {}) =>
-  ({ id, severity, active: true, muted: false, count: 1, ...more }) as CheckRow;
-
-describe("health checks", () => {
-  it("report how many OSDs are nearly full", () => {
-    expect(fullOsds([check("OSD_NEARFULL", "HEALTH_WARN", { count: 3 }), check("OSD_DOWN", "HEALTH_WARN")])).toBe(3);
-  });
-});
 
 describe("a recovery", () => {
   it("reports how far it is, and how long it takes at the pace of now", () => {
@@ -30,15 +20,6 @@ describe("a recovery", () => {
 });
 
 describe("OSDs", () => {
-  it("are counted by what they lack", () => {
-    const rows = [
-      { up: true, in: true },
-      { up: false, in: true },
-      { up: true, in: false },
-    ];
-    expect(countOsds(rows)).toEqual({ total: 3, up: 2, in: 2, down: 1, out: 1 });
-  });
-
   it("flap when they went down three times", () => {
     const down = (id: string, when: string) => ({ service_id: id, when }) as EventRow;
     const events = [down("1", "c"), down("1", "b"), down("2", "b"), down("1", "a")];

@@ -7,6 +7,8 @@ export const keys = {
   clusters: () => ["clusters"] as const,
   /** The lists over all clusters. */
   fleet: () => ["fleet"] as const,
+  /** One cluster's row of the fleet. */
+  summary: (fsid: string) => ["cluster", fsid, "summary"] as const,
   /** The work and the pauses of all clusters. */
   work: () => ["work"] as const,
   /** The recovery plans. Each belongs to two clusters. */

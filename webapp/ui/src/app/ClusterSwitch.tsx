@@ -26,24 +26,24 @@ export function ClusterSwitch({ fsid }: { fsid: string | undefined }) {
       </Text>
     );
   }
+  const addressOf = (chosen: string) => {
+    if (!chosen) return "/clusters";
+    return page?.scope === "cluster" ? pageHref(page, chosen) : `/cluster/${chosen}`;
+  };
   return (
     <NativeSelect
       className={classes.select}
       size="xs"
       aria-label={t("cluster.label")}
-      value={fsid}
-      onChange={(event) =>
-        void navigate({
-          to:
-            page?.scope === "cluster"
-              ? pageHref(page, event.currentTarget.value)
-              : `/cluster/${event.currentTarget.value}`,
-        })
-      }
-      data={clusters.map(({ id, name, stale }) => {
-        const label = clusterLabel({ id, name }, clusters);
-        return { value: id, label: (contacts[id]?.stale ?? stale) ? t("cluster.withoutContact", { label }) : label };
-      })}
+      value={page?.scope === "server" ? "" : fsid}
+      onChange={(event) => void navigate({ to: addressOf(event.currentTarget.value) })}
+      data={[
+        { value: "", label: t("nav.group.fleet") },
+        ...clusters.map(({ id, name, stale }) => {
+          const label = clusterLabel({ id, name }, clusters);
+          return { value: id, label: (contacts[id]?.stale ?? stale) ? t("cluster.withoutContact", { label }) : label };
+        }),
+      ]}
     />
   );
 }

@@ -8,12 +8,12 @@ import { PREFIX } from "@/base";
 import { catalogue, preferredLanguage } from "@/i18n/catalogues";
 
 /** Cluster-relative paths, exactly as the overview's tiles fetch them. */
-const OVERVIEW = ["health_check", "osd", "mon", "server", "event?page_size=50", "status"];
+const OVERVIEW = ["mon", "server", "pool", "status"];
 
 const fsid = /^\/cluster\/([\w-]+)\/?$/.exec(window.location.pathname.slice(PREFIX.length))?.[1];
 
 // Translations first: nothing renders without them, and a browser has only six connections.
-for (const name of fsid ? ["common", "overview", "health"] : ["common"]) {
+for (const name of fsid ? ["common", "overview"] : ["common"]) {
   // The consumer fetches it again and handles the failure.
   catalogue(preferredLanguage(), name).catch(() => undefined);
 }
@@ -21,5 +21,6 @@ for (const name of fsid ? ["common", "overview", "health"] : ["common"]) {
 queueMicrotask(() => {
   prefetch("/api/v2/user/me");
   prefetch("/api/v2/cluster");
+  if (fsid) prefetch(`/api/v2/fleet?cluster=${fsid}`);
   if (fsid) for (const part of OVERVIEW) prefetch(`/api/v2/cluster/${fsid}/${part}`);
 });

@@ -27,16 +27,16 @@ export function startLive(client: QueryClient): void {
   const stale = new Coalescer<QueryKey>(COALESCE, (keys) => {
     for (const queryKey of keys) void client.invalidateQueries({ queryKey });
   });
-  // A read that is under way is left to end, or else a busy fleet would never be shown.
-  const fleet: Coalescer<QueryKey> = new Coalescer(COALESCE_FLEET, () => {
-    if (client.isFetching({ queryKey: FLEET })) fleet.add(FLEET);
-    else void client.invalidateQueries({ queryKey: FLEET });
-  });
+  const fleet = patientReloader(client, COALESCE_FLEET);
+  const summaries = patientReloader(client, COALESCE);
   const position = positionOfPage();
   const applier = new StreamApplier(client, live, stale, toasts.follow, goToLogin, position !== "");
   connectStream(`${PREFIX}/api/v2/stream`, position, (signal) => {
     applier.signal(signal);
-    if (signal.kind === "message" && OF_THE_FLEET.has(signal.message.type)) fleet.add(FLEET);
+    if (signal.kind === "message" && OF_THE_FLEET.has(signal.message.type)) {
+      fleet.add(FLEET);
+      if (signal.message.fsid) summaries.add(queryKeys.summary(signal.message.fsid));
+    }
     if (signal.kind === "message" && signal.message.type === "resync") fetchOutcomes();
   });
 
@@ -45,6 +45,17 @@ export function startLive(client: QueryClient): void {
     void client.invalidateQueries();
     fetchOutcomes();
   }, POLL);
+}
+
+/** Reloads queries, but lets a read that is under way end first. A busy fleet would otherwise never be shown. */
+function patientReloader(client: QueryClient, delay: number): Coalescer<QueryKey> {
+  const reloader: Coalescer<QueryKey> = new Coalescer(delay, (keys) => {
+    for (const queryKey of keys) {
+      if (client.isFetching({ queryKey })) reloader.add(queryKey);
+      else void client.invalidateQueries({ queryKey });
+    }
+  });
+  return reloader;
 }
 
 /** Fetch the outcome of our requests whose end the stream may have missed; a few at a time. */

@@ -1,4 +1,5 @@
 import type { ComponentType } from "react";
+import type { Service } from "@/api/services";
 import type { Scope } from "@/components/useCan";
 import type { IconName } from "@/icons";
 import type common from "@/i18n/en/common.json";
@@ -8,7 +9,7 @@ export type PageName = keyof typeof common.nav.page;
 export type GroupName = keyof typeof common.nav.group;
 
 /** In the order of the navigation. */
-export const GROUPS: readonly GroupName[] = ["watch", "storage", "hardware", "operate", "server"];
+export const GROUPS: readonly GroupName[] = ["fleet", "watch", "storage", "maintain", "configure"];
 
 type Load = () => Promise<{ default: ComponentType }>;
 
@@ -22,6 +23,10 @@ export interface PageDefinition {
   scope: "cluster" | "server";
   /** The page is hidden from a role that may read none of these scopes. Without them, every role sees it. */
   reads?: Scope[];
+  /** The navigation folds the page away in a cluster that lacks this service. */
+  service?: Service;
+  /** These tabs have entries of their own in the navigation. */
+  tabs?: { tab: keyof typeof common.nav.tab; icon: IconName }[];
   /** URL segment; defaults to the name. `""` is the cluster itself. */
   path?: string;
   /** `g`, then this key, goes there. */

@@ -10,8 +10,8 @@ import { useLive } from "@/api/live";
 const CURRENT = 30;
 
 /**
- * The age of what a card shows, printed only when it is not the present: the server has lost the
- * cluster or cannot read this part of it, we have lost the server, or the card could not be reloaded.
+ * The age of what a card shows, printed only when it is not the present: the server cannot read
+ * this part of the cluster, we have lost the server, or the card could not be reloaded.
  */
 export function Age({ reply, failed }: { reply: Reply<unknown>; failed: boolean }) {
   const { t, i18n } = useTranslation();
@@ -24,7 +24,8 @@ export function Age({ reply, failed }: { reply: Reply<unknown>; failed: boolean 
       {t(key, { age: formatDuration(secondsSince(since, now), i18n.language) })}
     </Text>
   );
-  if (contact?.stale) return print("ageStale", contact.confirmedAt);
+  // The page says that once, in its StaleBanner.
+  if (contact?.stale) return null;
   if (reply.stale) return print("ageStale", reply.confirmedAt ?? reply.fetchedAt);
   // While the stream is live, silence means that nothing changed.
   if (link.state === "live" && !outage && !failed) return null;

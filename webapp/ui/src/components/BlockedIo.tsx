@@ -14,31 +14,31 @@ type Cause = Row<"/api/v2/cluster/{fsid}/blocked_io">;
 const NAMED = 12;
 
 /** Shown while clients cannot read or write; only then are the causes fetched. */
-export function BlockedIo({ fsid }: { fsid: string }) {
-  return useCluster(fsid)?.client_io === "blocked" ? <Causes fsid={fsid} /> : null;
+export function BlockedIo({ fsid, plain }: { fsid: string; plain?: boolean }) {
+  const { t } = useTranslation();
+  if (useCluster(fsid)?.client_io !== "blocked") return null;
+  if (plain) return <Causes fsid={fsid} />;
+  return (
+    <Alert color="red" variant="light" mb="md" icon={<Icon name="error" />} title={t("blocked.title")}>
+      <Causes fsid={fsid} />
+    </Alert>
+  );
 }
 
 function Causes({ fsid }: { fsid: string }) {
   const { t } = useTranslation();
   const causes = useQuery(readResource(fsid, "blocked_io")).data?.data;
   return (
-    <Alert
-      color="red"
-      variant="light"
-      mb="md"
-      icon={<Icon name="error" />}
-      title={t("blocked.title")}
-      data-testid="blocked-io"
-    >
+    <div data-testid="blocked-io">
       {causes?.map((cause) => (
-        <Text key={cause.id} size="sm" mt={4}>
+        <Text key={cause.id} size="sm">
           <strong>{t(`blocked.waits.${!cause.reads ? "writes" : cause.writes ? "both" : "reads"}`)}</strong>{" "}
           <Pools cause={cause} />
           <br />
           {t(`blocked.cause.${cause.id}`)}
         </Text>
       ))}
-    </Alert>
+    </div>
   );
 }
 

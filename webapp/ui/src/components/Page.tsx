@@ -27,8 +27,8 @@ interface Props {
   children: ReactNode;
 }
 
-/** The pages that say how the cluster is; they begin with blocked I/O. */
-const OF_HEALTH: readonly PageName[] = ["overview", "health", "pgs"];
+/** These pages begin with blocked I/O. The overview has that, and lost contact, in its verdict. */
+const OF_HEALTH: readonly PageName[] = ["health", "pgs"];
 
 /** The inside of every page: breadcrumb, title, actions; and the title of the browser's tab. */
 export function Page({ page, object, summary, actions, lead, children }: Props) {
@@ -47,7 +47,11 @@ export function Page({ page, object, summary, actions, lead, children }: Props) 
 
   return (
     <>
-      <nav className={classes.crumbs} aria-label={t("nav.breadcrumb")}>
+      <nav
+        className={classes.crumbs}
+        aria-label={t("nav.breadcrumb")}
+        hidden={object === undefined && (overview || !fsid)}
+      >
         <ol>
           {cluster && (
             <Crumb last={overview && object === undefined}>
@@ -71,7 +75,7 @@ export function Page({ page, object, summary, actions, lead, children }: Props) 
       </div>
       {lead && <p className={classes.lead}>{lead}</p>}
       {fsid && overview && <ReadOnlyNote fsid={fsid} where="page" />}
-      {fsid && <StaleBanner fsid={fsid} />}
+      {fsid && !overview && <StaleBanner fsid={fsid} />}
       {fsid && OF_HEALTH.includes(page) && <BlockedIo fsid={fsid} />}
       {fsid && <LostManagerBanner fsid={fsid} />}
       {children}

@@ -7,8 +7,8 @@ import { useNow } from "@/format/useNow";
 import { Icon } from "@/icons";
 import { useLive } from "@/api/live";
 
-/** Shown on every page of a cluster that is out of contact. */
-export function StaleBanner({ fsid }: { fsid: string }) {
+/** Shown on every page of a cluster that is out of contact. `plain` leaves out the frame. */
+export function StaleBanner({ fsid, plain }: { fsid: string; plain?: boolean }) {
   const { t } = useTranslation();
   const format = useFormat();
   const now = useNow();
@@ -16,24 +16,20 @@ export function StaleBanner({ fsid }: { fsid: string }) {
   const connected = useIsConnected(fsid);
   if (!contact?.stale) return null;
   // Not a live region: the age would be read aloud each second. The chip announces the change.
-  return (
-    <Alert
-      role="note"
-      color="orange"
-      variant="light"
-      mb="md"
-      icon={<Icon name="clock" />}
-      data-testid="stale-banner"
-      data-stale-cluster
-    >
-      {t("live.staleHelp", { age: format.age(contact.confirmedAt, now), error: contact.error ?? "" })}
+  const text = (
+    <div data-testid="stale-banner" data-stale-cluster>
+      {t("live.staleHelp", { age: format.age(contact.confirmedAt, now), error: contact.error ?? "" })}{" "}
       {connected && (
-        <div>
-          <PageLink page="connections" id={fsid} className="calamari-inlink">
-            {t("connection.show")}
-          </PageLink>
-        </div>
+        <PageLink page="connections" id={fsid} className="calamari-inlink">
+          {t("connection.show")}
+        </PageLink>
       )}
+    </div>
+  );
+  if (plain) return text;
+  return (
+    <Alert role="note" color="red" variant="light" mb="md" icon={<Icon name="clock" />}>
+      {text}
     </Alert>
   );
 }

@@ -138,9 +138,9 @@ function deviceColumns(t: TFunction<"devices">, format: Format, choose: (id: str
 
 /** Predictions are only accurate to the day. */
 function LifeExpectancy({ row: { fails_after: after, fails_before: before } }: { row: DeviceRow }) {
-  const { t, i18n } = useTranslation("devices");
+  const { t } = useTranslation("devices");
+  const { day } = useFormat();
   if (!after) return <span className="calamari-quiet">{t("noPrediction")}</span>;
-  const { format } = new Intl.DateTimeFormat(i18n.language, { dateStyle: "medium" });
-  const from = format(new Date(after));
-  return before ? t("between", { from, until: format(new Date(before)) }) : t("after", { from });
+  const from = day(after);
+  return before ? t("between", { from, until: day(before) }) : t("after", { from });
 }

@@ -1,4 +1,4 @@
-import { dateFormat, numberFormat } from "./intl";
+import { numberFormat } from "./intl";
 
 /** Ages as short as an operator reads them: `4 s`, `3 min`, `2 h`, `5 d`. */
 const STEPS: [limit: number, divisor: number, unit: Intl.NumberFormatOptions["unit"]][] = [
@@ -26,16 +26,17 @@ export function secondsSince(time: string | number, now: number): number {
   return Math.max(0, (now - at) / 1000);
 }
 
-/** Time of day for today, date and time before; with the zone's own rules. */
-export function formatMoment(time: string | null, locale: string, now: number): string {
-  if (time === null) return "";
+/** Returns `2027-01-31 14:05:09` in the browser's zone. Every page and language has this format. */
+export function formatFull(time: string | number): string {
   const at = new Date(time);
-  const today = new Date(now).toDateString() === at.toDateString();
-  return dateFormat(locale, {
-    ...(today ? {} : { month: "short", day: "numeric" }),
-    hour: "2-digit",
-    minute: "2-digit",
-    second: "2-digit",
-    hourCycle: "h23",
-  }).format(at);
+  return new Date(at.getTime() - at.getTimezoneOffset() * 60_000).toISOString().slice(0, 19).replace("T", " ");
+}
+
+export function formatDay(time: string | number): string {
+  return formatFull(time).slice(0, 10);
+}
+
+/** Returns the full time, without the date if that is today's. */
+export function formatMoment(time: string | null, now: number): string {
+  return time === null ? "" : formatFull(time).replace(`${formatDay(now)} `, "");
 }

@@ -1,3 +1,5 @@
+import { formatFull } from "./age";
+
 /** `2027-01-31 02:00`, or `02:00` of today, in the browser's zone. Any other text is left to the server. */
 export function readStart(text: string, now = new Date()): string {
   const [, day, hour, minute] = /^(?:(\d{4}-\d\d-\d\d)[ T])?(\d\d?):(\d\d)$/.exec(text) ?? [];
@@ -9,5 +11,5 @@ export function readStart(text: string, now = new Date()): string {
 }
 
 export function writeStart(time: Date): string {
-  return new Date(time.getTime() - time.getTimezoneOffset() * 60_000).toISOString().slice(0, 16).replace("T", " ");
+  return formatFull(time.getTime()).slice(0, 16);
 }

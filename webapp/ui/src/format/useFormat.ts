@@ -1,8 +1,7 @@
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
-import { formatDuration, formatMoment, secondsSince } from "./age";
+import { formatDay, formatDuration, formatFull, formatMoment, secondsSince } from "./age";
 import { formatBytes, formatRate } from "./bytes";
-import { dateFormat } from "./intl";
 import { formatNumber, formatPercent } from "./numbers";
 
 export type Format = ReturnType<typeof useFormat>;
@@ -21,9 +20,9 @@ export function useFormat() {
       duration: (seconds: number) => formatDuration(seconds, locale),
       /** How long ago, given `useNow()`. */
       age: (time: string | number, now: number) => formatDuration(secondsSince(time, now), locale),
-      moment: (time: string | null, now: number) => formatMoment(time, locale, now),
-      /** Date and time in full, for titles. */
-      full: (time: string) => dateFormat(locale, { dateStyle: "medium", timeStyle: "medium" }).format(new Date(time)),
+      moment: formatMoment,
+      full: formatFull,
+      day: formatDay,
     }),
     [locale],
   );

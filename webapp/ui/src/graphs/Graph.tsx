@@ -66,8 +66,8 @@ export function Graph(props: Props) {
       cell.textContent = print(at === null ? numbers[row]?.last : columns.values[row]?.[at]);
     });
     if (column.current) column.current.textContent = t(at === null ? "last" : "here");
-    if (when.current) when.current.textContent = at === null ? "" : formatTime(columns.times[at] ?? 0, locale);
-  }, [columns, numbers, print, locale, t]);
+    if (when.current) when.current.textContent = at === null ? "" : formatTime(columns.times[at] ?? 0);
+  }, [columns, numbers, print, t]);
   const onCursor = useCallback(
     (index: number | null) => {
       const { current } = cursor;

@@ -1,9 +1,13 @@
+import { ActionIcon } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useMemo, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { Card } from "@/components/Card";
 import { StateMark } from "@/components/StateMark";
+import { saveText } from "@/format/saveText";
+import { Icon } from "@/icons";
 import type { MapTheme } from "@/maps/colors";
+import { csvOf } from "./csv";
 import { moved } from "./data";
 import { Graph } from "./Graph";
 import type { Mark } from "./plot";
@@ -80,6 +84,7 @@ export function GraphPanel({
   }, []);
 
   const title = objectName ? t("titleOf", { title: words.title(graph), object: objectName }) : words.title(graph);
+  const shown = query.data?.data;
   const late = query.data?.data.state === "late" && query.data.data.message;
   return (
     <div ref={box} className={classes.place}>
@@ -88,7 +93,22 @@ export function GraphPanel({
         // Out of sight nothing is loaded, and nothing is waited for.
         query={{ ...query, isPending: query.isPending && seen }}
         lines={7}
-        actions={actions}
+        actions={
+          <>
+            {shown && shown.series.length > 0 && (
+              <ActionIcon
+                variant="subtle"
+                color="gray"
+                aria-label={t("export", { title })}
+                title={t("export", { title })}
+                onClick={() => saveText(`${graph.id}.csv`, csvOf(graphData(shown)), "text/csv")}
+              >
+                <Icon name="download" size={16} />
+              </ActionIcon>
+            )}
+            {actions}
+          </>
+        }
         summary={
           late && (
             <span title={late}>

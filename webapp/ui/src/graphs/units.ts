@@ -1,5 +1,6 @@
 /** Values as people read them, by the units of the metrics' catalogue. */
 
+import { formatFull } from "@/format/age";
 import { writeBytes } from "@/format/bytes";
 import { dateFormat, numberFormat } from "@/format/intl";
 
@@ -126,13 +127,6 @@ export function formatTick(time: number, step: number, locale: string, before: n
   }).format(at);
 }
 
-export function formatTime(time: number, locale: string): string {
-  return dateFormat(locale, {
-    month: "short",
-    day: "numeric",
-    hour: "2-digit",
-    minute: "2-digit",
-    second: "2-digit",
-    hourCycle: "h23",
-  }).format(new Date(time * 1000));
+export function formatTime(time: number): string {
+  return formatFull(time * 1000);
 }

@@ -4,7 +4,7 @@ import { Card } from "@/components/Card";
 import { StateMark } from "@/components/StateMark";
 import { useOpenIncident } from "./openIncident";
 
-/** At the top of the overview and of the health checks, while an incident is open. */
+/** At the top of the health checks, while an incident is open. */
 export function OpenIncidentCard() {
   const { t } = useTranslation("health");
   const row = useOpenIncident(useFsid());

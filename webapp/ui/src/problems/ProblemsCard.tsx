@@ -3,9 +3,6 @@ import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { queries } from "@/api/queries";
-import { PageLink } from "@/app/links";
-import { pagePath } from "@/app/pages";
-import { useReadablePages } from "@/app/useReadablePages";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { LOOK } from "@/components/eventLook";
@@ -14,6 +11,7 @@ import { Moment } from "@/components/Moment";
 import type { RowAction } from "@/components/RowMenu";
 import { StateMark } from "@/components/StateMark";
 import { useCanWrite } from "@/components/useCan";
+import { AddressLink } from "./AddressLink";
 import { type ProblemRow, problemsQuery } from "./data";
 import classes from "./Problems.module.css";
 import { createSilence } from "./sheets";
@@ -70,7 +68,7 @@ function Problem({ row }: { row: ProblemRow }) {
   const { t } = useTranslation("problems");
   return (
     <div className={classes.text}>
-      <Title row={row} />
+      <AddressLink address={row.page}>{row.title}</AddressLink>
       {[...new Set(row.details)].map((line) => (
         <Hint key={line}>{line}</Hint>
       ))}
@@ -97,17 +95,5 @@ function Problem({ row }: { row: ProblemRow }) {
         )}
       </Group>
     </div>
-  );
-}
-
-/** `page` is an address such as `cluster/<fsid>/health/OSD_DOWN`. */
-function Title({ row: { page, title } }: { row: ProblemRow }) {
-  const [, fsid, path, id, search] = /^(?:cluster\/([^/]+)\/)?([^/?]+)(?:\/([^?]+))?(?:\?(.*))?$/.exec(page) ?? [];
-  const found = useReadablePages().find((one) => pagePath(one) === path);
-  if (!found) return title;
-  return (
-    <PageLink page={found.name} fsid={fsid} id={id} search={Object.fromEntries(new URLSearchParams(search))}>
-      {title}
-    </PageLink>
   );
 }

@@ -8,6 +8,7 @@ import { type Focus, openForm, openSheet } from "@/components/sheets";
 import { type ProblemRow, refresh, type SilenceRow } from "./data";
 
 type T = TFunction<"problems">;
+type Subject = Pick<ProblemRow, "fsid" | "hosts" | "severity">;
 
 interface Values {
   fsid?: string;
@@ -25,12 +26,12 @@ const HOURS = ["1", "4", "24", "168"] as const;
 const OTHER = "other";
 
 /** The narrowest silence that covers a problem. That of a host covers only its own outage, and no error. */
-function conditionsFor({ fsid, hosts, severity }: ProblemRow) {
+function conditionsFor({ fsid, hosts, severity }: Subject) {
   const host = hosts.length === 1 && severity === "WARNING" ? hosts[0] : undefined;
   return { fsid: fsid ?? "", host: host ?? "" };
 }
 
-export function createSilence(clusters: ClusterRow[], t: T, returnTo: Focus, problem?: ProblemRow): void {
+export function createSilence(clusters: ClusterRow[], t: T, returnTo: Focus, problem?: Subject): void {
   openForm<Values>({
     title: t("silence.title"),
     text: t("silence.text"),

@@ -2,8 +2,8 @@ import { definePage } from "@/app/page";
 
 export const page = definePage({
   name: "admin",
-  group: "server",
-  position: 20,
+  group: "configure",
+  position: 60,
   icon: "admin",
   scope: "server",
   // `/admin/` was the original's, and leads to the overview.

@@ -2,8 +2,8 @@ import { definePage } from "@/app/page";
 
 export const page = definePage({
   name: "api",
-  group: "server",
-  position: 30,
+  group: "configure",
+  position: 70,
   icon: "api",
   scope: "server",
   // `/api` is the API itself.

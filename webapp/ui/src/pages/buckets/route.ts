@@ -6,6 +6,7 @@ export const page = definePage({
   position: 50,
   icon: "buckets",
   scope: "cluster",
+  service: "rgw",
   reads: ["s3"],
   goKey: "j",
   load: () => import("./BucketsPage"),

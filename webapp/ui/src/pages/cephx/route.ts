@@ -2,8 +2,8 @@ import { definePage } from "@/app/page";
 
 export const page = definePage({
   name: "cephx",
-  group: "storage",
-  position: 80,
+  group: "configure",
+  position: 30,
   icon: "cephx",
   scope: "cluster",
   reads: ["cephx"],

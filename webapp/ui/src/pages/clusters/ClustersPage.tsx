@@ -9,6 +9,7 @@ import { Page } from "@/components/Page";
 import { type Tab, TabbedView } from "@/components/TabbedView";
 import { useCan } from "@/components/useCan";
 import { ConnectButton } from "@/connections/ConnectButton";
+import { ServerProblems } from "@/problems/ServerProblems";
 import { FleetTab } from "./FleetTab";
 
 // The first tab needs no table.
@@ -31,7 +32,7 @@ export default function ClustersPage() {
   const can = useCan();
   const [{ label }, change] = useUrlState(SEARCH);
   const tabs: Tab[] = [
-    { key: "clusters", label: t("title"), content: () => <FleetTab label={label} /> },
+    { key: "clusters", label: t("tab.summary"), content: () => <FleetTab label={label} /> },
     ...LISTS.filter(([, scope]) => can(scope, "read")).map(([list]) => ({
       key: list,
       label: t(`tab.${list}`),
@@ -52,7 +53,8 @@ export default function ClustersPage() {
     },
   ];
   return (
-    <Page page="clusters" lead={t("lead")} actions={<ConnectButton />}>
+    <Page page="clusters" actions={<ConnectButton />}>
+      <ServerProblems />
       <LabelFilter selector={label} onChange={(selector) => change({ label: selector })} />
       <TabbedView label={t("title")} tabs={tabs} shared="label" />
     </Page>

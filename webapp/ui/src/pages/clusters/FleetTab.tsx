@@ -2,27 +2,26 @@ import { useQuery } from "@tanstack/react-query";
 import { useDeferredValue } from "react";
 import { useTranslation } from "react-i18next";
 import { clusterLabel } from "@/api/clusters";
+import { activeConcerns, type FleetRow } from "@/api/fleet";
 import { labelPairs } from "@/api/labels";
 import { queries } from "@/api/queries";
-import { PageLink, type Place } from "@/app/links";
+import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
 import { Meter } from "@/components/Meter";
 import { type RowAction, RowMenu } from "@/components/RowMenu";
-import { StateMark } from "@/components/StateMark";
-import { VERDICT_TONES, VerdictMark } from "@/components/VerdictMark";
-import { dateFormat } from "@/format/intl";
+import { VerdictMark } from "@/components/VerdictMark";
 import { useFormat } from "@/format/useFormat";
-import { fleet, type FleetRow } from "./data";
+import { AddressLink } from "@/problems/AddressLink";
+import { ClusterVerdict } from "@/problems/ClusterVerdict";
+import { fleet } from "./data";
 import classes from "./Fleet.module.css";
 import { useClusterActions } from "./sheets";
 
-type Attention = FleetRow["attention"][number];
-
-const TONES = { ...VERDICT_TONES, info: "info" } as const;
+const COLUMNS = ["name", "state", "attention", "osds", "used", "io", "host", "version"] as const;
 /** So many rows fill a screen, and are rendered before the others. */
-const FIRST_ROWS = 8;
+const FIRST_ROWS = 16;
 
-/** All clusters, the worst first. */
+/** All clusters, the worst first. It is a plain table, because DataTable would delay the first page. */
 export function FleetTab({ label }: { label: string }) {
   const { t } = useTranslation("clusters");
   const query = useQuery(fleet.clusters(label));
@@ -35,19 +34,27 @@ export function FleetTab({ label }: { label: string }) {
         rows.length === 0 ? (
           t(label ? "noneWithLabels" : "empty")
         ) : (
-          <ol className={classes.list}>
-            {(showsAll ? rows : rows.slice(0, FIRST_ROWS)).map((row) => {
-              const cluster = clusters.find(({ id }) => id === row.id);
-              return (
-                <Cluster
-                  key={row.id}
-                  row={row}
-                  name={clusterLabel(row, rows)}
-                  actions={cluster && actions?.(cluster)}
-                />
-              );
-            })}
-          </ol>
+          <table className={classes.table} aria-label={t("caption")}>
+            <thead>
+              <tr>
+                {COLUMNS.map((column) => (
+                  <th key={column} scope="col" data-column={column}>
+                    {t(`column.${column}`)}
+                  </th>
+                ))}
+                <th scope="col" data-column="actions">
+                  <span className="calamari-hidden">{t("column.actions")}</span>
+                </th>
+              </tr>
+            </thead>
+            <tbody>
+              {(showsAll ? rows : rows.slice(0, FIRST_ROWS)).map((row) => {
+                const cluster = clusters.find(({ id }) => id === row.id);
+                const offered = showsAll && cluster ? actions?.(cluster) : undefined;
+                return <Cluster key={row.id} row={row} name={clusterLabel(row, rows)} actions={offered} />;
+              })}
+            </tbody>
+          </table>
         )
       }
     </Card>
@@ -55,104 +62,92 @@ export function FleetTab({ label }: { label: string }) {
 }
 
 function Cluster({ row, name, actions }: { row: FleetRow; name: string; actions: RowAction[] | undefined }) {
-  const { t } = useTranslation("clusters");
+  const labels = labelPairs(row.labels).join(" · ");
   return (
-    <li className={classes.cluster} data-testid="fleet-cluster" data-fsid={row.id}>
-      <div className={classes.head}>
-        <h3 title={row.id}>
-          <PageLink page="overview" fsid={row.id}>
-            {name}
-          </PageLink>
-        </h3>
-        <VerdictMark verdict={row.verdict} brief strong />
-        <span className={`${classes.labels} calamari-quiet`}>{labelPairs(row.labels).join(" · ")}</span>
-        {actions?.length ? <RowMenu name={name} actions={actions} /> : null}
-      </div>
-      <ul className={classes.lines}>
-        {row.attention.map((item) => {
-          const isOld = row.stale && item.topic !== "contact";
-          return (
-            <li key={`${item.topic} ${item.object} ${item.text}`}>
-              <StateMark tone={isOld ? "quiet" : item.topic === "contact" ? "err" : TONES[item.urgency]} wrap>
-                <PageLink {...placeOf(row.id, item)} fsid={row.id} className={classes.sentence}>
-                  {isOld ? t("last", { state: item.text }) : item.text}
-                </PageLink>
-              </StateMark>
-            </li>
-          );
-        })}
-        {row.attention.length === 0 && <li className="calamari-quiet">{t("nothing")}</li>}
-      </ul>
-      <Figures row={row} />
-    </li>
+    <tr data-testid="fleet-cluster" data-fsid={row.id} data-lost={row.stale || undefined}>
+      <th scope="row" data-column="name" title={[name, labels, row.id].filter(Boolean).join("\n")}>
+        <PageLink page="overview" fsid={row.id}>
+          {name}
+        </PageLink>
+        <small>{labels}</small>
+      </th>
+      <td data-column="state">
+        <ClusterVerdict row={row} />
+      </td>
+      <Attention row={row} />
+      {!row.stale && <Figures row={row} />}
+      <td data-column="actions">{actions?.length ? <RowMenu name={name} actions={actions} /> : null}</td>
+    </tr>
+  );
+}
+
+/** The worst concern. A lost cluster has no current figures, so the cause takes their columns. */
+function Attention({ row }: { row: FleetRow }) {
+  const { t } = useTranslation("clusters");
+  const format = useFormat();
+  const concerns = activeConcerns(row);
+  const [worst] = concerns;
+  const notes = [
+    row.stale && worst?.since && t("since", { time: format.full(worst.since) }),
+    row.stale && worst?.details?.[0],
+    worst?.planned && t("planned"),
+    concerns.length > 1 && t("more", { number: concerns.length - 1 }),
+    row.work[0]?.headline,
+  ].filter(Boolean);
+  return (
+    <td data-column="attention" colSpan={row.stale ? 6 : 1} title={concerns.map(({ title }) => title).join("\n")}>
+      {worst ? (
+        <AddressLink address={worst.page} className={classes.sentence}>
+          {worst.title}
+        </AddressLink>
+      ) : (
+        <span className="calamari-quiet">{t("nothing")}</span>
+      )}
+      <small>{notes.join(" · ")}</small>
+    </td>
   );
 }
 
 function Figures({ row }: { row: FleetRow }) {
-  const { t, i18n } = useTranslation("clusters");
+  const { t } = useTranslation("clusters");
   const format = useFormat();
-  const { raw_used_bytes: used, raw_bytes: total, stored_bytes: stored, safe_bytes: safe, host_verdict: host } = row;
+  const { osds, io, raw_used_bytes: used, raw_bytes: total, host_verdict: host } = row;
   const unknown = <span className="calamari-quiet">{t("health.unknown")}</span>;
-  const day =
-    row.safe_reached_at && dateFormat(i18n.language, { dateStyle: "medium" }).format(new Date(row.safe_reached_at));
-  const ofSafe =
-    stored !== null &&
-    safe !== null &&
-    t(day ? "fact.safeUntil" : "fact.stored", { stored: format.bytes(stored), safe: format.bytes(safe), day });
+  const up = osds && t("fact.up", { up: format.number(osds.up), total: format.number(osds.total) });
   return (
-    <dl className={classes.figures}>
-      <dt>{t("fact.version")}</dt>
-      <dd>
-        {row.versions.join(", ") || unknown}{" "}
-        {row.version_risks.length > 0 && (
-          <span title={row.version_risks.join("\n")}>
-            <StateMark tone="warn">{t("fact.risks", { count: row.version_risks.length })}</StateMark>
-          </span>
-        )}
-      </dd>
-      <dt>{t("fact.used")}</dt>
-      <dd>
+    <>
+      <td data-column="osds">
+        {osds ? <span className={osds.up < osds.total ? classes.down : undefined}>{up}</span> : unknown}
+        {osds && osds.in < osds.total && <small>{t("fact.out", { number: osds.total - osds.in })}</small>}
+      </td>
+      <td data-column="used">
         {used !== null && total ? (
-          <Meter ratio={used / total} label={t("capacity", { used: format.bytes(used), total: format.bytes(total) })} />
+          <>
+            <Meter ratio={used / total} label={format.percent(used / total)} />
+            <small>{t("capacity", { used: format.bytes(used), total: format.bytes(total) })}</small>
+          </>
         ) : (
           unknown
         )}
-      </dd>
-      <dt>{t("fact.safe")}</dt>
-      <dd title={row.analysed_at ? t("fact.analysed", { time: format.full(row.analysed_at) }) : undefined}>
-        {ofSafe && host.state === "unknown" ? t("last", { state: ofSafe }) : ofSafe || unknown}
-      </dd>
-      <dt>{t("fact.host")}</dt>
-      <dd>
+      </td>
+      <td data-column="io">
+        {io ? format.rate(io.read_bytes + io.write_bytes) : unknown}
+        {io && <small>{t("fact.operations", { number: format.number(io.operations) })}</small>}
+      </td>
+      <td data-column="host">
         <PageLink page="movement" fsid={row.id} search={{ tab: "failures" }} className={classes.sentence}>
           <VerdictMark verdict={host} brief>
             {host.state !== "unknown" && t(`survives.${host.state}`)}
           </VerdictMark>
         </PageLink>
-      </dd>
-    </dl>
+        {host.state === "ok" && row.safe_reached_at && (
+          <small>{t("fact.until", { day: format.day(row.safe_reached_at) })}</small>
+        )}
+      </td>
+      <td data-column="version" title={[...row.versions, ...row.version_risks].join("\n")}>
+        {row.versions.join(", ") || unknown}
+        {row.version_risks.length > 0 && <small>{t("fact.risks", { count: row.version_risks.length })}</small>}
+      </td>
+    </>
   );
-}
-
-function placeOf(fsid: string, { topic, object }: Attention): Place {
-  switch (topic) {
-    case "incident":
-      return { page: "health", id: `incident/${object}` };
-    case "alert":
-      return { page: "health", search: { tab: "alerts" } };
-    case "finding":
-      return { page: "health", search: { tab: "checkup" } };
-    case "recovery":
-      return { page: "recovery", id: object || undefined };
-    case "connection":
-      return { page: "connections", id: fsid };
-    case "movement":
-      return { page: "movement" };
-    case "work":
-      return { page: "work" };
-    case "request":
-      return { page: "requests", search: object ? { task: object } : {} };
-    default:
-      return { page: "health" };
-  }
 }

@@ -1,10 +1,8 @@
 import { keys } from "@/api/keys";
-import { read, type Row } from "@/api/read";
-
-export type FleetRow = Row<"/api/v2/fleet">;
+import { read } from "@/api/read";
 
 /** Usage changes without a message of the stream; ms. */
-const every = 60_000;
+const every = 30_000;
 
 const options = (name: string, label: string) => ({
   query: { label: label || undefined },

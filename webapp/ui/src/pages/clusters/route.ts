@@ -3,8 +3,8 @@ import { fleet } from "./data";
 
 export const page = definePage({
   name: "clusters",
-  group: "watch",
-  position: 5,
+  group: "fleet",
+  position: 10,
   icon: "clusters",
   scope: "server",
   goKey: "u",

@@ -2,8 +2,8 @@ import { definePage } from "@/app/page";
 
 export const page = definePage({
   name: "configuration",
-  group: "operate",
-  position: 20,
+  group: "configure",
+  position: 10,
   icon: "configuration",
   scope: "cluster",
   reads: ["config"],

@@ -2,8 +2,8 @@ import { definePage } from "@/app/page";
 
 export const page = definePage({
   name: "connections",
-  group: "server",
-  position: 12,
+  group: "configure",
+  position: 40,
   icon: "connections",
   scope: "server",
   reads: ["cluster"],

@@ -2,8 +2,8 @@ import { definePage } from "@/app/page";
 
 export const page = definePage({
   name: "crush",
-  group: "hardware",
-  position: 30,
+  group: "configure",
+  position: 20,
   icon: "crush",
   scope: "cluster",
   reads: ["crush"],

@@ -2,8 +2,8 @@ import { definePage } from "@/app/page";
 
 export const page = definePage({
   name: "declared",
-  group: "server",
-  position: 15,
+  group: "configure",
+  position: 50,
   icon: "edit",
   scope: "server",
   reads: ["orchestrator"],

@@ -6,6 +6,7 @@ export const page = definePage({
   position: 20,
   icon: "filesystems",
   scope: "cluster",
+  service: "cephfs",
   reads: ["cephfs"],
   goKey: "f",
   load: () => import("./FilesystemsPage"),

@@ -6,6 +6,11 @@ export const page = definePage({
   position: 20,
   icon: "health",
   scope: "cluster",
+  tabs: [
+    { tab: "alerts", icon: "warning" },
+    { tab: "incidents", icon: "critical" },
+    { tab: "checkup", icon: "ok" },
+  ],
   reads: ["health"],
   goKey: "e",
   load: () => import("./HealthPage"),

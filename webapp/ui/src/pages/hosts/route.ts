@@ -2,7 +2,7 @@ import { definePage } from "@/app/page";
 
 export const page = definePage({
   name: "hosts",
-  group: "hardware",
+  group: "maintain",
   position: 10,
   icon: "hosts",
   scope: "cluster",

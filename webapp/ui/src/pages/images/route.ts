@@ -6,6 +6,7 @@ export const page = definePage({
   position: 10,
   icon: "images",
   scope: "cluster",
+  service: "rbd",
   reads: ["rbd"],
   goKey: "b",
   load: () => import("./ImagesPage"),

@@ -2,8 +2,8 @@ import { definePage } from "@/app/page";
 
 export const page = definePage({
   name: "load",
-  group: "storage",
-  position: 70,
+  group: "watch",
+  position: 35,
   icon: "load",
   scope: "cluster",
   reads: ["rbd", "cephfs", "s3", "pool"],

@@ -2,8 +2,8 @@ import { definePage } from "@/app/page";
 
 export const page = definePage({
   name: "movement",
-  group: "operate",
-  position: 5,
+  group: "maintain",
+  position: 40,
   icon: "movement",
   scope: "cluster",
   reads: ["osd"],

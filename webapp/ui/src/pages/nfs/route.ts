@@ -6,6 +6,7 @@ export const page = definePage({
   position: 40,
   icon: "nfs",
   scope: "cluster",
+  service: "nfs",
   reads: ["nfs"],
   goKey: "n",
   load: () => import("./NfsPage"),

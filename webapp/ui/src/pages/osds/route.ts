@@ -2,7 +2,7 @@ import { definePage } from "@/app/page";
 
 export const page = definePage({
   name: "osds",
-  group: "hardware",
+  group: "maintain",
   position: 20,
   icon: "osds",
   scope: "cluster",

@@ -1,6 +1,8 @@
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { useIsConnected } from "@/api/clusters";
+import { summaryQuery } from "@/api/fleet";
+import { useLive } from "@/api/live";
 import { type ForecastBody, metrics } from "@/api/metrics";
 import { type Status, statusQuery } from "@/api/status";
 import { PageLink, useFsid } from "@/app/links";
@@ -8,6 +10,7 @@ import { Card } from "@/components/Card";
 import { Meter } from "@/components/Meter";
 import { problemText } from "@/components/problemText";
 import { StateMark, type Tone } from "@/components/StateMark";
+import { VerdictMark } from "@/components/VerdictMark";
 import { useFormat } from "@/format/useFormat";
 import { overview } from "./data";
 import classes from "./Overview.module.css";
@@ -21,7 +24,7 @@ const NOW = 7;
 const DAY = 86_400;
 
 /** How full it is, and when it will be nearfull if it goes on as it did. */
-export function CapacityCard({ fsid }: { fsid: string }) {
+export default function CapacityCard({ fsid }: { fsid: string }) {
   const { t } = useTranslation("overview");
   const format = useFormat();
   const query = useQuery(overview.space(fsid));
@@ -30,10 +33,23 @@ export function CapacityCard({ fsid }: { fsid: string }) {
   const known = forecast.data?.data;
   const nearfull = known?.nearfull_ratio || NEARFULL;
   const full = known?.full_ratio || FULL;
+  const isLost = useLive().contacts[fsid]?.stale;
+  if (isLost && !query.data) {
+    return (
+      <Card title={t("space.title")}>
+        <p className={classes.nothing}>{t("pgs.notKnown")}</p>
+      </Card>
+    );
+  }
   return (
-    <Card title={t("space.title")} query={query} lines={4} actions={<PageLink page="pools">{t("space.all")}</PageLink>}>
+    <Card
+      title={t("space.title")}
+      query={isLost ? { ...query, error: null } : query}
+      lines={4}
+      actions={<PageLink page="pools">{t("space.all")}</PageLink>}
+    >
       {({ stats, stats_by_class: classesOf }) => {
-        // The same values as the tile: the status arrives live, the rest slightly later.
+        // The status arrives live, the rest slightly later.
         const { bytes_total: total = stats.total_bytes, bytes_used: used = stats.total_used_raw_bytes } =
           status?.pgmap ?? {};
         const ratio = total ? used / total : 0;
@@ -43,11 +59,8 @@ export function CapacityCard({ fsid }: { fsid: string }) {
           <div className={classes.capacity}>
             <div>
               <p className={classes.amount}>
-                <strong>{format.bytes(used)}</strong>
-                <span>{t("space.ofTotal", { total: format.bytes(total), share: format.percent(ratio) })}</span>
-                <span className={classes.free}>
-                  {t("space.free", { free: format.bytes(status?.pgmap.bytes_avail ?? stats.total_avail_bytes) })}
-                </span>
+                <strong>{t("space.used", { share: format.percent(ratio) })}</strong>
+                <span>{t("space.ofTotal", { used: format.bytes(used), total: format.bytes(total) })}</span>
               </p>
               <div className={classes.fill} data-tone={tone} aria-hidden="true">
                 <span style={{ width: `${Math.min(100, ratio * 100)}%` }} />
@@ -78,8 +91,7 @@ export function CapacityCard({ fsid }: { fsid: string }) {
                 </ul>
               )}
             </div>
-            <div className={classes.forecast} aria-busy={forecast.isPending}>
-              <h3>{t("forecast.title")}</h3>
+            <div aria-busy={forecast.isPending}>
               {known && <Forecast forecast={known} />}
               {forecast.isPending && <p className={classes.said}>{t("forecast.loading")}</p>}
               {forecast.error && (
@@ -88,10 +100,32 @@ export function CapacityCard({ fsid }: { fsid: string }) {
                 </StateMark>
               )}
             </div>
+            <HostLoss fsid={fsid} />
           </div>
         );
       }}
     </Card>
+  );
+}
+
+/** Says whether the cluster survives the loss of a host, and until when its data will fit after that. */
+function HostLoss({ fsid }: { fsid: string }) {
+  const { t } = useTranslation("overview");
+  const format = useFormat();
+  const row = useQuery(summaryQuery(fsid)).data?.data[0];
+  if (!row) return null;
+  const { host_verdict: verdict, safe_reached_at: reached } = row;
+  return (
+    <p className={classes.hostLoss}>
+      <PageLink page="movement" search={{ tab: "failures" }}>
+        {t("survives.label")}
+      </PageLink>
+      <VerdictMark verdict={verdict} brief>
+        {verdict.state === "ok" && reached
+          ? t("survives.until", { day: format.day(reached) })
+          : verdict.state !== "unknown" && t(`survives.${verdict.state}`)}
+      </VerdictMark>
+    </p>
   );
 }
 

@@ -2,6 +2,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { useIsConnected, useLostManager } from "@/api/clusters";
+import { useLive } from "@/api/live";
 import { metrics } from "@/api/metrics";
 import { type Status, statusQuery } from "@/api/status";
 import { PageLink } from "@/app/links";
@@ -35,7 +36,9 @@ export function IoCard({ fsid, graph }: Props) {
   const status = useQuery(statusQuery(fsid)).data?.data as unknown as Status | undefined;
   const lostManager = useLostManager(fsid);
   const connected = useIsConnected(fsid);
-  const now = (legend: string) => (status && !lostManager ? Number(status.pgmap[NOW[graph][legend]!] ?? 0) : undefined);
+  const isLost = useLive().contacts[fsid]?.stale;
+  const now = (legend: string) =>
+    isLost || lostManager ? null : status && Number(status.pgmap[NOW[graph][legend]!] ?? 0);
   const data = query.data?.data as GraphData | undefined;
   const columns = useMemo(() => data && columnsOf(data.series, data.kind === "stacked"), [data]);
   const title = words.title({ id: graph, title: graph });
@@ -43,9 +46,10 @@ export function IoCard({ fsid, graph }: Props) {
     <Card
       title={title}
       query={query}
-      lines={6}
+      lines={4}
       summary={
-        data?.state === "late" && (
+        data?.state === "late" &&
+        !isLost && (
           <span title={data.message}>
             <StateMark tone="warn" icon="clock">
               {t("late", { ns: "graph" })}

@@ -7,8 +7,8 @@ type Value = number | null | undefined;
 
 interface Line {
   name: string;
-  /** What it is at this moment, when that is known better than by the last point. */
-  now?: number;
+  /** What it is at this moment, when that is known better than by the last point. null: it is not known. */
+  now?: number | null;
   values: readonly Value[];
   /** On top of those before, where they are stacked. */
   drawn: readonly Value[];
@@ -39,7 +39,7 @@ export function MiniGraph({ title, unit, from, until, times, series }: Props) {
   const top = most > 0 ? most * 1.05 : 1;
   const x = (time: number) => ((time - from) / (until - from)) * WIDTH;
   const y = (value: number) => HEIGHT - (value / top) * HEIGHT;
-  const shown = ({ values, now }: Line) => (at === null ? (now ?? newest(values)) : values[at]);
+  const shown = (line: Line) => (at === null ? present(line) : line.values[at]);
   const print = (value: Value) => (typeof value === "number" ? formatValue(rounded(value), unit, locale) : "–");
 
   const onMove = (event: PointerEvent<SVGSVGElement>) => {
@@ -72,7 +72,7 @@ export function MiniGraph({ title, unit, from, until, times, series }: Props) {
           role="img"
           aria-label={t("io.describe", {
             most: print(most),
-            now: series.map(({ name, values, now }) => `${name} ${print(now ?? newest(values))}`).join(", "),
+            now: series.map((line) => `${line.name} ${print(present(line))}`).join(", "),
           })}
           onPointerMove={onMove}
           onPointerLeave={() => setAt(null)}
@@ -115,7 +115,7 @@ export function MiniGraph({ title, unit, from, until, times, series }: Props) {
       </div>
       <div className={classes.times} aria-hidden="true">
         <span>{formatTick(from, 60, locale, undefined)}</span>
-        <span>{at === null ? "" : formatTime(times[at]!, locale)}</span>
+        <span>{at === null ? "" : formatTime(times[at]!)}</span>
         <span>{formatTick(until, 60, locale, undefined)}</span>
       </div>
     </figure>
@@ -127,8 +127,8 @@ function rounded(value: number): number {
   return value < 100 ? Math.round(value * 10) / 10 : value;
 }
 
-function newest(values: readonly Value[]): Value {
-  return values.findLast((value) => typeof value === "number");
+function present({ now, values }: Line): Value {
+  return now !== undefined ? now : values.findLast((value) => typeof value === "number");
 }
 
 /** Places of values without a gap between them. */

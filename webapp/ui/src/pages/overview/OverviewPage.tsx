@@ -1,30 +1,33 @@
 import { Alert } from "@mantine/core";
-import { lazy, type ReactNode, useId } from "react";
+import { lazy, Suspense } from "react";
 import { useTranslation } from "react-i18next";
 import { useCluster } from "@/api/clusters";
 import { useFsid } from "@/app/links";
+import { flag, useUrlState } from "@/app/urlState";
 import { Deferred } from "@/components/Deferred";
 import { Page } from "@/components/Page";
-import { OpenIncidentCard } from "@/health/OpenIncidentCard";
 import { Icon } from "@/icons";
-import { EventsCard } from "./EventsCard";
-import { HealthCard } from "./HealthCard";
+import { ServerProblems } from "@/problems/ServerProblems";
+import { ConcernsCard } from "./ConcernsCard";
 import { InSight } from "./InSight";
 import { KeysCard } from "./KeysCard";
 import classes from "./Overview.module.css";
 import { PausedNote } from "./PausedNote";
 import { Tiles } from "./Tiles";
+import { VerdictBar } from "./VerdictBar";
 
 const Activity = lazy(() => import("./Activity"));
-const Attention = lazy(() => import("./Attention"));
-const Capacity = lazy(() => import("./Capacity"));
-const Machines = lazy(() => import("./Machines"));
+const CapacityCard = lazy(() => import("./CapacityCard"));
+const Details = lazy(() => import("./Details"));
 
-/** Status, problems, activity, capacity, in this order. */
+const SEARCH = { details: flag() };
+
+/** One screen: is the cluster well, what must be done, how full and how busy is it, and what is running. */
 export default function OverviewPage() {
   const { t } = useTranslation("overview");
   const fsid = useFsid();
   const cluster = useCluster(fsid);
+  const [{ details }, change] = useUrlState(SEARCH);
   return (
     <Page page="overview">
       {cluster?.release_note && (
@@ -32,53 +35,40 @@ export default function OverviewPage() {
           {t("unknownRelease", { release: cluster.release })}
         </Alert>
       )}
-      <PausedNote fsid={fsid} />
+      <Deferred>
+        <ServerProblems />
+        <PausedNote fsid={fsid} />
+      </Deferred>
       <div className={classes.page} key={fsid}>
-        <OpenIncidentCard />
-        <KeysCard />
-        <Part title={t("part.ok")}>
-          <Tiles fsid={fsid} />
-        </Part>
-        <Part title={t("part.wrong")}>
-          <div className={classes.cells}>
-            <div className={classes.cell} data-wide="7" data-low>
-              <div className="calamari-stack">
-                <HealthCard fsid={fsid} />
-                <InSight room="5rem">
-                  <Attention fsid={fsid} />
-                </InSight>
-              </div>
-            </div>
-            <div className={classes.cell} data-wide="5" data-low>
-              <Deferred>
-                <EventsCard fsid={fsid} />
-              </Deferred>
-            </div>
+        <VerdictBar fsid={fsid} />
+        <div className={classes.cells}>
+          <div className={classes.cell} data-wide="8">
+            <ConcernsCard fsid={fsid} />
           </div>
-        </Part>
-        <Part title={t("part.activity")} room="36rem">
+          <div className={classes.cell} data-wide="4" data-high data-alone>
+            <InSight room="15rem">
+              <CapacityCard fsid={fsid} />
+            </InSight>
+          </div>
+        </div>
+        <Tiles fsid={fsid} />
+        <Deferred>
+          <KeysCard />
+        </Deferred>
+        <InSight room="13rem">
           <Activity fsid={fsid} />
-        </Part>
-        <Part title={t("part.capacity")} room="24rem">
-          <Capacity fsid={fsid} />
-        </Part>
-        <Part title={t("part.machines")} room="16rem">
-          <Machines fsid={fsid} />
-        </Part>
+        </InSight>
+        <button
+          type="button"
+          className={classes.toggle}
+          aria-expanded={details}
+          onClick={() => change({ details: !details })}
+        >
+          <Icon name="rightward" size={12} />
+          {t("details")}
+        </button>
+        <Suspense fallback={null}>{details && <Details fsid={fsid} />}</Suspense>
       </div>
     </Page>
-  );
-}
-
-/** A section. `room`: the height reserved for one that loads below the fold. */
-function Part({ title, room, children }: { title: string; room?: string; children: ReactNode }) {
-  const id = useId();
-  return (
-    <section aria-labelledby={id} className={classes.part}>
-      <h2 id={id} className={classes.question}>
-        {title}
-      </h2>
-      {room ? <InSight room={room}>{children}</InSight> : children}
-    </section>
   );
 }

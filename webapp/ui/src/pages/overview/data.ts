@@ -1,8 +1,7 @@
 import { keys } from "@/api/keys";
 import { readResource } from "@/api/read";
 import { SELDOM } from "@/api/status";
-import type { EventRow, OsdRow } from "@/api/types";
-import type { CheckRow } from "@/health/data";
+import type { EventRow } from "@/api/types";
 
 const HOUR = 3_600_000;
 /** An OSD that goes down this often in a day is flapping. */
@@ -11,8 +10,6 @@ const FLAPS = 3;
 export const overview = {
   space: (fsid: string) => readResource(fsid, "df", { every: SELDOM }),
   /** An alert that begins or ends causes an event, and the key makes each event read it again. */
-  alerts: (fsid: string) =>
-    readResource(fsid, "alert", { key: [...keys.events(fsid), "list", "alerts"], every: SELDOM }),
   evaluations: (fsid: string) =>
     readResource(fsid, "alert_evaluation", { key: [...keys.events(fsid), "list", "evaluations"], every: SELDOM }),
   // The next three are not below their resources' keys, or the stream would have an idle page read them often.
@@ -44,26 +41,6 @@ export const overview = {
       key: [...keys.events(fsid), "list", "went-down"],
     }),
 };
-
-export interface OsdCounts {
-  total: number;
-  up: number;
-  in: number;
-  down: number;
-  out: number;
-}
-
-export function countOsds(rows: readonly Pick<OsdRow, "up" | "in">[]): OsdCounts {
-  const up = rows.filter((osd) => osd.up).length;
-  const inside = rows.filter((osd) => osd.in).length;
-  return { total: rows.length, up, in: inside, down: rows.length - up, out: rows.length - inside };
-}
-
-/** OSDs that a check of the cluster calls nearly full, or worse. */
-export function fullOsds(checks: readonly CheckRow[]): number {
-  const names = new Set(["OSD_NEARFULL", "OSD_BACKFILLFULL", "OSD_FULL"]);
-  return checks.reduce((sum, { id, active, count }) => sum + (active && names.has(id) ? count : 0), 0);
-}
 
 /** Ids of OSDs that went down again and again, and how often. */
 export function flapping(events: readonly EventRow[]): { id: string; times: number; last: string | null }[] {

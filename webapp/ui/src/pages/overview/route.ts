@@ -1,6 +1,6 @@
+import { summaryQuery } from "@/api/fleet";
 import { queries } from "@/api/queries";
 import { definePage } from "@/app/page";
-import { checksQuery } from "@/health/data";
 import OverviewPage from "./OverviewPage";
 
 export const page = definePage({
@@ -11,16 +11,9 @@ export const page = definePage({
   scope: "cluster",
   path: "",
   goKey: "v",
-  catalogues: ["health"],
   // Bundled with the frame: it is opened first, and a separate chunk would cost a round trip. Also listed in
   // app/ahead.ts, which prefetches them. Not the status: it queries a monitor, which may take longer than the
   // page should wait.
-  first: (fsid) => [
-    checksQuery(fsid),
-    queries.osds(fsid),
-    queries.mons(fsid),
-    queries.servers(fsid),
-    queries.events(fsid),
-  ],
+  first: (fsid) => [summaryQuery(fsid), queries.mons(fsid), queries.servers(fsid), queries.pools(fsid)],
   load: async () => ({ default: OverviewPage }),
 });

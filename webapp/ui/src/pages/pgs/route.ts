@@ -2,8 +2,8 @@ import { definePage } from "@/app/page";
 
 export const page = definePage({
   name: "pgs",
-  group: "hardware",
-  position: 25,
+  group: "maintain",
+  position: 30,
   icon: "pgs",
   scope: "cluster",
   reads: ["pg"],

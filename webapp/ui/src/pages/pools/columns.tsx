@@ -62,8 +62,10 @@ export function poolColumns(
       optional: true,
     },
     numberColumn("stored", t("column.stored"), (pool) => stats(pool)?.stored, format.bytes),
-    numberColumn("objects", t("column.objects"), (pool) => stats(pool)?.objects, format.number, { optional: true }),
-    numberColumn("available", t("column.available"), (pool) => stats(pool)?.max_avail, format.bytes, { extra: true }),
+    numberColumn("objects", t("column.objects"), (pool) => stats(pool)?.objects, format.number, { extra: true }),
+    numberColumn("available", t("column.available"), (pool) => stats(pool)?.max_avail, format.bytes, {
+      optional: true,
+    }),
     {
       key: "rule",
       title: t("column.rule"),

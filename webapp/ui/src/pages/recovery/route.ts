@@ -2,8 +2,8 @@ import { definePage } from "@/app/page";
 
 export const page = definePage({
   name: "recovery",
-  group: "watch",
-  position: 8,
+  group: "fleet",
+  position: 30,
   icon: "recovery",
   scope: "server",
   reads: ["rbd"],

@@ -2,8 +2,8 @@ import { definePage } from "@/app/page";
 
 export const page = definePage({
   name: "requests",
-  group: "operate",
-  position: 10,
+  group: "maintain",
+  position: 50,
   icon: "requests",
   scope: "cluster",
   reads: ["task"],

@@ -6,6 +6,7 @@ export const page = definePage({
   position: 60,
   icon: "s3users",
   scope: "cluster",
+  service: "rgw",
   reads: ["s3"],
   goKey: "y",
   load: () => import("./UsersPage"),

@@ -6,6 +6,7 @@ export const page = definePage({
   position: 30,
   icon: "subvolumes",
   scope: "cluster",
+  service: "cephfs",
   reads: ["cephfs"],
   goKey: "m",
   load: () => import("./SubvolumesPage"),

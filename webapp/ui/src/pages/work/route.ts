@@ -2,8 +2,8 @@ import { definePage } from "@/app/page";
 
 export const page = definePage({
   name: "work",
-  group: "watch",
-  position: 7,
+  group: "fleet",
+  position: 20,
   icon: "clock",
   scope: "server",
   reads: ["task"],
