@@ -18,6 +18,7 @@ from .signs import DAMAGE, Role, Sign, shortened
 
 _OF_EACH_OUTAGE = re.compile(r"check (OSD_(\w+_)?DOWN|MON_DOWN|PG_DEGRADED)")
 """They have only one beginning for all outages."""
+_DAEMON = re.compile(r"(osd|mon|mgr|mds)\.\S+")
 MOST_DETAILS = 20
 SUSPECT = "The suspect is"
 MEANWHILE = "Meanwhile:"
@@ -181,7 +182,16 @@ def _add_incident(incident: IncidentRow | None, problems: Sequence[Problem]) -> 
             continue
         problem.incident, problem.page = incident.id, f"health/incident/{incident.id}"
         for suspect in suspects:
-            if not problem.hosts or short_name(suspect.host or "") in ("", *problem.hosts):
+            if _may_explain(suspect.name, short_name(suspect.host or ""), problem):
                 finding = f"{SUSPECT} {suspect.name}, on {suspect.confidence} evidence"
                 problem.details = [". ".join([finding, *suspect.reasons[:1]]), *problem.details]
                 break
+
+
+def _may_explain(suspect: str, host: str, problem: Problem) -> bool:
+    """Return false for a suspect on another host, or another daemon whose host is not known."""
+    if not problem.hosts:
+        return True
+    if host:
+        return host in problem.hosts
+    return suspect in problem.subjects or not _DAEMON.fullmatch(suspect)

@@ -18,23 +18,21 @@ function useStaleAge(fsid: string, confirmedAt?: number | null): string | undefi
   return since === null ? t("manager.never") : t("manager.stale", { age: format.age(since, now) });
 }
 
-/** On every page of a cluster whose PG states are stale. */
-export function LostManagerBanner({ fsid }: { fsid: string }) {
+/** On every page of a cluster whose PG states are stale. `plain` leaves out the frame. */
+export function LostManagerBanner({ fsid, plain }: { fsid: string; plain?: boolean }) {
   const { t } = useTranslation();
   const age = useStaleAge(fsid);
   const cause = useLostManager(fsid)?.cause;
   if (!age || !cause) return null;
-  return (
-    <Alert
-      role="note"
-      color="orange"
-      variant="light"
-      mb="md"
-      icon={<Icon name="clock" />}
-      data-testid="manager-banner"
-      data-stale-pgs
-    >
+  const text = (
+    <div data-testid="manager-banner" data-stale-pgs>
       {t("manager.lost", { cause: t(`manager.cause.${cause}`), age })}
+    </div>
+  );
+  if (plain) return text;
+  return (
+    <Alert role="note" color="orange" variant="light" mb="md" icon={<Icon name="clock" />}>
+      {text}
     </Alert>
   );
 }

@@ -77,7 +77,7 @@ export function Page({ page, object, summary, actions, lead, children }: Props) 
       {fsid && overview && <ReadOnlyNote fsid={fsid} where="page" />}
       {fsid && !overview && <StaleBanner fsid={fsid} />}
       {fsid && OF_HEALTH.includes(page) && <BlockedIo fsid={fsid} />}
-      {fsid && <LostManagerBanner fsid={fsid} />}
+      {fsid && !overview && <LostManagerBanner fsid={fsid} />}
       {children}
     </>
   );

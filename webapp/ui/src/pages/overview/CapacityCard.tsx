@@ -142,9 +142,7 @@ function Forecast({ forecast }: { forecast: ForecastBody }) {
   if (state !== "ok") {
     return (
       <p className={classes.said}>
-        {state === "no_data"
-          ? t(connected ? "forecast.noDataYet" : "forecast.noData")
-          : t("forecast.tooLittle", { age: format.duration(forecast.history_seconds) })}
+        {state === "no_data" ? t(connected ? "forecast.noDataYet" : "forecast.noData") : t("forecast.tooLittle")}
       </p>
     );
   }

@@ -5,6 +5,7 @@ import { activeConcerns, type FleetRow, summaryQuery } from "@/api/fleet";
 import { useLive } from "@/api/live";
 import { PageLink } from "@/app/links";
 import { BlockedIo } from "@/components/BlockedIo";
+import { LostManagerBanner } from "@/components/LostManager";
 import { StaleBanner } from "@/components/StaleBanner";
 import { VerdictMark } from "@/components/VerdictMark";
 import { ClusterVerdict } from "@/problems/ClusterVerdict";
@@ -36,6 +37,7 @@ export function VerdictBar({ fsid }: { fsid: string }) {
         {row && !row.stale && <Counts row={row} />}
         <StaleBanner fsid={fsid} plain />
         {row && !row.stale && <BlockedIo fsid={fsid} plain />}
+        <LostManagerBanner fsid={fsid} plain />
       </div>
       <dl className={classes.facts}>
         <div>
