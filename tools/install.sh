@@ -5,13 +5,13 @@
 #   tools/install.sh run|hosts|test|bench|server
 #
 # Debian packages (as root), the virtual environment .venv with the locked versions of requirements/,
-# and the build of the user interface. Each part leaves a stamp: a second run takes a moment.
+# and the build of the user interface and the manual. Each part leaves a stamp: a second run takes a moment.
 # `server` (docs/install.md) also installs the systemd units and the configuration.
 # `serve`, `wheel` and `test-fast` are for those targets of make. They work on any Linux with Python 3.11
 # or newer, without root or a compiler. CALAMARI_BASE_PYTHON chooses their interpreter.
 # `package` is for tools/debian/: a server's environment alone.
-# `libraries` and `node` are layers of conf/container/Containerfile: that environment without Calamari's
-# own code, and what builds the user interface.
+# `libraries`, `node` and `manual` are layers of conf/container/Containerfile: that environment without Calamari's
+# own code, what builds the user interface, and the build of the manual.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . tools/apt.sh
@@ -19,7 +19,7 @@ cd "$(dirname "$0")/.."
 kind=${1:-run}
 case $kind in
   serve | wheel | test-fast) on_any_linux=yes ;;
-  run | hosts | test | bench | server | package | libraries | node) on_any_linux= ;;
+  run | hosts | test | bench | server | package | libraries | node | manual) on_any_linux= ;;
   *) echo "usage: $0 run|hosts|test|bench|server" >&2; exit 2 ;;
 esac
 venv=$PWD/.venv
@@ -240,6 +240,29 @@ build_ui() {
   printf '%s' "$want" >$stamp
 }
 
+# It has a directory of its own, because Django REST framework would use Markdown if it could import it.
+generator=$venv/manual-generator
+install_generator() {
+  local want
+  want=$(stamp_of requirements/manual.txt)
+  [ "$(cat "$generator/.stamp" 2>/dev/null)" != "$want" ] || return 0
+  rm -rf "$generator"
+  install_locked --target "$generator" -r requirements/manual.txt
+  printf '%s' "$want" >"$generator/.stamp"
+}
+
+# The manual lies inside the UI's build, so that whatever ships the UI ships it too.
+build_manual() {
+  local stamp=$ui/dist/manual/.stamp want
+  want=$(find docs CHANGELOG.md conf/lab.yaml requirements/manual.txt tools/manual -type f -not -name '*.pyc' \
+    -exec sha256sum {} + | sort | sha256sum)
+  [ "$(cat $stamp 2>/dev/null)" != "$want" ] || return 0
+  say "Building the manual"
+  install_generator
+  PYTHONPATH=$generator "$venv/bin/python" -m tools.manual $ui/dist
+  printf '%s' "$want" >$stamp
+}
+
 install_node_tool() {
   (
     cd "$1"
@@ -264,6 +287,7 @@ case $kind in
     exec "$venv/bin/python" tools/link_packages.py "$kind"
     ;;
   node) install_node; install_node_tool $ui; exit ;;
+  manual) build_manual; exit ;;
 esac
 if [ "$kind" = server ]; then
   [ "$(id -u)" = 0 ] || die "a server is installed by root"
@@ -276,7 +300,7 @@ install_packages "${for_python[@]}"
 (
   make_venv
   [ "$kind" = package ] || install_node
-  [ "$kind" = package ] || build_ui &
+  [ "$kind" = package ] || { build_ui; build_manual; } &
   fill_venv
   [ "$kind" != test ] || compile_for_tests
   wait $!

@@ -11,6 +11,7 @@ lock() {
 }
 lock build "$@"
 lock node "$@"
+lock manual "$@"
 PYTHONPATH=$PWD/../tools/old_setups lock as-is --no-deps --no-build-isolation "$@"
 lock run -c build.txt "$@"
 # These are installed together with run.txt, and do not repeat it

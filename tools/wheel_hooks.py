@@ -1,7 +1,7 @@
 """Hatchling's hooks for Calamari's wheel.
 
 The wheel has a clone's layout, so that relative paths hold, and a .pth file for the package roots.
-It includes the built web UI, and the packages of requirements/as-is.txt with their licences:
+It includes the built web UI and manual, and the packages of requirements/as-is.txt with their licences:
 graphite-web cannot be a dependency, since it requires Django below 3.1.
 """
 
@@ -67,6 +67,8 @@ class Contents(BuildHookInterface):
             info.rename(info.with_suffix(".licence"))
         packages.rename(home / "as-is")
         self._build_pages(scratch / "ui", home / "webapp/ui")
+        self._run("pip", "install", "--no-compile", "-r", wanted / "manual.txt")
+        self._run("python", "-m", "tools.manual", home / "webapp/ui/dist")
         (scratch / "pth").write_text("".join(f"{HOME}/{root}\n" for root in ROOTS))
         build_data["force_include"] = {str(home): HOME, str(scratch / "pth"): "calamari.pth"}
         build_data["shared_data"] = {str(scratch / "as-is/share/diamond"): "share/diamond"}

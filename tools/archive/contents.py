@@ -39,6 +39,7 @@ _CALAMARI = """
 
 Its licence is LGPL-2.1-or-later, and `calamari/` is its source. The web UI in `calamari/webapp/ui/dist` is built from
 `calamari/webapp/ui/src` and these packages of npm, whose licences are in `licences/npm`. `npm pack NAME@VERSION` fetches one.
+The manual in `dist/manual` is built from `docs` with Zensical (MIT), whose licences are in `dist/manual/assets`.
 
 | Package | Version | Licence |
 |---|---|---|"""

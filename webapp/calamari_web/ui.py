@@ -66,6 +66,20 @@ def _stream_position() -> bytes:
     return b'<meta name="calamari-stream" content="%s" />' % escape(hub().position()).encode()
 
 
+def manual(request: HttpRequest, page: str = "") -> HttpResponse:
+    """Serve the manual's first page. whitenoise has already answered for every other that exists."""
+    start = public_path("/manual/")
+    if not page:
+        return redirect(start)
+    try:
+        index = (settings.CALAMARI_UI / "manual/index.html").read_bytes()
+    except OSError:
+        return problem_response(404, "not_found", "The manual has not been built: run make install")
+    if page != "/":
+        return problem_response(404, "not_found", f"The manual at {start} has no such page")
+    return HttpResponse(index, headers={"Cache-Control": "no-cache"})
+
+
 def old_page(request: HttpRequest) -> HttpResponse:
     """Bookmarks of the original's pages: its login, and its three applications."""
     query = request.META.get("QUERY_STRING", "")
