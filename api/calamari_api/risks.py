@@ -13,9 +13,10 @@ from typing import Annotated, Any
 import msgspec
 
 from calamari_api.inputs import EXACT, Input, InvalidInput
+from calamari_api.manual import of_risk
 
 CODES: dict[str, str] = {}
-"""Each code with its meaning. Codes are stable, and docs/api.md lists them."""
+"""Each code with its meaning. Codes are stable, and docs/risks.md explains them."""
 
 
 def _code(code: str, meaning: str) -> str:
@@ -87,12 +88,15 @@ class Risk(msgspec.Struct, frozen=True):
     """What would happen, or what is not known"""
     accept: list[str]
     """The entries for `accept_risks` that accept this risk only as far as it is described here"""
+    manual: str | None = None
+    """The path of its section in the manual, below the server's address"""
 
     @classmethod
     def of(cls, code: str, detail: str, about: Iterable[object]) -> Risk:
         """`about`: the objects that make up the risk, by names that stay the same from one check to
         the next. If a later check finds a further one, the risk has to be accepted again."""
-        return cls(code, detail, sorted({f"{code}:{each}" for each in about}) or [code])
+        accept = sorted({f"{code}:{each}" for each in about}) or [code]
+        return cls(code, detail, accept, of_risk(code))
 
 
 class Override(msgspec.Struct, frozen=True):

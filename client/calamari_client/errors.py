@@ -24,6 +24,8 @@ class ClientError(Exception):
         self.code = code or self.code
         self.results: list[Any] = []
         """Of a call or command on several objects: those that were changed all the same."""
+        self.notes: list[str] = []
+        """Lines that the command line prints after the error."""
 
     def __str__(self) -> str:
         return self.detail

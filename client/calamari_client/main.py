@@ -18,7 +18,7 @@ from .commands.command import command
 from .commands.parsers import Parser
 from .commands.subjects import Subject, add_subjects
 from .errors import ClientError, CommandError, NotAuthenticated
-from .rest_transport import PROGRAM, RestTransport, saved_cluster
+from .rest_transport import PROGRAM, RestTransport, saved_cluster, server_url
 from .version import __version__
 
 DEMO, SERVER = "calamari_demo", "calamari_ctl"
@@ -59,7 +59,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         # Neither waits for a server to come back
         tries_once = judging.is_plugin(options) or getattr(options, "watch", False)
         transport = RestTransport(judging.NAGIOS_TIMEOUT if tries_once else None)
-        status = running.run(options, Calls(options, transport, PROGRAM, saved_cluster))
+        status = running.run(options, Calls(options, transport, PROGRAM, saved_cluster, server_url))
         sys.stdout.flush()
     except ClientError as error:
         if isinstance(error, NotAuthenticated) and options.command != "login":

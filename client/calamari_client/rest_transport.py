@@ -31,6 +31,13 @@ def saved_cluster() -> str | None:
     return None
 
 
+def server_url() -> str:
+    """Return the address of the current server, or an empty string without a login."""
+    with suppress(BadSettings):
+        return find_login(None, None, None, None).url
+    return ""
+
+
 class RestTransport:
     def __init__(self, timeout: float | None = None) -> None:
         """With a `timeout`, no call is repeated or takes longer."""

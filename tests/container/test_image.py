@@ -87,6 +87,7 @@ def test_the_plain_key_is_neither_on_the_volume_nor_in_the_log(served: Served) -
 def test_the_ui_pictures_and_images_work_on_the_images_python(served: Served) -> None:
     page = served.browser.get("/", {"Accept": "text/html"}).text
     assert served.browser.get(re.findall(r'"\.?(/assets/[^"]+)"', page)[0]).status_code == 200
+    assert "Calamari manual" in served.browser.get("/manual/risks.html").text
     picture = served.browser.get("/graphite/render?target=constantLine(1)", {"Accept": "*/*"})
     assert picture.content.startswith(b"\x89PNG")
     assert served.browser.get("/bootstrap").status_code == 200

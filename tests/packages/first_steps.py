@@ -27,6 +27,7 @@ def connect_and_mark_out(server: Served, cluster: DefaultCeph, network: str) -> 
     admin = Client(network)
     admin.url = server.url
     admin.login("admin", server.password)
+    assert "Calamari manual" in admin.get("/manual/risks.html").text
     (connection,) = admin.rows("connection")
     assert (connection["key_type"], connection["problems"]) == ("aes256k", [])
     osd = f"cluster/{cluster.fsid}/osd/0"

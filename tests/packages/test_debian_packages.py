@@ -34,6 +34,7 @@ def test_they_serve_keep_their_data_and_leave_nothing(suite, new_path):
         cluster.add_storage()
         host.initialize()
         assert "/assets/" in host.run(f"curl -fsSL -H Accept:text/html {URL}/")
+        assert "Calamari manual" in host.run(f"curl -fsS {URL}/manual/risks.html")
         assert "PNG" in host.run(
             f"curl -fsS -b /tmp/jar '{URL}/graphite/render?target=constantLine(1)' | grep -ao PNG"
         )

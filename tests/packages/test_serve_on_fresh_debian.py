@@ -28,6 +28,7 @@ def test_two_commands_lead_to_the_first_screen_and_to_a_connection(
         with served(new_path("serve"), words, 1800) as server:
             admin = server.connect(ceph)
             assert "/assets/" in admin.get("/", {"Accept": "text/html"}).text
+            assert "Calamari manual" in admin.get("/manual/risks.html").text
             out = {"changes": [{"method": "PATCH", "path": "osd/0", "body": {"in": False}}]}
             assert (preview := admin.post("cluster/prod/preview", out)).status_code == 200, preview
             assert admin.post("cluster/prod/cli", {"command": "rbd ls"}).json()["status"] == 0

@@ -52,6 +52,7 @@ def test_the_demonstration_runs_with_its_pages_and_graphs(
         assert told["fsids"][0] in run("calamari-ctl", "status")
         with urlopen(Request(told["url"], headers={"Accept": "text/html"})) as page:
             assert b"/assets/" in page.read()
+        assert "Calamari manual" in client.get("/manual/risks.html").text
         for target in ("ceph.cluster.*.df.*", "servers.*.loadavg.*"):
             graph = f"/graphite/render?target={target}&from=-5min"
             assert processes.wait_until(

@@ -202,6 +202,8 @@ def test_an_image_in_use_is_changed_only_once_that_risk_is_accepted(ui: Ui, imag
         shows(checks(ui), "no monitor answers")
         type_name(ui, "busy")
         shows(ui.dialog.get_by_test_id("risks"), "is in use by")
+        explanation = ui.dialog.get_by_role("link", name="Explanation")
+        expect(explanation).to_have_attribute("href", "/manual/risks.html#in_use")
         expect(ui.button("Shrink and discard the data")).to_be_disabled()
 
         ui.page.unroute("**/clients")

@@ -64,7 +64,8 @@ def test_a_prompt_asks_again_for_a_client_that_it_has_not_shown(program, images,
     shrink = "rbd", "resize", f"{images.pool}/{name}", "--size=1M", "--allow-shrink"
     with images.opened(name):
         refused = script(*program(*shrink))
-        assert refused.stderr.endswith("To do it anyway, add --accept-risk in_use\n")
+        assert "To do it anyway, add --accept-risk in_use\nManual: " in refused.stderr
+        assert "/manual/risks.html#in_use" in refused.stderr
         typo = script(*program(*shrink, "--accept-risk=inuse")).stderr
         assert '--accept-risk: There is no risk "inuse"' in typo
         terminal = Terminal(*program(*shrink))
@@ -72,6 +73,7 @@ def test_a_prompt_asks_again_for_a_client_that_it_has_not_shown(program, images,
         with images.opened(name):
             assert terminal.finish("y\nn") == 1
             assert terminal.text.count("Risk in_use: ") == 2
+            assert terminal.text.count("/manual/risks.html#in_use") == 2
             assert size_of(images, name) == 16 * MIB
         assert Terminal(*program(*shrink, "--ask")).finish("y\ny") == 0
         assert (

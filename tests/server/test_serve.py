@@ -35,6 +35,7 @@ def test_it_starts_replaces_a_process_that_dies_and_leaves_nothing_running(new_p
     home = place / "my data"
     with served(place, [CALAMARI, "serve", f"--dir={home}", f"--port={port}"]) as server:
         ApiClient(server.url).login("admin", server.password)
+        assert "Calamari manual" in ApiClient(server.url).get("/manual/").text
         assert "already runs" in refusal(f"--dir={home}")
         run_dir = Config.load(home / "calamari.conf").run_dir
         carbon = ControlFiles(run_dir, "carbon-cache")

@@ -111,6 +111,21 @@ def enter(ui: Ui, front: Front, calamari: Calamari, where: str) -> None:
     expect(chip(ui.page)).to_have_text("live", timeout=DONE)
 
 
+def test_help_leads_to_the_manual_whose_search_works(
+    visitor: Ui, front: Front, calamari: Calamari
+) -> None:
+    page = visitor.page
+    enter(visitor, front, calamari, "pools")
+    expect(page.get_by_role("link", name="Help")).to_have_attribute(
+        "href", f"{front.prefix}/manual/pools.html"
+    )
+    page.goto(f"{front.url}/manual", wait_until="networkidle")
+    page.keyboard.press("Control+k")
+    page.get_by_placeholder("Search").fill("rehearse")
+    page.get_by_role("option", name="Rehearse a restore").click(timeout=PATIENCE)
+    page.wait_for_url(f"{front.url}/manual/server.html*")
+
+
 def test_a_deep_link_leads_to_a_page_that_writes_and_follows_the_stream(
     visitor: Ui, front: Front, calamari: Calamari, pool_name: str
 ) -> None:

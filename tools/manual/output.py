@@ -21,14 +21,16 @@ def finish(site: Path) -> None:
         for file in site.glob(pattern):
             file.unlink()
     for page in site.rglob("*.html"):
-        _move_scripts_out(page, site / "assets/javascripts")
+        text = _without_inline_scripts(page, site / "assets/javascripts")
+        # Screen readers would announce an empty heading for each cell of the column
+        page.write_text(text.replace("<th></th>", "<td></td>"), encoding="utf-8")
     _list_sections(site)
     _add_licence(site)
     _compress(site)
 
 
-def _move_scripts_out(page: Path, directory: Path) -> None:
-    """Put each inline script into a file, because the Content-Security-Policy allows only files."""
+def _without_inline_scripts(page: Path, directory: Path) -> str:
+    """Return the page with its scripts moved into files, as the Content-Security-Policy requires."""
 
     def moved(script: re.Match[str]) -> str:
         code = script[1].encode()
@@ -36,8 +38,7 @@ def _move_scripts_out(page: Path, directory: Path) -> None:
         file.write_bytes(code)
         return f'<script src="{os.path.relpath(file, page.parent)}"></script>'
 
-    text = page.read_text(encoding="utf-8")
-    page.write_text(_INLINE_SCRIPT.sub(moved, text), encoding="utf-8")
+    return _INLINE_SCRIPT.sub(moved, page.read_text(encoding="utf-8"))
 
 
 def _list_sections(site: Path) -> None:

@@ -38,7 +38,7 @@ class Calls(calls.Calls):
     """Calls to cthulhu, as the calling user."""
 
     def __init__(self, options: argparse.Namespace, config: Config) -> None:
-        super().__init__(options, self._over_rpc, PROGRAM)
+        super().__init__(options, self._over_rpc, PROGRAM, server_url=lambda: config.public_url)
         self.client = rpc.RpcClient(config.rpc_socket)
         self._socket = config.rpc_socket
         self.caller = rpc.Sender(user=real_user(), remote=PROGRAM)

@@ -66,6 +66,8 @@ class FindingRow(msgspec.Struct):
     """When its oldest evidence was read. Null if it follows from the cluster's maps alone"""
     remedy: str | None = None
     """The beginning of `advice`, if other findings can share it. Show those that do as one"""
+    manual: str | None = None
+    """The path of its section in the manual, below the server's address"""
 
 
 class FindingAccept(Input):

@@ -35,6 +35,8 @@ class FleetFindingRow(msgspec.Struct):
     clusters: list[str]
     """Their names"""
     occurrences: list[Occurrence]
+    manual: str | None = None
+    """The path of its section in the manual, below the server's address"""
 
 
 RESOURCE = Resource(

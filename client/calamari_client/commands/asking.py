@@ -15,6 +15,7 @@ from .. import sizes
 from ..connection import Reply
 from ..errors import ApiError, CommandError, NotFound, PreconditionFailed
 from ..etags import quoted
+from .manual import ServerUrl, manual_lines, unknown_url
 from .output import cell, printable
 from .transport import Call, Transport
 
@@ -26,7 +27,10 @@ class Asker:
     It accepts exactly the risks that it has shown, so one that appears later is asked about again.
     """
 
-    def __init__(self, options: argparse.Namespace, transport: Transport) -> None:
+    def __init__(
+        self, options: argparse.Namespace, transport: Transport, server_url: ServerUrl = unknown_url
+    ) -> None:
+        self._server_url = server_url
         self._transport = transport
         self._asks: bool = getattr(options, "ask", False)
         self._if_match: str | None = getattr(options, "if_match", None)
@@ -61,7 +65,7 @@ class Asker:
             raise
         except ApiError as error:
             if _is_acceptable(call, error) and (self._asks or is_interactive()):
-                return self._send_for(seen, _with_risks_accepted(call, error))
+                return self._send_for(seen, _with_risks_accepted(call, error, self._server_url))
             tag, body = call.if_match or seen.etag, call.body or {}
             if not (self._needs_sentence(error) and tag) or "confirm" in body:
                 raise
@@ -100,7 +104,7 @@ class Asker:
                     return call  # typing that is the confirmation
                 if not _is_acceptable(call, error):
                     raise
-                call = _with_risks_accepted(call, error)
+                call = _with_risks_accepted(call, error, self._server_url)
         verb = "change" if call.method in ("PATCH", "PUT") else call.operation
         what = filter(None, (verb, call.resource, call.id))
         require_yes(f"Go on ({' '.join(what)})?")
@@ -127,13 +131,15 @@ def _is_acceptable(call: Call, error: ApiError) -> bool:
     return bool(error.risks) and "accept_risks" in call.declared.get("fields", ())
 
 
-def _with_risks_accepted(call: Call, error: ApiError) -> Call:
+def _with_risks_accepted(call: Call, error: ApiError, server_url: ServerUrl) -> Call:
     """Raises CommandError if they are declined."""
     body = dict(call.body or {})
     accepted = list(body.get("accept_risks", ()))
     for risk in error.risks:
         _tell(f"Risk {risk['code']}: {risk['detail']}")
         accepted += risk["accept"]
+    for line in manual_lines(error.risks, server_url):
+        _tell(line)
     require_yes("Accept this risk?" if len(error.risks) == 1 else "Accept these risks?")
     return replace(call, body={**body, "accept_risks": accepted})
 

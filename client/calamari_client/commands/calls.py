@@ -15,6 +15,7 @@ from ..errors import ClientError, CommandError, OutcomeUnknown, PermissionDenied
 from ..operations import resources
 from ..waiting import POLL_TIMEOUT, wait_for_request
 from .asking import Asker
+from .manual import ServerUrl, unknown_url
 from .output import DOCUMENTS, printable
 from .transport import Call, Transport
 
@@ -33,9 +34,11 @@ class Calls:
         transport: Transport,
         program: str,
         saved_cluster: Callable[[], str | None] = lambda: None,
+        server_url: ServerUrl = unknown_url,
     ) -> None:
         self.program, self._transport, self._saved_cluster = program, transport, saved_cluster
-        self._asker = Asker(options, transport)
+        self.server_url = server_url
+        self._asker = Asker(options, transport, server_url)
         self.as_json = getattr(options, "format", "") in DOCUMENTS
         """The output is one document, in JSON or YAML."""
         self.progress = sys.stderr if self.as_json else sys.stdout

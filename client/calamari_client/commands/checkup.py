@@ -11,6 +11,7 @@ from ..errors import CommandError
 from .arguments import argument, local, switch
 from .calls import Calls, request_of
 from .command import command
+from .manual import ServerUrl, manual_lines, unknown_url
 from .output import Row, cell, fields, tell
 from .subjects import Subject
 
@@ -25,13 +26,19 @@ FAIL_ON = local(
 ID = argument("ID", "id", help="The id that `checkup` prints")
 
 
-def print_checkup(findings: Sequence[Row], checks: Sequence[Row], accepted: bool = False) -> None:
+def print_checkup(
+    findings: Sequence[Row],
+    checks: Sequence[Row],
+    accepted: bool = False,
+    server_url: ServerUrl = unknown_url,
+) -> None:
     shown = [it for it in findings if accepted or not it["accepted"]]
     by_remedy: dict[str, list[Row]] = defaultdict(list)
     for finding in shown:
         by_remedy[finding.get("remedy") or finding["id"]].append(finding)
     for group in by_remedy.values():
         heading, *lines = _lines_of_one(group[0]) if len(group) == 1 else _lines_of_several(group)
+        lines += manual_lines(group, server_url)
         tell(heading)
         tell("".join(f"  {line}\n" for line in lines) + "\n")
     gaps: dict[str, list[str]] = defaultdict(list)
@@ -81,7 +88,7 @@ def _checkup(options: argparse.Namespace, calls: Calls) -> Any:
     reply = calls.send("finding", "list")
     calls.warn_if_stale(reply)
     checks = calls.read("checkup")
-    print_checkup(reply.data, checks, options.all)
+    print_checkup(reply.data, checks, options.all, calls.server_url)
     calls.status = int(fails(reply.data, options.fail_on))
     return {"findings": reply.data, "checks": checks}
 

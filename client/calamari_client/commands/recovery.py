@@ -66,7 +66,7 @@ def _operations(options: argparse.Namespace, calls: Calls) -> Any:
 
 def _preview(options: argparse.Namespace, calls: Calls) -> Row:
     preview: Row = calls.send(PLAN, "preview", options.id, options.fields).data
-    output.print_preview(preview)
+    output.print_preview(preview, calls.server_url)
     return preview
 
 
@@ -83,10 +83,10 @@ def _move(options: argparse.Namespace, calls: Calls) -> Any:
     kind = options.shared.operation
     preview: Row = calls.send(PLAN, "preview", options.id, {"kind": kind, **selection}).data
     if options.dry_run:
-        output.print_preview(preview)
+        output.print_preview(preview, calls.server_url)
         return preview
     with redirect_stdout(calls.progress):
-        output.print_preview(preview)
+        output.print_preview(preview, calls.server_url)
     calls.progress.flush()
     # Without this, a cluster that returns or fails meanwhile could reverse the direction
     options.fields["to"] = preview["to"]

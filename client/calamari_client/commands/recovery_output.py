@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from .manual import ServerUrl, manual_lines, unknown_url
 from .output import Columns, Row, age, cell, fields, print_rows, printable, verdict_text
 
 
@@ -77,11 +78,13 @@ def print_steps(steps: list[Row]) -> None:
         print_rows(steps, columns | dict(fields("status")))
 
 
-def print_preview(preview: Row) -> None:
+def print_preview(preview: Row, server_url: ServerUrl = unknown_url) -> None:
     print(printable(f"Plan: {preview['headline']}"))
     print_steps(preview["images"])
     for risk in preview["risks"]:
         print(printable(f"Risk {risk['code']}: {risk['detail']}"))
+    for line in manual_lines(preview["risks"], server_url):
+        print(printable(line))
     if not preview["risks"]:
         print("No risk was found")
 

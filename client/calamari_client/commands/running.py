@@ -8,7 +8,7 @@ import sys
 from contextlib import nullcontext, redirect_stdout
 from functools import partial
 
-from ..errors import ClientError, OutcomeUnknown, Unavailable, Unreachable
+from ..errors import ApiError, ClientError, OutcomeUnknown, Unavailable, Unreachable
 from . import (
     cephx,
     checkup,
@@ -38,6 +38,7 @@ from . import (
     work,
 )
 from .calls import Calls
+from .manual import manual_lines
 from .output import DOCUMENTS, print_document, tell, verdict_text
 
 FAILED, CHANGED, NOT_KNOWN, INTERRUPTED = judging.FAILED, 3, judging.NOT_KNOWN, 130
@@ -81,6 +82,8 @@ def _run_once(options: argparse.Namespace, calls: Calls) -> int:
         if calls.changed and isinstance(error, (Unreachable, Unavailable)):
             error = OutcomeUnknown(f"{error} (after a change was accepted)")
         error.results = calls.results or error.results
+        if isinstance(error, ApiError):
+            error.notes = manual_lines(error.risks, calls.server_url)
         raise error from None
     if calls.as_json:
         changes = {"changed": calls.changed, "results": calls.results}
@@ -93,6 +96,8 @@ def _run_once(options: argparse.Namespace, calls: Calls) -> int:
 def report(program: str, options: argparse.Namespace, error: ClientError) -> int:
     """Returns the exit status."""
     tell(f"{program}: {error}", sys.stderr)
+    for note in error.notes:
+        tell(note, sys.stderr)
     as_json, more = getattr(options, "format", "") in DOCUMENTS, {}
     if judging.judges(options):  # a script that reads only standard output must not see nothing
         more = {"verdict": judging.unknown(str(error))}

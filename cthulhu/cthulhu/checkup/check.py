@@ -11,6 +11,7 @@ from itertools import islice
 from types import NoneType
 from typing import Any
 
+from calamari_api import manual
 from calamari_api.resources.checkup import CheckRow
 from calamari_api.resources.finding import FindingRow
 from calamari_api.resources.finding import Fix as Fix
@@ -134,6 +135,7 @@ class Check:
             remedy=str(found.remedy) or None,
             source=found.source or self.source,
             fix=found.fix,
+            manual=manual.of_check(self.name),
         )
 
 

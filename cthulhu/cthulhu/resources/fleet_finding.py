@@ -36,6 +36,7 @@ def _row(found: list[tuple[ClusterMonitor, FindingRow]]) -> FleetFindingRow:
         severity=worst.severity,
         title=worst.title,
         consequence=worst.consequence,
+        manual=worst.manual,
         clusters=[*{cluster.fsid: cluster.name for cluster, _ in found}.values()],
         occurrences=[
             Occurrence(cluster.fsid, cluster.name, finding.id, finding.evidence, cluster.stale)

@@ -7,6 +7,7 @@ import { clusterLabel } from "@/api/clusters";
 import { problemText } from "@/components/problemText";
 import { queries } from "@/api/queries";
 import { Icon, type IconName } from "@/icons";
+import { openSection, type Section, useSections } from "@/manual/useSections";
 import classes from "./CommandPalette.module.css";
 import { type Scope, useCan } from "@/components/useCan";
 import { runWhenOffered, useRegisteredCommands } from "./commands";
@@ -31,6 +32,8 @@ interface Item {
 
 /** Maximum number of results. */
 const SHOWN = 40;
+/** Maximum number of the manual's sections, which follow all other results. */
+const SECTIONS_SHOWN = 8;
 /** Of the parts that could not be searched. */
 const GAPS_SHOWN = 3;
 
@@ -65,7 +68,7 @@ interface Props {
   onClose: () => void;
 }
 
-/** Ctrl-K: pages, tabs, the objects of all clusters, and this page's actions. */
+/** Ctrl-K: pages, tabs, the objects of all clusters, this page's actions, and the manual's sections. */
 export default function CommandPalette({ fsid, opened, onClose }: Props) {
   const { t } = useTranslation();
   return (
@@ -87,7 +90,10 @@ function Finder({ fsid, onClose }: { fsid: string | undefined; onClose: () => vo
   const searched = useSearched(fsid, text.trim());
   const items = useItems(fsid, searched.result?.hits);
 
-  const found = useMemo(() => {
+  const sections = useSections();
+  const ofManual = useManualItems(sections.data, text.trim());
+
+  const matches = useMemo(() => {
     const query = text.trim();
     if (!query) return items.filter(({ kind }) => kind !== "object").slice(0, SHOWN);
     return items
@@ -102,6 +108,7 @@ function Finder({ fsid, onClose }: { fsid: string | undefined; onClose: () => vo
       .slice(0, SHOWN)
       .map(({ item }) => item);
   }, [items, text]);
+  const found = [...matches, ...ofManual];
   const active = Math.min(at, found.length - 1);
 
   useEffect(() => {
@@ -170,7 +177,7 @@ function Finder({ fsid, onClose }: { fsid: string | undefined; onClose: () => vo
           </div>
         ))}
       </div>
-      <Gaps searched={searched} isEmpty={found.length === 0} />
+      <Gaps searched={searched} manual={sections} isEmpty={found.length === 0} />
       <span className="calamari-hidden" role="status">
         {t("palette.results", { count: found.length })}
       </span>
@@ -178,8 +185,14 @@ function Finder({ fsid, onClose }: { fsid: string | undefined; onClose: () => vo
   );
 }
 
+interface GapsProps {
+  searched: ReturnType<typeof useSearched>;
+  manual: ReturnType<typeof useSections>;
+  isEmpty: boolean;
+}
+
 /** What the list lacks. "Nothing matches" is said only if everything was searched. */
-function Gaps({ searched, isEmpty }: { searched: ReturnType<typeof useSearched>; isEmpty: boolean }) {
+function Gaps({ searched, manual, isEmpty }: GapsProps) {
   const { t } = useTranslation();
   const { result, error, isPending } = searched;
   const gaps = result?.gaps ?? [];
@@ -188,9 +201,10 @@ function Gaps({ searched, isEmpty }: { searched: ReturnType<typeof useSearched>;
     return t("palette.gap", { what, reason });
   });
   if (gaps.length > GAPS_SHOWN) lines.push(t("palette.moreGaps", { number: gaps.length - GAPS_SHOWN }));
+  if (manual.error) lines.push(t("palette.gap", { what: t("manual.name"), reason: manual.error.message }));
   if (error) lines.push(t("palette.failed", { reason: problemText(error, t) }));
-  else if (isPending) lines.unshift(t("palette.searching"));
-  else if (isEmpty) lines.unshift(t(gaps.length ? "palette.emptySoFar" : "palette.empty"));
+  else if (isPending || (isEmpty && manual.isPending)) lines.unshift(t("palette.searching"));
+  else if (isEmpty) lines.unshift(t(lines.length ? "palette.emptySoFar" : "palette.empty"));
   if (lines.length === 0) return null;
   return (
     <div className={classes.empty} role="status">
@@ -201,6 +215,25 @@ function Gaps({ searched, isEmpty }: { searched: ReturnType<typeof useSearched>;
       ))}
     </div>
   );
+}
+
+/** Returns the manual itself and its sections, as far as their titles match. */
+function useManualItems(sections: Section[] | undefined, query: string): Item[] {
+  const { t } = useTranslation();
+  const start: Section = { title: t("manual.open"), page: "", location: "" };
+  return [start, ...((query && sections) || [])]
+    .map((section) => ({ section, rank: rank(section.title, query) }))
+    .filter((one) => one.rank !== null)
+    .toSorted((a, b) => a.rank! - b.rank!)
+    .slice(0, SECTIONS_SHOWN)
+    .map(({ section: { title, page, location } }) => ({
+      key: `manual ${location}`,
+      kind: "page",
+      label: title,
+      hint: location.includes("#") ? `${t("manual.name")} · ${page}` : t("manual.name"),
+      icon: "question",
+      run: () => openSection(location),
+    }));
 }
 
 function useItems(fsid: string | undefined, hits: Hit[] | undefined): Item[] {

@@ -4,6 +4,7 @@ import { useTranslation } from "react-i18next";
 import { queries } from "@/api/queries";
 import { PREFIX } from "@/base";
 import { Icon } from "@/icons";
+import { MANUAL } from "@/manual/links";
 import { signOut } from "./session";
 
 export function UserMenu({ onKeys }: { onKeys: () => void }) {
@@ -21,6 +22,9 @@ export function UserMenu({ onKeys }: { onKeys: () => void }) {
         <Menu.Item disabled>
           {name}
           {me && ` · ${t("user.role", { role: me.role })}`}
+        </Menu.Item>
+        <Menu.Item component="a" href={PREFIX + MANUAL} target="_blank">
+          {t("manual.name")}
         </Menu.Item>
         <Menu.Item component="a" href={`${PREFIX}/api/v2/docs`}>
           {t("user.apiDocs")}

@@ -8,6 +8,7 @@ import { PageLink, useFsid } from "@/app/links";
 import type { PageName } from "@/app/page";
 import { pageNamed } from "@/app/pages";
 import { Icon } from "@/icons";
+import { PageHelp } from "@/manual/links";
 import { BlockedIo } from "./BlockedIo";
 import { LostManagerBanner } from "./LostManager";
 import classes from "./Page.module.css";
@@ -47,6 +48,9 @@ export function Page({ page, object, summary, actions, lead, children }: Props) 
 
   return (
     <>
+      <div className={classes.help}>
+        <PageHelp page={page} />
+      </div>
       <nav className={classes.crumbs} aria-label={t("nav.breadcrumb")}>
         <ol>
           {cluster && (

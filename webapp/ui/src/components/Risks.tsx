@@ -5,6 +5,7 @@ import type { Action } from "@/api/action";
 import { usePlanOf } from "@/api/commands";
 import { risksOf } from "@/api/problem";
 import { accepting, canAccept, distinct, type Risk, riskKey } from "@/api/risks";
+import { ManualLink } from "@/manual/links";
 import classes from "./Sheet.module.css";
 import type { Check } from "./sheets";
 
@@ -51,6 +52,7 @@ export function Risks({ risks, accepted, toggle }: Acceptance) {
             <Checkbox
               color="red"
               label={risk.detail}
+              description={risk.manual && <ManualLink path={risk.manual} />}
               checked={accepted.includes(risk)}
               onChange={(event) => toggle(risk, event.currentTarget.checked)}
             />

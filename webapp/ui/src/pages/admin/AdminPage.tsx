@@ -9,6 +9,7 @@ import { Facts } from "@/components/Facts";
 import { Page } from "@/components/Page";
 import { type Tab, TabbedView } from "@/components/TabbedView";
 import { useIsLimited, useIsSuperuser } from "@/components/useCan";
+import { MANUAL, ManualLink } from "@/manual/links";
 import { AuditCard } from "./AuditCard";
 import { RolesCard } from "./RolesCard";
 import { ServersCard } from "./ServersCard";
@@ -46,6 +47,7 @@ export default function AdminPage() {
 }
 
 function AboutCard() {
+  const { t: common } = useTranslation();
   const { t } = useTranslation("admin");
   const query = useQuery(queries.info());
   return (
@@ -57,6 +59,7 @@ function AboutCard() {
             { label: t("about.host"), value: info.fqdn },
             { label: t("about.address"), value: info.ipaddr },
             { label: t("about.license"), value: t("about.licenseText") },
+            { label: common("manual.name"), value: <ManualLink path={MANUAL} label={PREFIX + MANUAL} /> },
             {
               label: t("about.docs"),
               value: (

@@ -11,6 +11,7 @@ import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import classes from "@/health/Health.module.css";
+import { ManualLink } from "@/manual/links";
 import { accept, type Finding, fix, fixScope, reopen } from "./findingSheets";
 import { Muted } from "./MutedCard";
 import { WithCode } from "./words";
@@ -151,6 +152,7 @@ function Origin({ row }: { row: Finding }) {
       <p className={classes.code}>
         <span>{row.id}</span>
         {row.read_at && <span>{t("checkup.read", { age: format.age(row.read_at, now) })}</span>}
+        <ManualLink path={row.manual} />
         {/^https?:/.test(row.source) && (
           <a className="calamari-link" href={row.source} target="_blank" rel="noreferrer">
             {t("checkup.source")}
