@@ -77,6 +77,12 @@ def test_forgetting_a_cluster_deletes_its_acceptances_and_its_history(risky):
     assert PastStateRecord.objects.filter(fsid=THEIRS).exists()
 
 
+def test_a_finding_names_its_section_of_the_manual(risky):
+    for path in (f"cluster/{OURS}/finding", "fleet_finding"):
+        sections = [row["manual"] for row in get(risky.admin, path)]
+        assert "/manual/findings.html#min_size_too_low" in sections
+
+
 def test_a_finding_alerts_unless_it_is_accepted(risky):
     rule = {"scope": "finding", "measure": "severity", "threshold": 2, "lasting": 0}
     number = risky.do("POST", "alert_rule", {"name": "Risk", "fsid": OURS, **rule})["id"]
@@ -95,6 +101,8 @@ def test_a_finding_alerts_unless_it_is_accepted(risky):
     assert any(
         it.startswith("Risk") and "own-pool has 3 replicas and min_size 1" in it for it in events
     )
+    assert any(it.startswith("Resolved: Risk") and "own-pool has 3" in it for it in events)
+    assert not [it for it in events if "Risk: " in it and LOW in it]
 
 
 def test_a_role_sees_and_accepts_only_the_findings_about_what_it_may_read(risky):

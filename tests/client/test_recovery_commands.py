@@ -50,6 +50,13 @@ def test_a_dry_run_shows_the_loss_and_the_risks_and_sends_nothing_else(scripted,
     assert [call.path for call in scripted.calls] == ["/api/v2/recovery_plan/vms/preview"]
 
 
+def test_a_risk_links_to_the_manual_of_the_server(scripted, typed):
+    risk = RISK | {"manual": "/manual/risks.html#writes_lost"}
+    scripted.listen((200, PREVIEW[1] | {"risks": [risk]}))
+    ran = typed("calamari recovery failover vms --dry-run")
+    assert f"Manual: {scripted.url}/manual/risks.html#writes_lost\n" in ran.out
+
+
 def test_a_script_accepts_no_risk_and_is_told_the_option(scripted, typed):
     scripted.listen(PREVIEW, REFUSAL)
     ran = typed("calamari recovery failover vms --yes")

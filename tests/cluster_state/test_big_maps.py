@@ -19,7 +19,7 @@ from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.cluster.sync_objects import BadSyncObject, SyncObject, SyncType
 from cthulhu.config import Config
 from cthulhu.remote.jobs import Jobs
-from tests.fixtures.service.world import FSID, World, config, osd_map
+from tests.fixtures.service.world import FSID, OTHER_FSID, World, config, osd_map, service
 
 pytestmark = pytest.mark.thorough
 
@@ -244,6 +244,20 @@ def test_readers_see_the_former_map_or_the_new_one_with_its_servers(
     assert looker.successful()
     assert seen == {(1, 1, 1), (2, 0, 0)}
     assert turns > 5
+
+
+def test_an_event_names_a_host_without_the_fsid_that_makes_its_id_unique(
+    world: World, settings: Config, wire: dict[str, Any]
+) -> None:
+    world.heartbeat("node0", service("osd", 0, OTHER_FSID))
+    cluster = Cluster(world, settings, wire)
+    cluster.hear(versions={"osd_map": 1})
+    cluster.wait_for(1)
+    cluster.hear(objects={"osd_map": wire_of(big_map(2, down=(3,)))})
+    cluster.wait_for(2)
+    gevent.sleep(0.5)
+    assert world.servers.fqdn_of_service(FSID, "osd", "3") == f"node0.{FSID}"
+    assert "OSD ceph.3 went down (on node0)" in [message for _, message in world.events()]
 
 
 def test_a_map_that_comes_with_an_event_does_not_overtake_one_that_is_being_taken(

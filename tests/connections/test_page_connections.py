@@ -251,7 +251,7 @@ def test_every_page_works_or_says_what_it_needs(
     assert "3\nall daemons running" in texts[""]
     assert "An agent on a host is optional" in texts["hosts"]
     assert "of this host need an agent on it" in texts["hosts/node1"]
-    assert "It is no host." in texts["hosts: Minion keys"]
+    assert "This key belongs to the Calamari server" in texts["hosts: Minion keys"]
     assert "These graphs need an agent" in texts["hosts/node1: Graphs"]
     assert "Highest commit latency" in texts[""]
     assert ("Images cannot be listed" in texts["images"]) == (profile == "read_only")

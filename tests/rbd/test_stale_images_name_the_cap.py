@@ -13,7 +13,7 @@ pytestmark = pytest.mark.slow
 WARNING = "lacks the OSD caps to list images"
 
 
-def test_the_warning_has_the_fix_and_a_change_asks_for_its_own_cap(calamari, ceph, images):
+def test_the_warning_leads_to_the_fix_and_a_change_asks_for_its_own_cap(calamari, ceph, images):
     def ctl(*words):
         return calamari.server.ctl("rbd", *words, check=False)
 
@@ -23,6 +23,9 @@ def test_the_warning_has_the_fix_and_a_change_asks_for_its_own_cap(calamari, cep
     try:
         stale = calamari.wait_for(lambda: WARNING in (it := ctl("list")).stderr and it, 90, 1)
         assert spec in stale.stdout
+        assert "| sed" not in stale.stderr
+        assert "rbd namespace list` shows how to fix this" in stale.stderr
+        assert "auth import -i -" in ctl("namespace", "list").stdout
         create = "create", f"{images.pool}/new", "--size", "1M"
         refusal = ctl(*create).stderr
         assert "profile rbd" in refusal

@@ -41,6 +41,7 @@ def test_a_host_that_was_down_at_its_grant_stays_absent_when_it_starts(site, fir
 
 def test_a_grant_that_is_no_longer_safe_says_so_within_15_s_and_raises_the_alert(site):
     path = site.granted("n2")
+    assert site.row(path).status.startswith("n2 may go down")
     site.wait(120)
     site.ceph.stop("osd.4")
     site.ceph.stop("osd.5")

@@ -33,6 +33,15 @@ NAMED_BY = {
     **{"cache_tier": "cache_pool", "user": "username"},
 }
 """Their ids are numbers, but people know them by this field."""
+NOUNS = {
+    "config": "option of the monitor",
+    "filesystem": "file system",
+    "mgr": "manager",
+    "nfs_cluster": "NFS cluster",
+    "server": "host",
+    "sync_object": "raw cluster map",
+}
+"""What operators call the resources whose names would tell them little."""
 OTHER_PATHS = {
     "pool_stats": "pool/stats",
     "pool_stats/{id}": "pool/{id}/stats",
@@ -104,7 +113,7 @@ def _reads(of: Resource) -> Iterator[tuple[str, Entry]]:
         # The docstring of a row may define it without naming it
         told = _first_sentence((isinstance(of.row, type) and of.row.__doc__) or "")
         if not any(word in told.lower() for word in of.name.split("_")):
-            told = f"one {of.name.replace('_', ' ')}"
+            told = f"one {NOUNS.get(of.name, of.name.replace('_', ' '))}"
         yield "get", read(f"{of.name}/{{id}}", "Show", told)
     for name, detail in of.details.items():
         path = f"{of.name}/{{id}}/{name}"

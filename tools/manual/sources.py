@@ -50,8 +50,14 @@ def _page(source: str, name: str) -> str:
     if source.endswith(".yaml"):
         return f"# {source}\n\n```yaml\n{text}```\n"
     parts = _CODE_BLOCK.split(text)
-    parts[::2] = [_LINK.sub(lambda link: _moved(link, source, name), it) for it in parts[::2]]
+    parts[::2] = [_prose(it, source, name) for it in parts[::2]]
     return "\n".join(_with_wide_lists("".join(parts))) + "\n"
+
+
+def _prose(text: str, source: str, name: str) -> str:
+    # GitHub needs a backslash before a bar in a table's code. Python-Markdown would print it
+    text = re.sub(r"`[^`]*`", lambda code: code[0].replace(r"\|", "|"), text)
+    return _LINK.sub(lambda link: _moved(link, source, name), text)
 
 
 def _moved(link: re.Match[str], source: str, name: str) -> str:

@@ -19,7 +19,9 @@ FILES = (
 
 
 def add_commands(parent: Parser) -> None:
-    parser = parent.add_command(WORD, HELP).add_command("plan", "Print the gain and the cost")
+    parser = parent.add_command(WORD, HELP).add_command(
+        "plan", "Print how much space balancing would gain, and how much data it would move"
+    )
     parser.set_defaults(offline=plan)
     parser.add_argument(
         "--from", dest="source", type=Path, required=True, metavar="DIR", help=FILES

@@ -30,7 +30,7 @@ class ConnectionProfileRow(msgspec.Struct):
 RESOURCE = Resource(
     name="connection_profile",
     scope=Scope.CLUSTER,
-    help="The sets of caps for the key of a `connection`, each with the command that creates it.",
+    help="The levels of access for a connection, each with the command that creates its key.",
     row=ConnectionProfileRow,
     is_global=True,
     serves_limited=True,

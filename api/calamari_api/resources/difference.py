@@ -38,8 +38,8 @@ RESOURCE = Resource(
     name="difference",
     scope=Scope.CLUSTER,
     combines=(Scope.OSD, Scope.POOL, Scope.CRUSH, Scope.CONFIG, Scope.LOG),
-    help="Compares the OSDs, the CRUSH map, the pools and the configuration at two times of the "
-    "last 30 days, whichever tool has changed them.",
+    help="The changes of OSDs, the CRUSH map, pools and options between two times of the "
+    "last 30 days, whichever tool has made them.",
     row=DifferenceRow,
     in_cluster=True,
     list_only=True,

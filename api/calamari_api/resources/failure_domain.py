@@ -54,7 +54,7 @@ class FailureDomainRow(msgspec.Struct, kw_only=True):
 RESOURCE = Resource(
     name="failure_domain",
     scope=Scope.OSD,
-    help="For each host, rack and data center: which PGs its loss makes unavailable, which cannot "
+    help="The effects of losing each host, rack or data center: which PGs its loss makes unavailable, which cannot "
     "heal, and how full the fullest OSD gets.",
     row=FailureDomainRow,
     in_cluster=True,

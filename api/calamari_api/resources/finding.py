@@ -74,7 +74,7 @@ class FindingAccept(Input):
     reason: Annotated[str, at_most(1000)]
     """Why the risk is acceptable"""
     until: Time
-    """When the finding counts again"""
+    """When the acceptance ends"""
 
 
 RESOURCE = Resource(
@@ -91,12 +91,17 @@ RESOURCE = Resource(
     written="accepted",
     commands={
         "accept": Operation(
-            "Accept the risk for a time: the finding then causes no alert",
+            "Accept the finding for a time: it then causes no alert",
             UPDATE,
             NEVER,
             FindingAccept,
             replies={204: None},
         ),
-        "reopen": Operation("End the acceptance", UPDATE, NEVER, replies={204: None}),
+        "reopen": Operation(
+            "Stop accepting the finding, so that it can cause an alert again",
+            UPDATE,
+            NEVER,
+            replies={204: None},
+        ),
     },
 )

@@ -29,7 +29,7 @@ class State(StrEnum):
 
 
 class HostReservationRow(msgspec.Struct, kw_only=True):
-    """The right to take one host down."""
+    """A reservation, which asks for permission to take one host down."""
 
     id: Uuid
     host: str
@@ -62,7 +62,7 @@ class HostReservationRow(msgspec.Struct, kw_only=True):
 
 class HostReservationCreate(AcceptsRisks, kw_only=True):
     host: HostName
-    """Its name as Ceph's daemons report it"""
+    """The host's name, as Ceph's daemons report it"""
     reason: Annotated[str, BLANK, at_most(200)] = ""
     """Why the host goes down"""
     expires_in: Duration = 7200
@@ -104,7 +104,7 @@ RESOURCE = Resource(
     ),
     commands={
         "release": Operation(
-            "Let the reservation end when the host is back, or withdraw it before its grant",
+            "Let the reservation end when the host is back, or withdraw it if it is not yet granted",
             UPDATE,
             NEVER,
             HostRelease,

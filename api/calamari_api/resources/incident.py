@@ -213,7 +213,7 @@ RESOURCE = Resource(
         Scope.RBD,
         Scope.S3,
     ),
-    help="Incidents, the newest first. Calamari opens one when health worsens or latency jumps, "
+    help="Incidents of worse health or slow I/O, the newest first. Calamari opens one when health worsens or latency jumps, "
     "saves the evidence, and ranks the suspects.",
     row=IncidentRow,
     in_cluster=True,

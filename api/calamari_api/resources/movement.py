@@ -71,7 +71,7 @@ class MovementRow(msgspec.Struct, kw_only=True):
     kind: Annotated[str, one_of(*KINDS)]
     headline: str
     continuous: bool
-    """It balances again whenever that is worth it, until it is cancelled"""
+    """Balance again whenever that gains enough space, until the movement is cancelled"""
     stage: Annotated[str, one_of(*map(str, Stage))]
     paused: bool
     is_window_closed: bool
@@ -101,7 +101,7 @@ class MovementRow(msgspec.Struct, kw_only=True):
     unpinned: list[str]
     """The ids of the first 1,000"""
     backfills_per_osd: int
-    """At the fixed pace: in how many backfills an OSD takes part at once, as source or target"""
+    """At the fixed pace: the most backfills that an OSD may have at once, as source or target"""
     pace: Pace = FIXED
     """`automatic` sets the number of backfills for each OSD by its latency"""
     automatic: AutomaticPace | None = None
@@ -109,7 +109,7 @@ class MovementRow(msgspec.Struct, kw_only=True):
     windows: list[str]
     """When PGs are released, such as `Mon-Fri 20:00-06:00` or `Sat,Sun`. Empty: always"""
     time_zone: str
-    """Of the windows, such as Europe/Berlin"""
+    """The time zone of the windows, such as Europe/Berlin"""
     max_latency_ms: float | None
     """While the clients' mean latency is above this, fewer PGs move at once, down to one"""
     latency_ms: float | None
@@ -130,7 +130,7 @@ class MovementCreate(Goal, kw_only=True):
     """`automatic` moves data as fast as the clients allow. It is the default unless a limit for
     backfills or latency is given"""
     backfills_per_osd: PerOsd | None = None
-    """For the fixed pace: in how many backfills an OSD takes part at once; 2 by default"""
+    """For the fixed pace: the most backfills that an OSD may have at once; 2 by default"""
     windows: Windows = []
     time_zone: Name = "UTC"
     max_latency_ms: Milliseconds | None = None
@@ -175,7 +175,7 @@ def _command(text: str) -> Operation:
 RESOURCE = Resource(
     name="movement",
     scope=Scope.CRUSH,
-    help="Moves data at a set pace: to balance the OSDs, to add or drain them, or after a change "
+    help="Movements of data at a set pace: to balance the OSDs, to add or drain them, or after a change "
     "of weights or rules. PGs are held in place by upmaps and released a few at a time. The list "
     "has the last 20, newest first.",
     row=MovementRow,
@@ -186,12 +186,16 @@ RESOURCE = Resource(
     timeout=300,
     written="paused",
     create=Operation("Start a movement", UPDATE, NEVER, MovementCreate, replies={201: MovementRow}),
-    update=Operation("Change its pace", UPDATE, NEVER, MovementUpdate, replies={200: MovementRow}),
+    update=Operation(
+        "Change the movement's pace", UPDATE, NEVER, MovementUpdate, replies={200: MovementRow}
+    ),
     commands={
-        "pause": _command("Release no more PGs; those that are backfilling finish"),
-        "resume": _command("Release PGs again"),
+        "pause": _command(
+            "Pause the movement, so that no new backfills start; those that are backfilling finish"
+        ),
+        "resume": _command("Resume the movement"),
         "cancel": _command(
-            "End it and restore the settings. The PGs stay where they are, unless Ceph's balancer "
+            "End the movement, and restore the settings that it has changed. The PGs stay where they are, unless Ceph's balancer "
             "is turned on again"
         ),
     },

@@ -37,7 +37,7 @@ class Goal(Input, kw_only=True):
     """balance: even out the OSDs by bytes. change: add, drain, or change weights and rules.
     take_over: pace the backfills that are already running"""
     max_bytes: Bytes | None = None
-    """Balancing moves no more than this; in a continuous one, each round does"""
+    """The most data that balancing may move. If it is continuous, this limits each round"""
     add: Annotated[list[Item], at_most(10_000)] = []
     """OSDs (osd.3) or buckets. Each of their OSDs that is out is marked in, and each with the CRUSH
     weight 0 gets its size as weight"""
@@ -70,7 +70,7 @@ class NewDisks(Input):
     count: Annotated[int, between(1, 200)]
     """The number of disks"""
     size: Annotated[Bytes, between(2**24, 2**50)]
-    """The size of each"""
+    """The size of each disk"""
     device_class: Item = "hdd"
     """Their device class"""
     parent: Item | None = None

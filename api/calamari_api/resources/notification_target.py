@@ -84,7 +84,7 @@ class NotificationTargetRow(msgspec.Struct):
     """Whether it gets each event, or one message for each problem and one for its end. The default is
     `events` for email and webhooks"""
     skip_expected: bool = False
-    """It gets no problem that Calamari's own work explains. Setting this also selects `problems`"""
+    """Leave out the problems that Calamari's own work causes. Setting this also selects `problems`"""
     ca_certificate: str | None = None
     """The CA that signs its server's certificate, as PEM. It replaces those of the system"""
 

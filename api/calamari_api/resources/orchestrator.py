@@ -65,7 +65,7 @@ class UpgradeRow(msgspec.Struct):
     """Daemons still to upgrade, in order"""
     paused: bool
     why: str
-    """Why it is paused, or what it waits for"""
+    """The reason for the pause, or what it waits for"""
     waiting_since: Time | None = None
     """When that wait began; null if the upgrade is not waiting"""
     image: str | None = None

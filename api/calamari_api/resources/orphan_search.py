@@ -112,7 +112,7 @@ RESOURCE = Resource(
     post_only=True,
     timeout=120,
     create=Operation(
-        "Compare the cluster's volumes with the lists of their platforms",
+        "Find volumes that Kubernetes, Proxmox or OpenStack no longer lists",
         READ,
         ALWAYS,
         OrphanSearch,

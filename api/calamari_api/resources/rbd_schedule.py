@@ -58,9 +58,9 @@ class RbdScheduleRow(msgspec.Struct):
     """How many of its snapshots each image keeps, from 1 to 500. Older ones are deleted unless
     they are protected or have clones"""
     enabled: bool
-    """false: paused"""
+    """Whether the schedule runs. Set it to false to pause the schedule"""
     include_owned: bool
-    """It also covers the volumes of Kubernetes and OpenStack, which cannot delete a volume while
+    """Also cover the volumes of Kubernetes and OpenStack, which cannot delete a volume while
     it has scheduled snapshots"""
     warning: str | None
     """How it affects such volumes; null: the last list of images had none"""

@@ -182,7 +182,7 @@ class RecoveryPlanRow(msgspec.Struct, kw_only=True):
     zones: list[str]
     """The RGW zones of the secondary cluster to watch"""
     target_age: int
-    """The seconds that a copy may be old"""
+    """The highest acceptable age of a copy, in seconds"""
     mirrors_new_images: bool
     """Calamari mirrors images as they appear. `set_up` turns it on"""
     drill_every: int | None
@@ -252,16 +252,16 @@ class RecoveryMove(AcceptsRisks, kw_only=True):
     cluster that is not active, and a failback goes to the cluster with outdated images, or else to
     the plan's primary"""
     images: Ids = []
-    """By default, all images of the plan"""
+    """The images to include. By default, all images of the plan"""
 
 
 class RecoveryPreview(Input, kw_only=True):
     kind: Annotated[str, one_of(*map(str, MOVES))]
     """The operation to show"""
     to: Cluster | Unset = UNSET
-    """As for the operation"""
+    """The cluster in which the images would become primary. The default is that of the operation"""
     images: Ids = []
-    """By default, all images of the plan"""
+    """The images to include. By default, all images of the plan"""
 
 
 def _starts(text: str, body: type[Input] | None = None) -> Operation:
@@ -298,7 +298,7 @@ RESOURCE = Resource(
     delete=Operation("Delete the plan. Mirroring goes on", DELETE, NEVER, replies={204: None}),
     commands={
         "check": Operation(
-            "Read both clusters now, and judge the plan again",
+            "Read both clusters now, and check whether the plan is ready",
             READ,
             ALWAYS,
             replies={200: RecoveryPlanRow},

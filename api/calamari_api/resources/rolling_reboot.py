@@ -53,7 +53,7 @@ class RollingRebootRow(msgspec.Struct, kw_only=True):
     windows: list[str]
     """When work on a host may begin, such as `Sat 20:00-06:00`. Empty: always"""
     time_zone: str
-    """Of the windows, such as Europe/Berlin"""
+    """The time zone of the windows, such as Europe/Berlin"""
     user: str
     started_at: Time
     ended_at: Time | None
@@ -61,13 +61,13 @@ class RollingRebootRow(msgspec.Struct, kw_only=True):
 
 class RollingRebootCreate(AcceptsRisks, kw_only=True):
     hosts: Annotated[list[HostName], at_most(10_000)] = []
-    """By default, all managed hosts of the cluster"""
+    """The hosts to reboot. By default, all managed hosts of the cluster"""
     update_packages: bool = True
     """Update all packages except Ceph's before the reboot"""
     only_if_needed: bool = False
     """Do not reboot a host that reports that it needs no reboot"""
     return_within: Duration = 1800
-    """The series halts if a daemon is not back this long after its host's reboot"""
+    """The rolling reboot halts if a daemon is not back this long after its host's reboot"""
     windows: Windows = []
     time_zone: Name = "UTC"
 
@@ -79,7 +79,7 @@ def _command(text: str) -> Operation:
 RESOURCE = Resource(
     name="rolling_reboot",
     scope=Scope.ORCHESTRATOR,
-    help="Updates the packages of managed hosts and reboots them, one failure domain at a time. "
+    help="Rolling reboots, which update and reboot managed hosts one failure domain at a time. "
     "Each host gets a `host_reservation`. The list has the last 20, newest first.",
     row=RollingRebootRow,
     in_cluster=True,
@@ -96,8 +96,10 @@ RESOURCE = Resource(
         replies={201: RollingRebootRow},
     ),
     commands={
-        "pause": _command("Begin no further update or reboot"),
-        "resume": _command("Go on after a pause or a halt; a step that has failed is tried again"),
-        "cancel": _command("End the series when the hosts that are rebooting are back"),
+        "pause": _command("Pause the rolling reboot, so that no further update or reboot begins"),
+        "resume": _command(
+            "Resume a rolling reboot that is paused or has halted; a step that has failed is tried again"
+        ),
+        "cancel": _command("End the rolling reboot when the hosts that are rebooting are back"),
     },
 )

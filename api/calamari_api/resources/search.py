@@ -74,7 +74,9 @@ RESOURCE = Resource(
         Parameter("text", Annotated[str, at_most(200)], "Words that must all occur, in any case"),
         Parameter("prefer", Cluster, "The cluster whose objects come first among equal matches"),
         Parameter(
-            "storage", bool, "false leaves out what has to be read from Ceph, and never waits"
+            "storage",
+            bool,
+            "Also search what has to be read from Ceph. With false, the search never waits",
         ),
         LABEL,
     ),

@@ -25,7 +25,7 @@ LONGEST = 90 * 86400
 
 
 class SilenceRow(msgspec.Struct, kw_only=True):
-    """A silence covers what matches all of its `fsid`, `host` and `labels`."""
+    """A silence. It covers what matches all of its `fsid`, `host` and `labels`."""
 
     id: str
     fsid: str | None
@@ -38,7 +38,7 @@ class SilenceRow(msgspec.Struct, kw_only=True):
     starts_at: Time
     ends_at: Time
     reason: str
-    """Why nobody needs to be told"""
+    """The reason for the silence"""
     user: str
     """Who has created it"""
 
@@ -51,9 +51,9 @@ class SilenceCreate(Input, kw_only=True):
     host: Annotated[str, matching(HOST)] | Unset = UNSET
     labels: dict[str, LabelValue] = {}
     starts_at: Time | Unset = UNSET
-    """When it begins; by default now"""
+    """When the silence begins; by default now"""
     duration: Annotated[Seconds, between(1, LONGEST)]
-    """How long it lasts, up to 90 days"""
+    """How long the silence lasts, up to 90 days"""
     reason: Annotated[str, at_most(200)]
 
     def check(self) -> None:

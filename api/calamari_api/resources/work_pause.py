@@ -20,9 +20,9 @@ class WorkPauseRow(msgspec.Struct, kw_only=True):
     cluster: str
     """The name of the cluster"""
     paused: bool
-    """Calamari begins no automatic change, and grants no host"""
+    """Calamari begins no automatic change, and grants no host reservation"""
     reason: str = ""
-    """Why it is paused"""
+    """The reason for the pause"""
     user: str | None = None
     since: Time | None = None
     after_restore: bool = False
@@ -37,7 +37,7 @@ class WorkPauseUpdate(Input):
 RESOURCE = Resource(
     name="work_pause",
     scope=Scope.ORCHESTRATOR,
-    help="The pause of Calamari's automatic changes, for each cluster. A step that has begun is "
+    help="The clusters, and whether Calamari's automatic changes are paused in each. A step that has begun is "
     "finished, and your own calls still work.",
     row=WorkPauseRow,
     is_global=True,

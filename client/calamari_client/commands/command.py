@@ -49,13 +49,13 @@ ACCEPT_RISK = argument(
     "--accept-risk",
     "accept_risks",
     str,
-    "Proceed despite this risk, as a refusal names it. Repeat it for several. Any other still refuses",
+    "Accept this risk, which a refusal has named. Repeat the option for several risks. All other checks still apply",
     action="append",
     metavar="CODE",
 )
 SPECS = "cluster_spec", "service_file", "service_plan"
 """Their errors have several lines, and name the fields of a spec."""
-WATCH = "Read it again every two seconds, until Ctrl-C"
+WATCH = "Repeat the command every two seconds, until Ctrl-C"
 EXIT_STATUS = "Exit with 0 if nothing changed, 3 if something did, and 4 if the outcome is unknown"
 
 

@@ -187,7 +187,7 @@ SUBJECTS = (
         Command("tree", help="Show the OSDs below their CRUSH buckets", run=osd_tree),
         setting("in", "Mark OSDs in, so that data moves to them", ACCEPT_RISK, **{"in": True}),
         setting("out", "Mark OSDs out, so that their data moves to others", ACCEPT_RISK, **{"in": False}),
-        setting("down", "Mark OSDs down. One that runs marks itself up again", ACCEPT_RISK, up=False),
+        setting("down", "Mark OSDs down. A running OSD marks itself up again", ACCEPT_RISK, up=False),
         command("move", "move", OSD, DESTINATION),
         command("ok-to-stop", "get ok_to_stop", OSDS, judging.FAIL_ON, run=as_a_group),
         command("safe-to-destroy", "get safe_to_destroy", OSDS, judging.FAIL_ON, run=as_a_group),

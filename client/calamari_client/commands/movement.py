@@ -155,7 +155,7 @@ SUBJECTS = (
         command("list", "list", columns=MOVEMENTS),
         command("show", "get", ID, run=_show),
         command("balance", "create", WINDOWS, fixed={"kind": "balance"}, without=f"{CHANGE} force accept_risks",
-                help="Even out the OSDs by bytes", says=STARTED),
+                help="Move PGs from the fullest OSDs to the emptiest", says=STARTED),
         command("change", "create", *GOAL, WINDOWS, fixed={"kind": "change"}, without=BALANCE,
                 help="Add or drain OSDs, or change weights and rules", says=STARTED),
         command("take-over", "create", WINDOWS, fixed={"kind": "take_over"}, without=f"{CHANGE} {BALANCE}",

@@ -22,7 +22,7 @@ TASKS = (
     ),
     Task(
         "See what needs attention",
-        "status fleet search health alert incident checkup finding event log crash difference request",
+        "status fleet search health problems alert silence incident checkup finding event log crash difference request",
         ("fleet --label site=berlin", "health --cluster prod --watch"),
     ),
     Task(
@@ -37,20 +37,20 @@ TASKS = (
     ),
     Task(
         "Provide storage",
-        "rbd fs subvolume nfs s3 cephx used-by",
+        "rbd fs subvolume nfs s3 cephx used-by owners orphans",
         ("rbd create rbd/disk1 --size 10G",),
     ),
     Task("Prepare for the loss of a site", "recovery", ("recovery failover vms --dry-run",)),
     Task(
         "Deploy and maintain hosts",
-        "server key host service daemon disk upgrade reservation reboot orchestrator declared plan apply mgr-module",
+        "server key host service daemon disk upgrade reservation reboot work work-pause orchestrator declared plan apply mgr-module",
         ("daemon restart osd.3",),
     ),
     Task("Write scripts", "api ceph run completion", ("ceph osd perf",)),
 )
 OTHERS = "Administer Calamari"
 OPTIONS = {
-    "--cluster CLUSTER": "The cluster's name, its fsid, or the beginning of that",
+    "--cluster CLUSTER": "The cluster's name, its fsid, or the start of its fsid",
     "-o json, -o yaml": "Print one document; --json and --format do the same",
     "-h, --help": "After a command, it shows that command's own options",
 }
@@ -69,7 +69,8 @@ def overview(program: str, description: str, commands: Mapping[str, str], epilog
         ]
         lines += [f"  $ {program} {example}" for example in task.examples]
     lines += ["", "Options of all commands:", *(_entry(*pair) for pair in OPTIONS.items()), ""]
-    lines += ["Ceph's spellings work too, such as `osd pool ls` and `orch ps`.", epilog]
+    lines += ["Ceph's spellings work too, such as `osd pool ls` and `orch ps`."]
+    lines += ["The manual is at /manual/ on the Calamari server.", epilog]
     return "\n".join(lines).rstrip() + "\n"
 
 

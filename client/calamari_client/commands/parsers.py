@@ -99,7 +99,7 @@ def suggestion(word: str, known: Iterable[str]) -> str:
 def add_common_options(parser: Parser) -> Any:
     """Groups have them too, so that they can stand in any position. Returns their section."""
     common = parser.add_argument_group("common options", argument_default=argparse.SUPPRESS)
-    text = "The cluster's name, its fsid, or the beginning of that"
+    text = "The cluster's name, its fsid, or the start of its fsid"
     common.add_argument("--cluster", help=text)
     parser.offers["cluster"] = "cluster"
     text = "Print one JSON document, and send progress to stderr"

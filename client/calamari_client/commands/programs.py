@@ -46,7 +46,7 @@ def run(options: argparse.Namespace, calls: Calls) -> Any:
     return {"request_id": request, "out": "".join(texts), "status": calls.status}
 
 
-CEPH = "Run `ceph` with these words, and pass on its output and exit status"
+CEPH = "Run `ceph` with these arguments, and pass on its output and exit status"
 RUN = "Run a long ceph, rbd or radosgw-admin command as a request, and follow its output"
 # fmt: off
 SUBJECTS = (

@@ -20,11 +20,12 @@ def _unreadable_pools(calls: Calls) -> list[str]:
         rows = calls.read("rbd_namespace")
     except ClientError:
         return []
-    return [
-        f"{row['id']}: {columns.problem_of(row)}"
-        for row in rows
-        if row["problem"] and not row["mirroring"]
-    ]
+    unreadable = [row for row in rows if row["problem"] and not row["mirroring"]]
+    lines = [f"{row['id']}: {row['problem']['message']}" for row in unreadable]
+    # The command that adds caps fills several lines, and would bury the list
+    if any(row["problem"]["fix"] for row in unreadable):
+        lines.append(f"`{calls.program} rbd namespace list` shows how to fix this")
+    return lines
 
 
 IMAGE = argument("IMAGE", "id", parse.image, "The image, as pool/image or pool/namespace/image")

@@ -71,10 +71,10 @@ def _switch(options: argparse.Namespace, calls: Calls) -> Row:
 SUBJECTS = (
     Subject("work", "work", id=False, commands=[
         command("", "list", LABEL, only=True, run=_list,
-                help="List all unfinished work, what it waits for, and what needs a person"),
+                help="List unfinished work, such as upgrades and reboots, and what each waits for"),
         command("pause", "update", resource=PAUSE, fixed={"paused": True}, run=_switch,
                 help="Pause all automatic changes of a cluster"),
         command("resume", "update", resource=PAUSE, fixed={"paused": False}, without="reason", run=_switch,
-                help="Let the work of a cluster go on")]),
+                help="Resume the automatic changes of a cluster")]),
 )
 # fmt: on

@@ -48,7 +48,7 @@ def _osds(view: ClusterView, old: OsdMap, new: OsdMap) -> Iterator[Finding]:
             continue
         fqdn = _fqdn_of_osd(view, osd_id, old, new)
         name = f"OSD {view.name}.{osd_id}"
-        for severity, message in _osd_changes(name, _on(fqdn), was, is_, old.epoch):
+        for severity, message in _osd_changes(name, _on(view, fqdn), was, is_, old.epoch):
             yield Finding(
                 severity,
                 message,
@@ -136,7 +136,7 @@ def _about_mon(
     topic: str = "ceph/mon/propertyChanged",
 ) -> Finding:
     fqdn = view.servers.fqdn_of_service(view.fsid, "mon", name)
-    message = f"Mon '{view.name}.{name}' {words}{_on(fqdn)}"
+    message = f"Mon '{view.name}.{name}' {words}{_on(view, fqdn)}"
     matter = None if severity is Severity.INFO else f"mon.{name}"
     return Finding(severity, message, fqdn, "mon", name, topic, matter=matter)
 
@@ -179,8 +179,10 @@ def _severity_of_level(level: str) -> Severity:
     return Severity.ERROR if level == "HEALTH_ERR" else Severity.WARNING
 
 
-def _on(fqdn: str | None) -> str:
-    return f" (on {fqdn})" if fqdn else ""
+def _on(view: ClusterView, fqdn: str | None) -> str:
+    """Name the host, without the fsid that tells hosts of the same name in two clusters apart."""
+    host = (fqdn or "").removesuffix(f".{view.fsid}")
+    return f" (on {host})" if host else ""
 
 
 _RULES: dict[SyncType, Callable[[ClusterView, Any, Any], Iterator[Finding]]] = {

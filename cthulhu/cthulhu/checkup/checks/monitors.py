@@ -87,7 +87,10 @@ def osd_maps_not_trimmed(kept: KeptOsdMaps) -> Iterator[Found]:
 )
 def no_standby_manager(managers: Managers, osd_map: OsdMap) -> Iterator[Found]:
     if not managers.standbys and osd_hosts(osd_map) > 1:
-        yield Found("No manager is on standby", "Run a second manager on another host.")
+        yield Found(
+            "If the active manager fails, no other can take over",
+            "Run a second manager on another host.",
+        )
 
 
 @check(

@@ -16,6 +16,14 @@ from ..facts import PoolUsage
 PROFILES = f"{DOCS}rados/operations/erasure-code/#erasure-code-profiles"
 
 
+def _shortage(spread: Spread) -> str:
+    domain = "OSD" if spread.domain == OSD else spread.domain
+    plural = "" if spread.needed == 1 or domain.endswith("s") else "s"
+    needed = f"{spread.needed} {domain}{plural}"
+    bucket = f"the bucket '{spread.within}'"
+    return f"The CRUSH rule needs {needed}, and {bucket} has only {spread.available}"
+
+
 def _named(pools: Sequence[Pool]) -> str:
     names = listed([it.name for it in pools], 10)
     return f"The pool {names} has" if len(pools) == 1 else f"The pools {names} have"
@@ -92,8 +100,7 @@ def cannot_heal(osd_map: OsdMap) -> Iterator[Found | Unknown]:
             # Three replicas on three hosts are how small clusters are meant to be built
             is_usual = pool.type != ERASURE and spread.available >= spread.needed
             yield Found(
-                f"{_named(each[0])} {shape_of(osd_map, pool)}. The rule needs {spread.needed} of the "
-                f"type {spread.domain} in {spread.within}, and there are {spread.available}",
+                f"{_named(each[0])} {shape_of(osd_map, pool)}. {_shortage(spread)}",
                 "",
                 _key(osd_map, pool),
                 severity=INFO if is_usual else WARNING,

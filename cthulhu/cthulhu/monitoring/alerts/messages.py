@@ -42,13 +42,23 @@ class Reasons(dict[str, Mapping[str, str]]):
     """For the summaries of alerts: by the name of each measure in `EXPLAINED`, and by the object."""
 
 
+class FindingTexts(dict[str, str]):
+    """What each finding says, by its id, which alone would tell an operator nothing."""
+
+    def renew(self, current: Mapping[str, str], firing: set[str]) -> None:
+        """Take the current texts. Keep those of firing alerts, for the message about their end."""
+        for identifier in self.keys() - firing:
+            del self[identifier]
+        self.update(current)
+
+
 def phrase(scope: str, identifier: str, view: ClusterView) -> str:
     """The name as event messages write it."""
     if scope == Scope.OSD:
         return f"OSD {view.name}.{identifier}"
     name = name_of(scope, identifier, view)
     if scope == FINDING.scope:
-        return f"finding '{name}' in {view.name}"
+        return f"finding '{view.state(FindingTexts).get(identifier, name)}' in {view.name}"
     if scope == STALLED.scope:
         return f"the wait of {name}"
     if scope == MIRROR_OVERDUE.scope:

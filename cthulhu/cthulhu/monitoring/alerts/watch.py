@@ -194,6 +194,9 @@ class AlertWatch:
         objects, values, times, is_complete, reasons, may_exist, _ = sampled
         if messages.measure_of(rule) in (*EXPLAINED, FINDING):
             cluster.view.state(messages.Reasons)[rule.measure] = reasons
+        if rule.scope == FINDING.scope:
+            firing = {alert.object for alert in self.firing() if alert.fsid == cluster.fsid}
+            cluster.view.state(messages.FindingTexts).renew(reasons, firing)
         moment, pause = now(), Yielder()
         for begin in range(0, len(objects), BATCH):
             if not self._still_exists(rule, cluster):
@@ -261,9 +264,9 @@ class AlertWatch:
             if not self.mutes.is_quiet(alert.key):
                 name = messages.phrase(rule.scope, alert.object, cluster.view)
                 why = None if severity is Severity.RECOVERY else reasons.get(alert.object)
-                message = sentence(rule, alert, name) + (f": {why}" if why else "")
-                if why and rule.scope == FINDING.scope:  # its id alone tells an operator nothing
-                    message = f"{rule.name}: {why} ({name})"
+                message = sentence(rule, alert, name)
+                if why and rule.scope != FINDING.scope:  # a finding's name is its reason
+                    message += f": {why}"
                 self._emit(severity, message, rule, alert)
         self._store.run(table.record, changes.began, [alert.key for alert in over])
 
