@@ -74,9 +74,11 @@ function Item({ row }: { row: Finding }) {
         <Buttons row={row} />
       </div>
       <div className={classes.body}>
-        <p>{row.evidence}.</p>
         <p>
-          {row.consequence} <WithCode text={row.advice} />
+          <WithCode text={row.evidence} />.
+        </p>
+        <p>
+          <WithCode text={row.consequence} /> <WithCode text={row.advice} />
         </p>
         <Origin row={row} />
       </div>
@@ -93,13 +95,13 @@ function Group({ remedy, rows }: { remedy: string; rows: [Finding, ...Finding[]]
       </div>
       <div className={classes.body}>
         <p>
-          {rows[0].consequence} <WithCode text={remedy} />
+          <WithCode text={rows[0].consequence} /> <WithCode text={remedy} />
         </p>
         <ul className={classes.list}>
           {rows.map((row) => (
             <li key={row.id} className={classes.check}>
               <p>
-                {row.evidence}.<WithCode text={row.advice.slice(remedy.length)} />
+                <WithCode text={row.evidence} />.<WithCode text={row.advice.slice(remedy.length)} />
               </p>
               <div className={classes.head}>
                 <Origin row={row} />
