@@ -17,6 +17,7 @@ import { StateMark } from "@/components/StateMark";
 import { useServerList } from "@/components/useServerList";
 import { VerdictMark } from "@/components/VerdictMark";
 import { Phase } from "@/requests/phases";
+import { ManualLink } from "@/manual/links";
 import { fleet } from "./data";
 
 interface Props {
@@ -160,7 +161,7 @@ function Findings({ label }: Props) {
             {
               key: "title",
               title: t("column.what"),
-              cell: ({ title, consequence, clusters, occurrences }) => (
+              cell: ({ title, consequence, clusters, occurrences, manual }) => (
                 <details className="calamari-break">
                   <summary>
                     {title}{" "}
@@ -168,7 +169,9 @@ function Findings({ label }: Props) {
                       · {clusters.length > 3 ? t("inClusters", { number: clusters.length }) : clusters.join(", ")}
                     </span>
                   </summary>
-                  <p>{consequence}</p>
+                  <p>
+                    {consequence} <ManualLink path={manual} />
+                  </p>
                   {occurrences.map(({ fsid, cluster, finding, evidence, stale }) => (
                     <p key={`${fsid} ${finding}`}>
                       <PageLink page="health" fsid={fsid} search={{ tab: "checkup" }} className="calamari-inlink">

@@ -11,6 +11,7 @@ import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import classes from "@/health/Health.module.css";
+import { ManualLink } from "@/manual/links";
 import { accept, type Finding, fix, fixScope, reopen } from "./findingSheets";
 import { Muted } from "./MutedCard";
 import { WithCode } from "./words";
@@ -73,9 +74,11 @@ function Item({ row }: { row: Finding }) {
         <Buttons row={row} />
       </div>
       <div className={classes.body}>
-        <p>{row.evidence}.</p>
         <p>
-          {row.consequence} <WithCode text={row.advice} />
+          <WithCode text={row.evidence} />.
+        </p>
+        <p>
+          <WithCode text={row.consequence} /> <WithCode text={row.advice} />
         </p>
         <Origin row={row} />
       </div>
@@ -92,13 +95,13 @@ function Group({ remedy, rows }: { remedy: string; rows: [Finding, ...Finding[]]
       </div>
       <div className={classes.body}>
         <p>
-          {rows[0].consequence} <WithCode text={remedy} />
+          <WithCode text={rows[0].consequence} /> <WithCode text={remedy} />
         </p>
         <ul className={classes.list}>
           {rows.map((row) => (
             <li key={row.id} className={classes.check}>
               <p>
-                {row.evidence}.<WithCode text={row.advice.slice(remedy.length)} />
+                <WithCode text={row.evidence} />.<WithCode text={row.advice.slice(remedy.length)} />
               </p>
               <div className={classes.head}>
                 <Origin row={row} />
@@ -151,6 +154,7 @@ function Origin({ row }: { row: Finding }) {
       <p className={classes.code}>
         <span>{row.id}</span>
         {row.read_at && <span>{t("checkup.read", { age: format.age(row.read_at, now) })}</span>}
+        <ManualLink path={row.manual} />
         {/^https?:/.test(row.source) && (
           <a className="calamari-link" href={row.source} target="_blank" rel="noreferrer">
             {t("checkup.source")}
