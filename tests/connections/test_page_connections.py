@@ -247,7 +247,7 @@ def test_every_page_works_or_says_what_it_needs(
     with connected(bare, ceph, profile):
         texts = walk(operator)
     assert {where: text for where, text in texts.items() if FAILED.search(text)} == {}
-    assert "3\nall daemons running" in texts[""]
+    assert "3\nAll daemons running" in texts[""]
     assert "An agent on a host is optional" in texts["hosts"]
     assert "of this host need an agent on it" in texts["hosts/node1"]
     assert "This key belongs to the Calamari server" in texts["hosts: Minion keys"]

@@ -108,10 +108,14 @@ def all_pages(browser: Browser, url: str, state: Any, fsid: str) -> list[str]:
     return found
 
 
-def add_history(port: int, fsid: str) -> None:
-    """The demo is minutes old, and the overview's graphs show an hour."""
+def add_history(port: int, fsid: str, used_bytes: int) -> None:
+    """The demo is minutes old, but the overview's graphs show an hour, and its forecast needs days."""
     now, noise = int(time.time()) // 10 * 10, random.Random(0)
     with socket.create_connection(("127.0.0.1", port)) as carbon:
+        for back in range(1, 7 * 24 * 60):
+            value = used_bytes * (1 - back / (20 * 24 * 60))
+            line = f"ceph.cluster.{fsid}.df.total_used_raw_bytes {value:.0f} {now - 60 * back}\n"
+            carbon.sendall(line.encode())
         for phase, (name, usual) in enumerate(RATES.items()):
             for back in range(360):
                 value = usual * (1 + 0.4 * math.sin(back / 25 + phase) + noise.uniform(-0.2, 0.2))
@@ -144,7 +148,10 @@ def filled_demo() -> Iterator[Any]:
                     calamari.admin.post(f"{PATH}/release")
                     quotas = calamari.cluster_path("quota?fill__gt=0.9")
                     calamari.wait_for(lambda: calamari.admin.get(quotas).json(), 400, 5)
-                    add_history(PORTS["carbon-port"], calamari.fsid)
+                    used = demo.ceph.command("df")["stats"]["total_used_raw_bytes"]
+                    add_history(PORTS["carbon-port"], calamari.fsid, used)
+                    calamari.admin.rows(calamari.cluster_path("finding"))
+                    calamari.admin.get(calamari.cluster_path("capacity"))
                     yield demo.described()
         finally:
             subprocess.run([*command, "stop", *options], check=False)

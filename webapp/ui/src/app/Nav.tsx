@@ -1,5 +1,6 @@
 import { Link, useMatches, useSearch } from "@tanstack/react-router";
 import { useTranslation } from "react-i18next";
+import { useCluster } from "@/api/clusters";
 import { useLacksService } from "@/api/services";
 import { Icon } from "@/icons";
 import classes from "./Nav.module.css";
@@ -21,6 +22,7 @@ export function Nav({ fsid, opened, onClose }: Props) {
   const { narrowNav } = usePreferences();
   const readable = useReadablePages().filter((page) => pageHref(page, fsid));
   const lacks = useLacksService(fsid);
+  const cluster = useCluster(fsid ?? "")?.name ?? "";
   const current = useMatches({ select: (matches) => matches.at(-1)?.staticData.page });
   const entries = (pages: PageDefinition[]) =>
     pages.map((page) => <Entries key={page.name} page={page} fsid={fsid} onClick={onClose} />);
@@ -48,7 +50,7 @@ export function Nav({ fsid, opened, onClose }: Props) {
           {GROUPS.map((group) => {
             const pages = readable.filter((page) => page.group === group);
             const unused = pages.filter(({ service }) => service && lacks(service));
-            const title = t(`nav.group.${group}`);
+            const title = t(`nav.group.${group}`, { cluster });
             if (pages.length === 0) return null;
             return (
               <div key={group} className={classes.group}>

@@ -48,9 +48,6 @@ export function Page({ page, object, summary, actions, lead, children }: Props) 
 
   return (
     <>
-      <div className={classes.help}>
-        <PageHelp page={page} />
-      </div>
       <nav
         className={classes.crumbs}
         aria-label={t("nav.breadcrumb")}
@@ -76,6 +73,9 @@ export function Page({ page, object, summary, actions, lead, children }: Props) 
         </Title>
         {summary}
         {actions && <div className={classes.actions}>{actions}</div>}
+        <div className={classes.help}>
+          <PageHelp page={page} />
+        </div>
       </div>
       {lead && <p className={classes.lead}>{lead}</p>}
       {fsid && overview && <ReadOnlyNote fsid={fsid} where="page" />}

@@ -17,7 +17,7 @@ import { fleet } from "./data";
 import classes from "./Fleet.module.css";
 import { useClusterActions } from "./sheets";
 
-const COLUMNS = ["name", "state", "attention", "osds", "used", "io", "host", "version"] as const;
+const COLUMNS = ["name", "state", "attention", "osds", "used", "io", "host"] as const;
 /** So many rows fill a screen, and are rendered before the others. */
 const FIRST_ROWS = 16;
 
@@ -62,14 +62,14 @@ export function FleetTab({ label }: { label: string }) {
 }
 
 function Cluster({ row, name, actions }: { row: FleetRow; name: string; actions: RowAction[] | undefined }) {
-  const labels = labelPairs(row.labels).join(" · ");
+  const facts = [...row.versions, ...labelPairs(row.labels)].join(" · ");
   return (
     <tr data-testid="fleet-cluster" data-fsid={row.id} data-lost={row.stale || undefined}>
-      <th scope="row" data-column="name" title={[name, labels, row.id].filter(Boolean).join("\n")}>
+      <th scope="row" data-column="name" title={[name, facts, row.id, ...row.version_risks].filter(Boolean).join("\n")}>
         <PageLink page="overview" fsid={row.id}>
           {name}
         </PageLink>
-        <small>{labels}</small>
+        <small>{facts}</small>
       </th>
       <td data-column="state">
         <ClusterVerdict row={row} />
@@ -95,15 +95,18 @@ function Attention({ row }: { row: FleetRow }) {
     row.work[0]?.headline,
   ].filter(Boolean);
   return (
-    <td data-column="attention" colSpan={row.stale ? 6 : 1} title={concerns.map(({ title }) => title).join("\n")}>
-      {worst ? (
-        <AddressLink address={worst.page} className={classes.sentence}>
-          {worst.title}
-        </AddressLink>
-      ) : (
-        <span className="calamari-quiet">{t("nothing")}</span>
-      )}
-      <small>{notes.join(" · ")}</small>
+    <td data-column="attention" colSpan={row.stale ? 5 : 1} title={concerns.map(({ title }) => title).join("\n")}>
+      <div className={classes.lines}>
+        {" "}
+        {worst ? (
+          <AddressLink address={worst.page} className={classes.sentence}>
+            {worst.title}
+          </AddressLink>
+        ) : (
+          <span className="calamari-quiet">{t("nothing")}</span>
+        )}{" "}
+        <small>{notes.join(" · ")}</small>
+      </div>
     </td>
   );
 }
@@ -143,10 +146,6 @@ function Figures({ row }: { row: FleetRow }) {
         {host.state === "ok" && row.safe_reached_at && (
           <small>{t("fact.until", { day: format.day(row.safe_reached_at) })}</small>
         )}
-      </td>
-      <td data-column="version" title={[...row.versions, ...row.version_risks].join("\n")}>
-        {row.versions.join(", ") || unknown}
-        {row.version_risks.length > 0 && <small>{t("fact.risks", { count: row.version_risks.length })}</small>}
       </td>
     </>
   );
