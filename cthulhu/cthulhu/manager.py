@@ -57,6 +57,10 @@ from .provisioning.diamond import DiamondKeeper
 from .rados.holds.keeper import Holds
 from .rados.pools import kinds as pool_kinds
 from .recovery.keeper import RecoveryKeeper
+from .report.activities import Activities
+from .report.assessment import Assessments
+from .report.mailing import ReportMailer
+from .report.reports import Reports
 from .standby.lease import Lease
 from .standby.servers import ManagementServers
 from .storage.cephfs import kinds as cephfs_kinds
@@ -180,6 +184,13 @@ class Manager(Core):
             self.work,
             self.recovery,
         )
+        self.reports = Reports(
+            store,
+            self.cluster_table,
+            Activities(store, self.incidents, self.work, self.recovery),
+            Assessments(store, self.checkups, config.whisper_path),
+        )
+        self.report_mailer = ReportMailer(self.reports, self.notifier, eventer, self.labels.of)
         for kinds in (pool_kinds, rbd_kinds, cephfs_kinds, subvolume_kinds, nfs_kinds, s3_kinds):
             kinds.register(requests)
         muting.register(requests)
@@ -196,6 +207,7 @@ class Manager(Core):
             *(fs_schedules, self.movements, self.surveys),
             *(self.checkups, self.history, self.incidents),
             *(self.maintenance, self.recovery, self.labels, self.problems),
+            *(self.reports, self.report_mailer),
         ):
             feature.register(self.hooks)
 

@@ -36,7 +36,7 @@ NO_FSID = "00000000-0000-4000-8000-000000000000"
 WITHOUT_OBJECTS = {
     *("", "connection_profile", "daemon_type", "docs", "event_count", "schema", "ui"),
     *("auth", "graphite", "preview", "stream"),  # which have tests of their own
-    *("fleet", "fleet_finding", "fleet_incident", "search", "work"),  # as these have
+    *("fleet", "fleet_finding", "fleet_incident", "report", "search", "work"),  # as these have
 }
 TAKEN_NAMES = {
     "PUT /api/v2/cluster_spec/{id}",

@@ -6,6 +6,8 @@ A new command needs a line in LINES, if it has a `run` of its own.
 from __future__ import annotations
 
 import argparse
+import csv
+import io
 import re
 import shlex
 from contextlib import suppress
@@ -40,6 +42,7 @@ fleet findings
 fleet requests
 fleet events
 search vm 100
+report --month 2027-01 --label site=berlin --all
 pool list
 cluster waits
 cluster create n1 --join n2 --address 192.0.2.1
@@ -403,6 +406,10 @@ def test_both_programs_send_and_print_the_same(cthulhu, act_as, typed, monkeypat
                 break
             assert "secret" not in ran.err
             seen.append(([normal(call) for call in cthulhu.calls], ran.json))
+        cthulhu.reset()
+        ran = typed(f"calamari-ctl -o csv {line}", stdin="name: lab\n")
+        if ran.status != 0 or len({*map(len, csv.reader(io.StringIO(ran.out)))}) > 1:
+            differences.append(f"{line} prints no CSV: {ran.out[:100]} {ran.err[-300:]}")
         if len(seen) == 2 and seen[0] != seen[1]:
             differences.append(f"{line}: {seen[0][0][-1]} != {seen[1][0][-1]}")
     assert not differences, "\n".join(differences)

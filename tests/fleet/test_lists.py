@@ -43,7 +43,7 @@ def clusters_in(client, path):
 
 
 def test_every_list_is_narrowed_by_labels_and_by_the_role(troubled, member):
-    assert len(LISTS) == 10
+    assert len(LISTS) == 11
     for name in LISTS:
         for client, label, expected in (
             (troubled.admin, "", (True, True)),

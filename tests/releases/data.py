@@ -24,6 +24,7 @@ from . import (
     used_checkup,
     used_incident,
     used_operations,
+    used_report,
     used_storage,
 )
 from .opened_server import HOME, OpenedServer
@@ -56,6 +57,7 @@ STEPS: tuple[Callable[[UsedServer], None], ...] = (
     used_incident.pause_and_close,
     used_operations.pause_a_movement,
     used_operations.reserve_a_host,
+    used_report.record_and_order,
     used_accounts.sign_on,
 )
 
@@ -78,6 +80,7 @@ def write_data(tree: Path, target: Path) -> None:
 def data_replies(server: OpenedServer, facts: dict[str, Any], tree: Path) -> Replies:
     susan = server.login("susan", PASSWORD)
     found = all_replies(susan, facts["fsid"]) | used_checkup.replies(susan, facts)
+    found |= used_report.replies(susan, facts)
     return found | used_incident.replies(susan, facts) | used_operations.replies(susan, facts)
 
 

@@ -12,7 +12,7 @@ NOT_KEPT = (
     *("stream", "auth/login", "auth/logout", "info", "docs", "schema", "audit"),
     *("event_count", "metrics/forecast", "metrics/latest", "metrics/batch"),
     *("management_server", "load", "rbd_load", "quota_sampling", "checkup", "finding", "incident"),
-    *("alert_evaluation", "fleet", "fleet_finding", "fleet_incident", "search"),
+    *("alert_evaluation", "fleet", "fleet_finding", "fleet_incident", "search", "report"),
 )
 """Endless, about this machine, longer with each call, or about the present hour."""
 PAGED = ("event", "request", "health_history")

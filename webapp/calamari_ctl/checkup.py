@@ -10,7 +10,8 @@ from typing import Any
 import msgspec
 
 from calamari_client.commands.checkup import fails, print_checkup
-from calamari_client.commands.output import DOCUMENTS, print_document, tell
+from calamari_client.commands.csv_output import print_csv
+from calamari_client.commands.output import CSV, DOCUMENTS, print_document, tell
 from calamari_client.commands.parsers import Parser
 
 
@@ -47,6 +48,8 @@ def of_report(options: argparse.Namespace) -> int:
             {"findings": findings, "checks": checks, "health": msgspec.to_builtins(health)},
             options.format,
         )
+    elif getattr(options, "format", "") == CSV:
+        print_csv(findings)
     else:
         if health:
             tell(f"Ceph's own health in this report of {health.when[:10]}: {health.status}")

@@ -18,7 +18,7 @@ class HealthHistoryRow(msgspec.Struct):
     severity: str
     """HEALTH_WARN or HEALTH_ERR"""
     message: str
-    """Its last summary"""
+    """Its worst summary: that with the highest percentage, or else the most affected objects"""
     since: Time | None = msgspec.field(name="from")
     """When Calamari first saw it"""
     until: Time | None = msgspec.field(name="to")

@@ -87,6 +87,8 @@ class NotificationTargetRow(msgspec.Struct):
     """It gets no problem that Calamari's own work explains. Setting this also selects `problems`"""
     ca_certificate: str | None = None
     """The CA that signs its server's certificate, as PEM. It replaces those of the system"""
+    monthly_report: bool = False
+    """An email target also gets the `report` of its clusters when a month has ended"""
 
 
 class NotificationTargetUpdate(Input):
@@ -123,6 +125,7 @@ class NotificationTargetUpdate(Input):
     ca_certificate: Annotated[str, at_most(100_000), BLANK, EXACT] | Unset = UNSET
     sends: Content | Unset = UNSET
     skip_expected: bool | Unset = UNSET
+    monthly_report: bool | Unset = UNSET
 
     def check(self) -> None:
         check_label_names(self.labels or ())

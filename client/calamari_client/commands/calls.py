@@ -15,7 +15,7 @@ from ..errors import ClientError, CommandError, OutcomeUnknown, PermissionDenied
 from ..operations import resources
 from ..waiting import POLL_TIMEOUT, wait_for_request
 from .asking import Asker
-from .output import DOCUMENTS, printable
+from .output import CSV, DOCUMENTS, printable
 from .transport import Call, Transport
 
 FSID = re.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
@@ -36,8 +36,8 @@ class Calls:
     ) -> None:
         self.program, self._transport, self._saved_cluster = program, transport, saved_cluster
         self._asker = Asker(options, transport)
-        self.as_json = getattr(options, "format", "") in DOCUMENTS
-        """The output is one document, in JSON or YAML."""
+        self.as_json = getattr(options, "format", "") in (*DOCUMENTS, CSV)
+        """The output is one document, in JSON, YAML or CSV."""
         self.progress = sys.stderr if self.as_json else sys.stdout
         self.timeout: int | None = getattr(options, "timeout", None)
         self.changed = False

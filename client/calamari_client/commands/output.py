@@ -16,6 +16,7 @@ Row = Mapping[str, Any]
 Columns = Mapping[str, Union[str, Callable[[Row], object]]]
 """Each heading with its field, or a function of the row."""
 DOCUMENTS = "json", "yaml"
+CSV = "csv"
 BYTES = re.compile("(size|bytes|bytes_used)$")
 REPLICA_LIMITS = re.compile("(^|_)(min|max)_size$")
 """These fields count replicas, or the PGs that have too few."""

@@ -22,7 +22,7 @@ TASKS = (
     ),
     Task(
         "See what needs attention",
-        "status fleet search health alert incident checkup finding event log crash difference request",
+        "status fleet search health alert incident checkup finding event log crash difference request report",
         ("fleet --label site=berlin", "health --cluster prod --watch"),
     ),
     Task(
@@ -52,6 +52,7 @@ OTHERS = "Administer Calamari"
 OPTIONS = {
     "--cluster CLUSTER": "The cluster's name, its fsid, or the beginning of that",
     "-o json, -o yaml": "Print one document; --json and --format do the same",
+    "-o csv": "Print a list for a spreadsheet",
     "-h, --help": "After a command, it shows that command's own options",
 }
 INDENT = 24

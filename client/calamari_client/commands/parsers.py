@@ -105,8 +105,13 @@ def add_common_options(parser: Parser) -> Any:
     text = "Print one JSON document, and send progress to stderr"
     common.add_argument("--json", dest="format", action="store_const", const="json", help=text)
     if not parser.passes_on:
-        text = "One of text, yaml, and json as with --json"
+        text = "One of text, yaml, csv, and json as with --json"
         common.add_argument(
-            "--format", "-o", "-f", choices=("text", "json", "yaml"), metavar="FORMAT", help=text
+            "--format",
+            "-o",
+            "-f",
+            choices=("text", "json", "yaml", "csv"),
+            metavar="FORMAT",
+            help=text,
         )
     return common

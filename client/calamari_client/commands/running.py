@@ -7,8 +7,10 @@ import io
 import sys
 from contextlib import nullcontext, redirect_stdout
 from functools import partial
+from typing import Any
 
 from ..errors import ClientError, OutcomeUnknown, Unavailable, Unreachable
+from ..operations import resources
 from . import (
     cephx,
     checkup,
@@ -23,6 +25,7 @@ from . import (
     maintenance,
     mgr_module,
     monitoring,
+    monthly_report,
     movement,
     nfs,
     orchestrator,
@@ -38,13 +41,15 @@ from . import (
     work,
 )
 from .calls import Calls
-from .output import DOCUMENTS, print_document, tell, verdict_text
+from .csv_output import print_csv, rows_of
+from .output import CSV, DOCUMENTS, print_document, tell, verdict_text
 
 FAILED, CHANGED, NOT_KNOWN, INTERRUPTED = judging.FAILED, 3, judging.NOT_KNOWN, 130
 """Exit statuses; argparse has 2."""
 MODULES = (
     fleet,
     work,
+    monthly_report,
     monitoring,
     problems,
     connections,
@@ -84,10 +89,24 @@ def _run_once(options: argparse.Namespace, calls: Calls) -> int:
         raise error from None
     if calls.as_json:
         changes = {"changed": calls.changed, "results": calls.results}
-        print_document(changes if document is None else document, options.format)
+        _print(changes if document is None else document, options)
     if judging.is_plugin(options):
         return calls.status
     return calls.status or (CHANGED if calls.changed and "detailed_exitcode" in options else 0)
+
+
+def _print(document: Any, options: argparse.Namespace) -> None:
+    if options.format != CSV:
+        print_document(document, options.format)
+        return
+    command = options.shared
+    rows = rows_of(document, command.words)
+    if command.lists and options.columns:
+        print_csv(rows, options.columns.split(","))
+    elif document == [] and command.operation == "list":
+        print_csv(rows, resources()[command.resource].get("columns", ()))
+    else:
+        print_csv(rows)
 
 
 def report(program: str, options: argparse.Namespace, error: ClientError) -> int:
@@ -99,10 +118,11 @@ def report(program: str, options: argparse.Namespace, error: ClientError) -> int
     if as_json:
         problem = {name: getattr(error, name) for name in ("code", "detail", "field", "request_id")}
         print_document({"error": problem, "results": error.results, **more}, options.format)
+    is_text = not as_json and getattr(options, "format", "") != CSV
     if more and judging.is_plugin(options):
-        with redirect_stdout(io.StringIO()) if as_json else nullcontext():
+        with nullcontext() if is_text else redirect_stdout(io.StringIO()):
             return judging.conclude(options, more["verdict"])
-    if more and not as_json:
+    if more and is_text:
         tell(verdict_text(more["verdict"]))
     is_silent = judging.judges(options) and isinstance(error, (Unreachable, Unavailable))
     is_unknown = is_silent or isinstance(error, OutcomeUnknown)

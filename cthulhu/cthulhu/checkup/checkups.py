@@ -86,7 +86,9 @@ class Checkups:
     def findings(self, cluster: ClusterMonitor, hidden: Collection[str] = ()) -> list[FindingRow]:
         """The most severe first. `hidden` are scopes that the caller may not read."""
         self._for_reader(cluster)
-        return by_severity(it for check, it in self._found(cluster) if check.scope not in hidden)
+        return by_severity(
+            it for check, it in self.findings_with_checks(cluster) if check.scope not in hidden
+        )
 
     def last_findings(
         self, cluster: ClusterMonitor, hidden: Collection[str] = ()
@@ -94,7 +96,9 @@ class Checkups:
         """Never blocks. None if the checkup has not run yet."""
         if not cluster.view.state(_State).checkup.outcomes:
             return None
-        return by_severity(row for check, row in self._found(cluster) if check.scope not in hidden)
+        return by_severity(
+            row for check, row in self.findings_with_checks(cluster) if check.scope not in hidden
+        )
 
     def versions(self, cluster: ClusterMonitor) -> list[str]:
         """Those that the daemons ran when they were last read."""
@@ -134,7 +138,7 @@ class Checkups:
         outcomes = {check.name: outcome for check, outcome in checkup.outcomes.items()}
         checks = [_current_row(cluster, checkup, check) for check in checkup.outcomes]
         unknown = {check.id for check in checks if check.verdict.is_unknown}
-        found = {row.id: row for _, row in self._found(cluster)}
+        found = {row.id: row for _, row in self.findings_with_checks(cluster)}
         rows = [row for row in found.values() if not row.accepted]
 
         def may_exist(identifier: str) -> bool:
@@ -151,7 +155,7 @@ class Checkups:
             gap=f"{len(unknown)} of {len(checks)} checks have no result" if unknown else None,
         )
 
-    def _found(self, cluster: ClusterMonitor) -> Iterator[tuple[Check, FindingRow]]:
+    def findings_with_checks(self, cluster: ClusterMonitor) -> Iterator[tuple[Check, FindingRow]]:
         checkup = cluster.view.state(_State).checkup
         for check, outcome in checkup.outcomes.items():
             read_at = iso(checkup.read_at(check))

@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+import re
+from dataclasses import replace
 from datetime import datetime
 
 from ..base.clock import now
 from ..persistence import health as table
 from ..persistence.health import ActiveCheck, MuteNote
 from ..persistence.store import Store
-from .maps import Health
+from .maps import Health, HealthSummary
 
 NO_CONTACT = "CALAMARI_NO_CONTACT"
 """The history has a row with this code for each time in which Ceph's health was not known."""
 _NO_CONTACT_MESSAGE = "Calamari had no contact with the cluster"
+_PERCENTAGE = re.compile(r"\((\d+(?:\.\d+)?)%\)")
 
 
 class HealthLog:
@@ -22,7 +25,6 @@ class HealthLog:
         self._fsid = fsid
         self._store = store
         self._open: dict[str, ActiveCheck] = {}
-        self._messages: dict[str, str] = {}
         self._notes: dict[str, MuteNote] = {}
         self.generation = 0
         """Incremented on changes that the health report does not show."""
@@ -30,14 +32,13 @@ class HealthLog:
     def restore(self) -> None:
         checks, notes = self._store.run(table.load, self._fsid)
         self._open = {active.code: active for active in checks}
-        self._messages = {active.code: active.message for active in checks}
         self._notes = {note.code: note for note in notes}
 
     def on_health(self, health: Health) -> None:
         """A check whose severity changed counts as cleared and raised again."""
         when = now()
         cleared = [
-            (code, self._messages.get(code, active.message))
+            (code, active.message)
             for code, active in self._open.items()
             if code != NO_CONTACT
             if code not in health.checks or health.checks[code].severity != active.severity
@@ -45,12 +46,13 @@ class HealthLog:
         for code, _ in cleared:
             del self._open[code]
         raised = [
-            ActiveCheck(code, check.severity, check.summary.message, when)
+            ActiveCheck(code, check.severity, check.summary.message, when, check.summary.count)
             for code, check in health.checks.items()
             if code not in self._open
         ]
         self._open.update((active.code, active) for active in raised)
-        self._messages = {code: check.summary.message for code, check in health.checks.items()}
+        for code, check in health.checks.items():
+            self._keep_worst(self._open[code], check.summary)
         if cleared or raised:
             self._store.later(table.record, self._fsid, cleared, raised, when)
         self._drop_notes(health)
@@ -81,6 +83,14 @@ class HealthLog:
         self.generation += 1
         self._store.later(table.keep_note, self._fsid, note)
 
+    def _keep_worst(self, worst: ActiveCheck, summary: HealthSummary) -> None:
+        """Keep the later of two equal summaries, but write that one only when the check clears."""
+        new = replace(worst, message=summary.message, count=summary.count)
+        if _extent(new) >= _extent(worst):
+            self._open[new.code] = new
+        if _extent(new) > _extent(worst):
+            self._store.later(table.keep_worst, self._fsid, new)
+
     def _drop_notes(self, health: Health) -> None:
         muted = {mute.code for mute in health.mutes}
         over = [code for code in self._notes if code not in muted]
@@ -88,3 +98,9 @@ class HealthLog:
             for code in over:
                 del self._notes[code]
             self._store.later(table.drop_notes, self._fsid, over)
+
+
+def _extent(check: ActiveCheck) -> tuple[float, int]:
+    """Return how bad a summary is. Ceph counts degraded PGs, however few objects they still lack."""
+    percentage = _PERCENTAGE.search(check.message)
+    return float(percentage[1]) if percentage else 0.0, check.count

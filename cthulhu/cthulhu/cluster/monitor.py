@@ -138,6 +138,10 @@ class ClusterMonitor:
     def stale(self) -> bool:
         return self._contacts.is_stale(self.age)
 
+    def is_stale_after(self, seconds: float) -> bool:
+        """Return whether so long a time without a heartbeat is a loss of contact."""
+        return self._contacts.is_stale(seconds)
+
     def freshness(self, maps: Iterable[SyncType]) -> tuple[float | None, bool]:
         """Age in seconds and staleness of data derived from these maps. An outdated map is as old
         as its last confirmation."""

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import logging
 import time
+from collections import Counter
 from collections.abc import Collection, Container
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -83,6 +84,8 @@ class Incidents:
         self._dependencies = Dependencies(config, store, eventer, self._stoppable)
         self._open: dict[str, Investigation] = {}
         self._pruned_at = -inf
+        self.ended_count = Counter[str]()
+        """By fsid: how many ends were stored since the start."""
 
     def register(self, hooks: Hooks) -> None:
         hooks.on_start.append(self._resume)
@@ -132,7 +135,11 @@ class Incidents:
         self.get(fsid, number)
         if fsid not in self._open or self._open[fsid].number != number:
             raise Conflict(f"Incident {number} has already ended")
-        self._open.pop(fsid).end(time.time(), user)
+        self._end(fsid, self._open.pop(fsid), time.time(), user)
+
+    def _end(self, fsid: str, current: Investigation, when: float, user: str | None = None) -> None:
+        current.end(when, user)
+        self.ended_count[fsid] += 1
 
     def _resume(self) -> None:
         for number, fsid, data in self._store.run(table.still_open):
@@ -146,7 +153,7 @@ class Incidents:
         self, cluster: ClusterMonitor, incident: Incident, number: int | None = None
     ) -> None:
         if former := self._open.get(cluster.fsid):
-            gevent.spawn(former.end, time.time())
+            gevent.spawn(self._end, cluster.fsid, former, time.time())
         state = cluster.view.state(_State)
         self._open[cluster.fsid] = Investigation(
             self._dependencies, cluster, state.latency, state.work, incident, number
@@ -206,7 +213,7 @@ class Incidents:
             if new or has_signs:
                 current.sign_at = moment
             elif moment - current.sign_at > QUIET:
-                gevent.spawn(self._open.pop(fsid).end, current.sign_at)
+                gevent.spawn(self._end, fsid, self._open.pop(fsid), current.sign_at)
 
     def _record_work(self, cluster: ClusterMonitor, incident: Incident, moment: float) -> None:
         present = self._work.of(cluster.fsid)

@@ -15,12 +15,15 @@ from .models import HealthCheckRecord, HealthMuteRecord
 
 @dataclass(frozen=True)
 class ActiveCheck:
-    """An active check. `since` is when it was first seen with this severity."""
+    """An active check. `since` is when it was first seen with this severity.
+
+    `message` and `count` are those of its worst summary."""
 
     code: str
     severity: str
     message: str
     since: datetime
+    count: int = 0
 
 
 @dataclass(frozen=True)
@@ -38,7 +41,7 @@ def load(fsid: str) -> tuple[list[ActiveCheck], list[MuteNote]]:
     open_checks = HealthCheckRecord.objects.filter(fsid=fsid, until=None).order_by("since", "id")
     notes = HealthMuteRecord.objects.filter(fsid=fsid)
     return (
-        [ActiveCheck(r.code, r.severity, r.message, r.since) for r in open_checks],
+        [ActiveCheck(r.code, r.severity, r.message, r.since, r.count) for r in open_checks],
         [MuteNote(r.code, r.user, r.reason, r.since) for r in notes],
     )
 
@@ -46,7 +49,7 @@ def load(fsid: str) -> tuple[list[ActiveCheck], list[MuteNote]]:
 def record(
     fsid: str, cleared: list[tuple[str, str]], raised: list[ActiveCheck], when: datetime
 ) -> None:
-    """Close the cleared checks (code and last message) and open the raised ones, in one commit."""
+    """Close the cleared checks (code and worst message) and open the raised ones, in one commit."""
     with transaction.atomic():
         for code, message in cleared:
             HealthCheckRecord.objects.filter(fsid=fsid, code=code, until=None).update(
@@ -54,6 +57,11 @@ def record(
             )
         records = [HealthCheckRecord(fsid=fsid, **asdict(check)) for check in raised]
         HealthCheckRecord.objects.bulk_create(records)
+
+
+def keep_worst(fsid: str, check: ActiveCheck) -> None:
+    found = HealthCheckRecord.objects.filter(fsid=fsid, code=check.code, until=None)
+    found.update(message=check.message, count=check.count)
 
 
 def keep_note(fsid: str, note: MuteNote) -> None:

@@ -128,7 +128,9 @@ class HealthCheckRecord(models.Model):
     code = models.CharField(max_length=64)
     severity = models.CharField(max_length=16)
     message = models.TextField()
-    """Its summary; once cleared, the last one."""
+    """Its worst summary."""
+    count = models.BigIntegerField(default=0)
+    """The number of affected objects that Ceph gave with that summary."""
     since = models.DateTimeField()
     until = models.DateTimeField(null=True)
 
@@ -180,6 +182,7 @@ class NotificationTargetRecord(models.Model):
     error = models.TextField(default="")
     problems = models.JSONField(default=list)
     """The open problems that it was told of (`notifications.news.Told`)."""
+    next_report = models.CharField(max_length=7, default="")
 
     class Meta:
         db_table = "cthulhu_notification_target"
@@ -541,3 +544,34 @@ class MinionKeyRecord(models.Model):
 
     class Meta:
         db_table = "cthulhu_minion_key"
+
+
+class ReportPartRecord(models.Model):
+    """A `report.tally.Tally` or a `report.assessment.Assessment`, which is larger and changes rarely."""
+
+    id = models.CharField(max_length=64, primary_key=True)
+    """`<month>/<fsid>/<part>`. A serial number would be used up by each upsert on PostgreSQL."""
+    month = models.CharField(max_length=7)
+    fsid = models.CharField(max_length=36)
+    part = models.CharField(max_length=16)
+    data = models.JSONField()
+
+    class Meta:
+        db_table = "cthulhu_report_part"
+
+
+class ReportActivityRecord(models.Model):
+    """An incident, maintenance or drill; `data` is its `ReportActivity`."""
+
+    fsid = models.CharField(max_length=36)
+    month = models.CharField(max_length=7)
+    """That of its start."""
+    topic = models.CharField(max_length=16)
+    name = models.TextField()
+    started_at = models.DateTimeField()
+    ended_at = models.DateTimeField(null=True)
+    data = models.JSONField()
+
+    class Meta:
+        db_table = "cthulhu_report_activity"
+        indexes = [models.Index(fields=["fsid", "month"], name="cthulhu_report_month")]

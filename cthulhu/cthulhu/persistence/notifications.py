@@ -49,6 +49,13 @@ class Target:
     error: str = ""
     problems: list[Any] = field(default_factory=list)
     """The open problems that it was told of."""
+    next_report: str = ""
+    """The month whose report it gets next, such as `2027-01`."""
+
+    def covers(self, fsid: str, labels: dict[str, str]) -> bool:
+        """Return whether it is told about a cluster with these labels."""
+        is_chosen = not self.clusters or fsid in self.clusters
+        return is_chosen and self.labels.items() <= labels.items()
 
 
 SETTINGS: Final = (

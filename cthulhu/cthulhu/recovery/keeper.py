@@ -15,8 +15,6 @@ from calamari_api.resources.recovery_plan import (
     RecoveryMove,
     RecoveryPlanCreate,
     RecoveryPlanUpdate,
-    Stage,
-    State,
 )
 from calamari_api.verdict import STATES
 
@@ -345,7 +343,7 @@ class RecoveryKeeper:
         self._announce((new.fsid, new.other))
         if old and old.state is new.state:
             return
-        is_bad = new.state is State.HALTED or new.count(Stage.DIFFERS)
+        is_bad = new.has_failed
         if new.user != AUTOMATIC or is_bad:
             what = f"is {new.state}. {new.summary}" if old else f"has begun ({new.user})"
             severity = Severity.ERROR if is_bad else Severity.INFO

@@ -113,6 +113,10 @@ class Operation(Stored, kw_only=True):
         return State.HALTED if self.halted else State.RUNNING
 
     @property
+    def has_failed(self) -> bool:
+        return self.state is State.HALTED or self.count(Stage.DIFFERS) > 0
+
+    @property
     def summary(self) -> str:
         return self.outcome or self.halted or self.status
 

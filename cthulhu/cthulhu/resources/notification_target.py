@@ -9,7 +9,7 @@ from cthulhu.base.clock import iso
 from cthulhu.errors import MethodNotAllowed
 from cthulhu.events.event import Severity
 from cthulhu.manager import Manager
-from cthulhu.monitoring.notifications.kinds import HEARTBEAT, SECRET_CHANGES
+from cthulhu.monitoring.notifications.kinds import HEARTBEAT, SECRET_CHANGES, sends_reports
 from cthulhu.persistence.notifications import Target
 from cthulhu.resource import Caller, Query, Result, ServiceResource
 
@@ -18,10 +18,10 @@ class NotificationTargetResource(ServiceResource):
     def list(
         self, manager: Manager, fsid: str | None, query: Query
     ) -> list[api.NotificationTargetRow]:
-        return [_row(target) for target in manager.notifier.targets()]
+        return [_row(manager, target) for target in manager.notifier.targets()]
 
     def get(self, manager: Manager, fsid: str | None, identifier: str) -> api.NotificationTargetRow:
-        return _row(manager.notifier.get(identifier))
+        return _row(manager, manager.notifier.get(identifier))
 
     def unshown(self, manager: Manager, identifier: str) -> Any:
         return manager.notifier.get(identifier).settings.get(SECRET_CHANGES)
@@ -29,7 +29,7 @@ class NotificationTargetResource(ServiceResource):
     def create(
         self, manager: Manager, fsid: str | None, new: api.NotificationTargetCreate, caller: Caller
     ) -> Result:
-        return Result(201, _row(manager.notifier.create(new)))
+        return Result(201, _row(manager, manager.notifier.create(new)))
 
     def update(
         self,
@@ -39,7 +39,7 @@ class NotificationTargetResource(ServiceResource):
         change: api.NotificationTargetUpdate,
         caller: Caller,
     ) -> Result:
-        return Result(200, _row(manager.notifier.update(identifier, change)))
+        return Result(200, _row(manager, manager.notifier.update(identifier, change)))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
         manager.notifier.delete(identifier)
@@ -57,11 +57,12 @@ class NotificationTargetResource(ServiceResource):
         """`test`: send a message now. Raises NotDelivered."""
         if command != "test":
             raise MethodNotAllowed(f"{command} is not possible on {self.name}")
-        return Result(200, _row(manager.notifier.test(identifier)))
+        return Result(200, _row(manager, manager.notifier.test(identifier)))
 
 
-def _row(target: Target) -> api.NotificationTargetRow:
+def _row(manager: Manager, target: Target) -> api.NotificationTargetRow:
     settings = target.settings
+    report_error = manager.report_mailer.errors.get(target.id) if sends_reports(target) else None
     return api.NotificationTargetRow(
         id=target.id,
         name=target.name,
@@ -83,11 +84,12 @@ def _row(target: Target) -> api.NotificationTargetRow:
         has_secret=bool(target.secrets.keys() - {"webhook_url"}),
         last_sent=iso(target.last_sent),
         failing_since=iso(target.failing_since),
-        error=target.error or None,
+        error=target.error or report_error or None,
         next_attempt=iso(target.next_attempt),
         sends=None if target.kind == HEARTBEAT else settings.get("sends", "events"),
         skip_expected=settings.get("skip_expected", False),
         ca_certificate=settings.get("ca_certificate") or None,
+        monthly_report=settings.get("monthly_report", False),
     )
 
 

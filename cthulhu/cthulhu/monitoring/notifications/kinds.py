@@ -30,6 +30,7 @@ SETTINGS: Final[dict[str, dict[str, Any]]] = {
         "username": "",
         "sender": "",
         "recipients": [],
+        "monthly_report": False,
         "ca_certificate": "",
         **_OF_EVENTS,
     },
@@ -68,6 +69,10 @@ def sends_problems(target: Target) -> bool:
 
 def sends_events(target: Target) -> bool:
     return target.kind != HEARTBEAT and not sends_problems(target)
+
+
+def sends_reports(target: Target) -> bool:
+    return target.enabled and bool(target.settings.get("monthly_report"))
 
 
 def validated(kind: str, known: Settings, given: NotificationTargetUpdate) -> Settings:

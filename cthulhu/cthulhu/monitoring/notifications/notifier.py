@@ -16,6 +16,7 @@ from calamari_api.resources.notification_target import (
     NotificationTargetUpdate,
 )
 
+from ...base.clock import now
 from ...base.hooks import Hooks
 from ...errors import Invalid, NotDelivered, NotFound
 from ...events.event import Severity
@@ -23,7 +24,7 @@ from ...persistence import notifications as table
 from ...persistence.notifications import PROGRESS, SETTINGS, Mark, Target
 from ...persistence.store import Store
 from .delivery import deliver
-from .kinds import Settings, sends_events, validated
+from .kinds import Settings, sends_events, sends_reports, validated
 from .message import test_message
 from .problem import ProblemSource
 from .problem_worker import ProblemWorker
@@ -80,7 +81,7 @@ class Notifier:
     def create(self, new: NotificationTargetCreate) -> Target:
         """Raises Invalid, Conflict (name in use)."""
         values = DEFAULTS | _columns(new, validated(new.kind, Settings({}, {}), new))
-        values |= {"kind": new.kind, "series": uuid4().hex}
+        values |= {"kind": new.kind, "series": uuid4().hex, "next_report": f"{now():%Y-%m}"}
         target = self._store.run_unique(NAME_IN_USE, table.create, values)
         self._start(target)
         return target
@@ -94,7 +95,7 @@ class Notifier:
             self._stop(known)
             try:
                 changed = self._changed(known, _columns(change, settings))
-                names = *SETTINGS, *PROGRESS, "problems"
+                names = *SETTINGS, *PROGRESS, "problems", "next_report"
                 self._store.run_unique(NAME_IN_USE, table.save, changed, names)
                 target = changed
             finally:
@@ -121,6 +122,13 @@ class Notifier:
             target.error, target.failing_since, target.attempts = "", None, 0
         return target
 
+    def set_next_report(self, identifier: int, month: str) -> None:
+        """Store a target's progress. It may have been changed or deleted during the delivery."""
+        with self._lock:
+            if target := self._targets.get(identifier):
+                target.next_report = month
+                self._store.later(table.save, target, ("next_report",))
+
     def _changed(self, known: Target, values: dict[str, Any]) -> Target:
         changed = replace(known, **values)
         changed.next_attempt = None
@@ -128,6 +136,8 @@ class Notifier:
             # Skip the events from while it did not get them.
             changed.told_until, changed.sending_until = self._store.run(table.newest_event), None
             changed.error, changed.failing_since, changed.attempts = "", None, 0
+        if not sends_reports(known):
+            changed.next_report = f"{now():%Y-%m}"
         has_moved = changed.secrets.get("routing_key") != known.secrets.get("routing_key")
         if has_moved or sends_events(changed):
             changed.problems = []

@@ -101,8 +101,7 @@ class ProblemWorker:
             return False
         if self._clock() - problem.since < target.lasting:
             return False
-        is_chosen = not target.clusters or problem.fsid in target.clusters
-        if problem.fsid and not (is_chosen and target.labels.items() <= labels.items()):
+        if problem.fsid and not target.covers(problem.fsid, labels):
             return False
         return self._silences.of_problem(problem, labels) is None
 

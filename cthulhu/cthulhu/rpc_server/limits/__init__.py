@@ -35,6 +35,7 @@ LIMITS: dict[str, type[Limit]] = {
     "orchestrator": clusters.Orchestrators,
     "problem": clusters.FiltersItself,
     "recovery_plan": clusters.RecoveryPlans,
+    "report": clusters.FiltersItself,
     "request": clusters.FiltersItself,
     "search": clusters.FiltersItself,
     "server": hosts.Servers,

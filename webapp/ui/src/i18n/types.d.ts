@@ -38,6 +38,7 @@ import type pgs from "./en/pgs.json";
 import type pools from "./en/pools.json";
 import type problems from "./en/problems.json";
 import type recovery from "./en/recovery.json";
+import type report from "./en/report.json";
 import type requests from "./en/requests.json";
 import type usedBy from "./en/usedBy.json";
 import type work from "./en/work.json";
@@ -85,6 +86,7 @@ declare module "i18next" {
       pools: typeof pools;
       problems: typeof problems;
       recovery: typeof recovery;
+      report: typeof report;
       requests: typeof requests;
       usedBy: typeof usedBy;
       work: typeof work;

@@ -165,6 +165,13 @@ function contentFields(kind: Kind, clusters: ClusterRow[], t: T): Field[] {
       when: ({ sends }) => sends === "problems",
     },
     {
+      name: "monthly_report",
+      label: t("targets.report"),
+      help: t("targets.reportHelp"),
+      kind: "switch",
+      when: () => kind === "email",
+    },
+    {
       name: "severity",
       label: t("targets.severity"),
       help: t("targets.severityHelp"),
@@ -204,6 +211,7 @@ export function initial(row?: TargetRow): FormValues {
     format: row?.format ?? BY_ADDRESS,
     sends: row ? (row.sends ?? "events") : "problems",
     skip_expected: row ? row.skip_expected === true : true,
+    monthly_report: row?.monthly_report === true,
     severity: row?.severity ?? "WARNING",
     lasting: String(Math.round((row?.lasting ?? 0) / 60)),
     clusters: row?.clusters.join(" ") ?? "",

@@ -1,0 +1,1 @@
+"""The monthly report (docs/report.md)."""

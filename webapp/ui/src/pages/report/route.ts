@@ -1,0 +1,11 @@
+import { definePage } from "@/app/page";
+
+export const page = definePage({
+  name: "report",
+  group: "server",
+  position: 10,
+  icon: "events",
+  scope: "server",
+  reads: ["health"],
+  load: () => import("./ReportPage"),
+});
