@@ -15,7 +15,7 @@ from .errors import BadSettings
 
 OWN_PATH = re.compile(
     r"/(api/v[12]|cluster|connections|declared|graphite|sso)/.*"
-    r"|/(admin|administration|api|assets|bootstrap|clusters|work|recovery|dashboard|enter|explorer|index\.html"
+    r"|/(admin|administration|api|assets|bootstrap|clusters|work|recovery|report|dashboard|enter|explorer|index\.html"
     r"|login|manage|metrics|metrics/prometheus|render|static)/$"
 )
 """People paste the address of a page, or of the API."""

@@ -198,7 +198,7 @@ EXAMPLES = (
     *("p/a@s", "f/g/a", "p/a", "5", "1G", "1h", "1=2", "day", "on", "governance:1d", "iops_limit=5", "none"),
 )  # fmt: skip
 """An argument gets the first that it takes, unless it has choices or VALUES has its field."""
-IDS = "1", "a", "1.1", "osd.1", "A", "n1:sdb", "1.a", "1.a.a"
+IDS = "1", "a", "1.1", "osd.1", "A", "n1:sdb", "1.a", "1.a.a", "0123abcd"
 VALUES = {
     **dict.fromkeys(("start", "since", "until", "at"), "2030-01-31T02:00:00+00:00"),
     **dict.fromkeys(("items", "steps", "args"), "[]"),
@@ -379,6 +379,7 @@ def of_the_right_types(kind, body, method):
 def normal(call):
     """The API adds `__eq` to a filter and respells a time, and each secret is sealed for another key."""
     body = {name: it for name, it in (call.body or {}).items() if name != "public_key"}
+    body.setdefault("hidden_scopes", [])  # only the web process sends it
     query = sorted((name.removesuffix("__eq"), it.replace(" ", "T")) for name, it in call.query)
     return call.method, call.path, query, body
 

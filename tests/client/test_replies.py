@@ -112,4 +112,4 @@ def test_bash_completes_commands_options_and_choices():
         tab calamari rbd snap re; tab calamari apply --pl; tab calamari host list --format ""
     """
     done = subprocess.run(["bash", "-c", script, sys.executable], capture_output=True, text=True)
-    assert done.stdout == "remove rename\n--plan-id\njson text yaml\n", done.stderr
+    assert done.stdout == "remove rename\n--plan-id\ncsv json text yaml\n", done.stderr

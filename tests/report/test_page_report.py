@@ -49,7 +49,7 @@ def test_a_pause_and_a_reservation_are_shown_and_printed_without_the_frame(ui, c
     expect(ui.row("0%")).to_be_visible(timeout=PATIENCE)
     assert earlier in ui.page.url
     ui.page.set_viewport_size({"width": 375, "height": 800})
-    assert ui.page.evaluate("document.documentElement.scrollWidth") <= 375
+    calamari.wait_for(lambda: ui.page.evaluate("document.documentElement.scrollWidth") <= 375, 5)
 
 
 def test_the_page_is_accessible_in_every_state(states):

@@ -29,7 +29,8 @@ def clear(options: argparse.Namespace, config: Config) -> None:
     if not options.yes_i_am_sure:
         raise CommandError(
             "This forgets all clusters, servers, events and requests, and all desired state, "
-            "cluster specs, connections, movements, alert rules and notification targets. "
+            "cluster specs, connections, movements, alert rules and notification targets, "
+            "and the monthly reports. "
             "Add --yes-i-am-sure if that is what you want"
         )
     wait_for_stopping_services()
