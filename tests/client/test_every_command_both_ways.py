@@ -6,6 +6,8 @@ A new command needs a line in LINES, if it has a `run` of its own.
 from __future__ import annotations
 
 import argparse
+import csv
+import io
 import re
 import shlex
 from contextlib import suppress
@@ -40,6 +42,7 @@ fleet findings
 fleet requests
 fleet events
 search vm 100
+report --month 2027-01 --label site=berlin --all
 pool list
 cluster waits
 cluster create n1 --join n2 --address 192.0.2.1
@@ -195,7 +198,7 @@ EXAMPLES = (
     *("p/a@s", "f/g/a", "p/a", "5", "1G", "1h", "1=2", "day", "on", "governance:1d", "iops_limit=5", "none"),
 )  # fmt: skip
 """An argument gets the first that it takes, unless it has choices or VALUES has its field."""
-IDS = "1", "a", "1.1", "osd.1", "A", "n1:sdb", "1.a", "1.a.a"
+IDS = "1", "a", "1.1", "osd.1", "A", "n1:sdb", "1.a", "1.a.a", "0123abcd"
 VALUES = {
     **dict.fromkeys(("start", "since", "until", "at"), "2030-01-31T02:00:00+00:00"),
     **dict.fromkeys(("items", "steps", "args"), "[]"),
@@ -376,6 +379,7 @@ def of_the_right_types(kind, body, method):
 def normal(call):
     """The API adds `__eq` to a filter and respells a time, and each secret is sealed for another key."""
     body = {name: it for name, it in (call.body or {}).items() if name != "public_key"}
+    body.setdefault("hidden_scopes", [])  # only the web process sends it
     query = sorted((name.removesuffix("__eq"), it.replace(" ", "T")) for name, it in call.query)
     return call.method, call.path, query, body
 
@@ -403,6 +407,10 @@ def test_both_programs_send_and_print_the_same(cthulhu, act_as, typed, monkeypat
                 break
             assert "secret" not in ran.err
             seen.append(([normal(call) for call in cthulhu.calls], ran.json))
+        cthulhu.reset()
+        ran = typed(f"calamari-ctl -o csv {line}", stdin="name: lab\n")
+        if ran.status != 0 or len({*map(len, csv.reader(io.StringIO(ran.out)))}) > 1:
+            differences.append(f"{line} prints no CSV: {ran.out[:100]} {ran.err[-300:]}")
         if len(seen) == 2 and seen[0] != seen[1]:
             differences.append(f"{line}: {seen[0][0][-1]} != {seen[1][0][-1]}")
     assert not differences, "\n".join(differences)

@@ -209,6 +209,7 @@ def test_a_connection_is_made_from_files_and_is_checked_changed_and_deleted(
 PAGES = (
     *("", "health", "graphs", "events", "pools", "pools/1", "images", "filesystems", "subvolumes"),
     *("nfs", "buckets", "s3users", "load", "cephx", "hosts", "hosts/node1", "osds", "osds/0"),
+    "?details=1",
     *("crush", "pgs", "pgs/1.0", "tasks", "configuration", "/clusters", "/connections"),
 )
 FAILED = re.compile(
@@ -252,7 +253,7 @@ def test_every_page_works_or_says_what_it_needs(
     assert "of this host need an agent on it" in texts["hosts/node1"]
     assert "This key belongs to the Calamari server" in texts["hosts: Minion keys"]
     assert "These graphs need an agent" in texts["hosts/node1: Graphs"]
-    assert "Highest commit latency" in texts[""]
+    assert "Highest commit latency" in texts["?details=1"]
     assert ("Images cannot be listed" in texts["images"]) == (profile == "read_only")
     assert ("cannot change this cluster" in texts[""]) == (profile == "read_only")
 
