@@ -47,7 +47,7 @@ def test_each_page_of_the_ui_each_finding_and_each_risk_has_its_section() -> Non
     assert {key for key in table if "/" not in key} == pages
     for page, tab in (key.split("/") for key in table if "/" in key):
         code = "".join(file.read_text() for file in UI.glob(f"src/pages/{page}/*.tsx"))
-        assert f'key: "{tab}"' in code, f"The page {page} has no tab {tab}"
+        assert f'key: "{tab}"' in code or f'["{tab}", ' in code, f"The page {page} has no tab {tab}"
     links = [f"/manual/{section}" for section in table.values()]
     links += [manual.of_check(check.name) for check in all_checks()]
     links += [manual.of_check("plugin.check")]
