@@ -35,7 +35,7 @@ class Operation:
         path = re.sub(r"^/api/v[12]/(cluster/\{fsid\}/)?|^/|(\.json|/)$", "", self.template)
         if path.startswith(("metrics", "render")) and not self.template.startswith("/api/"):
             return ["graphite", *path.split("/")]
-        return ["ui"] if path.startswith("(?!static/)") else path.split("/")
+        return ["ui"] if path.startswith(("(?!static/)", "manual")) else path.split("/")
 
     def url(self, **given: Any) -> str | None:
         """None if a value does not fit."""

@@ -182,11 +182,11 @@ def test_a_refusal_is_told_in_the_words_of_the_command_line(scripted, typed, pro
 
 def test_the_status_of_a_silent_cluster_says_so_without_asking_it(scripted, typed):
     row = ONE[1][0] | {"stale": True, "age": 75.2, "health": "HEALTH_OK", "error": None}
-    scripted.listen(ONE, (200, row))
+    scripted.listen(ONE, (200, row), (404, {"code": "not_found", "detail": "It has no fleet"}))
     out = typed("calamari status").out
     assert "unknown: There is no current report. The last known health is HEALTH_OK" in out
     assert "STALE: the cluster does not report, and the last report is 75 s old" in out
-    assert len(scripted.calls) == 2
+    assert len(scripted.calls) == 3
 
 
 @pytest.mark.parametrize(

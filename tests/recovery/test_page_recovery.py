@@ -14,7 +14,7 @@ from calamari_client.main import main
 from calamari_demo.server import ADMIN
 from tests.fixtures.mirrored_images import mirrored_images, once
 from tests.fixtures.two_sites import POOL, peer, two_sites
-from tests.fixtures.ui.browser import PATIENCE, admin_session, cut_off, session_of
+from tests.fixtures.ui.browser import PATIENCE, admin_session, concern, cut_off, session_of
 from tests.fixtures.ui.kit import States, Ui
 
 from .plans import Plan
@@ -101,8 +101,8 @@ def test_a_plan_is_created_and_names_what_is_missing(ui: Ui, plan: Plan) -> None
     expect(ui.page.get_by_text("Not ready", exact=True)).to_be_visible()
     States.judge(ui.page, "not ready, loaded")
 
-    ui.open("/clusters")
-    ui.page.get_by_role("link", name="The recovery plan vms is not ready").first.click()
+    ui.open("")
+    concern(ui.page, "The recovery plan vms is not ready").get_by_role("link").click()
     ui.menu("vms", "Edit")
     ui.dialog.get_by_text("More settings").click()
     ui.field("Excluded images").fill(f"{POOL}/scr*")
@@ -150,7 +150,7 @@ def test_a_selection_is_switched(ui: Ui, plan: Plan) -> None:
 def test_the_command_line_shows_the_plan_and_switches_back(recovery, plan: Plan) -> None:
     other = "create other --primary berlin --secondary munich --namespaces missing"
     assert "The plan other is created" in recovery(other)
-    assert re.search(r"pools +berlin has no pool missing", recovery("set-up other"))
+    assert re.search(r"pools +berlin has no pool missing", recovery("set-up other", status=1))
     recovery("delete other")
     assert "berlin -> munich" in recovery("list")
     assert re.search(r"ok +contact +Both clusters answer", recovery("show vms"))

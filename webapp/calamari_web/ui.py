@@ -66,7 +66,7 @@ def _stream_position() -> bytes:
     return b'<meta name="calamari-stream" content="%s" />' % escape(hub().position()).encode()
 
 
-def manual(request: HttpRequest, page: str = "") -> HttpResponse:
+def manual(request: HttpRequest, page: str) -> HttpResponse:
     """Serve the manual's first page. whitenoise has already answered for every other that exists."""
     start = public_path("/manual/")
     if not page:

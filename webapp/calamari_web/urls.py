@@ -24,7 +24,7 @@ urlpatterns = [
     re_path(r"^sso/callback\Z", csrf_exempt(sso.callback)),
     re_path(r"^bootstrap\Z", csrf_exempt(BootstrapView.as_view())),
     re_path(r"^(?:login|manage|dashboard|admin)/\Z", csrf_exempt(require_safe(old_page))),
-    re_path(r"^manual(?P<page>/.*)?\Z", csrf_exempt(require_safe(manual))),
+    re_path(r"^manual(?P<page>/.*|)\Z", csrf_exempt(require_safe(manual))),
     # Both are read-only: a stray POST gets their 404 or 405, not a CSRF error.
     re_path(r"^api(?:/.*)?\Z", csrf_exempt(problems.not_found)),
     re_path(r"^(?!static/).*\Z", csrf_exempt(UiView.as_view())),
