@@ -29,11 +29,9 @@ def report_text(rows: Sequence[Row], most: int | None = MOST_LINES) -> str:
 
 
 def _of_cluster(row: Row, most: int | None) -> Iterator[str]:
-    # Rounded down, so that only a month without any gap has 100%
-    share = row["available_seconds"] * 100_000 // max(1, row["total_seconds"]) / 1000
     causes = ", ".join(f"{cause} {_minutes(time)}" for cause, time in row["blocked_by"].items())
     facts = {
-        "Seen available": f"{_minutes(row['available_seconds'])} ({share:g}%)",
+        "Seen available": _available(row),
         "I/O blocked": _minutes(row["blocked_seconds"]) + (f" ({causes})" if causes else ""),
         "Unobserved": _minutes(row["unobserved_seconds"]),
         "Redundancy reduced": _minutes(row["reduced_redundancy_seconds"]),
@@ -51,6 +49,20 @@ def _of_cluster(row: Row, most: int | None) -> Iterator[str]:
         yield _fact("Open findings", f"{len(findings)} at {_moment(row['findings_at'])}")
         lines = ["{severity}: {title}. {evidence}".format_map(finding) for finding in findings]
         yield from _shortened(lines, most)
+
+
+def _available(row: Row) -> str:
+    available = row["available_seconds"]
+    observed = available + row["blocked_seconds"]
+    share = _percent(available, row["total_seconds"])
+    if observed and row["unobserved_seconds"]:
+        share += f" of all the time, {_percent(available, observed)} of the observed time"
+    return f"{_minutes(available)} ({share})"
+
+
+def _percent(part: int, whole: int) -> str:
+    """Return the share, rounded down so that only a time without any gap has 100%."""
+    return f"{part * 100_000 // max(1, whole) / 1000:g}%"
 
 
 def _fact(label: str, value: object) -> str:

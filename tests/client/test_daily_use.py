@@ -222,3 +222,8 @@ def test_a_schedule_starts_at_the_next_such_time_of_day(scripted, typed, subject
     scripted.listen(ONE, (304, ""))
     typed(f"calamari {subject} schedule update 1 --start 02:00")
     assert json.loads(scripted.calls[-1].body)["start"].endswith("T02:00:00+00:00")
+
+
+def test_an_export_says_that_it_is_only_the_first_page(scripted, typed):
+    scripted.listen((200, {"results": [{"id": 1}], "next": "event?cursor=1"}))
+    assert "only the first 1 rows" in typed("calamari event list -o csv").err

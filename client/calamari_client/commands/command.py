@@ -21,7 +21,7 @@ from .asking import without_advice
 from .calls import Calls, noun, request_of
 from .declared_arguments import NULL, completed
 from .files import read_secret
-from .output import Columns, cell, fields, print_rows, print_value, printable, tell
+from .output import CSV, Columns, cell, fields, print_rows, print_value, printable, tell
 from .parsers import Parser, add_common_options
 
 Run = Callable[[argparse.Namespace, Calls], Any]
@@ -283,6 +283,9 @@ def _print(options: argparse.Namespace, calls: Calls, reply: Reply, columns: Col
         calls.warn(f"{known} of {total} rows have details so far; --fresh reads all of them")
     value, about = reply.data, resources()[it.resource]
     if it.lists and "paginated" in about:
+        # A table's reader sees where it ends, but a file is taken for the whole list
+        if value.get("next") and options.format == CSV:
+            calls.warn(f"These are only the first {len(value['results'])} rows; --limit lists more")
         value = value["results"]
     if value == [] and not reply.stale and (pool := options.fields.get("pool__eq")):
         with suppress(ApiError):  # the role may not list pools

@@ -129,12 +129,11 @@ def of_muted_rule(fsid: str, rule: Rule) -> Concern:
 
 def of_incident(fsid: str, incident: IncidentRow) -> Concern:
     """Return an open incident that no problem refers to. It stays open after its signs are gone."""
-    has_suspect = any(it.is_current and it.confidence != "weak" for it in incident.suspects)
     return Concern(
         id=f"{fsid}/incident/{incident.id}",
         topic="incident",
-        urgency="warning" if has_suspect else "info",
-        title=f"Incident {incident.id} is open",
+        urgency="info",
+        title=f"Incident {incident.id} is still open, although no problem shows now",
         details=[incident.conclusion],
         since=incident.opened_at,
         page=f"cluster/{fsid}/health/incident/{incident.id}",

@@ -238,7 +238,7 @@ def _of_alerts(cluster: ClusterMonitor, alerts: list[tuple[Rule, Alert]]) -> Ite
 
 def _of_findings(cluster: ClusterMonitor, findings: list[FindingRow] | None) -> Iterator[Attention]:
     if findings is None and not cluster.stale:
-        yield Attention("finding", "unknown", "The checkup has not run yet")
+        yield Attention("finding", "unknown", "The checkup has not run yet. It starts by itself")
     remedies: set[str] = set()
     for finding in findings or ():
         remedy = finding.remedy or finding.id

@@ -101,10 +101,12 @@ class Activities:
     def _of_incidents(self, fsid: str, with_ended: bool) -> Iterator[Entry]:
         rows = self._incidents.rows(fsid) if with_ended else []
         for row in filter(None, [*rows, self._incidents.open_row(fsid, ())]):
+            # The times are those of the incident, which outlasts each of its signs
+            sign = f". For a part of that time: {row.signs[0]}" if row.signs else ""
             activity = ReportActivity(
                 kind=INCIDENT,
                 object=str(row.id),
-                headline=next(iter(row.signs), f"Incident {row.id}")[:MAX_TEXT],
+                headline=f"Incident {row.id} was open{sign}"[:MAX_TEXT],
                 started_at=row.opened_at,
                 ended_at=row.ended_at,
                 outcome=row.conclusion[:MAX_TEXT],

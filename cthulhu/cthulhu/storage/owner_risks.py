@@ -55,7 +55,7 @@ _COMMANDS = {
     ("proxmox", "vm"): {
         Unsafe.GROW: "qm disk resize {name} DISK SIZE",
         Unsafe.RENAME: "qm disk move {name} DISK --target-vmid VM",
-        Unsafe.REMOVE: "qm disk unlink {name} --idlist DISK --force",
+        Unsafe.REMOVE: "qm disk unlink {name} --idlist DISK",
         Unsafe.CHANGE_SNAPSHOT: "qm delsnapshot {name} NAME",
         Unsafe.CLONE: "qm clone {name} NEW_VM",
         Unsafe.ROLLBACK: "qm rollback {name} SNAPSHOT",

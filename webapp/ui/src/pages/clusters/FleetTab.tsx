@@ -91,6 +91,7 @@ function Attention({ row }: { row: FleetRow }) {
     row.stale && worst?.since && t("since", { time: format.full(worst.since) }),
     row.stale && worst?.details?.[0],
     worst?.planned && t("planned"),
+    worst?.silence && t("silenced"),
     concerns.length > 1 && t("more", { number: concerns.length - 1 }),
     row.work[0]?.headline,
   ].filter(Boolean);

@@ -1,6 +1,7 @@
+import { Group } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
-import { useFsid } from "@/app/links";
+import { PageLink, useFsid } from "@/app/links";
 import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
@@ -23,8 +24,17 @@ import { RulesCard } from "./RulesCard";
 const OLD = 180;
 /** Firing alerts, mutes and alert rules. */
 export function AlertsTab() {
+  const { t } = useTranslation("health");
   return (
     <div className="calamari-stack">
+      <Group gap="0.25rem 1.5rem" fz="sm">
+        <PageLink page="admin" search={{ tab: "notifications" }}>
+          {t("alerts.targets")}
+        </PageLink>
+        <PageLink page="clusters" search={{ tab: "problems" }}>
+          {t("alerts.silences")}
+        </PageLink>
+      </Group>
       <FiringCard />
       <UnevaluatedCard />
       <MutedAlertsCard />

@@ -16,8 +16,8 @@ export function useMinutes() {
 }
 
 /** Returns the available share, rounded down so that only a month without any gap has 100%. */
-function shareOf(row: Report, locale: string) {
-  const share = Math.floor((row.available_seconds * 1e5) / Math.max(1, row.total_seconds)) / 1e5;
+function shareOf(row: Report, seconds: number, locale: string) {
+  const share = Math.floor((row.available_seconds * 1e5) / Math.max(1, seconds)) / 1e5;
   return share.toLocaleString(locale, { style: "percent", maximumFractionDigits: 3 });
 }
 
@@ -41,7 +41,16 @@ export function Availability({ rows }: { rows: Report[] }) {
           {rows.map((row) => (
             <tr key={row.id}>
               <td>{clusterLabel(row, rows)}</td>
-              <td>{shareOf(row, i18n.language)}</td>
+              <td>
+                {shareOf(row, row.total_seconds, i18n.language)}
+                {row.unobserved_seconds > 0 && row.unobserved_seconds < row.total_seconds && (
+                  <Hint>
+                    {t("ofObserved", {
+                      share: shareOf(row, row.total_seconds - row.unobserved_seconds, i18n.language),
+                    })}
+                  </Hint>
+                )}
+              </td>
               {TIMES.map((name) => (
                 <td key={name} data-time={row[`${name}_seconds`] > 0 ? name : undefined}>
                   {minutes(row[`${name}_seconds`])}

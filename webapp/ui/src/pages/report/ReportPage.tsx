@@ -2,6 +2,7 @@ import { NativeSelect } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { clusterLabel } from "@/api/clusters";
+import { PageLink } from "@/app/links";
 import { text, useUrlState } from "@/app/urlState";
 import { PageButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
@@ -25,6 +26,9 @@ export default function ReportPage() {
   const hidden = rows[0]?.hidden ?? [];
   const actions = (
     <div className={classes.controls}>
+      <PageLink page="admin" search={{ tab: "notifications" }}>
+        {t("byMail")}
+      </PageLink>
       <NativeSelect
         size="xs"
         aria-label={t("month")}
