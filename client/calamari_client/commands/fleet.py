@@ -64,15 +64,6 @@ def work_lines(row: Row) -> Iterator[str]:
         yield f"{work['headline']}: {work['status']}" if work["status"] else work["headline"]
 
 
-def _osds_up(row: Row) -> str | None:
-    osds = None if row["stale"] else row.get("osds")
-    return f"{osds['up']} of {osds['total']}" if osds else None
-
-
-def _size(size: int | None) -> str | None:
-    return None if size is None else rounded(size)
-
-
 def _share(part: int | None, whole: int | None) -> str | None:
     return None if part is None or not whole else f"{rounded(part)} of {rounded(whole)}"
 
@@ -86,11 +77,9 @@ COLUMNS = fields(
     state=lambda row: row["verdict"]["state"],
     ceph="versions",
     raw_used=lambda row: _share(row["raw_used_bytes"], row["raw_bytes"]),
-    stored=lambda row: _size(row["stored_bytes"]),
-    safe_capacity=lambda row: _size(row["safe_bytes"]),
+    safe_capacity_used=lambda row: _share(row["stored_bytes"], row["safe_bytes"]),
     safe_until=lambda row: (row["safe_reached_at"] or "")[:10],
     survives_a_host=lambda row: SURVIVES[row["host_verdict"]["state"]],
-    osds_up=_osds_up,
     labels=labels_text,
 )
 

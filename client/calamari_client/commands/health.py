@@ -57,11 +57,11 @@ def status(options: argparse.Namespace, calls: Calls) -> Any:
     overview = _overview(calls, row["id"])
     lines = [
         ("Cluster", f"{row['display_name']} ({row['id']})"),
-        *(_overview_lines(overview) if overview else ()),
         ("Health", ceph["health"]["status"] if ceph and is_known else verdict_text(verdict)),
         *(_summary(ceph) if ceph else ()),
         ("Data", data),
         *(("Note", each) for each in notes(row)),
+        *(_overview_lines(overview) if overview else ()),
     ]
     for label, text in lines:
         print(f"{label:<10}{printable(text)}")
