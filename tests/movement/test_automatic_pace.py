@@ -31,6 +31,7 @@ class Drain:
         self.memory, self.clock = b"", 1000.0
         self.max_backfills, self.operations, self.slow = 1, 0, set()
         self.misplaced, self.peering = OBJECTS, set()
+        self.usual_ms, self.writes = USUAL_MS, 0
 
     def one_pass(self, seconds=10.0, has_load=True):
         cluster, reading = self.cluster, self.cluster.reading()
@@ -48,8 +49,11 @@ class Drain:
                 ).k:
                     pg["acting_primary"] = pg["up"][0] if pg["up"][0] in staying else min(staying)
         load = {
-            "commit_ms": {osd: USUAL_MS * (5 if osd in self.slow else 1) for osd in cluster.disks},
+            "commit_ms": {
+                osd: self.usual_ms * (5 if osd in self.slow else 1) for osd in cluster.disks
+            },
             "operations": {0: self.operations},
+            "writes": {0: self.writes},
             "max_backfills": dict.fromkeys(("hdd", "ssd"), self.max_backfills),
         }
         reading.load = zlib.compress(json.dumps(load).encode()) if has_load else None
@@ -105,6 +109,14 @@ def test_with_clients_the_limits_rise_and_only_that_of_a_slow_osd_falls_again(dr
     assert limits(found)[other] >= before[other]
     (shown,) = (each for each in found.paced.shown.osds if each.osd == slow)
     assert (shown.latency_ms, shown.usual_latency_ms) == (5 * USUAL_MS, USUAL_MS)
+
+
+@pytest.mark.parametrize("writes", [0, 1000])
+def test_a_latency_of_zero_is_fast_only_on_an_osd_that_writes(drain, writes):
+    drain.operations, drain.writes, drain.usual_ms = 1000, writes, 0.0
+    for _ in range(4):
+        found = drain.one_pass()
+    assert max(limits(found).values()) == (2 if writes else 1)
 
 
 def test_the_next_pgs_are_released_shortly_before_the_running_ones_end(drain):

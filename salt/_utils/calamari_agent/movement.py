@@ -66,6 +66,7 @@ def _load(client: MonClient, nodes: Sequence[Mapping[str, Any]]) -> bytes | None
                 pool: rate.get("read_op_per_sec", 0) + rate.get("write_op_per_sec", 0)
                 for pool, rate in rates.items()
             },
+            "writes": {pool: rate.get("write_op_per_sec", 0) for pool, rate in rates.items()},
             "max_backfills": {name: _max_backfills(client, osd) for name, osd in examples.items()},
         }
     except (CommandError, KeyError):

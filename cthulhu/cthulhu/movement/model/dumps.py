@@ -131,11 +131,13 @@ class OsdDf(msgspec.Struct):
 
 class Load(msgspec.Struct):
     commit_ms: dict[int, float]
-    """By OSD, the mean of its last seconds; 0 if it has committed nothing."""
+    """By OSD, the mean of its last seconds; 0 if that is below 1 ms, or it has committed nothing."""
     operations: dict[int, float]
     """Of clients in a second, by pool."""
     max_backfills: dict[str, int]
     """`osd_max_backfills` of one OSD of each device class."""
+    writes: dict[int, float] = {}
+    """The part of `operations` that writes. An older agent does not tell it."""
 
 
 class Dumps(msgspec.Struct):

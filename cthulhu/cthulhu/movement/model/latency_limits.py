@@ -20,6 +20,10 @@ FACTOR, LEEWAY_MS = 1.5, 1.0
 """A latency is too high above this multiple of the usual one, plus this."""
 FEW_OPERATIONS = 0.5
 """In a second on one OSD. Gateways and managers cause that many without any user."""
+STEADY_WRITES = 2.0
+"""With more in a second, an OSD commits something between any two reports."""
+BELOW_RESOLUTION_MS = 0.5
+"""Ceph cuts the latency to whole milliseconds. This stands for the 0 of an OSD that writes."""
 REPORT_PERIOD = 5.0
 """Seconds between an OSD's reports. A limit changes at most that often."""
 LEARNED, REMEMBERED = 3, 60
@@ -49,10 +53,12 @@ class LatencyLimits:
         self.each_way = np.ones(len(layout.sizes), int)
         """Ceph lets an OSD send this many backfills, and receive as many."""
         self.has_clients = np.ones(len(layout.sizes), bool)
+        self._has_writes = np.zeros(len(layout.sizes), bool)
         if load:
             for osd, name in self._class_of.items():
                 self.each_way[osd] = max(1, load.max_backfills.get(name or "", 1))
-            self.has_clients = _operations(layout, load) > FEW_OPERATIONS
+            self.has_clients = _operations(layout, load.operations) > FEW_OPERATIONS
+            self._has_writes = _operations(layout, load.writes) > STEADY_WRITES
         self.limits = 2 * self.each_way
 
     def update(self, backfills: Array, now: float) -> None:
@@ -74,7 +80,10 @@ class LatencyLimits:
             self.limits[osd] = min(self.limits[osd], self._memory[osd].limit)
 
     def latency_ms(self, osd: int) -> float | None:
-        return (self._load.commit_ms.get(osd) or None) if self._load else None
+        reported = self._load.commit_ms.get(osd) if self._load else None
+        if reported == 0:
+            return BELOW_RESOLUTION_MS if self._has_writes[osd] else None
+        return reported
 
     def usual_ms(self, osd: int) -> float | None:
         """Until it has its own, that of its device class."""
@@ -103,9 +112,9 @@ class LatencyLimits:
             known.limit, known.changed_at = min(most, known.limit + 1), now
 
 
-def _operations(layout: Layout, load: Load) -> Array:
+def _operations(layout: Layout, by_pool: dict[int, float]) -> Array:
     """Of each OSD in a second, if those of a pool are spread evenly. Writes reach targets too."""
-    of_pg = layout.by_row(load.operations.get(pool.id, 0) / pool.pg_num for pool in layout.pools)
+    of_pg = layout.by_row(by_pool.get(pool.id, 0) / pool.pg_num for pool in layout.pools)
     arriving = np.where(layout.new_in(layout.up, layout.acting), layout.up, NONE)
     osds, found = np.hstack([layout.acting, arriving]), np.zeros(len(layout.sizes))
     np.add.at(found, osds, of_pg[:, None])
