@@ -9,10 +9,11 @@ from __future__ import annotations
 import ipaddress
 import math
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Container, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
+from itertools import islice
 from typing import Any, TypeVar
 from uuid import UUID
 
@@ -24,6 +25,7 @@ from .inputs import Input, InvalidInput
 T = TypeVar("T", bound=Input)
 Path = tuple[str, ...]
 
+MOST_UNKNOWN_FIELDS = 100
 _BOOLEANS: dict[object, bool] = {
     **dict.fromkeys(("t", "y", "yes", "true", "on", "1", 1), True),
     **dict.fromkeys(("f", "n", "no", "false", "off", "0", 0), False),
@@ -53,6 +55,11 @@ def validated(
 def decoded(kind: type[T], body: Any, method: str = "POST", exact: bool = False) -> T:
     """For cthulhu. Raises InvalidInput."""
     return msgspec.convert(validated(kind, body, method, True, exact), kind)
+
+
+def unknown_fields(given: Iterable[object], known: Container[object]) -> list[str]:
+    """Return the first names that are not known. A reply that named all could be huge."""
+    return [*islice((str(name) for name in given if name not in known), MOST_UNKNOWN_FIELDS)]
 
 
 class _Refused(Exception):
@@ -91,9 +98,8 @@ class _Check:
         known = {each.name: each for each in fields_of(kind) if self.internal or not each.internal}
         before, values = len(self.problems), {}
         self.problems += [
-            ((*path, str(name)), f"Not allowed during {self.method}", "not_allowed")
-            for name in given
-            if name not in known
+            ((*path, name), f"Not allowed during {self.method}", "not_allowed")
+            for name in unknown_fields(given, known)
         ]
         for name, each in known.items():
             if name in given:

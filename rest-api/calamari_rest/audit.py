@@ -174,7 +174,7 @@ def _described(request: HttpRequest) -> AuditRecord:
         record.body = "(not read)"
     else:
         kind = request.META.get("CONTENT_TYPE", "")
-        record.body = clean(redacted_body(body, kind, path), MAX_BODY)
+        record.body = clean(redacted_body(body, kind, path, MAX_BODY), MAX_BODY)
     record.user, record.token = _caller(request, body)
     return record
 

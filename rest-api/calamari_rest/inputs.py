@@ -15,6 +15,7 @@ from rest_framework.utils.serializer_helpers import BindingDict
 
 from calamari_api.docstrings import texts_of
 from calamari_api.inputs import MAX_INT64
+from calamari_api.validation import unknown_fields
 
 
 # The fields that one HTTP method accepts. An undeclared field is `Not allowed during POST`, a missing
@@ -40,8 +41,7 @@ class InputSerializer(serializers.Serializer[Any]):
         method = self.context["request"].method if "request" in self.context else "POST"
         errors: dict[str, Any] = {}
         if isinstance(data, dict) and not self.ignores_unknown:
-            unknown = [str(name) for name in data if name not in self.fields]
-            for name in unknown:
+            for name in unknown_fields(data, self.fields):
                 errors[name] = [ErrorDetail(f"Not allowed during {method}", "not_allowed")]
         try:
             values = super().to_internal_value(data)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Callable
+from itertools import islice
 from typing import Any
 from urllib.parse import parse_qsl, quote_plus, unquote, urlencode
 
@@ -22,6 +23,7 @@ from calamari_api.catalogue import secret_names
 
 ENCRYPTED = "(encrypted with secret.key)"
 """Begins a secret in the database (`persistence/encryption.py`)."""
+NAMING_FIELDS = "name", "option", "id"
 OTHER_KEY = "A secret was stored with another secret.key: restore that file, or enter it again"
 
 
@@ -31,7 +33,7 @@ def redacted(value: Any) -> Any:
         if isinstance(value.get("path"), str) and "body" in value:  # a call, as in a preview
             value = value | {"body": _without_value(value["path"], value["body"])}
         # {"name": "rgw_keystone_admin_password", "value": ...}: the name is a value here.
-        named = any(names_a_secret(str(value.get(key, ""))) for key in ("name", "option", "id"))
+        named = any(names_a_secret(str(value.get(key, ""))) for key in NAMING_FIELDS)
         return {
             key: HIDDEN
             if names_a_secret(str(key)) or key in secret_names() or (named and key == "value")
@@ -100,8 +102,11 @@ def redacted_query(query: str) -> str:
     return query if shown == pairs else urlencode(shown, quote_via=quote_plus)
 
 
-def redacted_body(body: bytes, content_type: str, path: str) -> str:
-    """An HTTP body as text. One that cannot be parsed is not shown: it may contain secrets."""
+def redacted_body(body: bytes, content_type: str, path: str, length: int | None = None) -> str:
+    """Return an HTTP body as text, of which the caller keeps `length` characters.
+
+    One that cannot be parsed is not shown, because it may contain secrets.
+    """
     if not body.strip():
         return ""
     kind = content_type.partition(";")[0].strip().lower()
@@ -113,6 +118,10 @@ def redacted_body(body: bytes, content_type: str, path: str) -> str:
         value = msgspec.json.decode(body)
     except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
         return f"({len(body)} bytes that are not JSON)"
+    if isinstance(value, dict) and length and len(value) > length:
+        # Later fields would be cut off anyway, but some of them decide what is secret
+        deciding = {key: value[key] for key in (*NAMING_FIELDS, "path") if key in value}
+        value = dict(islice(value.items(), length)) | deciding
     try:
         return msgspec.json.encode(redacted_call(path, value)).decode()
     except RecursionError:
