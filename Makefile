@@ -12,7 +12,8 @@ CARBON_PORT ?= 12003
 WORKERS ?= 3
 IN_PARALLEL = -n $(WORKERS) --dist loadfile --no-loadscope-reorder
 PYTEST = $(PYTHON) -m pytest $(IN_PARALLEL) --second-try
-RUNNER = exec $(PYTHON) -m tests.suites
+# Some tests run make themselves, and must not inherit the runner's ARGS
+RUNNER = exec env -u MAKEFLAGS -u ARGS $(PYTHON) -m tests.suites
 DEMO = $(PYTHON) -m calamari_demo
 OPTIONS = --dir $(VAR) --port $(PORT) --ceph-port $(CEPH_PORT) --salt-port $(SALT_PORT) --carbon-port $(CARBON_PORT) $(ARGS)
 

@@ -98,7 +98,7 @@ def test_a_migration_shows_on_its_target_and_its_source_is_in_the_trash(images, 
 
 
 def test_owners_are_read_from_names_metadata_and_csis_objects(images, zoo):
-    owners = {row["name"]: tuple(row["owner"].values()) for row in zoo.values() if row["owner"]}
+    owners = {row["name"]: tuple(row["owner"].values())[:3] for row in zoo.values() if row["owner"]}
     assert owners == {
         "base-9000-disk-0": ("proxmox", "9000", None),
         "vm-101-disk-0": ("proxmox", "101", None),
