@@ -42,6 +42,9 @@ def test_a_schedule_is_added_and_a_copy_shows_its_age(ui: Ui, images: Images) ->
         shows(ui.card("Mirroring"), "copy up to 3 hr old")
     ui.button("Promote").click()
     ui.confirm("Promote")
+    # A dialog that opens before the promotion shows would refuse, because the image has changed
+    ui.done(f"promote image {image}")
+    ui.open(f"images/{image}")
     shows(ui.card("Mirroring"), "No mirror peer")
 
     ui.button("Move to the trash").click()

@@ -39,6 +39,7 @@ def zoo(images):
     images.create(f"csi-vol-{UUID}")
     with images.ioctx() as ioctx, rados.WriteOpCtx() as write:
         ioctx.set_omap(write, ("csi.volname", "csi.volume.owner"), (b"pvc-17", b"shop"))
+        ioctx.set_omap(write, ("csi.imagename",), (f"csi-vol-{UUID}".encode(),))
         ioctx.operate_write_op(write, f"csi.volume.{UUID}")
     with images.ioctx() as ioctx:
         rbd.RBD().create(ioctx, "claimed", MIB)

@@ -44,5 +44,11 @@ RESOURCE = Resource(
     serves_limited=True,
     id_pattern=FSID,
     bulk=False,
-    update=Operation("Pause or resume the work of the cluster", UPDATE, NEVER, WorkPauseUpdate),
+    update=Operation(
+        "Pause or resume the work of the cluster",
+        UPDATE,
+        NEVER,
+        WorkPauseUpdate,
+        replies={200: WorkPauseRow},
+    ),
 )
