@@ -227,3 +227,4 @@ def test_a_schedule_starts_at_the_next_such_time_of_day(scripted, typed, subject
 def test_an_export_says_that_it_is_only_the_first_page(scripted, typed):
     scripted.listen((200, {"results": [{"id": 1}], "next": "event?cursor=1"}))
     assert "only the first 1 rows" in typed("calamari event list -o csv").err
+    assert typed("calamari event list").err == ""

@@ -284,7 +284,7 @@ def _print(options: argparse.Namespace, calls: Calls, reply: Reply, columns: Col
     value, about = reply.data, resources()[it.resource]
     if it.lists and "paginated" in about:
         # A table's reader sees where it ends, but a file is taken for the whole list
-        if value.get("next") and options.format == CSV:
+        if value.get("next") and getattr(options, "format", "") == CSV:
             calls.warn(f"These are only the first {len(value['results'])} rows; --limit lists more")
         value = value["results"]
     if value == [] and not reply.stale and (pool := options.fields.get("pool__eq")):
