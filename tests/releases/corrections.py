@@ -164,3 +164,12 @@ CORRECTIONS |= dict.fromkeys(
     ),
     "The profile could not peer pools. A key with the former caps still counts as `storage`.",
 )
+
+CORRECTIONS |= {
+    f"cluster/{{fsid}}/incident/1: suspects[option:osd:{option}].advice is "
+    "'Change nothing on this evidence. Look at the timeline and the graphs first.' "
+    "and was 'Undo the change, and see whether the trouble ends.'": (
+        "On weak evidence, it advised undoing a change that may be healthy."
+    )
+    for option in ("osd_max_backfills", "osd_max_scrubs")
+}
