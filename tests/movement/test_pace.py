@@ -1,13 +1,15 @@
-"""Time windows, and the throttle that follows the clients' latency."""
+"""Time windows, and the limit that follows the clients' latency."""
 
 from __future__ import annotations
 
 from datetime import datetime
+from itertools import count
+from types import SimpleNamespace
 
 import pytest
 
 from cthulhu.errors import Invalid
-from cthulhu.movement.throttle import Throttle
+from cthulhu.movement import client_latency
 from cthulhu.movement.windows import is_open, time_to_work
 
 FRIDAY, SATURDAY, SUNDAY = "2027-01-01", "2027-01-02", "2027-01-03"
@@ -45,15 +47,31 @@ def test_an_unknown_zone_is_refused(zone):
         is_open([], zone, datetime.fromisoformat(f"{FRIDAY}T00:00Z"))
 
 
-def test_high_latency_halves_the_moving_pgs_down_to_one_and_low_latency_lifts_the_limit():
-    throttle, limits = Throttle(None), []
-    for latency in (5, 30, 30, None, 30, 30, 30, 5, 5):
-        throttle.observe(latency, 20, moving=16)
-        limits.append(throttle.most)
+@pytest.fixture
+def limit_after(monkeypatch):
+    """Each call is one metrics interval of a minute, with a scripted measurement."""
+    monkeypatch.setattr(client_latency, "time", SimpleNamespace(monotonic=count(0, 60).__next__))
+    latency = client_latency.ClientLatency(SimpleNamespace(metrics_interval=60))
+
+    def measure(milliseconds, moving=16, is_held=False):
+        monkeypatch.setattr(latency, "_measure", lambda _: milliseconds)
+        latency.update(None, 20, moving, is_held)
+        return latency.most
+
+    return measure
+
+
+def test_high_latency_halves_the_moving_pgs_down_to_one_and_low_latency_lifts_the_limit(
+    limit_after,
+):
+    limits = [limit_after(latency) for latency in (5, 30, 30, None, 30, 30, 30, 5, 5)]
     assert limits == [None, 8, 4, 4, 2, 1, 1, 2, 3]
-    for _ in range(10):
-        throttle.observe(5, 20, moving=3)
-    assert throttle.most is None
+    assert [limit_after(5, moving=3) for _ in range(2)] == [4, None]
+
+
+def test_a_low_latency_during_a_pause_does_not_lift_the_limit(limit_after):
+    assert limit_after(30) == 8
+    assert {limit_after(5, moving=0, is_held=True) for _ in range(20)} == {8}
 
 
 @pytest.mark.parametrize(

@@ -30,10 +30,10 @@ from ..requests.collection import RequestCollection
 from ..work.claims import HeldByWork
 from . import calculator, holds, messages, new_osds, outcome
 from .adopting import adopt, plan_input
+from .client_latency import ClientLatency
 from .messages import Changes, Evaluation, Released, Task, Writes
 from .record import Record
 from .sender import NotExecuted, Sender
-from .throttle import Throttle
 from .time_limit import PATIENCE, TimeLimit
 
 log = logging.getLogger(__name__)
@@ -76,7 +76,9 @@ class Movement:
         self._sender = Sender(
             record, dependencies.requests, dependencies.guard, lambda: self._cluster
         )
-        self._throttle = Throttle(dependencies.config)
+        self._latency = ClientLatency(dependencies.config)
+        self._was_held = False
+        """Whether the last pass could release nothing, whatever the limits were."""
         self._pace_memory = b""
         """It is not stored: after a restart, the pace learns again."""
         self._woken = Event()
@@ -230,7 +232,7 @@ class Movement:
         if reading.pg_ready is False:
             self._wait(self._why_held() or NEW_MANAGER, RETRY)
             return
-        self._throttle.update(view, given.max_latency_ms, record.pgs_moving)
+        self._latency.update(view, given.max_latency_ms, record.pgs_moving, self._was_held)
         held = self._why_held()
         absent = self._sender.absent_osds()
         spent = record.bytes_released - record.bytes_before_round
@@ -242,7 +244,7 @@ class Movement:
             per_osd=record.backfills_per_osd,
             pace_memory=self._pace_memory if record.is_automatic else None,
             clock=time.monotonic(),
-            most=0 if held else self._throttle.most,
+            most=0 if held else self._latency.most,
             plan=f"{record.id} {record.plan}",
             drained=outcome.drained(record.wanted),
             added=outcome.filled(record.wanted),
@@ -256,6 +258,7 @@ class Movement:
             # An operator has stepped in meanwhile
             return
         cost = time.monotonic() - began
+        self._was_held = bool(held or found.hindrance)
         self._count(found)
         self._save(found.ledger)
         if not found.has_arrived:
@@ -424,14 +427,14 @@ class Movement:
         if found.is_planned:
             record.pgs_left, record.bytes_left = found.pgs_left, found.bytes_left
         record.bytes_released += found.bytes_released
-        record.latency_ms = self._throttle.latency_ms
+        record.latency_ms = self._latency.latency_ms
         record.note_unpinned(found.unpinned)
 
     def _progress(self) -> str:
         moving = f"{self.record.pgs_moving} PGs are moving, and {self.record.pgs_left} wait"
-        if self._throttle.most is None:
+        if self._latency.most is None:
             return moving
-        return f"{moving}; the clients' latency limits it to {self._throttle.most} at once"
+        return f"{moving}; the clients' latency limits it to {self._latency.most} at once"
 
     def _await_change(self, states: object, cost: float, longest: float) -> None:
         """Until a PG or the OSD map changes. Passes take at most half of the time."""

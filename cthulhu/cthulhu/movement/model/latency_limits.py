@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections import defaultdict
 from statistics import fmean
 
-import msgspec
 import numpy as np
 
+from ..latency_controller import LatencyController
 from .arrays import NONE, Array
 from .dumps import Load
 from .layout import Layout
@@ -28,13 +28,9 @@ REPORT_PERIOD = 5.0
 """Seconds between an OSD's reports. A limit changes at most that often."""
 LEARNED, REMEMBERED = 3, 60
 """Numbers of samples: until an OSD's own usual latency counts, and that it follows."""
-RAISE_AFTER = 20.0
-"""Seconds without a high latency, before each step up."""
 
 
-class OsdMemory(msgspec.Struct, array_like=True):
-    limit: int = 1
-    changed_at: float = -np.inf
+class OsdMemory(LatencyController, array_like=True):
     sampled_at: float = -np.inf
     backfilled_at: float = -np.inf
     samples: int = 0
@@ -42,8 +38,8 @@ class OsdMemory(msgspec.Struct, array_like=True):
 
 
 class LatencyLimits:
-    """An OSD without clients gets all that Ceph allows. With clients, its limit is halved while its
-    latency is too high or not known, down to one, and rises by one while it is not."""
+    """An OSD without clients gets all that Ceph allows. With clients, its limit follows its
+    latency, and one that is not known counts as too high."""
 
     def __init__(self, layout: Layout, load: Load | None, memory: dict[int, OsdMemory]) -> None:
         self._load, self._memory = load, memory
@@ -104,12 +100,10 @@ class LatencyLimits:
         most = 2 * int(self.each_way[osd])
         if not self.has_clients[osd]:
             known.limit = most
-        elif latency is None or usual is None or latency > FACTOR * usual + LEEWAY_MS:
-            known.limit, known.changed_at = max(1, min(known.limit, backfills) // 2), now
-        elif backfills < known.limit:  # the latency says nothing about a limit that is not used
-            known.limit, known.changed_at = min(known.limit, backfills + 1), now
-        elif now - known.changed_at >= RAISE_AFTER:
-            known.limit, known.changed_at = min(most, known.limit + 1), now
+            return
+        is_high = latency is None or usual is None or latency > FACTOR * usual + LEEWAY_MS
+        known.follow(is_high, backfills, now)
+        known.limit = min(known.limit, most)
 
 
 def _operations(layout: Layout, by_pool: dict[int, float]) -> Array:

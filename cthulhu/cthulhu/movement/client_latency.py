@@ -1,4 +1,4 @@
-"""Throttle: fewer PGs move at once while the clients' latency is too high."""
+"""ClientLatency: measures the clients' mean latency, and compares it with `max_latency_ms`."""
 
 from __future__ import annotations
 
@@ -12,31 +12,44 @@ from ..config import Config
 from ..errors import CalamariError
 from ..metrics.measures import MEASURE, Scope
 from ..metrics.readings import StoreUnavailable, read_measure
+from .latency_controller import LatencyController
 
 
-class Throttle:
-    """Halves the limit after each bad measurement, and raises it slowly after each good one."""
+class ClientLatency:
+    """The cluster has a limit from the first high latency until the limit holds nothing back."""
 
     def __init__(self, config: Config) -> None:
         self._config = config
         self._due = 0.0
-        self.most: int | None = None
+        self._controller: LatencyController | None = None
         self.latency_ms: float | None = None
 
-    def update(self, view: ClusterView, limit_ms: float | None, moving: int) -> None:
-        if limit_ms is None:
-            self.most = self.latency_ms = None
-        elif time.monotonic() >= self._due:
-            self._due = time.monotonic() + self._config.metrics_interval
-            self.observe(self._measure(view), limit_ms, moving)
+    @property
+    def most(self) -> int | None:
+        """Return how many PGs may move at once; None if there is no limit."""
+        return self._controller.limit if self._controller else None
 
-    def observe(self, latency_ms: float | None, limit_ms: float, moving: int) -> None:
-        """Without a measurement, the limit stays."""
-        self.latency_ms = latency_ms
-        if latency_ms is not None and latency_ms > limit_ms:
-            self.most = max(1, min(moving, self.most or moving) // 2)
-        elif latency_ms is not None and self.most is not None:
-            self.most = None if self.most > 2 * moving + 4 else self.most + 1 + self.most // 4
+    def update(self, view: ClusterView, limit_ms: float | None, moving: int, is_held: bool) -> None:
+        """Measure once in each metrics interval. `is_held` says that no PG could be released."""
+        now = time.monotonic()
+        if limit_ms is None:
+            self._controller = None
+            self.latency_ms = None
+        elif now >= self._due:
+            self._due = now + self._config.metrics_interval
+            self.latency_ms = self._measure(view)
+            if self.latency_ms is not None:
+                self._follow(self.latency_ms > limit_ms, moving, is_held, now)
+
+    def _follow(self, is_high: bool, moving: int, is_held: bool, now: float) -> None:
+        controller = self._controller or LatencyController(moving)
+        if is_high:
+            self._controller = controller
+        elif is_held:
+            return
+        elif moving < controller.limit:
+            self._controller = None
+        controller.follow(is_high, moving, now)
 
     def _measure(self, view: ClusterView) -> float | None:
         """The mean over the clients' operations. Without those series, the OSDs' commit latency."""
