@@ -14,6 +14,7 @@ from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import ClusterSpec
 
 from . import (
+    backfill_settings,
     balancing,
     big_lists,
     buckets,
@@ -67,6 +68,7 @@ STANDALONE: dict[str, Callable[[], Report]] = {
     "thousand_hosts": thousand_hosts.run,
     "balancing": balancing.run,
     "paced_drain": paced_drain.run,
+    "backfill_settings": backfill_settings.run,
     "checkup_and_history": checkup_and_history.run,
     "connections": connections.run,
     "recovery": recovery.run,

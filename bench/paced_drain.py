@@ -20,7 +20,7 @@ from .stack import scratch
 
 HOST = "node1"
 PROFILES = BALANCED, _ = "balanced", "high_client_ops"
-WARM_UP, WITHOUT_DRAIN, LONGEST = 12, 60, 1200
+WARM_UP, WITHOUT_DRAIN, LONGEST = 12, 60, 1800
 """Seconds."""
 
 
@@ -30,20 +30,23 @@ class Drain:
 
     seconds: float = 0.0
     load_began: float = 0.0
-    writes: list[float] = field(default_factory=list)
+    latencies: list[float] = field(default_factory=list)
     rows: list[tuple[float, dict[str, Any]]] = field(default_factory=list)
     """Of the movement."""
     busiest: list[tuple[float, int]] = field(default_factory=list)
     """The most backfills that one OSD sends and receives, as Ceph reports them."""
 
-    def milliseconds(self, percentile: int) -> int:
-        return round(1000 * sorted(self.writes)[len(self.writes) * percentile // 100])
+    def milliseconds(self, percentile: int) -> float:
+        return round(1000 * sorted(self.latencies)[len(self.latencies) * percentile // 100], 1)
 
-    def figures(self) -> dict[str, int]:
-        found = {"seconds": round(self.seconds)}
-        if self.writes:
+    def figures(self) -> dict[str, float]:
+        found: dict[str, float] = {"seconds": round(self.seconds)}
+        if self.latencies:
             found |= {f"p{n} ms": self.milliseconds(n) for n in (50, 90, 99)}
-            found |= {"slowest ms": round(1000 * max(self.writes)), "writes": len(self.writes)}
+            found |= {
+                "slowest ms": round(1000 * max(self.latencies)),
+                "operations": len(self.latencies),
+            }
         return found
 
 
@@ -57,10 +60,7 @@ def run() -> Report:
         connected(bare, cluster.ceph, "manage") as site,
     ):
         cluster.fill()
-        # Right after the limit is set, the OSDs can be busy with earlier work
-        rates = [cluster.most_writes() for _ in range(3)]
-        print(f"  most writes a second: {rates}", flush=True)
-        rate = max(rates) / 2
+        rate = cluster.half_load()
         report.rows["half load, writes a second"] = round(rate)
         _at_half_load(report, cluster, site, rate)
         idle = _without_client(report, cluster, site)
@@ -75,9 +75,7 @@ def _without_client(report: Report, cluster: SlowDisks, site: Calamari) -> Drain
 
 
 def _at_half_load(report: Report, cluster: SlowDisks, site: Calamari, rate: float) -> None:
-    with cluster.writing(rate) as writes:
-        time.sleep(WITHOUT_DRAIN)
-    usual = Drain(WITHOUT_DRAIN, writes=[seconds for _, seconds in writes])
+    usual = without_drain(cluster, rate)
     report.rows["half load, no drain"] = usual.figures()
     plain, paced = _compare(report, "half load", cluster, site, rate)
     most = max(1.5 * usual.milliseconds(99), plain.milliseconds(99) / 2)
@@ -121,11 +119,26 @@ def _with_late_load(report: Report, paced: Drain) -> None:
         report.aim(f"late load: {name} within 30 s", seconds <= 30)
 
 
+def without_drain(cluster: SlowDisks, rate: float) -> Drain:
+    with cluster.client(rate) as operations:
+        time.sleep(WITHOUT_DRAIN)
+    return Drain(WITHOUT_DRAIN, latencies=[seconds for _, seconds in operations])
+
+
 def drain(cluster: SlowDisks, site: Calamari | None, rate: float, after: float = 0.0) -> Drain:
-    """The client begins `after` seconds into it, or else before it. The host is then filled again."""
+    """Measure a drain, and then fill the host again."""
+    found = measure_drain(cluster, site, rate, after)
+    refill(cluster, site)
+    return found
+
+
+def measure_drain(
+    cluster: SlowDisks, site: Calamari | None, rate: float, after: float = 0.0
+) -> Drain:
+    """Drain the host. The client begins `after` seconds into that, or else before it."""
     osds, found = cluster.command("osd ls-tree", name=HOST), Drain()
     with ExitStack() as client:
-        writes = [] if after else client.enter_context(cluster.writing(rate))
+        operations = [] if after else client.enter_context(cluster.client(rate))
         time.sleep(WARM_UP if rate else 0)
         began = time.monotonic()
         _begin(cluster, site, osds)
@@ -137,15 +150,18 @@ def drain(cluster: SlowDisks, site: Calamari | None, rate: float, after: float =
             found.busiest.append((found.seconds, _busiest(cluster)))
             found.rows += [(found.seconds, _movement(site))] if site else []
             if 0 < after < found.seconds and not found.load_began:
-                writes = client.enter_context(cluster.writing(rate))
+                operations = client.enter_context(cluster.client(rate))
                 found.load_began = found.seconds
-    found.writes = [seconds for when, seconds in writes if when >= began]
+    found.latencies = [seconds for when, seconds in operations if when >= began]
     print(f"  {'Calamari' if site else 'ceph osd out'}: {found.figures()}", flush=True)
+    return found
+
+
+def refill(cluster: SlowDisks, site: Calamari | None) -> None:
     with cluster.at_full_speed():
         if site:
             site.wait_for(lambda: _movement(site)["stage"] == "complete", 300, 1)
-        cluster.command("osd in", ids=[*map(str, osds)])
-    return found
+        cluster.command("osd in", ids=["all"])
 
 
 def _begin(cluster: SlowDisks, site: Calamari | None, osds: list[int]) -> None:

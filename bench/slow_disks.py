@@ -31,6 +31,7 @@ from tests.incidents.throttle import Throttle
 HOSTS, OSDS, PGS, POOL = 4, 8, 32, "data"
 IOPS, BLOCK, DISK = 100, 64 << 10, 1152 << 20
 OBJECTS, OBJECT = 160 * PGS, 4 * BLOCK
+MCLOCK, WPQ = "mclock_scheduler", "wpq"
 SETTINGS = {
     # With the whole history in its log, a PG would be recovered, and never backfilled
     "osd_min_pg_log_entries": "20",
@@ -53,8 +54,10 @@ class SlowDisks:
         command: Callable[..., Any],
         pool: Any,
         limit: Callable[[int], None],
+        reads: bool,
     ) -> None:
         self.ceph, self.command, self._pool, self._limit = ceph, command, pool, limit
+        self._reads = reads
         self._block = os.urandom(BLOCK)
 
     def configure(self, **options: object) -> None:
@@ -93,57 +96,77 @@ class SlowDisks:
         with self.at_full_speed(), ThreadPoolExecutor(8) as threads:
             list(threads.map(lambda n: self._pool.write_full(str(n), data), range(OBJECTS)))
 
-    def most_writes(self, seconds: float = 15.0) -> float:
-        """In a second, with two in flight for each OSD."""
+    def half_load(self) -> float:
+        """Return half of the most operations that the cluster serves in a second."""
+        # Right after the limit is set, the OSDs can be busy with earlier work
+        return max(self._most_operations() for _ in range(3)) / 2
+
+    def _most_operations(self, seconds: float = 15.0) -> float:
+        """Measure the rate with two operations in flight for each OSD."""
         deadline = time.monotonic() + seconds
 
-        def write(seed: int) -> int:
+        def operate(seed: int) -> int:
             chance, count = random.Random(seed), 0
             while time.monotonic() < deadline:
-                self._pool.write(str(chance.randrange(OBJECTS)), self._block)
+                self._begin(chance, lambda *_: None).wait_for_complete_and_cb()
                 count += 1
             return count
 
         with ThreadPoolExecutor(2 * OSDS) as threads:
-            return sum(threads.map(write, range(2 * OSDS))) / seconds
+            return sum(threads.map(operate, range(2 * OSDS))) / seconds
+
+    def _begin(self, chance: random.Random, on_end: Callable[..., None]) -> Any:
+        name = str(chance.randrange(OBJECTS))
+        if self._reads:
+            return self._pool.aio_read(name, BLOCK, 0, on_end)
+        return self._pool.aio_write(name, self._block, 0, on_end)
 
     @contextmanager
-    def writing(self, rate: float) -> Iterator[list[tuple[float, float]]]:
-        """Writes begin at random times, whether or not the earlier ones have ended. The list gets
+    def client(self, rate: float) -> Iterator[list[tuple[float, float]]]:
+        """Begin operations at random times, whether or not the earlier ones have ended. The list gets
         the start and the duration of each."""
-        writes: list[tuple[float, float]] = []
+        operations: list[tuple[float, float]] = []
         ended = threading.Event()
 
-        def note(began: float, _: object) -> None:
-            writes.append((began, time.monotonic() - began))
+        def note(began: float, *_: object) -> None:
+            operations.append((began, time.monotonic() - began))
 
-        def write() -> None:
+        def operate() -> None:
             chance = random.Random(1)
+            begun = 0
             while rate and not ended.wait(chance.expovariate(rate)):
-                name = str(chance.randrange(OBJECTS))
-                self._pool.aio_write(name, self._block, 0, partial(note, time.monotonic()))
-            self._pool.aio_flush()
+                self._begin(chance, partial(note, time.monotonic()))
+                begun += 1
+            if not processes.wait_until(lambda: len(operations) == begun, 600):
+                raise RuntimeError("Some operations of the client do not end")
 
         with ThreadPoolExecutor(1) as thread:
-            done = thread.submit(write)
+            done = thread.submit(operate)
             try:
-                yield writes
+                yield operations
             finally:
                 ended.set()
             done.result()
 
 
 @contextmanager
-def slow_disks(directory: Path, port: int) -> Iterator[SlowDisks]:
-    """Needs root, and 12 GB of memory."""
+def slow_disks(
+    directory: Path, port: int, scheduler: str = MCLOCK, erasure_coded: bool = False
+) -> Iterator[SlowDisks]:
+    """Start the cluster, which needs root and 12 GB of memory.
+
+    The client writes to a pool with three replicas, or reads from an erasure-coded one of 2+1.
+    """
     directory.mkdir()
     with tempfile.TemporaryDirectory(dir="/dev/shm") as memory:
         devices = [disks.plug_in(directory, Path(memory), DISK).name for _ in range(OSDS)]
-    sections = {**CEPHS_DEFAULTS, "osd": SETTINGS}
+    sections = {**CEPHS_DEFAULTS, "osd": {**SETTINGS, "osd_op_queue": scheduler}}
+    if erasure_coded:  # all of its data would fit into the OSDs' caches
+        sections["osd"]["bluestore_default_buffered_read"] = "false"
     for osd, device in enumerate(devices):
         Path("/sys/block", device, "queue/rotational").write_text("1")
         sections[f"osd.{osd}"] = {"bluestore_block_path": f"/dev/{device}"}
-    pools = (PoolSpec(POOL, PGS, "bench"),)
+    pools = () if erasure_coded else (PoolSpec(POOL, PGS, "bench"),)
     spec = ClusterSpec(port, 1, OSDS, HOSTS, "bluestore", pools=pools, extra_conf=sections)
     ceph, throttle = CephCluster.create(directory / "ceph", spec), Throttle()
 
@@ -154,6 +177,8 @@ def slow_disks(directory: Path, port: int) -> Iterator[SlowDisks]:
     try:
         for osd in range(OSDS):
             throttle.add(processes.pid_of(ceph.directory, f"osd.{osd}") or -1)
+        if erasure_coded:
+            _create_erasure_coded_pool(ceph)
         ceph.wait_for_health()
         with (
             ceph.commands() as command,
@@ -163,9 +188,16 @@ def slow_disks(directory: Path, port: int) -> Iterator[SlowDisks]:
             command("balancer off")
             for flag in ("noscrub", "nodeep-scrub"):
                 command("osd set", key=flag)
-            yield SlowDisks(ceph, command, pool, limit)
+            yield SlowDisks(ceph, command, pool, limit, reads=erasure_coded)
     finally:
         throttle.lift_all()
         ceph.stop(signal.SIGKILL)
         processes.sweep(directory)
         throttle.remove()
+
+
+def _create_erasure_coded_pool(ceph: CephCluster) -> None:
+    ceph.ceph("osd", "erasure-code-profile", "set", POOL, "k=2", "m=1", "crush-failure-domain=host")
+    ceph.ceph("osd", "pool", "create", POOL, str(PGS), str(PGS), "erasure", POOL)
+    ceph.ceph("osd", "pool", "set", POOL, "pg_autoscale_mode", "off")
+    ceph.ceph("osd", "pool", "application", "enable", POOL, "bench")
