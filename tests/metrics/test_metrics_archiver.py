@@ -93,6 +93,34 @@ def test_removed_monitors_managers_and_gateways_go_the_same_way(store: Store) ->
     assert all(path.exists() for path in kept)
 
 
+def test_a_removed_cluster_is_archived_whole_and_a_silent_one_stays(store: Store) -> None:
+    silent = store.make(f"ceph.cluster.{OTHER_FSID}.osd.7.osd.op_r", 30)
+    foreign = store.make("ceph.cluster.no_fsid.df.total_bytes", 30)
+    store.make(f"ceph.cluster.{FSID}.osd.7.osd.op_r", 30)
+    store.make(f"calamari.cthulhu.cluster.{FSID}.age_seconds", 30)
+    store.sweep()
+    removed = Present(clusters=frozenset({OTHER_FSID}))
+    assert store.sweep(removed, days=1) == []
+    assert store.sweep(removed, days=7.9) == []
+    assert store.sweep(removed, days=8.1) == [f"cluster {FSID}"] * 2
+    assert sorted(store.whisper.rglob("*.wsp")) == sorted([silent, foreign])
+    assert (store.archive / "gone.json").read_text() == "{}"
+
+
+def test_a_cluster_that_is_connected_again_restarts_the_wait(store: Store) -> None:
+    store.make(f"ceph.cluster.{FSID}.df.total_bytes", 30)
+    store.sweep(Present(clusters=frozenset()))
+    store.sweep(Present(clusters=frozenset({FSID})), days=5)
+    assert store.sweep(Present(clusters=frozenset()), days=8) == []
+
+
+def test_a_cluster_without_maps_exists_until_it_is_forgotten(calls: Service) -> None:
+    calls.cluster_says("a")
+    assert calls.manager.housekeeper.present().clusters == {FSID_OF_WORLD}
+    calls.manager.forget_cluster(FSID_OF_WORLD)
+    assert calls.manager.housekeeper.present().clusters == frozenset()
+
+
 def test_what_still_reports_is_not_gone(store: Store) -> None:
     path = store.make("servers.other_demo.loadavg.01", 30)
     store.sweep()

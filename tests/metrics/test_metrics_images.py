@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import time
 from pathlib import Path
 
 import pytest
@@ -55,10 +56,22 @@ def test_only_the_images_that_were_busy_last_keep_their_series(
 ) -> None:
     monkeypatch.setattr(image_series, "MAX_IMAGES", 2)
     image_series.prune(tmp_path)
-    for name, written in {"a.x": 3, "a.y": 1, "a.z": 2, "b.y": 1}.items():
+    for name, age in {"a.x": 1, "a.y": 3, "a.z": 2, "b.y": 3}.items():
+        written = time.time() - age
         write(tmp_path, f"ceph.rbd.{name}.ops", [1])
         os.utime(tmp_path.joinpath("ceph/rbd", *name.split("."), "ops.wsp"), (written, written))
     image_series.prune(tmp_path)
     left = {".".join(path.parts[-2:]) for path in tmp_path.glob("ceph/rbd/*/*")}
     assert left == {"a.x", "a.z", "b.y"}
     assert class_of(storage_classes(60), f"{SERIES}.rbd__vm.ops").file_bytes == 25_384
+
+
+def test_the_series_of_an_image_are_deleted_when_they_have_no_point_left(tmp_path: Path) -> None:
+    for name, days in {"a.recent": 6.9, "a.old": 7.1, "b.old": 7.1}.items():
+        write(tmp_path, f"ceph.rbd.{name}.ops", [1])
+        written = time.time() - days * 86400
+        os.utime(tmp_path.joinpath("ceph/rbd", *name.split("."), "ops.wsp"), (written, written))
+    (tmp_path / "ceph/rbd/a/being_created").mkdir()
+    image_series.prune(tmp_path)
+    left = {path.name for path in (tmp_path / "ceph/rbd").rglob("*/")}
+    assert left == {"a", "recent", "being_created"}

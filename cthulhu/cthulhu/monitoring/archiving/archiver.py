@@ -1,5 +1,5 @@
-"""Archiver: archives the series of removed daemons, pools and hosts, and later deletes them. Runs
-in a thread. A cluster with stale or unknown maps is not in `Present`, so its series are left alone.
+"""Archiver: archives the series of removed daemons, pools, hosts and clusters, and later deletes
+them. Runs in a thread. The series of a cluster with stale or unknown maps are left alone.
 An object counts as gone since it was first missed or since its last point, whichever is later: what
 still reports is not gone, whatever the maps say."""
 
@@ -16,6 +16,8 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
 
+from calamari_api.clusters import is_fsid
+
 from ...metrics.whisper_files import SUFFIX, remove_empty_parents
 
 log = logging.getLogger(__name__)
@@ -26,6 +28,8 @@ _DATE = re.compile(r"(\d{4}-\d{2}-\d{2})(\.\d+)?")
 
 
 DAEMONS = ("mon", "mgr", "mds", "rgw")
+OF_CLUSTERS, OWN_OF_CLUSTERS = Path("ceph/cluster"), Path("calamari/cthulhu/cluster")
+"""Each has a directory for each fsid: with Ceph's series, and with cthulhu's about the cluster."""
 
 
 @dataclass(frozen=True)
@@ -39,11 +43,13 @@ class Present:
     """As spelled in series names; None: unknown."""
     daemons: Mapping[str, Mapping[str, frozenset[str]]] = field(default_factory=dict)
     """By fsid and type (DAEMONS), spelled likewise."""
+    clusters: frozenset[str] | None = None
+    """The fsids of all clusters, also of those that are out of contact; None: unknown."""
 
 
 @dataclass(frozen=True)
 class SeriesOwner:
-    """A daemon, pool or host that has series. `fsid` is None for a host."""
+    """A daemon, pool, host or cluster that has series. `fsid` is None for a host."""
 
     kind: str
     name: str
@@ -74,17 +80,27 @@ def missing(whisper: Path, present: Present) -> Iterator[SeriesOwner]:
                     yield SeriesOwner(kind, str(number), fsid, path)
     for fsid, types in present.daemons.items():
         for kind, names in types.items():
-            for directory in _directories(whisper / "ceph" / "cluster" / fsid / kind):
+            for directory in _directories(whisper / OF_CLUSTERS / fsid / kind):
                 if directory.name not in names:
                     yield SeriesOwner(kind, directory.name, fsid, directory.relative_to(whisper))
     if present.hosts is not None:
         for directory in _directories(whisper / "servers"):
             if directory.name not in present.hosts:
                 yield SeriesOwner("host", directory.name, None, directory.relative_to(whisper))
+    if present.clusters is not None:
+        yield from _missing_clusters(whisper, present.clusters)
+
+
+def _missing_clusters(whisper: Path, fsids: frozenset[str]) -> Iterator[SeriesOwner]:
+    for parent in (OF_CLUSTERS, OWN_OF_CLUSTERS):
+        for directory in _directories(whisper / parent):
+            fsid = directory.name
+            if is_fsid(fsid) and fsid not in fsids:
+                yield SeriesOwner("cluster", fsid, fsid, parent / fsid)
 
 
 def _numbered(whisper: Path, fsid: str, kind: str) -> Iterator[tuple[int, Path]]:
-    for directory in _directories(whisper / "ceph" / "cluster" / fsid / kind):
+    for directory in _directories(whisper / OF_CLUSTERS / fsid / kind):
         if directory.name.isascii() and directory.name.isdigit():
             yield int(directory.name), directory.relative_to(whisper)
 
@@ -201,4 +217,9 @@ def _is_covered(key: str, present: Present) -> bool:
     parts = Path(key).parts
     if parts[:1] == ("servers",):
         return present.hosts is not None
-    return len(parts) > 2 and parts[2] in present.osds
+    if Path(key).parent in (OF_CLUSTERS, OWN_OF_CLUSTERS):
+        return present.clusters is not None
+    if len(parts) <= 2:
+        return False
+    is_of_removed_cluster = present.clusters is not None and parts[2] not in present.clusters
+    return parts[2] in present.osds or is_of_removed_cluster

@@ -1,4 +1,4 @@
-"""Periodically archives the series of removed daemons, pools and hosts; prunes those of images."""
+"""Periodically archives the series of what was removed, and prunes those of images."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ...events.event import Severity
 from ...events.eventer import Eventer
 from ...metrics.names import component
 from . import image_series
-from .archiver import DAEMONS, DAY, Archived, Archiver, Present, daemon_component
+from .archiver import DAEMONS, DAY, OWN_OF_CLUSTERS, Archived, Archiver, Present, daemon_component
 
 log = logging.getLogger(__name__)
 
@@ -48,6 +48,7 @@ class Housekeeper:
         self._servers = servers
         self._clusters = clusters
         self._whisper = config.whisper_path
+        self._interval = config.metrics_interval
         self._days = config.archive_after_days
         self._archiver = Archiver(
             config.whisper_path, config.archive_path, self._days, config.delete_after_days
@@ -71,7 +72,7 @@ class Housekeeper:
     def _sweep(self, present: Present) -> list[Archived]:
         """Runs in the thread; gevent would print the traceback of an exception."""
         try:
-            image_series.prune(self._whisper)
+            image_series.prune(self._whisper, self._interval)
         except OSError as error:
             log.error("The series of RBD images cannot be pruned: %s", error)
         try:
@@ -94,7 +95,8 @@ class Housekeeper:
         # Few hosts are known right after start-up: wait until a cluster is in contact.
         servers = self._servers.servers() if osds else []
         hosts = frozenset(component(server.fqdn) for server in servers)
-        return Present(osds, pools, hosts or None, daemons)
+        fsids = frozenset(cluster.fsid for cluster in self._clusters())
+        return Present(osds, pools, hosts or None, daemons, fsids)
 
     def _daemons(self, view: ClusterView) -> dict[str, frozenset[str]]:
         """By type: those on any host, running or not, and those in the maps."""
@@ -109,8 +111,10 @@ class Housekeeper:
 
     def _emit(self, archived: Archived) -> None:
         owner = archived.owner
+        if owner.path.parent == OWN_OF_CLUSTERS:
+            return  # the cluster's other series have the event
         what = f"{LABELS.get(owner.kind, owner.kind)} {owner.name}"
-        is_daemon = owner.kind not in ("pool", "host")
+        is_daemon = owner.kind not in ("pool", "host", "cluster")
         since = datetime.fromtimestamp(archived.since, UTC)
         self._eventer.emit(
             Severity.INFO,
