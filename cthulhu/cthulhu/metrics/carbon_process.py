@@ -6,6 +6,8 @@ Runs carbon-cache.py with these workarounds:
 - carbon's unused protobuf receiver fails to import with a current protobuf, and Twisted warns
   about incomplete TLS support. Both imports are blocked.
 - with a full disk carbon logs a traceback per point of each new series, so the log is limited.
+- carbon does not cancel the idle time-out of a closed connection, which then stays in memory for
+  an hour. Each batch of each host has a connection of its own.
 
 It also writes nothing while the disk is nearly full, so that the database keeps the last room.
 """
@@ -89,6 +91,23 @@ def give_way(path: Path, is_sparse: bool) -> None:
         whisper.update_many = guarded(whisper.update_many)
 
 
+def free_closed_connections() -> None:
+    """Make Twisted cancel the idle time-out of each connection that has ended."""
+    # Importing carbon's protocols would install a reactor before carbon chooses its own
+    from twisted.internet.tcp import Connection
+    from twisted.protocols.policies import TimeoutMixin
+
+    connection_lost = Connection.connectionLost
+
+    def without_timeout(connection: Any, reason: Any) -> None:
+        protocol = getattr(connection, "protocol", None)
+        if isinstance(protocol, TimeoutMixin):
+            protocol.setTimeout(None)  # type: ignore[no-untyped-call]
+        connection_lost(connection, reason)  # type: ignore[no-untyped-call]
+
+    Connection.connectionLost = without_timeout  # type: ignore[method-assign,assignment]
+
+
 def prepare(config: Config, requested: str | None) -> tuple[str, list[str]]:
     """Program and arguments of a carbon-cache in the foreground. Raises ConfigError."""
     settings = config.carbon_config / "carbon.conf"
@@ -122,6 +141,7 @@ def main() -> None:
     sys.stdout = LimitedOutput(sys.stdout)
     old_python.install()
     give_way(config.whisper_path, not config.preallocate)
+    free_closed_connections()
     runpy.run_path(program, run_name="__main__")
 
 
