@@ -104,7 +104,7 @@ class CalamariHandler(Handler):
 
     def _has_room(self, now: int) -> bool:
         """For one more series. Those of removed daemons, disks and interfaces do not count."""
-        if len(self._series) >= self._max_series and now - self._pruned >= SERIES_TTL / 10:
+        if now - self._pruned >= SERIES_TTL / 10:
             self._pruned = now
             recent = now - SERIES_TTL
             self._series = {name: at for name, at in self._series.items() if at >= recent}

@@ -7,17 +7,12 @@ import errno
 import pytest
 
 from cthulhu.errors import Invalid
-from cthulhu.rados.configuration.library import LIBRARY
+from cthulhu.rados.configuration import library
 from tests.fixtures.service.lab import HEAD, MDS, declare, plan, put, versions
 
 pytestmark = pytest.mark.thorough
 
 TYPO = {"config": {"osd": {"osd_max_scrubz": 2}}}
-
-
-@pytest.fixture(autouse=True)
-def _nothing_cached():
-    LIBRARY.__init__()
 
 
 def test_an_unknown_option_or_invalid_value_refuses_the_spec(there):
@@ -49,13 +44,13 @@ def test_a_service_spec_is_checked_by_the_same_rule(there):
     assert not there.manager.orchestrator.services(HEAD["fsid"])
 
 
-def test_an_option_is_accepted_as_soon_as_the_cluster_knows_it(there):
+def test_an_option_is_accepted_as_soon_as_the_cluster_knows_it(there, monkeypatch):
     with pytest.raises(Invalid):
         plan(there, HEAD | TYPO)
     there.options["osd_max_scrubz"] = {"type": "int"}
     declare(there, HEAD | TYPO)
     there.options.clear()
-    LIBRARY.__init__()
+    monkeypatch.setattr(library, "MAX_AGE", 0)
     assert put(there, HEAD | TYPO | {"drift": "report"}) == 200, "Ceph has stored it"
 
 

@@ -137,6 +137,13 @@ def test_names_that_have_been_silent_make_room_for_others(tmp_path: Path) -> Non
         assert names == {"old1", "old2", "kept", "new1", "new2"}
 
 
+def test_silent_names_are_forgotten_long_before_the_bound(tmp_path: Path) -> None:
+    with Receiver() as carbon, handler(tmp_path, carbon.port) as one:
+        give(one, "old1", "old2")
+        give(one, "new", stamp=3700)
+        assert one.own_metrics()["series"] == 1
+
+
 def test_memory_is_bounded_while_a_batch_is_on_its_way(tmp_path: Path) -> None:
     carbon = Receiver(deaf=True)
     with handler(tmp_path, carbon.port, max_points_in_memory=5000, timeout=3600) as one, carbon:

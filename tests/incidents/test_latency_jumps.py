@@ -31,6 +31,13 @@ def test_one_slow_sample_is_no_jump_but_three_are():
     assert "osd.4" in it.runs(3, osd4=900)["slow commits"]
 
 
+def test_what_was_usual_for_a_removed_osd_is_forgotten():
+    it = Cluster()
+    it.watch._usual[99] = 30, 2.0
+    it.runs(4)
+    assert set(it.watch._usual) == set(range(12))
+
+
 def test_a_slow_disk_does_not_become_usual():
     it = Cluster()
     it.runs(30)

@@ -72,6 +72,8 @@ class Clusters:
         cluster = self.get(fsid)
         for listener in reversed(self._hooks.on_forget_cluster):
             listener(fsid)
+        recently = time.monotonic() - LONGEST_DELAY
+        self._forgotten = {key: it for key, it in self._forgotten.items() if it[1] > recently}
         for server in cluster.view.servers.servers():
             if minion_id := server.minion_id:
                 self._forgotten[fsid, minion_id] = cluster.clock_of(minion_id), time.monotonic()

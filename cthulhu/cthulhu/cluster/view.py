@@ -73,6 +73,8 @@ class ClusterView:
             "The cluster cannot be queried"
         )
         """Asks the admission check whether these OSDs may stop."""
+        self.is_closed = False
+        """The cluster has been forgotten, so work in the background must end."""
         self._caches: dict[str, QueryCache[Any, Any]] = {}
         self._states: dict[type, Any] = {}
 
@@ -96,6 +98,7 @@ class ClusterView:
         return cast(T, self._states[kind])
 
     def close(self) -> None:
+        self.is_closed = True
         for cache in self._caches.values():
             cache.close()
 

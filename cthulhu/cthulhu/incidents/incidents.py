@@ -230,6 +230,7 @@ class Incidents:
     def _forget(self, fsid: str) -> None:
         if current := self._open.pop(fsid, None):
             current.stop()
+        self.ended_count.pop(fsid, None)
         self._store.run(table.forget, fsid)
 
     def _stoppable(self, cluster: ClusterMonitor, layout: Layout) -> Container[str]:

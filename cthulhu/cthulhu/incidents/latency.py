@@ -142,6 +142,8 @@ class LatencyWatch:
                 change = min(value / usual, 2) if own else value / usual
                 self._usual[number] = count + 1, usual * change ** (1 / min(count + 1, MEMORY))
         self.by_osd = found
+        for removed in self._usual.keys() - nodes.keys():
+            del self._usual[removed]
 
 
 def _median(values: list[int]) -> int | None:

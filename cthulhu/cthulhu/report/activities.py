@@ -71,6 +71,7 @@ class Activities:
 
     def end_all(self, fsid: str) -> None:
         self._save(fsid, {})
+        self._saved.pop(fsid, None)
 
     def of(
         self, month: Month, fsid: str, hidden: Collection[str]

@@ -234,6 +234,7 @@ class RequestCollection:
         for active in list(self._active.values()):
             if active.request.record.fsid == fsid and isinstance(active.runner, Runner):
                 self.cancel(active.request.id)
+        self._slots.pop(fsid, None)
 
     def under_way(self, fsid: str) -> list[UserRequest]:
         """The requests of a cluster for which `on_end` has not been called yet."""

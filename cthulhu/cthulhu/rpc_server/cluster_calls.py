@@ -129,13 +129,19 @@ def freshness(age: float | None, stale: bool) -> dict[str, str]:
     }
 
 
+@dataclass
+class _BuiltRows:
+    """The rows of one cluster by resource. Its view holds them, so they are freed with it."""
+
+    cache: dict[str, tuple[object, Rows]] = field(default_factory=dict)
+    building: dict[str, Semaphore] = field(default_factory=dict)
+
+
 class ClusterCalls:
     """The generic verbs of every ClusterResource."""
 
     def __init__(self, manager: Manager) -> None:
         self._manager = manager
-        self._cache: dict[tuple[str, str], tuple[object, Rows]] = {}
-        self._building: dict[tuple[str, str], Semaphore] = {}
 
     def read(
         self,
@@ -338,13 +344,13 @@ class ClusterCalls:
         """The rows, cached until what they depend on changes."""
         if resource.max_age is not None:
             return self._queried_rows(cluster, resource, resource.max_age)
-        key = (cluster.fsid, resource.name)
-        with self._building.setdefault(key, Semaphore()):
-            cached = self._cache.get(key)
+        built = cluster.view.state(_BuiltRows)
+        with built.building.setdefault(resource.name, Semaphore()):
+            cached = built.cache.get(resource.name)
             if cached is not None and cached[0] == self._state(cluster, resource):
                 return cached[1]
             state = self._state(cluster, resource)
-            self._cache[key] = state, (rows := _build(cluster, resource))
+            built.cache[resource.name] = state, (rows := _build(cluster, resource))
             return rows
 
     def _queried_rows(

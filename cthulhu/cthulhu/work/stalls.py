@@ -29,8 +29,8 @@ class Stalls:
         pause = self._register.pauses.of(fsid)
         if pause and pause.after_restore:
             return {RESTORE: Stall((now - pause.created_at) / 60, str(pause))}
-        before = self._seen_at.get(fsid, {})
-        seen_at = self._seen_at[fsid] = {}
+        before = self._seen_at.pop(fsid, {})
+        seen_at = {}
         found = {}
         for work in self._register.of(fsid):
             if work.progress is not None:
@@ -38,4 +38,6 @@ class Stalls:
                 seen_at[key] = before.get(key, now)
                 minutes = round(max(0.0, now - seen_at[key] - work.step_seconds) / 60, 2)
                 found[work.id] = Stall(minutes, f"{work.headline}: {work.status}")
+        if seen_at:
+            self._seen_at[fsid] = seen_at
         return found

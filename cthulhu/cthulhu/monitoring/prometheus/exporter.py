@@ -96,7 +96,8 @@ class Exporter:
         return out
 
     def _refresh(self, cluster: ClusterMonitor, period: float) -> None:
-        while (began := time.monotonic()) - self._scraped_at < IN_USE:
+        while not cluster.view.is_closed and time.monotonic() - self._scraped_at < IN_USE:
+            began = time.monotonic()
             try:
                 if not cluster.stale:
                     reply = cluster.view.asker.ask([(STATISTICS, {})], TIMEOUT, resume=False)[0]

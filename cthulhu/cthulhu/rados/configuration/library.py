@@ -7,6 +7,7 @@ import time
 import zlib
 from collections.abc import Iterable
 from contextlib import suppress
+from dataclasses import dataclass, field
 from difflib import get_close_matches
 
 import msgspec
@@ -24,17 +25,21 @@ class UnknownOption(Invalid):
     """The cluster's version of Ceph and its mgr modules have no such option."""
 
 
-class OptionLibrary:
-    """Cached per cluster. Raises what `view.ask` raises."""
+@dataclass
+class _Cache:
+    """What one cluster has told, each part with the monotonic time of its query."""
 
-    def __init__(self) -> None:
-        self._options: dict[str, tuple[float, dict[str, Option | None]]] = {}
-        self._names: dict[str, tuple[float, list[str]]] = {}
-        self._all: dict[str, tuple[float, dict[str, Option]]] = {}
+    options: tuple[float, dict[str, Option | None]] = field(default_factory=lambda: (0.0, {}))
+    names: tuple[float, list[str]] = field(default_factory=lambda: (0.0, []))
+    all: tuple[float, dict[str, Option]] = field(default_factory=lambda: (0.0, {}))
+
+
+class OptionLibrary:
+    """Cached in each cluster's view. Raises what `view.ask` raises."""
 
     def checked(self, view: ClusterView, name: str, value: str) -> Option:
         """The option, if the monitors would store this value. Raises Invalid."""
-        _, known = self._options.get(view.fsid, (0.0, {}))
+        _, known = view.state(_Cache).options
         if known.get(name) is None:
             known.pop(name, None)  # an upgrade or a new mgr module may have added it
         option = self.options(view, [name]).get(name)
@@ -56,10 +61,11 @@ class OptionLibrary:
 
     def options(self, view: ClusterView, names: Iterable[str]) -> dict[str, Option]:
         """Unknown names are left out."""
-        fetched_at, known = self._options.get(view.fsid, (0.0, {}))
+        cache = view.state(_Cache)
+        fetched_at, known = cache.options
         if time.monotonic() - fetched_at > MAX_AGE:
             fetched_at, known = time.monotonic(), {}
-            self._options[view.fsid] = (fetched_at, known)
+            cache.options = (fetched_at, known)
         unique = list(dict.fromkeys(names))
         missing = [name for name in unique if name not in known]
         for start in range(0, len(missing), BATCH):
@@ -68,24 +74,26 @@ class OptionLibrary:
 
     def all(self, view: ClusterView) -> dict[str, Option]:
         """All options by name, including those of mgr modules."""
-        fetched_at, known = self._all.get(view.fsid, (0.0, {}))
+        cache = view.state(_Cache)
+        fetched_at, known = cache.all
         if known and time.monotonic() - fetched_at <= MAX_AGE:
             return known
         found = {option.name: option for option in _compiled_options(view)}
         modules = [name for name in self.names(view) if name not in found]
         found |= self.options(view, modules)
         known = dict(sorted(found.items()))
-        self._all[view.fsid] = (time.monotonic(), known)
-        self._options[view.fsid] = (time.monotonic(), dict(known))
+        cache.all = (time.monotonic(), known)
+        cache.options = (time.monotonic(), dict(known))
         return known
 
     def names(self, view: ClusterView) -> list[str]:
         """The names of all options (`config ls`), sorted."""
-        fetched_at, names = self._names.get(view.fsid, (0.0, []))
+        cache = view.state(_Cache)
+        fetched_at, names = cache.names
         if not names or time.monotonic() - fetched_at > MAX_AGE:
             (reply,) = view.ask([("config ls", {})])
             names = sorted(str(name) for name in reply or [])
-            self._names[view.fsid] = (time.monotonic(), names)
+            cache.names = (time.monotonic(), names)
         return names
 
     def _fetch(self, view: ClusterView, names: list[str]) -> dict[str, Option | None]:
