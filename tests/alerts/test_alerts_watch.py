@@ -72,6 +72,22 @@ def test_a_full_osd_is_an_event_an_alert_and_its_end_an_event_again(service: Ser
     assert told(service) == ["Resolved: Full: OSD ceph.1, space used 70 %", began]
 
 
+def test_a_cluster_that_is_removed_during_a_round_raises_no_alert(
+    service: Service, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    create(service)
+    measured(service, 1, 0.9)
+    find_gaps = watch._gaps
+
+    def remove_meanwhile(*arguments: Any) -> Any:
+        service.manager.forget_cluster(FSID)
+        return find_gaps(*arguments)
+
+    monkeypatch.setattr(watch, "_gaps", remove_meanwhile)
+    service.manager.alerts.evaluate_all()
+    assert not service.manager.alerts.firing()
+
+
 def test_without_a_metrics_store_nothing_fires(service: Service) -> None:
     create(service, condition="below", threshold=1.0)
     service.manager.alerts.evaluate_all()

@@ -103,7 +103,7 @@ def free_closed_connections() -> None:
         protocol = getattr(connection, "protocol", None)
         if isinstance(protocol, TimeoutMixin):
             protocol.setTimeout(None)  # type: ignore[no-untyped-call]
-        connection_lost(connection, reason)  # type: ignore[no-untyped-call]
+        connection_lost(connection, reason)
 
     Connection.connectionLost = without_timeout  # type: ignore[method-assign,assignment]
 

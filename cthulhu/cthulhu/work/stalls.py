@@ -30,7 +30,7 @@ class Stalls:
         if pause and pause.after_restore:
             return {RESTORE: Stall((now - pause.created_at) / 60, str(pause))}
         before = self._seen_at.pop(fsid, {})
-        seen_at = {}
+        seen_at: dict[tuple[str, object], float] = {}
         found = {}
         for work in self._register.of(fsid):
             if work.progress is not None:
