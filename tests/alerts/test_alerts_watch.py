@@ -16,7 +16,7 @@ from cthulhu.errors import Conflict, Invalid
 from cthulhu.monitoring.alerts import mutes, watch
 from cthulhu.monitoring.alerts.measures import MEASURE
 from tests.fixtures.service.rpc_calls import Service, messages
-from tests.fixtures.service.world import FSID, osd_map
+from tests.fixtures.service.world import FSID, OTHER_FSID, osd_map
 
 pytestmark = pytest.mark.thorough
 
@@ -72,20 +72,18 @@ def test_a_full_osd_is_an_event_an_alert_and_its_end_an_event_again(service: Ser
     assert told(service) == ["Resolved: Full: OSD ceph.1, space used 70 %", began]
 
 
-def test_a_cluster_that_is_removed_during_a_round_raises_no_alert(
+def test_a_cluster_that_is_removed_during_a_round_does_not_end_it(
     service: Service, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    service.cluster_says("node2", OTHER_FSID, osd_map=osd_map({"node2": [0]}))
+    removed, kept = service.manager.cluster(OTHER_FSID), service.manager.cluster(FSID)
     create(service)
+    create(service, name="Unsafe", scope="cluster", measure="days_until_unsafe", condition="below")
     measured(service, 1, 0.9)
-    find_gaps = watch._gaps
-
-    def remove_meanwhile(*arguments: Any) -> Any:
-        service.manager.forget_cluster(FSID)
-        return find_gaps(*arguments)
-
-    monkeypatch.setattr(watch, "_gaps", remove_meanwhile)
+    service.manager.forget_cluster(OTHER_FSID)
+    monkeypatch.setattr(service.manager.alerts, "_clusters", lambda: [removed, kept])
     service.manager.alerts.evaluate_all()
-    assert not service.manager.alerts.firing()
+    assert len(told(service)) == 1
 
 
 def test_without_a_metrics_store_nothing_fires(service: Service) -> None:

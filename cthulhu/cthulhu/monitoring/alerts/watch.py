@@ -181,13 +181,8 @@ class AlertWatch:
                 self._evaluate(rule, cluster, sampled)
 
     def _sampled(self, measure: Measure | QuotaMeasure, cluster: ClusterMonitor) -> Sampled | None:
-        """Return None also for a cluster that is forgotten before or while it is read."""
-        if cluster.view.is_closed:
+        if cluster.view.is_closed:  # it was removed during this round
             return None
-        sampled = self._sample(measure, cluster)
-        return None if cluster.view.is_closed else sampled
-
-    def _sample(self, measure: Measure | QuotaMeasure, cluster: ClusterMonitor) -> Sampled | None:
         if isinstance(measure, QuotaMeasure):
             return self._quota_values(cluster.fsid, measure)
         if (objects := self._objects(measure, cluster)) is None:
