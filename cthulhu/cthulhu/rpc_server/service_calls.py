@@ -4,7 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Any
+
+import msgspec
 
 from calamari_api.catalogue import declarations
 from calamari_api.declaration import WITH_KEY
@@ -22,6 +25,7 @@ from .chosen_clusters import narrowed, with_fsids
 from .cluster_calls import Answer, freshness
 from .limits import limit_of
 from .limits.base import Change
+from .shared_reads import SharedReads
 from .stale_verdicts import outdated
 
 
@@ -30,6 +34,7 @@ class ServiceCalls:
 
     def __init__(self, manager: Manager) -> None:
         self._manager = manager
+        self._lists = SharedReads[tuple[Answer, Tag]]()
 
     def read(
         self,
@@ -42,6 +47,11 @@ class ServiceCalls:
         covered: Sequence[str] = (),
     ) -> Answer:
         headers = self._freshness(fsid)
+        if not rest:
+            key = resource.name, fsid, msgspec.json.encode(query), clusters
+            read = partial(self._tagged_list, resource, fsid, query, clusters)
+            shared, tag = self._lists.get(key, read)
+            return replace(shared, headers=headers | shared.headers).tagged(tag, if_none_match)
         reply = self._read(resource, fsid, rest, query, clusters)
         reply.headers = headers | reply.headers
         if len(rest) > 1:
@@ -62,6 +72,16 @@ class ServiceCalls:
         if STALE in reply.headers:
             raise StateUnknown.of(resource.name)
         return self._tag(resource, rest, reply, caller.covered)
+
+    def _tagged_list(
+        self,
+        resource: ServiceResource,
+        fsid: str | None,
+        query: Query,
+        clusters: frozenset[str] | None,
+    ) -> tuple[Answer, Tag]:
+        reply = self._read(resource, fsid, [], query, clusters)
+        return reply, self._tag(resource, [], reply, ())
 
     def _tag(
         self, resource: ServiceResource, rest: list[str], reply: Answer, covered: Sequence[str]
