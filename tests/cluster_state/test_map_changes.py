@@ -127,3 +127,20 @@ def test_a_delta_turns_any_text_into_any_other() -> None:
 
 def test_too_many_changes_are_none() -> None:
     assert splices.splices(b"a" * 5000, b"b" * 5000, limit=4000) is None
+
+
+def test_the_loss_of_a_rack_is_a_delta_because_the_limit_counts_compressed_bytes() -> None:
+    old, new = made(1), made(2, down=tuple(range(480)))
+    limit = LIMIT // 2
+    follower = splices.DeltaEncoder()
+    follower.encode(old, limit)
+    change = follower.encode(new, limit)
+    assert sum(size for _, _, size in change["splices"]) > limit >= len(change["data"])
+    assert spliced(old.raw, change, lambda: None) == new.raw
+
+
+def test_a_change_that_does_not_compress_to_the_limit_is_no_delta() -> None:
+    follower = splices.DeltaEncoder()
+    follower.encode(maps.SyncObject("x", 1, b"a"), LIMIT)
+    noise = random.Random(1).randbytes(2 * LIMIT)
+    assert follower.encode(maps.SyncObject("x", 2, noise), LIMIT) is None

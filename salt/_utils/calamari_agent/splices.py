@@ -15,6 +15,8 @@ FIRST_SKIP = 256
 ANCHOR = 2048
 """Bytes that must match before the texts count as realigned: several OSD rows with their ids, since
 a single row may look like another."""
+COMPRESSION = 16
+"""The rows of a map compress about this well, so splices may hold this many times the limit."""
 
 
 class DeltaEncoder:
@@ -25,16 +27,19 @@ class DeltaEncoder:
 
     def encode(self, new: SyncObject, limit: int) -> dict[str, Any] | None:
         """The delta from the previous version to `new`, as sent in events (docs/dev/agent.md);
-        None if there is no previous version or the delta exceeds `limit` bytes."""
+        None if there is no previous version or the delta exceeds `limit` compressed bytes."""
         last, self._last = self._last, new
-        found = splices(last.raw, new.raw, limit) if last else None
+        found = splices(last.raw, new.raw, COMPRESSION * limit) if last else None
         if last is None or found is None:
+            return None
+        data = zlib.compress(b"".join(text for _, _, text in found), 1)
+        if len(data) > limit:
             return None
         return {
             "since": last.version,
             "version": new.version,
             "splices": [(start, length, len(text)) for start, length, text in found],
-            "data": zlib.compress(b"".join(text for _, _, text in found), 1),
+            "data": data,
             "crc": zlib.crc32(new.raw),
         }
 
