@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 import sys
 from importlib import import_module
@@ -36,3 +37,6 @@ try:
     _ = get_resolver().url_patterns
 except DiscoveryError as error:
     sys.exit(f"Resources: {error}")
+# What the start has created stays. A full collection would scan it all, and hold up every call
+gc.collect()
+gc.freeze()
