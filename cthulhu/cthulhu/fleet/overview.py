@@ -43,6 +43,7 @@ from ..problems.roles import readable
 from ..problems.watch import ProblemWatch
 from ..recovery.keeper import RecoveryKeeper
 from ..recovery.rows import verdict_of
+from ..work.claims import Work
 from ..work.register import Register
 from . import concerns, sentences
 from .labels import Labels
@@ -94,10 +95,12 @@ class Fleet:
         self, cluster: ClusterMonitor, firing: list[tuple[Rule, Alert]], hidden: Collection[str]
     ) -> FleetRow:
         view, findings = cluster.view, None
+        health, work = health_verdict(view), self.work.of(cluster.fsid, hidden)
         attention = [
-            *_of_ceph(cluster),
+            *_of_ceph(cluster, health),
             *self._of_connection(cluster),
-            *self._of_work(cluster, hidden),
+            *self._of_pause(cluster, hidden),
+            *map(_of_work, work),
             *self._of_recovery(cluster, hidden),
         ]
         if Scope.HEALTH in hidden:
@@ -122,8 +125,7 @@ class Fleet:
             if concern.topic not in ("contact", "recovery"):
                 concern.folded = concern.folded or "last_known"
         listed = concerns.ranked(listed)
-        health = health_verdict(view)
-        work = sorted(self.work.of(cluster.fsid, hidden), key=lambda it: [*State].index(it.state))
+        work = sorted(work, key=lambda it: [*State].index(it.state))
         risks = [each.title for each in findings or () if each.check.startswith(OF_THE_VERSION)]
         usage = (
             {} if cluster.stale or view.manager_contact.lacks_reports else cluster.statistics.pgmap
@@ -203,21 +205,21 @@ class Fleet:
                 text = f"The recovery plan {loop.plan.name} is not ready. {verdict.reason}"
                 yield Attention("recovery", verdict.state, text, loop.plan.name)
 
-    def _of_work(self, cluster: ClusterMonitor, hidden: Collection[str]) -> Iterator[Attention]:
+    def _of_pause(self, cluster: ClusterMonitor, hidden: Collection[str]) -> Iterator[Attention]:
         pause = self.work.pauses.of(cluster.fsid)
         if pause and Scope.ORCHESTRATOR not in hidden:
             yield Attention("work", "warning" if pause.after_restore else "info", str(pause), PAUSE)
-        for work in self.work.of(cluster.fsid, hidden):
-            urgency = "warning" if work.state is State.NEEDS_PERSON else "info"
-            text = f"{work.headline}: {work.status}" if work.status else work.headline
-            if work.kind is Kind.REQUEST:
-                yield Attention("request", urgency, work.headline, work.object)
-            else:
-                yield Attention("movement" if work.kind is Kind.MOVEMENT else "work", urgency, text)
 
 
-def _of_ceph(cluster: ClusterMonitor) -> Iterator[Attention]:
-    health = health_verdict(cluster.view)
+def _of_work(work: Work) -> Attention:
+    urgency = "warning" if work.state is State.NEEDS_PERSON else "info"
+    if work.kind is Kind.REQUEST:
+        return Attention("request", urgency, work.headline, work.object)
+    text = f"{work.headline}: {work.status}" if work.status else work.headline
+    return Attention("movement" if work.kind is Kind.MOVEMENT else "work", urgency, text)
+
+
+def _of_ceph(cluster: ClusterMonitor, health: Verdict) -> Iterator[Attention]:
     if cluster.stale:
         yield Attention("contact", "unknown", health.reason)
         return
