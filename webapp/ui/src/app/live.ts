@@ -1,11 +1,11 @@
-import type { QueryClient, QueryKey } from "@tanstack/react-query";
+import type { QueryClient } from "@tanstack/react-query";
 import { keys as queryKeys } from "@/api/keys";
 import { api } from "@/api/client";
 import { PREFIX } from "@/base";
 import { toasts } from "@/components/toasts";
 import { StreamApplier } from "@/stream/apply";
-import { Coalescer } from "@/stream/coalesce";
 import { connectStream } from "@/stream/connect";
+import { patientReloader, reloaderAfterSummary } from "@/stream/reloading";
 import { live } from "@/api/live";
 import { POLL } from "./client";
 import { goToLogin } from "./session";
@@ -24,19 +24,17 @@ function positionOfPage(): string {
 
 /** Join the stream to the query cache. Without a stream everything shown is reloaded each POLL. */
 export function startLive(client: QueryClient): void {
-  const stale = new Coalescer<QueryKey>(COALESCE, (keys) => {
-    for (const queryKey of keys) void client.invalidateQueries({ queryKey });
-  });
+  const stale = reloaderAfterSummary(client, COALESCE);
   const fleet = patientReloader(client, COALESCE_FLEET);
   const summaries = patientReloader(client, COALESCE);
   const position = positionOfPage();
   const applier = new StreamApplier(client, live, stale, toasts.follow, goToLogin, position !== "");
   connectStream(`${PREFIX}/api/v2/stream`, position, (signal) => {
-    applier.signal(signal);
     if (signal.kind === "message" && OF_THE_FLEET.has(signal.message.type)) {
       fleet.add(FLEET);
       if (signal.message.fsid) summaries.add(queryKeys.summary(signal.message.fsid));
     }
+    applier.signal(signal);
     if (signal.kind === "message" && signal.message.type === "resync") fetchOutcomes();
   });
 
@@ -45,17 +43,6 @@ export function startLive(client: QueryClient): void {
     void client.invalidateQueries();
     fetchOutcomes();
   }, POLL);
-}
-
-/** Reloads queries, but lets a read that is under way end first. A busy fleet would otherwise never be shown. */
-function patientReloader(client: QueryClient, delay: number): Coalescer<QueryKey> {
-  const reloader: Coalescer<QueryKey> = new Coalescer(delay, (keys) => {
-    for (const queryKey of keys) {
-      if (client.isFetching({ queryKey })) reloader.add(queryKey);
-      else void client.invalidateQueries({ queryKey });
-    }
-  });
-  return reloader;
 }
 
 /** Fetch the outcome of our requests whose end the stream may have missed; a few at a time. */
