@@ -6,7 +6,7 @@ import sys
 import time
 from collections.abc import Callable, Hashable
 from dataclasses import dataclass, field
-from typing import Generic, TypeVar
+from typing import Generic, TypeVar, cast
 
 import gevent
 from gevent.event import AsyncResult
@@ -41,7 +41,7 @@ class SharedReads(Generic[T]):
         else:
             waiting = self._waiting[key] = _Read()
             gevent.spawn_later(self._delay(key), self._run, key, read)
-        return waiting.result.get()
+        return cast(T, waiting.result.get())
 
     def _delay(self, key: Hashable) -> float:
         now = time.monotonic()
