@@ -34,6 +34,7 @@ STARTS, COMMANDS, SETTLE, MEASURED = 3, 9, 60, 120
 MOST_MB, MOST_PERCENT = 350, 1.5
 ALIKE = 1.25
 OURS = ""
+UNKNOWN_FIELDS, BODIES, MOST_MILLISECONDS = 50_000, 5, 100
 
 
 class Server:
@@ -117,6 +118,7 @@ def run() -> Report:
             stack.enter_context(server.running())
         _at_rest(report, servers, ceph.fsid)
         _status(report, servers)
+        _unknown_fields(report, servers, ceph.fsid)
     return report
 
 
@@ -135,15 +137,20 @@ def _at_rest(report: Report, servers: dict[str, Server], fsid: str) -> None:
             server.api.time_of(f"cluster/{fsid}/{resource}")
     before = {label: server.cpu_seconds() for label, server in servers.items()}
     time.sleep(MEASURED)
+    totals = {}
     for label, server in servers.items():
         used, memory = server.cpu_seconds() - before[label], server.megabytes()
         percent = Counter({name: 100 * seconds / MEASURED for name, seconds in used.items()})
         for title, parts, digits in (("PSS, MB", memory, 0), ("CPU, % of one core", percent, 2)):
             figures = {"all": parts.total(), **parts}
             report.rows[label + title] = {name: round(n, digits) for name, n in figures.items()}
-        if label == OURS:
-            report.aim(f"at most {MOST_MB} MB", memory.total() <= MOST_MB)
-            report.aim(f"at most {MOST_PERCENT} % of a core", percent.total() <= MOST_PERCENT)
+        totals[label] = memory.total(), percent.total()
+    our_memory, our_cpu = totals.pop(OURS)
+    report.aim(f"at most {MOST_MB} MB", our_memory <= MOST_MB)
+    report.aim(f"at most {MOST_PERCENT} % of a core", our_cpu <= MOST_PERCENT)
+    for their_memory, their_cpu in totals.values():
+        report.aim("no more memory than the peer", our_memory <= their_memory)
+        report.aim("no more CPU than the peer", our_cpu <= their_cpu)
 
 
 def _status(report: Report, servers: dict[str, Server]) -> None:
@@ -155,3 +162,20 @@ def _status(report: Report, servers: dict[str, Server]) -> None:
         if label == OURS:
             ratio = statistics.median(local / remote for local, remote in rounds)
             report.aim(f"calamari-ctl: at most {ALIKE} times calamari's time", ratio <= ALIKE)
+
+
+def _unknown_fields(report: Report, servers: dict[str, Server], fsid: str) -> None:
+    """Measure the CPU time of all processes for each refusal. The first is the first since the start."""
+    body = {f"f{number}": 1 for number in range(UNKNOWN_FIELDS)}
+    for label, server in servers.items():
+        milliseconds = []
+        for _ in range(BODIES):
+            before = server.cpu_seconds()
+            reply = server.api.call("POST", f"cluster/{fsid}/pool", body)
+            if reply.status != 400:
+                raise RuntimeError(f"{reply.status}: {reply.data[:200]!r}")
+            milliseconds.append(round(1000 * (server.cpu_seconds() - before).total()))
+        report.rows[f"{label}{UNKNOWN_FIELDS} unknown fields, ms of CPU"] = milliseconds
+        if label == OURS:
+            text = f"unknown fields: refused within {MOST_MILLISECONDS} ms of CPU"
+            report.aim(text, max(milliseconds) <= MOST_MILLISECONDS)
