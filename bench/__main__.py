@@ -26,7 +26,9 @@ from . import (
     graphite_render,
     host_cost,
     idle_host,
+    long_run,
     many_hosts,
+    many_viewers,
     mgr_module,
     orphans,
     osd_change,
@@ -79,6 +81,8 @@ STANDALONE: dict[str, Callable[[], Report]] = {
     "idle_host": idle_host.run,
     "graphite_render": graphite_render.run,
     "small_server": small_server.run,
+    "many_viewers": many_viewers.run,
+    "long_run": long_run.run,
 }
 DASHBOARD_OFFSET = 520
 

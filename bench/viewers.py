@@ -1,0 +1,118 @@
+"""Viewers of a page. A small machine cannot run 100 browsers, so these make only a browser's calls."""
+
+from __future__ import annotations
+
+import asyncio
+import random
+import re
+import time
+from collections import Counter
+from collections.abc import AsyncIterator, Mapping
+from contextlib import asynccontextmanager
+from dataclasses import dataclass, field
+
+import aiohttp
+
+CONNECTIONS = 6
+"""A browser opens this many to one server."""
+PATIENCE = aiohttp.ClientTimeout(total=None, sock_read=120)
+
+
+@dataclass
+class Sign:
+    """The reply of a URL that contains `path` shows the failure if it matches `pattern`."""
+
+    path: str
+    pattern: re.Pattern[bytes]
+
+
+@dataclass
+class Viewer:
+    """One open page, with its own connections and its own cache of ETags."""
+
+    session: aiohttp.ClientSession
+    tasks: asyncio.TaskGroup
+    sign: Sign
+    shown_at: float | None = None
+    announced_at: float | None = None
+    """The time at which its stream first announced an OSD map."""
+    statuses: Counter[str] = field(default_factory=Counter)
+    """The replies by status, and the failed calls by error."""
+    _etags: dict[str, str] = field(default_factory=dict)
+    _running: set[str] = field(default_factory=set)
+    _wanted: set[str] = field(default_factory=set)
+
+    def ask(self, url: str) -> None:
+        """Read the URL. If a call for it is running, read it again when that has ended."""
+        self._wanted.add(url)
+        if url not in self._running:
+            self._running.add(url)
+            self.tasks.create_task(self._read_while_wanted(url))
+
+    async def poll(self, url: str, period: float, chance: random.Random) -> None:
+        await asyncio.sleep(chance.uniform(0, period))
+        while True:
+            self.ask(url)
+            await asyncio.sleep(period)
+
+    async def listen(self, url: str) -> None:
+        async with self.session.get(url, headers={"Accept": "text/event-stream"}) as reply:
+            reply.raise_for_status()
+            async for chunk in reply.content.iter_any():
+                if self.announced_at is None and b'"map":"osd_map"' in chunk:
+                    self.announced_at = time.time()
+
+    async def read(self, url: str) -> None:
+        """Make one call, and note whether its reply shows the failure."""
+        known = {"If-None-Match": self._etags[url]} if url in self._etags else {}
+        is_judged = self.sign.path in url
+        try:
+            async with self.session.get(url, headers=known, auto_decompress=is_judged) as reply:
+                body = await reply.read()
+        except (aiohttp.ClientError, TimeoutError) as error:
+            self.statuses[type(error).__name__] += 1
+            return
+        self.statuses[str(reply.status)] += 1
+        if etag := reply.headers.get("ETag"):
+            self._etags[url] = etag
+        if self.shown_at is None and is_judged and self.sign.pattern.search(body):
+            self.shown_at = time.time()
+
+    async def _read_while_wanted(self, url: str) -> None:
+        while url in self._wanted:
+            self._wanted.remove(url)
+            await self.read(url)
+        self._running.remove(url)
+
+
+class _Leaving(Exception):
+    """Ends the tasks of the viewers."""
+
+
+@asynccontextmanager
+async def viewers(
+    logins: list[Mapping[str, str]], polls: Mapping[str, float], stream: str | None, sign: Sign
+) -> AsyncIterator[list[Viewer]]:
+    """Open a page with each login's headers. It polls each URL with its period, from a random time on."""
+    chance = random.Random(1)
+    sessions = [
+        aiohttp.ClientSession(
+            connector=aiohttp.TCPConnector(limit=CONNECTIONS), headers=headers, timeout=PATIENCE
+        )
+        for headers in logins
+    ]
+    try:
+        async with asyncio.TaskGroup() as tasks:
+            opened = [Viewer(session, tasks, sign) for session in sessions]
+            for viewer in opened:
+                if stream:
+                    tasks.create_task(viewer.listen(stream))
+                for url, period in polls.items():
+                    tasks.create_task(viewer.poll(url, period, chance))
+            yield opened
+            raise _Leaving
+    except* _Leaving:
+        pass
+    finally:
+        for session in sessions:
+            await session.close()
