@@ -18,7 +18,7 @@ from .events.eventer import Eventer, Severity
 from .events.keys import KeyWatch
 from .events.salt_bus import SaltBus
 from .events.stream import Stream
-from .persistence import health as health_table
+from .persistence.retention import Retention
 from .persistence.store import Store
 from .remote.gateway import Gateway
 from .remote.jobs import Jobs
@@ -29,8 +29,6 @@ from .work.register import Register
 log = logging.getLogger(__name__)
 
 TICK = 10.0
-PRUNE_EVERY = 360
-"""Ticks between two prunings of old requests and events: an hour."""
 
 
 class Core:
@@ -70,6 +68,7 @@ class Core:
         self.work.on_change.append(self._announce_work)
         self.work.on_pause.append(self._announce_pause)
         RequestsAsWork(self.work, self.requests).register()
+        self.retention = Retention(config, store, hooks)
         hooks.on_restore.append(self.work.load)
         hooks.on_forget_cluster.append(self.requests.forget_cluster)
         hooks.subscribe("salt/job/*/ret/*", lambda jid, _, data: jobs.on_return(jid, data))
@@ -91,6 +90,7 @@ class Core:
         self.hooks.on_start()
         self.eventer.on_start()
         gevent.spawn(self._tick_forever)
+        gevent.spawn(self.retention.prune_forever)
 
     def _announce_work(self, fsid: str) -> None:
         if cluster := self.cluster_table.find(fsid):
@@ -116,18 +116,12 @@ class Core:
         self.hooks.on_unseen_minions([each for each in accepted if each not in known])
 
     def _tick_forever(self) -> None:
-        ticks = 0
         while True:
             gevent.sleep(TICK)
-            ticks += 1
             try:
                 self.servers.tick()
                 for cluster in self.clusters():
                     cluster.tick()
                 self.hooks.on_tick()
-                if ticks % PRUNE_EVERY == 0:
-                    self.requests.prune(self.config.request_retention_days)
-                    self.eventer.prune(self.config.event_retention_days)
-                    self.store.later(health_table.forget_before, self.config.health_retention_days)
             except Exception:  # the ticker must not die: nothing else notices stale state
                 log.exception("A tick failed")

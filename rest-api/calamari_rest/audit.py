@@ -14,13 +14,14 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from datetime import datetime, timedelta
-from typing import Any
+from functools import partial
 from urllib.parse import parse_qs
 
 import msgspec
 from django.conf import settings
 from django.contrib.auth.models import AnonymousUser
 from django.db import DatabaseError, close_old_connections, connection
+from django.db.models import Q, QuerySet
 from django.http import HttpRequest, HttpResponse, UnreadablePostError
 from django.http.response import HttpResponseBase
 from django.utils import timezone
@@ -28,8 +29,10 @@ from rest_framework.exceptions import AuthenticationFailed
 
 from cthulhu.base.redaction import redacted_body, redacted_query
 from cthulhu.metrics.disk_space import DiskSpace
+from cthulhu.persistence import pruning
 from cthulhu.persistence.audit import (
     API,
+    COUNTS,
     CTL,
     MAX_BODY,
     MAX_SUMMARY,
@@ -52,7 +55,8 @@ MAX_BULK_SUMMARY = 40_000
 MAX_REPLY = 1024 * 1024
 """Larger replies are not looked into."""
 ATTEMPTS = 2
-ROTATION_CHUNK = 1000
+SETTLED_AFTER = timedelta(hours=1)
+"""Older rows are in the stored counts, which go by status. Nearly all calls have one by then."""
 
 GetResponse = Callable[[HttpRequest], HttpResponseBase]
 
@@ -114,29 +118,23 @@ def rotate(days: float, most: int, today: datetime | None = None) -> int:
     When there are too many, refused anonymous calls go first: whoever floods us with them must
     not wash away what really was done.
     """
-    limit = (today or timezone.now()) - timedelta(days=days)
-    dropped = _drop(AuditRecord.objects.filter(when__lt=limit))
-    nobodys = AuditRecord.objects.filter(status__gte=400, token="")
-    for rows in (
-        nobodys.filter(user="") | nobodys.filter(status__in=(401, 429)),
-        AuditRecord.objects.all(),
-    ):
-        excess = AuditRecord.objects.count() - most
-        if excess > 0:
-            dropped += _drop(rows, excess)
+    today = today or timezone.now()
+    rows = AuditRecord.objects.all()
+    settled = rows.filter(when__lt=today - SETTLED_AFTER).order_by("-when").first()
+    if settled:
+        pruning.repeat(partial(COUNTS.add_batch, settled.pk))
+    expired = rows.filter(when__lt=today - timedelta(days=days))
+    dropped = pruning.repeat(partial(COUNTS.delete_batch, expired))
+    nobodys = rows.filter(Q(user="") | Q(status__in=(401, 429)), status__gte=400, token="")
+    for chosen in (nobodys, rows):
+        dropped += pruning.repeat(partial(_drop_excess, chosen.order_by("id"), most))
     return dropped
 
 
-def _drop(rows: Any, most: int | None = None) -> int:
-    """In small transactions: nobody waits long for the database."""
-    dropped = 0
-    while most is None or dropped < most:
-        size = ROTATION_CHUNK if most is None else min(ROTATION_CHUNK, most - dropped)
-        ids = list(rows.order_by("id").values_list("id", flat=True)[:size])
-        if not ids:
-            break
-        dropped += AuditRecord.objects.filter(id__in=ids).delete()[0]
-    return dropped
+def _drop_excess(rows: QuerySet[AuditRecord], most: int) -> int:
+    """Drop a batch of these rows if the trail has more than `most`, and return their number."""
+    excess = COUNTS.count(Q()) - most
+    return COUNTS.delete_batch(rows, min(excess, pruning.BATCH_ROWS)) if excess > 0 else 0
 
 
 def _if_disk_is_full() -> str:
@@ -287,6 +285,8 @@ def _complete(record: AuditRecord) -> None:
     try:
         with _without_waiting_for_the_disk():
             record.save(update_fields=fields)
+        if timezone.now() - record.when > SETTLED_AFTER:
+            COUNTS.reset()
     except DatabaseError as error:
         logger.error(
             "The audit trail's row %s (%s %s) stays without its outcome %s: %s",

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from typing import Any, ClassVar
 
 import msgspec
-from django.db.models import QuerySet
+from django.db.models import Q
 from drf_spectacular.openapi import AutoSchema
 from drf_spectacular.utils import OpenApiParameter
 from rest_framework import serializers
@@ -43,7 +43,7 @@ def listed_of_table(
     request: Request,
     endpoint: ResourceFace,
     table: Table,
-    records: QuerySet[Any],
+    condition: Q,
     rows_of: Callable[[Sequence[Any]], Sequence[Any]],
 ) -> Any:
     """A page of a table: numbered, unless a cursor or a limit is given."""
@@ -52,7 +52,7 @@ def listed_of_table(
         options.append(("page", "1"))
     listing = _listing(options)
     assert listing is not None
-    page = query_table(listing, table, records)
+    page = query_table(listing, table, condition)
     made = {row["id"]: row for row in rows_of(page.records)}
     found = page.reply(listing, lambda record: made[record.pk])
     return linked_page(request, found, listing.page, listing.page_size)

@@ -5,6 +5,10 @@ from __future__ import annotations
 from typing import Any
 
 from django.contrib.sessions.backends import db
+from django.contrib.sessions.models import Session
+from django.utils import timezone
+
+from cthulhu.persistence import pruning
 
 from .auth_cache import auth_cache, changed
 
@@ -19,3 +23,9 @@ class SessionStore(db.SessionStore):
     def save(self, must_create: bool = False) -> None:
         super().save(must_create)
         changed()
+
+    @classmethod
+    def clear_expired(cls) -> None:
+        """Delete the expired sessions in batches. Django would use one transaction."""
+        expired = Session.objects.filter(expire_date__lt=timezone.now())
+        pruning.repeat(lambda: pruning.delete_batch(expired))

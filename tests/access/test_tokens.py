@@ -156,3 +156,11 @@ def test_a_wrong_password_gives_no_token(ada: User) -> None:
     body = {"username": "ada", "password": "wrong"}
     assert Client().post(URL, body, content_type="application/json").status_code == 401
     assert not ApiToken.objects.exists()
+
+
+def test_expired_tokens_make_room_for_a_new_one(ada: User, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("calamari_rest.views.auth.MAX_TOKENS_PER_USER", 2)
+    ApiToken.issue(ada, "expired", lasting=timedelta(days=-1))
+    ApiToken.issue(ada, "permanent")
+    get_token(name="new")
+    assert {token.name for token in ApiToken.objects.all()} == {"permanent", "new"}

@@ -44,6 +44,20 @@ def test_a_further_sign_joins_the_open_incident_until_that_is_old(two, path, mon
     wait_for(lambda: [bool(it["ended_at"]) for it in get(two.admin, LIST)] == [False, True])
 
 
+def test_a_page_and_the_open_one_are_parts_of_the_whole_list(two, path):
+    for _ in range(3):
+        data = {"opened_at": 1.0, "ended_at": 2.0}
+        two.manager.store.run(
+            table.save, two.manager.store.run(table.add, OURS, data), now(), data, {}
+        )
+    numbers = [row["id"] for row in get(two.admin, LIST)]
+    page = get(two.admin, f"{LIST}?limit=2")
+    assert (page["count"], [row["id"] for row in page["results"]]) == (4, numbers[:2])
+    rest = get(two.admin, f"{LIST}?{page['next'].partition('?')[2]}")
+    assert [row["id"] for row in rest["results"]] == numbers[2:]
+    assert get(two.admin, f"{LIST}?ended_at=null&fields=id") == [{"id": numbers[-1]}]
+
+
 def test_it_ends_once_its_signs_have_gone_and_not_before(two, path, monkeypatch):
     monkeypatch.setattr(incidents, "QUIET", 0)
     two.manager.hooks.on_tick()
@@ -115,7 +129,7 @@ def test_a_role_sees_only_the_parts_that_it_may_read(two, path):
 
 def test_the_evidence_is_deleted_with_an_old_incident_but_never_with_an_open_one(two, path):
     def prune():
-        two.manager.store.run(table.prune, now() + timedelta(days=1), 200)
+        two.manager.store.run(table.forget_before, now() + timedelta(days=1))
         return two.manager.store.run(EvidenceRecord.objects.count)
 
     assert prune()

@@ -14,6 +14,8 @@ from calamari_agent.protocol.secret_rule import hidden_words
 from cthulhu import __version__
 from cthulhu.config import Config
 
+KEPT_REPORTS = 100
+
 
 def real_user() -> str:
     """The calling user, also behind sudo."""
@@ -48,6 +50,8 @@ def write_failure(config: Config | None, arguments: Sequence[str]) -> str:
         descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
         with os.fdopen(descriptor, "w") as file:
             json.dump(report, file, indent=1)
+        for old in sorted(directory.glob("*.json"))[:-KEPT_REPORTS]:
+            old.unlink(missing_ok=True)
     except OSError as error:
         return f"{report['backtrace']}(This could not be written to {path}: {error})"
     return f"Details are in {path}; please attach it when you report this."

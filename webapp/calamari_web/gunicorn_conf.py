@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from gunicorn.arbiter import Arbiter
     from gunicorn.workers.base import Worker
 
-AUDIT_ROTATION_PERIOD = 3600
+PRUNING_PERIOD = 3600
 
 _config = load_config()
 
@@ -45,14 +45,16 @@ def post_fork(server: Arbiter, worker: Worker) -> None:
 
 
 def post_worker_init(worker: Worker) -> None:
-    """Subscribe to cthulhu's stream, and close the browsers' streams when the worker stops. Rotate
-    the audit trail hourly; several workers may do so safely. Check the accounts of single sign-on."""
+    """Subscribe to cthulhu's stream, and close the browsers' streams when the worker stops. Prune
+    the audit trail and the sessions hourly; several workers may do so safely. Check the accounts of
+    single sign-on."""
     import ssl
 
     import gevent
     from django.db import DatabaseError, connections
 
     from calamari_rest.audit import rotate
+    from calamari_rest.sessions import SessionStore
     from calamari_rest.sso import recheck
     from calamari_rest.stream import hub
     from calamari_web.graphite.pool import pool
@@ -71,15 +73,16 @@ def post_worker_init(worker: Worker) -> None:
             gevent.sleep(0.5)
         hub().close()
 
-    def rotate_audit_trail() -> None:
+    def prune_tables() -> None:
         while worker.alive:
             try:
                 if is_active():
+                    SessionStore.clear_expired()
                     rotate(_config.audit_retention_days, _config.audit_max_rows)
             except DatabaseError as error:
-                worker.log.warning("The audit trail was not rotated: %s", error)
+                worker.log.warning("The audit trail and the sessions were not pruned: %s", error)
             connections.close_all()
-            gevent.sleep(AUDIT_ROTATION_PERIOD)
+            gevent.sleep(PRUNING_PERIOD)
 
     def stop_unused_engines() -> None:
         while worker.alive:
@@ -88,4 +91,4 @@ def post_worker_init(worker: Worker) -> None:
 
     gevent.spawn(end_streams)
     gevent.spawn(stop_unused_engines)
-    gevent.spawn(rotate_audit_trail)
+    gevent.spawn(prune_tables)

@@ -17,8 +17,8 @@ class Listeners(list[Callable[P, object]]):
 
 
 class Hooks:
-    """Only `on_restore`, `on_start` and `on_forget_cluster` may block. Cluster hooks get an
-    fsid."""
+    """Only `on_restore`, `on_start`, `on_prune` and `on_forget_cluster` may block. Cluster hooks
+    get an fsid."""
 
     def __init__(self) -> None:
         self.on_restore = Listeners[[]]()
@@ -26,6 +26,8 @@ class Hooks:
         self.on_start = Listeners[[]]()
         self.on_tick = Listeners[[]]()
         """Every ten seconds."""
+        self.on_prune = Listeners[[]]()
+        """Delete what has expired: a minute after the start, and then every hour."""
         self.on_reconnect = Listeners[[]]()
         """salt-gateway is connected (again); events may have been missed."""
         self.on_unseen_minions = Listeners[[list[str]]]()

@@ -103,9 +103,6 @@ class Eventer:
     def on_start(self) -> None:
         self.emit(Severity.INFO, "Calamari server started", topic="ceph/calamari/started")
 
-    def prune(self, days: float) -> None:
-        self._store.later(table.forget_before, days)
-
     def flush(self, timeout: float | None = None) -> None:
         """Wait until everything emitted so far is stored and on the stream."""
         if not self._stored.wait(timeout):

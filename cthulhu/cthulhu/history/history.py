@@ -36,7 +36,6 @@ log = logging.getLogger(__name__)
 KEPT = timedelta(days=30)
 MOST_BYTES = 256 * 2**20
 """For each cluster and kind of state. Beyond it, the oldest records go early."""
-PRUNE_EVERY = 3600.0
 RETRY = 60.0
 MOST_WAITING = 100
 """OSD maps. If the database is slower than that, the oldest are skipped."""
@@ -61,13 +60,12 @@ class History:
     def __init__(self, store: Store, cluster: Callable[[str], ClusterMonitor]) -> None:
         self._store, self._cluster = store, cluster
         self._followed: dict[str, _Followed] = {}
-        self._pruned_at = -inf
         self._opened: tuple[int, SyncObject] | None = None
         """The last map that was read, with its record: a page makes several calls for one time."""
 
     def register(self, hooks: Hooks) -> None:
         hooks.on_cluster_change.append(self._on_change)
-        hooks.on_tick.append(self._prune)
+        hooks.on_prune.append(self._prune)
         hooks.on_forget_cluster.append(self._forget)
 
     def view_at(self, view: ClusterView, when: datetime) -> ClusterView:
@@ -134,9 +132,9 @@ class History:
             it.workers[CONFIG] = gevent.spawn(_record_options, it, cluster.view)
 
     def _prune(self) -> None:
-        if time.monotonic() - self._pruned_at > PRUNE_EVERY:
-            self._pruned_at = time.monotonic()
-            self._store.later(table.prune, now() - KEPT, MOST_BYTES)
+        for fsid, kind in self._store.run(table.recorded):
+            first = self._store.run(table.first_needed, fsid, kind, now() - KEPT, MOST_BYTES)
+            self._store.run_batches(table.forget_before, fsid, kind, first)
 
     def _forget(self, fsid: str) -> None:
         if followed := self._followed.pop(fsid, None):

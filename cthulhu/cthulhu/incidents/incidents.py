@@ -9,11 +9,10 @@ from __future__ import annotations
 import logging
 import time
 from collections import Counter
-from collections.abc import Collection, Container
+from collections.abc import Collection, Container, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import timedelta
-from math import inf
 from typing import Any, TypeVar
 
 import gevent
@@ -83,20 +82,27 @@ class Incidents:
         self._config, self._store, self._clusters, self._hosts = config, store, clusters, hosts
         self._dependencies = Dependencies(config, store, eventer, self._stoppable)
         self._open: dict[str, Investigation] = {}
-        self._pruned_at = -inf
         self.ended_count = Counter[str]()
         """By fsid: how many ends were stored since the start."""
 
     def register(self, hooks: Hooks) -> None:
         hooks.on_start.append(self._resume)
         hooks.on_tick.append(self._tick)
+        hooks.on_prune.append(self._prune)
         hooks.on_forget_cluster.append(self._forget)
         if self._config.incidents:
             hooks.on_cluster_change.append(self._look)
             hooks.subscribe("ceph/cluster/*", self._on_report)
 
-    def rows(self, fsid: str, hidden: Collection[str] = ()) -> list[IncidentRow]:
-        stored = self._store.run(table.of_cluster, fsid)
+    def numbers(self, fsid: str, only_open: bool = False) -> list[int]:
+        """Return the numbers of a cluster's incidents, newest first."""
+        return self._store.run(table.numbers, fsid, only_open)
+
+    def rows(
+        self, fsid: str, hidden: Collection[str] = (), numbers: Sequence[int] | None = None
+    ) -> list[IncidentRow]:
+        """Return these incidents of a cluster, or all, newest first."""
+        stored = yielding(self._store.run(table.of_cluster, fsid, numbers))
         return [msgspec.convert(it, Incident).row(number, hidden) for number, it in stored]
 
     def latest(
@@ -123,7 +129,7 @@ class Incidents:
 
     def get(self, fsid: str, number: int) -> Incident:
         """Raises NotFound."""
-        for _, data in self._store.run(table.of_cluster, fsid, number):
+        for _, data in self._store.run(table.of_cluster, fsid, [number]):
             return msgspec.convert(data, Incident)
         raise NotFound.of("incident", number)
 
@@ -222,10 +228,12 @@ class Incidents:
     def _tick(self) -> None:
         for cluster in self._clusters.all() if self._config.incidents else ():
             self._look(cluster.fsid)
-        if time.monotonic() - self._pruned_at > 3600:
-            self._pruned_at = time.monotonic()
-            oldest = now() - timedelta(days=self._config.incident_retention_days)
-            self._store.later(table.prune, oldest, MAX_ENDED_INCIDENTS)
+
+    def _prune(self) -> None:
+        oldest = now() - timedelta(days=self._config.incident_retention_days)
+        self._store.run_batches(table.forget_before, oldest)
+        for cluster in self._clusters.all():
+            self._store.run_batches(table.forget_beyond, cluster.fsid, MAX_ENDED_INCIDENTS)
 
     def _forget(self, fsid: str) -> None:
         if current := self._open.pop(fsid, None):

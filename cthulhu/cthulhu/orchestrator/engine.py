@@ -94,6 +94,7 @@ class Engine:
         self.guard.interrupted = self._interrupted
         hooks.on_restore.append(self._load_disruptions)
         hooks.on_start.append(self.start)
+        hooks.on_prune.append(self.hosts.prune)
         hooks.on_cluster_added.append(self._offer_endpoints)
         hooks.on_cluster_change.append(lambda fsid: self.wake([fsid]))
         hooks.subscribe("ceph/server", self.hosts.on_server)

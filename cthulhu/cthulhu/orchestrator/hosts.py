@@ -96,6 +96,15 @@ class HostInventory:
         """Minion id to the last report of each host that may be managed."""
         return self._reports
 
+    def prune(self) -> None:
+        """Drop the reports of hosts that are neither added nor listed as servers any longer."""
+        added = {host.minion_id for host in self._desired.values()}
+        listed = {server.minion_id for server in self.servers.servers()}
+        for minion_id in self._reports.keys() - added - listed:
+            del self._reports[minion_id]
+            self._current.discard(minion_id)
+            self._store.later(table.drop, HostReportRow(minion_id, {}))
+
     def state_of(self, host: DesiredHost) -> HostState:
         online = self.is_in_contact(host.minion_id) and host.minion_id in self._current
         return HostState(host, self.report(host.minion_id), online)

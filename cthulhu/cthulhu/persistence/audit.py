@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from django.db import models
 
+from .row_counts import RowCounts
+
 API = "api"
 CTL = "calamari-ctl"
 ORCH = "ceph orch"
@@ -46,6 +48,9 @@ class AuditRecord(models.Model):
         indexes = [
             models.Index(fields=["user", "when"], name="audit_by_user"),
         ]
+
+
+COUNTS = RowCounts(AuditRecord, ("status",))
 
 
 def summary_limit(code: str) -> int:

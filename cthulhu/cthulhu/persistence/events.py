@@ -7,12 +7,13 @@ from dataclasses import asdict, dataclass
 from datetime import datetime, timedelta
 from typing import Any
 
-from django.db.models import Count, F, Func, IntegerField, Q, QuerySet
+from django.db.models import Count, F, Func, IntegerField, Max, Q
 
 from ..base.clock import now
 from ..listing.parameters import Listing
-from .listing import Column, Page, Table, matching, query_table
+from .listing import Column, Page, Table, filters_of, query_table
 from .models import EventRecord
+from .row_counts import RowCounts
 from .storable import storable
 
 
@@ -54,6 +55,8 @@ class Only:
         return fqdn in self.fqdns and not message.startswith(ABOUT_TWO_HOSTS)
 
     def condition(self) -> Q:
+        if not self.fqdns:
+            return Q(fsid__in=self.fsids)
         of_hosts = Q(fsid=None, fqdn__in=self.fqdns)
         for start in ABOUT_TWO_HOSTS:
             of_hosts &= ~Q(message__startswith=start)
@@ -69,7 +72,10 @@ def insert(events: Sequence[NewEvent]) -> list[int]:
 
 
 SEVERITIES = {"CRITICAL": 1, "ERROR": 2, "WARNING": 3, "RECOVERY": 4, "INFO": 5}
+COUNTS = RowCounts(EventRecord, ("fsid", "severity"))
 TABLE = Table(
+    EventRecord,
+    counts=COUNTS,
     time="when",
     columns={
         "id": Column("id", "number"),
@@ -108,22 +114,24 @@ def count(
 ) -> list[tuple[int, int, int]]:
     """(slot, severity, count) for each non-empty slot, which starts at `slot * width` epoch
     seconds."""
-    found = matching(listing, TABLE, _severe(fsid, fqdn, severity, only))
+    found = TABLE.rows(_severe(fsid, fqdn, severity, only) & filters_of(listing, TABLE))
     found = found.filter(when__gte=between[0], when__lt=between[1])
     slots = found.annotate(slot=_Slot(F("when"), width=width)).order_by()
     numbers = slots.values("slot", "severity").annotate(number=Count("id"))
     return sorted(numbers.values_list("slot", "severity", "number"))
 
 
-def _severe(
-    fsid: str | None, fqdn: str | None, severity: int, only: Only | None
-) -> QuerySet[EventRecord]:
-    found = EventRecord.objects.filter(severity__lte=severity)
-    if only is not None:
-        found = found.filter(only.condition())
+def _severe(fsid: str | None, fqdn: str | None, severity: int, only: Only | None) -> Q:
+    """Return the condition without parts that always hold, which would rule out the best index."""
+    condition = Q()
+    if severity < SEVERITIES["INFO"]:
+        # SQLite reads only the newest rows of each value in a list, but all rows of a range
+        condition &= Q(severity__in=[it for it in SEVERITIES.values() if it <= severity])
+    if only is not None and fsid not in only.fsids:
+        condition &= only.condition()
     if fsid is not None:
-        found = found.filter(fsid=fsid)
-    return found if fqdn is None else found.filter(fqdn=fqdn)
+        condition &= Q(fsid=fsid)
+    return condition if fqdn is None else condition & Q(fqdn=fqdn)
 
 
 class _Slot(Func):
@@ -145,5 +153,10 @@ def get(identifier: int) -> EventRecord | None:
 
 
 def forget_before(days: float) -> int:
-    """Delete events older than `days`; returns their number."""
-    return EventRecord.objects.filter(when__lt=now() - timedelta(days=days)).delete()[0]
+    """Delete a batch of the events that are older than `days`, and return their number."""
+    return COUNTS.delete_batch(EventRecord.objects.filter(when__lt=now() - timedelta(days=days)))
+
+
+def count_new() -> int:
+    """Add a batch of events to the stored counts, and return their number."""
+    return COUNTS.add_batch(EventRecord.objects.aggregate(last=Max("id", default=0))["last"])

@@ -6,11 +6,13 @@ from dataclasses import asdict, dataclass
 from datetime import datetime, timedelta
 
 from django.db import transaction
+from django.db.models import Q
 
 from ..base.clock import now
 from ..listing.parameters import Listing
 from .listing import Column, Page, Table, query_table
 from .models import HealthCheckRecord, HealthMuteRecord
+from .pruning import delete_batch
 
 
 @dataclass(frozen=True)
@@ -73,6 +75,7 @@ def drop_notes(fsid: str, codes: list[str]) -> None:
 
 
 TABLE = Table(
+    HealthCheckRecord,
     time="from",
     columns={
         "id": Column("id", "number"),
@@ -87,7 +90,7 @@ TABLE = Table(
 
 def page(fsid: str, listing: Listing | None) -> Page:
     """The history of one cluster, newest first by default."""
-    return query_table(listing, TABLE, HealthCheckRecord.objects.filter(fsid=fsid))
+    return query_table(listing, TABLE, Q(fsid=fsid))
 
 
 def get(fsid: str, identifier: int) -> HealthCheckRecord | None:
@@ -95,9 +98,9 @@ def get(fsid: str, identifier: int) -> HealthCheckRecord | None:
 
 
 def forget_before(days: float) -> int:
-    """Delete checks that cleared more than `days` ago; returns their number."""
+    """Delete a batch of the checks that cleared more than `days` ago, and return their number."""
     limit = now() - timedelta(days=days)
-    return HealthCheckRecord.objects.filter(until__lt=limit).delete()[0]
+    return delete_batch(HealthCheckRecord.objects.filter(until__lt=limit))
 
 
 def forget(fsid: str) -> None:

@@ -8,6 +8,7 @@ from typing import NamedTuple
 from django.db.models import QuerySet
 
 from .models import PastStateRecord
+from .pruning import delete_batch
 
 
 class Record(NamedTuple):
@@ -42,20 +43,33 @@ def up_to(fsid: str, kind: str, when: datetime) -> list[Record]:
     return [Record(number, moment, bytes(data)) for number, moment, data in rows]
 
 
-def prune(before: datetime, most_bytes: int) -> None:
-    """Keeps what the state at `before` needs, unless that exceeds the limit."""
-    for fsid, kind in PastStateRecord.objects.values_list("fsid", "kind").distinct():
-        rows = _of(fsid, kind).order_by("-id").values_list("id", "when", "is_whole", "size")
-        first, total = None, 0
-        for number, when, is_whole, size in rows:
-            total += size
-            if first is not None and total > most_bytes:
+def recorded() -> list[tuple[str, str]]:
+    """Return each fsid and kind that has records."""
+    return [*PastStateRecord.objects.values_list("fsid", "kind").distinct()]
+
+
+def first_needed(fsid: str, kind: str, before: datetime, most_bytes: int) -> int:
+    """Return the id of the whole state that the one at `before` needs, or that of a later one if
+    the records would exceed the limit."""
+    rows = _of(fsid, kind).order_by("-id").values_list("id", "when", "is_whole", "size")
+    first, total = 0, 0
+    for number, when, is_whole, size in rows:
+        total += size
+        if first and total > most_bytes:
+            break
+        if is_whole:
+            first = number
+            if when <= before:
                 break
-            if is_whole:
-                first = number
-                if when <= before:
-                    break
-        _of(fsid, kind).filter(id__lt=first or 0).delete()
+    return first
+
+
+def forget_before(fsid: str, kind: str, first: int) -> int:
+    """Delete a batch of the records before this id, and return their number.
+
+    The newest go first, so that no delta is ever left without the whole state before it.
+    """
+    return delete_batch(_of(fsid, kind).filter(id__lt=first).order_by("-id"))
 
 
 def forget(fsid: str) -> None:

@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 
 from django.db import transaction
 
 from .models import EventRecord, EvidenceRecord, IncidentRecord, UserRequestRecord
+from .pruning import delete_batch
 from .storable import storable
+
+BATCH_INCIDENTS = 20
+"""Few, because their evidence is large."""
 
 
 def add(fsid: str, data: object) -> int:
@@ -30,16 +34,25 @@ def still_open() -> list[tuple[int, str, object]]:
     return [*IncidentRecord.objects.filter(ended_at=None).values_list("pk", "fsid", "data")]
 
 
-def of_cluster(fsid: str, number: int | None = None) -> list[tuple[int, object]]:
+def numbers(fsid: str, only_open: bool) -> list[int]:
+    """Return the numbers of a cluster's incidents, newest first."""
+    found = IncidentRecord.objects.filter(fsid=fsid).order_by("-pk").values_list("pk", flat=True)
+    return [*(found.filter(ended_at=None) if only_open else found)]
+
+
+def of_cluster(fsid: str, among: Sequence[int] | None = None) -> list[tuple[int, object]]:
     found = IncidentRecord.objects.filter(fsid=fsid).order_by("-pk")
-    return [*(found if number is None else found.filter(pk=number)).values_list("pk", "data")]
+    return [*(found if among is None else found.filter(pk__in=among)).values_list("pk", "data")]
 
 
 def latest(fsids: list[str], most_ended: int) -> list[tuple[int, str, object]]:
     """The open ones first."""
     found = IncidentRecord.objects.filter(fsid__in=fsids).order_by("-pk")
-    rows = found.values_list("pk", "fsid", "data")
-    return [*rows.filter(ended_at=None), *rows.exclude(ended_at=None)[:most_ended]]
+    opened = [row for row in sorted(still_open(), reverse=True) if row[1] in fsids]
+    # Only the numbers are sorted, because an index has them
+    newest = [*found.values_list("pk", flat=True)[: len(opened) + most_ended]]
+    ended = IncidentRecord.objects.filter(pk__in=newest).exclude(ended_at=None).order_by("-pk")
+    return [*opened, *ended.values_list("pk", "fsid", "data")[:most_ended]]
 
 
 def evidence(number: int, prefix: str) -> list[bytes]:
@@ -57,13 +70,15 @@ def requests(fsid: str, since: datetime, most: int) -> list[tuple[datetime, str,
     return [*found.order_by("-requested_at").values_list("requested_at", "headline", "user")[:most]]
 
 
-def prune(before: datetime, most: int) -> None:
-    """`most` is for each cluster."""
-    ended = IncidentRecord.objects.exclude(ended_at=None)
-    ended.filter(ended_at__lt=before).delete()
-    for fsid in set(ended.values_list("fsid", flat=True)):
-        excess = ended.filter(fsid=fsid).order_by("-pk").values_list("pk", flat=True)[most:]
-        ended.filter(pk__in=[*excess]).delete()
+def forget_before(limit: datetime) -> int:
+    """Delete a batch of the incidents that ended before the limit. Return 0 if there is none."""
+    return delete_batch(IncidentRecord.objects.filter(ended_at__lt=limit), BATCH_INCIDENTS)
+
+
+def forget_beyond(fsid: str, most: int) -> int:
+    """Delete a batch of a cluster's ended incidents, except for the last. Return 0 if there is none."""
+    ended = IncidentRecord.objects.filter(fsid=fsid).exclude(ended_at=None)
+    return delete_batch(ended.order_by("-pk")[most:], BATCH_INCIDENTS)
 
 
 def forget(fsid: str) -> None:

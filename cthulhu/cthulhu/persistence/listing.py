@@ -5,14 +5,17 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
+from functools import reduce
+from operator import or_
 from typing import Any
 
-from django.db.models import F, Q, QuerySet
+from django.db.models import F, Model, Q, QuerySet
 from django.db.models.expressions import OrderBy
 
 from ..errors import Invalid
 from ..listing.parameters import Cursor, Filter, Listing, finite, integer
 from ..listing.rows import chosen
+from .row_counts import RowCounts
 
 MAX_UNPAGED = 1000
 MAX_INTEGER = 2**63 - 1
@@ -41,8 +44,16 @@ class Table:
     """`time` is the default sort field (newest first) and the first tie-breaker; `id` is the
     last."""
 
+    model: type[Model]
     columns: Mapping[str, Column]
     time: str
+    counts: RowCounts | None = None
+
+    def rows(self, condition: Q) -> QuerySet[Any]:
+        return self.model._default_manager.filter(condition)
+
+    def count(self, condition: Q) -> int:
+        return self.counts.count(condition) if self.counts else self.rows(condition).count()
 
 
 @dataclass(frozen=True)
@@ -119,30 +130,32 @@ class Page:
         return page
 
 
-def query_table(listing: Listing | None, table: Table, records: QuerySet[Any]) -> Page:
-    """The records that the listing selects; without one, the newest MAX_UNPAGED.
+def query_table(listing: Listing | None, table: Table, condition: Q) -> Page:
+    """Return the page that the listing selects among the records which meet the condition, or
+    without a listing the newest MAX_UNPAGED.
 
     Raises Invalid for an unknown field, a value of the wrong type or an unsupported sort order.
     """
-    records = matching(listing, table, records)
+    condition &= filters_of(listing, table)
     listing = listing or Listing()
     keys = _keys(listing, table)
-    records = records.order_by(*(key.order for key in keys))
-    if listing.limit is not None:
-        return _around_cursor(listing, records, keys)
-    if listing.page is None:
+    records = table.rows(condition).order_by(*(key.order for key in keys))
+    if listing.limit is None and listing.page is None:
         return Page(0, list(records[:MAX_UNPAGED]))
-    count, start = records.count(), (listing.page - 1) * listing.page_size
+    count = table.count(condition)
+    if not count:  # a search in the order of the page would read all rows
+        records = records.none()
+    if listing.page is None:
+        return _around_cursor(listing, records, keys, count)
+    start = (listing.page - 1) * listing.page_size
     if listing.page > 1 and start >= count:
         raise Invalid("Invalid page.", field="page")
     return Page(count, list(records[start : start + listing.page_size]))
 
 
-def matching(listing: Listing | None, table: Table, records: QuerySet[Any]) -> QuerySet[Any]:
-    """The records that pass the filters. Raises Invalid."""
-    for condition in listing.filters if listing else ():
-        records = records.filter(_condition(condition, table))
-    return records
+def filters_of(listing: Listing | None, table: Table) -> Q:
+    """Return the listing's filters as one condition. Raises Invalid."""
+    return Q(*(_condition(each, table) for each in (listing.filters if listing else ())))
 
 
 def _keys(listing: Listing, table: Table) -> list[Key]:
@@ -164,10 +177,11 @@ def _keys(listing: Listing, table: Table) -> list[Key]:
     return keys
 
 
-def _around_cursor(listing: Listing, records: QuerySet[Any], keys: Sequence[Key]) -> Page:
+def _around_cursor(
+    listing: Listing, records: QuerySet[Any], keys: Sequence[Key], count: int
+) -> Page:
     """Reads one extra record to find out whether there is another page."""
     assert listing.limit is not None
-    count = records.count()
     cursor, limit = listing.cursor, listing.limit
     if cursor is not None:
         records = records.filter(_beyond(cursor, keys))
@@ -217,9 +231,8 @@ def _condition(condition: Filter, table: Table) -> Q:
     if operator in ("lt", "lte", "gt", "gte") and column.kind == "word":
         raise Invalid(f"{name} cannot be compared with lt or gt", field=condition.name)
     if operator in ("eq", "ne", "in"):
-        wanted = Q(pk__in=[])
-        for text in condition.values:
-            wanted |= _equal(text, column, condition.name)
+        choices = [_equal(text, column, condition.name) for text in condition.values]
+        wanted = reduce(or_, choices) if choices else Q(pk__in=[])
         return ~wanted if operator == "ne" else wanted
     value = _value(condition.values[0], column, condition.name)
     return Q(**{f"{column.name}__{_LOOKUPS.get(operator, operator)}": value})

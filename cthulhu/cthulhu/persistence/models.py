@@ -11,10 +11,10 @@ class UserRequestRecord(models.Model):
     """The journal of a UserRequest. `cthulhu.requests.user_request` is the only writer."""
 
     id = models.CharField(max_length=36, primary_key=True)
-    fsid = models.CharField(max_length=36, null=True, db_index=True)
+    fsid = models.CharField(max_length=36, null=True)
     kind = models.CharField(max_length=64)
     headline = models.TextField()
-    state = models.CharField(max_length=16, db_index=True)
+    state = models.CharField(max_length=16)
     call = models.JSONField(null=True)
     """The API call that submitted it, without secrets (`requests.caller.RequestCall`)."""
     params = JsonWithSecrets()
@@ -38,6 +38,12 @@ class UserRequestRecord(models.Model):
 
     class Meta:
         db_table = "cthulhu_user_request"
+        indexes = [
+            models.Index(fields=["fsid", "requested_at"], name="request_by_cluster"),
+            models.Index(fields=["state", "requested_at"], name="request_by_state"),
+            models.Index(fields=["fsid", "state", "requested_at"], name="request_by_cluster_state"),
+            models.Index(fields=["completed_at"], name="request_by_end"),
+        ]
         constraints = [
             models.UniqueConstraint(
                 fields=["user", "idempotency_key"], name="one_request_per_idempotency_key"
@@ -49,10 +55,10 @@ class EventRecord(models.Model):
     """Something that happened. Severities: 1 CRITICAL, 2 ERROR, 3 WARNING, 4 RECOVERY, 5 INFO."""
 
     when = models.DateTimeField(db_index=True)
-    severity = models.IntegerField(db_index=True)
+    severity = models.IntegerField()
     message = models.TextField()
-    fsid = models.CharField(max_length=36, null=True, db_index=True)
-    fqdn = models.CharField(max_length=255, null=True, db_index=True)
+    fsid = models.CharField(max_length=36, null=True)
+    fqdn = models.CharField(max_length=255, null=True)
     service_type = models.CharField(max_length=16, null=True)
     service_id = models.CharField(max_length=255, null=True)
     ends = models.IntegerField(null=True)
@@ -61,6 +67,36 @@ class EventRecord(models.Model):
 
     class Meta:
         db_table = "cthulhu_event"
+        # Each ends with the time, so that a page needs no sorting
+        indexes = [
+            models.Index(fields=["fsid", "when"], name="event_by_cluster"),
+            models.Index(fields=["severity", "when"], name="event_by_severity"),
+            models.Index(
+                fields=["fqdn", "when"],
+                name="event_by_host",
+                condition=models.Q(fqdn__isnull=False),
+            ),
+            models.Index(
+                fields=["fsid", "service_type", "service_id", "when"],
+                name="event_by_daemon",
+                condition=models.Q(service_id__isnull=False),
+            ),
+        ]
+
+
+class RowCountRecord(models.Model):
+    """How many rows of a large table have these values, up to an id (`row_counts`)."""
+
+    table = models.CharField(max_length=64)
+    last_id = models.BigIntegerField()
+    rows = models.BigIntegerField()
+    fsid = models.CharField(max_length=36, null=True)
+    severity = models.IntegerField(null=True)
+    status = models.IntegerField(null=True)
+    """These three are named as the columns of the counted tables, so that one condition fits both."""
+
+    class Meta:
+        db_table = "cthulhu_row_count"
 
 
 class ServerRecord(models.Model):
@@ -139,6 +175,14 @@ class HealthCheckRecord(models.Model):
         indexes = [
             models.Index(fields=["fsid", "since"], name="cthulhu_health_since"),
             models.Index(fields=["fsid", "until"], name="cthulhu_health_until"),
+            models.Index(fields=["fsid", "code", "since"], name="health_by_code"),
+            models.Index(fields=["fsid", "severity", "since"], name="health_by_severity"),
+            models.Index(fields=["until"], name="health_by_end"),
+            models.Index(
+                fields=["fsid", "since"],
+                name="health_active",
+                condition=models.Q(until__isnull=True),
+            ),
         ]
 
 
@@ -490,6 +534,7 @@ class IncidentRecord(models.Model):
 
     class Meta:
         db_table = "cthulhu_incident"
+        indexes = [models.Index(fields=["ended_at"], name="incident_by_end")]
 
 
 class EvidenceRecord(models.Model):
@@ -574,4 +619,7 @@ class ReportActivityRecord(models.Model):
 
     class Meta:
         db_table = "cthulhu_report_activity"
-        indexes = [models.Index(fields=["fsid", "month"], name="cthulhu_report_month")]
+        indexes = [
+            models.Index(fields=["fsid", "month"], name="cthulhu_report_month"),
+            models.Index(fields=["fsid", "ended_at"], name="report_activity_by_end"),
+        ]

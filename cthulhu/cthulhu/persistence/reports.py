@@ -46,7 +46,16 @@ def save_parts(part: str, rows: Sequence[tuple[str, str, object]]) -> None:
 @transaction.atomic
 def save_activities(fsid: str, entries: Sequence[tuple[str, ReportActivity]]) -> None:
     """Insert or replace activities, each with its topic."""
+    # After a start, all incidents are passed again, and nearly all of them are stored as they are
+    months = {row.started_at[:7] for _, row in entries}
+    stored_rows = ReportActivityRecord.objects.filter(fsid=fsid, month__in=months)
+    known = {
+        msgspec.json.encode(data, order="sorted")
+        for data in stored_rows.values_list("data", flat=True)
+    }
     for topic, row in entries:
+        if msgspec.json.encode(row, order="sorted") in known:
+            continue
         group = {"fsid": fsid, "topic": topic, "month": row.started_at[:7]}
         key = {"name": f"{row.kind}.{row.object}", "started_at": row.started_at}
         values = {"ended_at": row.ended_at, "data": storable(msgspec.to_builtins(row))}
@@ -61,8 +70,12 @@ def open_activities() -> list[tuple[str, str, object]]:
 
 
 def activities(fsid: str, since: datetime, until: datetime) -> list[tuple[str, object]]:
-    found = ReportActivityRecord.objects.filter(fsid=fsid, started_at__lt=until).order_by("id")
-    return [*found.exclude(ended_at__lt=since).values_list("topic", "data")]
+    """Return what reaches into this period, in the order in which it was stored."""
+    found = ReportActivityRecord.objects.filter(fsid=fsid, started_at__lt=until)
+    rows = found.values_list("id", "topic", "data")
+    # Two statements, because SQLite would not use the index of the ends for one with OR
+    both = [*rows.filter(ended_at=None), *rows.filter(ended_at__gte=since)]
+    return [(topic, data) for _, topic, data in sorted(both)]
 
 
 @transaction.atomic

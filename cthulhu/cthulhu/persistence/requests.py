@@ -13,9 +13,11 @@ from ..base.clock import now
 from ..listing.parameters import Listing
 from .listing import Column, Page, Table, query_table
 from .models import UserRequestRecord
+from .pruning import delete_batch
 from .storable import storable
 
 FINISHED = ("complete", "failed", "cancelled")
+UNFINISHED = ("new", "submitted", "verifying", "unknown")
 
 
 class KeyTaken(Exception):
@@ -50,7 +52,7 @@ def save(identifier: str, changes: dict[str, Any]) -> None:
 
 def unfinished() -> list[UserRequestRecord]:
     return list(
-        UserRequestRecord.objects.exclude(state__in=FINISHED).order_by("requested_at", "id")
+        UserRequestRecord.objects.filter(state__in=UNFINISHED).order_by("requested_at", "id")
     )
 
 
@@ -72,8 +74,8 @@ def get(identifier: str) -> UserRequestRecord | None:
     return UserRequestRecord.objects.filter(id=identifier).first()
 
 
-UNFINISHED = ("new", "submitted", "verifying", "unknown")
 TABLE = Table(
+    UserRequestRecord,
     time="requested_at",
     columns={
         "id": Column("id"),
@@ -106,19 +108,18 @@ def page(
     fsid: str | None, finished: bool | None, listing: Listing | None, among: list[str] | None = None
 ) -> Page:
     """Newest first by default. `among`: only requests of these clusters."""
-    found = UserRequestRecord.objects.all()
+    condition = Q()
     if among is not None:
-        found = found.filter(fsid__in=among)
+        condition &= Q(fsid__in=among)
     if fsid is not None:
-        found = found.filter(fsid=fsid)
-    if finished is True:
-        found = found.filter(state__in=FINISHED)
-    elif finished is False:
-        found = found.exclude(state__in=FINISHED)
-    return query_table(listing, TABLE, found)
+        condition &= Q(fsid=fsid)
+    if finished is not None:
+        condition &= Q(state__in=FINISHED if finished else UNFINISHED)
+    return query_table(listing, TABLE, condition)
 
 
 def forget_before(days: float) -> int:
-    """Delete requests that ended more than `days` ago; returns their number."""
+    """Delete a batch of the requests that ended more than `days` ago, and return their number."""
     limit = now() - timedelta(days=days)
-    return UserRequestRecord.objects.filter(state__in=FINISHED, completed_at__lt=limit).delete()[0]
+    ended = UserRequestRecord.objects.filter(completed_at__lt=limit)
+    return delete_batch(ended.exclude(state__in=UNFINISHED))

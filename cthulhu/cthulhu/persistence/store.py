@@ -17,6 +17,7 @@ from gevent.queue import Queue
 from gevent.threadpool import ThreadPool
 
 from ..errors import Conflict
+from . import pruning
 
 log = logging.getLogger(__name__)
 
@@ -49,6 +50,10 @@ class Store:
             return self.run(function, *args)
         except IntegrityError:
             raise Conflict(taken, field="name") from None
+
+    def run_batches(self, function: Callable[..., int], *args: object) -> None:
+        """Run `function` until it returns 0, and let other calls pass in between."""
+        pruning.repeat(lambda: self.run(function, *args))
 
     def later(self, function: Callable[..., object], *args: object) -> None:
         """Run `function` after everything queued before it; a failure is logged. Never blocks."""

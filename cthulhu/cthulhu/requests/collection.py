@@ -271,9 +271,6 @@ class RequestCollection:
         active = self._active.get(identifier)
         return active.request.record if active else self._store.run(journal.get, identifier)
 
-    def prune(self, days: float) -> None:
-        self._store.later(journal.forget_before, days)
-
     def _start(self, request: UserRequest) -> None:
         driver = self._driver_of(request.plan)
         runner = driver(request, self._gateway, self._jobs, self._commit, self._set_status)

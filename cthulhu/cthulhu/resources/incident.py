@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from functools import partial
 from typing import Any
 
 from calamari_api.resources.incident import IncidentReport, IncidentRow, SavedGraph, TimelineEntry
@@ -12,6 +13,8 @@ from cthulhu.incidents.anonymous import Anonymizer
 from cthulhu.incidents.evidence import Round
 from cthulhu.incidents.record import GRAPHS, ROUND, TIMELINE
 from cthulhu.incidents.report import Report
+from cthulhu.listing.parameters import Filter, parse
+from cthulhu.listing.rows import query_rows
 from cthulhu.manager import Manager
 from cthulhu.resource import Caller, Query, Result, ServiceResource
 from cthulhu.wire import HIDDEN_SCOPES
@@ -52,17 +55,35 @@ def _rounds(manager: Manager, number: int, hidden: Collection[str]) -> list[Roun
     return rounds
 
 
+def _selects_open(condition: Filter) -> bool:
+    return (condition.path, condition.operator, condition.values) == (
+        ("ended_at",),
+        "eq",
+        ("null",),
+    )
+
+
 PARTS = {"timeline": _timeline, "evidence": _rounds, "graphs": _graphs}
 
 
 class IncidentResource(ServiceResource):
+    queries_itself = True
+
     def id_of(self, row: IncidentRow) -> int:
         return -row.id
 
-    def list(self, manager: Manager, fsid: str | None, query: Query) -> list[IncidentRow]:
-        return manager.incidents.rows(
-            manager.cluster(fsid or "").fsid, query.get(HIDDEN_SCOPES, ())
-        )
+    def list(self, manager: Manager, fsid: str | None, query: Query) -> Any:
+        """Return the incidents. For a first page or the open one, it decodes no others."""
+        own, listing = manager.cluster(fsid or "").fsid, parse(query)
+        rows = partial(manager.incidents.rows, own, query.get(HIDDEN_SCOPES, ()))
+        if listing is None:
+            return rows()
+        numbers = manager.incidents.numbers(own, only_open=any(map(_selects_open, listing.filters)))
+        if listing.limit is None or listing.filters or listing.sort or listing.cursor:
+            return query_rows(listing, rows(numbers), self.id_of, None)
+        # One more row tells whether there is a next page
+        page = query_rows(listing, rows(numbers[: listing.limit + 1]), self.id_of, None)
+        return page | {"count": len(numbers)}
 
     def one(self, manager: Manager, fsid: str | None, identifier: str, query: Query) -> IncidentRow:
         number = self.numeric_id(identifier, 9)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from django.db.models import Q, QuerySet
+from django.db.models import Q
 from drf_spectacular.utils import extend_schema
 from rest_framework import serializers
 from rest_framework.request import Request
@@ -16,6 +16,7 @@ from calamari_rest.faces import ResourceFace
 from calamari_rest.inputs import Parameter, read_parameters
 from calamari_rest.models import AuditRecord
 from calamari_rest.own_lists import OwnListSchema, listed_of_table
+from cthulhu.persistence.audit import COUNTS
 from cthulhu.persistence.listing import Column, Table
 from cthulhu.persistence.models import UserRequestRecord
 
@@ -88,6 +89,8 @@ class AuditSerializer(serializers.Serializer[Any]):
 
 
 TABLE = Table(
+    AuditRecord,
+    counts=COUNTS,
     time="id",
     columns={
         "id": Column("id", "number"),
@@ -134,26 +137,24 @@ class AuditView(CalamariView):
         return Response(listed_of_table(request, AUDIT_LIST, TABLE, found, _rows))
 
 
-def _matching(asked: dict[str, str]) -> QuerySet[AuditRecord]:
+def _matching(asked: dict[str, str]) -> Q:
     if "method" in asked:
         asked["method"] = asked["method"].upper()
     if asked.get("user") == "-":
         asked["user"] = ""
-    found = AuditRecord.objects.filter(
-        **{it: asked[name] for name, it in _LOOKUPS.items() if name in asked}
-    )
+    found = Q(**{it: asked[name] for name, it in _LOOKUPS.items() if name in asked})
     if "request_id" in asked:
         made = asked["request_id"]
         # A bulk call has made several, which its summary names.
-        found = found.filter(Q(request_id=made) | Q(summary__contains=made))
+        found &= Q(request_id=made) | Q(summary__contains=made)
     status = asked.get("status")
     if status == "unknown":
-        found = found.filter(status=None)
+        found &= Q(status=None)
     elif status is not None and status.endswith("xx"):
         lowest = int(status[0]) * 100
-        found = found.filter(status__gte=lowest, status__lt=lowest + 100)
+        found &= Q(status__gte=lowest, status__lt=lowest + 100)
     elif status is not None:
-        found = found.filter(status=int(status))
+        found &= Q(status=int(status))
     return found
 
 

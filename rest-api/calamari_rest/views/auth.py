@@ -13,6 +13,7 @@ from django.contrib.auth.models import AbstractBaseUser, User
 from django.db.models import QuerySet
 from django.http import HttpResponse
 from django.middleware.csrf import get_token
+from django.utils import timezone
 from django.views.decorators.debug import sensitive_variables
 from drf_spectacular.types import OpenApiTypes
 from drf_spectacular.utils import extend_schema
@@ -246,7 +247,11 @@ class TokensView(CalamariView):
         user, body = checked_user(request, TokenRequestSerializer)
         if role_of_user(user) is Role.NONE:
             raise ProblemError(403, "permission_denied", "This user has no role")
-        if ApiToken.objects.filter(user=user).count() >= MAX_TOKENS_PER_USER:
+        tokens = ApiToken.objects.filter(user=user)
+        if tokens.count() >= MAX_TOKENS_PER_USER:
+            # Otherwise a script that asks for a token every day would fail after some months
+            tokens.filter(expiry__lt=timezone.now()).delete()
+        if tokens.count() >= MAX_TOKENS_PER_USER:
             raise ProblemError(
                 409, "too_many_tokens", f"A user can have {MAX_TOKENS_PER_USER} tokens: revoke some"
             )

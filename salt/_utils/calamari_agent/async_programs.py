@@ -243,6 +243,7 @@ def _prune(settings: Settings) -> None:
     os.makedirs(root, mode=0o700, exist_ok=True)
     limit = time.time() - KEEP
     for directory in root.iterdir():
-        done = directory / "done"
-        if done.exists() and done.stat().st_mtime < limit:
-            shutil.rmtree(directory, ignore_errors=True)
+        # Not by `done` alone: a runner that was killed, or whose host was reset, has not written it
+        with contextlib.suppress(FileNotFoundError):
+            if max(it.stat().st_mtime for it in [*directory.iterdir()] or [directory]) < limit:
+                shutil.rmtree(directory, ignore_errors=True)

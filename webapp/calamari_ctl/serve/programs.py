@@ -2,7 +2,7 @@
 
 MASTER, CARBON = "salt-master", "carbon-cache"
 PROGRAMS: dict[str, tuple[str, ...]] = {
-    MASTER: ("salt_gateway.start_master",),
+    MASTER: ("salt_gateway.start_master", "--log-file-level=quiet"),
     "salt-gateway": ("salt_gateway",),
     CARBON: ("cthulhu.metrics.carbon_process",),
     "cthulhu": ("cthulhu",),

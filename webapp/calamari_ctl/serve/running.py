@@ -16,7 +16,7 @@ from salt_gateway import preloading, start_master
 from ..errors import CommandError
 from . import agents, ceph_client, certificate, readiness
 from .addresses import Address
-from .children import Children, server_commands
+from .children import Children, rotate_log, server_commands
 from .console import ignore_signals, say
 from .home import Home
 from .programs import CARBON, MASTER, WITH_SALT
@@ -41,6 +41,7 @@ def run(home: Home, config: Config, on_ready: Callable[[], None]) -> None:
         on_ready()
         while config.run_dir.exists():
             children.check()
+            rotate_log(home.service_log)
             time.sleep(0.5)
         raise CommandError(
             f"{config.run_dir} was removed. systemd does that when a user logs out. With "

@@ -63,7 +63,8 @@ Wants=network-online.target
 Type=notify
 NotifyAccess=all
 KillMode=process
-ExecStart={environment}/bin/python {environment}/bin/salt-minion-lean
+# The journal has its log and rotates it; nothing would rotate /var/log/salt/minion
+ExecStart={environment}/bin/python {environment}/bin/salt-minion-lean --log-file-level=quiet
 Restart=always
 RestartSec=5
 LimitNOFILE=8192
