@@ -52,7 +52,7 @@ class Simulation:
     def __init__(self, shape: Shape, master: Master, directory: Path) -> None:
         self.directory = directory
         self.nodes: dict[str, Node] = {}
-        self.clusters = _clusters(shape)
+        self.clusters = clusters_of(shape)
         options = common_options(master, directory, shape.hosts)
         self.fingerprint = create_key(options)
         for cluster in self.clusters.values():
@@ -304,7 +304,7 @@ class Simulation:
         return {"ok": True}
 
 
-def _clusters(shape: Shape) -> dict[str, SimulatedCluster]:
+def clusters_of(shape: Shape) -> dict[str, SimulatedCluster]:
     """`cluster0` with `host-000.cluster0.sim` and so on; host names are unique across clusters.
 
     Odd-numbered clusters have five monitors, the others three.

@@ -61,7 +61,7 @@ class SimulatedStack:
         self.server.start()
         self.start_hosts()
         if copy_keys:
-            self._copy_keys()
+            self.copy_keys()
         else:
             self.accept_keys(timeout)
         self.wait_for_clusters(timeout)
@@ -137,7 +137,7 @@ class SimulatedStack:
         if not processes.wait_until(all_accepted, timeout, 0.5):
             raise DemoError(f"Not every host has connected: {self.tell('status')}")
 
-    def _copy_keys(self) -> None:
+    def copy_keys(self) -> None:
         accepted = self.salt.master_dir / "pki/minions"
         if not processes.wait_until(accepted.exists, 60):
             raise DemoError(f"salt-master did not start: see {self.salt.master_dir}")
