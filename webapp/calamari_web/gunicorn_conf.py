@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from gunicorn.arbiter import Arbiter
     from gunicorn.workers.base import Worker
 
-PRUNING_PERIOD = 3600
+PRUNING_PERIOD, PRUNING_RETRY = 3600, 60
 
 _config = load_config()
 
@@ -75,14 +75,16 @@ def post_worker_init(worker: Worker) -> None:
 
     def prune_tables() -> None:
         while worker.alive:
+            pause = PRUNING_PERIOD
             try:
                 if is_active():
                     SessionStore.clear_expired()
                     rotate(_config.audit_retention_days, _config.audit_max_rows)
             except DatabaseError as error:
                 worker.log.warning("The audit trail and the sessions were not pruned: %s", error)
+                pause = PRUNING_RETRY
             connections.close_all()
-            gevent.sleep(PRUNING_PERIOD)
+            gevent.sleep(pause)
 
     def stop_unused_engines() -> None:
         while worker.alive:
