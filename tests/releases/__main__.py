@@ -14,12 +14,18 @@ import subprocess
 from pathlib import Path
 
 from .api_shape import shapes_of
+from .completeness import ADVICE, unrecorded
+from .connected_data import connected_replies, write_connected
 from .data import data_replies, keep_replies, write_data
 from .managed_data import replies_of, write_managed
 from .released import HERE, REPOSITORY, write_lines
 
-PARTS = {"data": (write_data, data_replies), "managed": (write_managed, replies_of)}
-"""`data` comes first: the other uses its tables and its secret key."""
+PARTS = {
+    "data": (write_data, data_replies),
+    "managed": (write_managed, replies_of),
+    "connected": (write_connected, connected_replies),
+}
+"""`data` comes first: the others use its tables."""
 
 
 def write_interfaces(tree: Path, target: Path) -> None:
@@ -53,6 +59,8 @@ def main() -> None:
         if not (part / "replies.json").exists():
             keep_replies(tree, part, ask)
             print(f"Wrote {part}")
+    if given.only is None and (missing := unrecorded(target)):
+        raise SystemExit(ADVICE.format(", ".join(missing)))
 
 
 if __name__ == "__main__":

@@ -59,6 +59,7 @@ STEPS: tuple[Callable[[UsedServer], None], ...] = (
     used_operations.reserve_a_host,
     used_report.record_and_order,
     used_accounts.sign_on,
+    used_accounts.mistype_a_password,
 )
 
 
@@ -145,28 +146,29 @@ def keep_replies(tree: Path, target: Path, ask: Callable[..., Replies]) -> None:
         for delay in (0, SETTLING):
             with tempfile.TemporaryDirectory(prefix="cal-", dir="/tmp") as name:
                 server = OpenedServer(Path(name), band.start, tree / ".venv/bin/python")
-                unpack(target, server.directory)
+                rows = server.with_own_monitors((target / "rows.jsonl").read_text())
+                unpack(target, server.directory, rows)
                 server.settle()
                 with server.running():
                     time.sleep(delay)
                     told.append(ask(server, facts, tree))
     finally:
         band.release()
-    write_lines(target / "replies.json", common(*told))
+    text = server.with_stored_monitors(json.dumps(common(*told)))
+    write_lines(target / "replies.json", json.loads(text))
 
 
-def unpack(data: Path, directory: Path, rows: str | None = None) -> None:
-    """Lay out `data/` or `managed/` as the release left it; the database as SQLite.
+def unpack(data: Path, directory: Path, rows: str) -> None:
+    """Lay out a part as the release left it; the database as SQLite, with these rows.
 
-    The tables and the secret key of both are those in `data/`.
+    The tables of all parts are those in `data/`. So is the secret key, unless the part has its own.
     """
     state, shared = directory / "state", data.parent / "data"
     (state / "graphite/whisper").mkdir(parents=True)
     shutil.copy(data / "calamari.conf", directory)
-    for secret in (shared / "secret.key", *data.glob("mgr.pem")):
+    for secret in (shared / "secret.key", *data.glob("secret.key"), *data.glob("mgr.pem")):
         Path(shutil.copy(secret, state)).chmod(0o600)
     for packed in data.glob("whisper.tar.xz"):
         with tarfile.open(packed) as archive:
             archive.extractall(state / "graphite/whisper")
-    rows = rows or (data / "rows.jsonl").read_text()
     database_text.load_into_sqlite(shared, rows, state / "calamari.db")

@@ -22,6 +22,11 @@ _WAITS = re.compile(r'waits\\": \\"\{[^}]*\}')
 """The orchestrator's clocks are stored as epoch seconds, and shown as times."""
 _TIME = re.compile(r'(?<!nonce\\": \\")20\d\d-\d\d-\d\d([T ])\d\d:\d\d:\d\d')
 """Not the time that serves as the nonce of the managers' token."""
+_WITH_EPOCH_SECONDS = (
+    *("cthulhu_maintenance", "cthulhu_movement"),
+    *("cthulhu_mirror_copies", "cthulhu_notification_target"),
+)
+"""Tables whose JSON has epoch seconds, which the API shows as times. The first is that of work."""
 _TABLES = "SELECT name, sql FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite_%'"
 _REST = "SELECT sql FROM sqlite_master WHERE type != 'table' AND sql IS NOT NULL ORDER BY name"
 _SUPERSEDED = (
@@ -110,6 +115,26 @@ def moved(text: str, by: timedelta) -> str:
 
     seconds = int(by.total_seconds())
     return _WAITS.sub(later_clocks, _TIME.sub(later, text))
+
+
+def with_moved_epochs(rows: str, made_at: datetime, seconds: int) -> str:
+    """Add `seconds` to the times that are stored as numbers: those within a year of `made_at`."""
+
+    def later(found: re.Match[str]) -> str:
+        is_time = abs(int(found[0]) - made_at.timestamp()) < timedelta(days=365).total_seconds()
+        return str(int(found[0]) + seconds) if is_time else found[0]
+
+    table, lines = "", []
+    for line in rows.splitlines(keepends=True):
+        if line.startswith("{"):
+            table = json.loads(line)["table"]
+        has_epochs = table in _WITH_EPOCH_SECONDS
+        lines.append(re.sub(r"(?<=[ :,\[])\d{10}\b", later, line) if has_epochs else line)
+    return "".join(lines)
+
+
+def filled_tables(rows: str) -> set[str]:
+    return {json.loads(line)["table"] for line in rows.splitlines() if line.startswith("{")}
 
 
 def _tables(rows: str) -> Iterator[tuple[str, list[str], list[list[Any]]]]:

@@ -15,7 +15,7 @@ from tests.fixtures.ceph import WEB_OFFSET
 from tests.fixtures.private_postgres import PrivatePostgres
 
 from .data import unpack
-from .database_text import load_into_postgresql, moved
+from .database_text import load_into_postgresql, moved, with_moved_epochs
 from .opened_server import LONGEST_REPLY, OpenedServer
 from .released import json_of, releases_with
 from .whisper_time import COARSEST_STEP, move
@@ -42,13 +42,14 @@ class Opened:
         self.release = data.parent
         self.data = data
         self.facts = json_of(self.data / "credentials.json")
-        age = datetime.now(UTC) - datetime.fromisoformat(self.facts["made_at"])
+        self._made_at = datetime.fromisoformat(self.facts["made_at"])
+        age = datetime.now(UTC) - self._made_at
         self._later = (age // timedelta(seconds=COARSEST_STEP) - older) * COARSEST_STEP
         self.server = OpenedServer(directory, port)
         self._clients: dict[str, ApiClient] = {}
 
     def unpack(self, postgres: PrivatePostgres | None) -> None:
-        rows = self.at_present("rows.jsonl")
+        rows = with_moved_epochs(self.at_present("rows.jsonl"), self._made_at, self._later)
         for then, now in self._replaced.items():
             rows = rows.replace(then, now)
         unpack(self.data, self.server.directory, rows)
@@ -60,7 +61,8 @@ class Opened:
         self.server.settle(postgres and postgres.url, self._settings)
 
     def at_present(self, name: str) -> str:
-        return moved((self.data / name).read_text(), timedelta(seconds=self._later))
+        text = self.server.with_own_monitors((self.data / name).read_text())
+        return moved(text, timedelta(seconds=self._later))
 
     def login(self, name: str) -> ApiClient:
         """With the password of then; the work of checking it is done once."""
@@ -84,7 +86,7 @@ class TokenClient(ApiClient):
 
 
 def cases(part: str) -> Iterator[Any]:
-    """`data/` or `managed/` of each release, in each database. `moved`: from SQLite to PostgreSQL."""
+    """That part of each release, in each database. `moved`: from SQLite to PostgreSQL."""
     for release in releases_with(part):
         for database in ("sqlite", "postgresql", "moved"):
             name = f"{release.name}-{database}"

@@ -6,6 +6,7 @@ There is no Ceph and no Salt behind them: what they tell is what they have kept.
 from __future__ import annotations
 
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -23,6 +24,9 @@ HOME = "/srv/calamari"
 """Where the servers of all sets say that they live."""
 WEB_PORT, CARBON_PORT, QUERY_PORT, MGR_PORT = 8000, 2003, 7002, 4507
 CARBON_OFFSET, QUERY_OFFSET, MGR_OFFSET = 1, 2, 3
+MONITOR_PORTS = 3300, 6789, 3301, 6790
+"""Where the stored connections say that their monitors listen. cthulhu tries to reach them."""
+MONITOR_OFFSET = 4
 _WEB = ("-m", "gunicorn", "-c", "python:calamari_web.gunicorn_conf", "calamari_web.wsgi")
 PROCESSES = {"cthulhu": ("-m", "cthulhu"), "web": _WEB}
 LONGEST_START = 180
@@ -38,8 +42,12 @@ def answers(url: str) -> bool:
         return False
 
 
+def _with_ports(text: str, new_ports: Mapping[int, int]) -> str:
+    return re.sub(r"(?<=127\.0\.0\.1:)\d+", lambda it: str(new_ports.get(int(it[0]), it[0])), text)
+
+
 class OpenedServer:
-    """`directory` holds a release's `calamari.conf` and `state`. `port` and the three after it are free.
+    """`directory` holds a release's `calamari.conf` and `state`. `port` and the seven after it are free.
 
     `python` is the interpreter of the release that opens them; today's by default.
     """
@@ -48,6 +56,7 @@ class OpenedServer:
         self.directory = directory
         self.url = f"http://127.0.0.1:{port}"
         self.mgr_port = port + MGR_OFFSET
+        self.monitor_ports = [port + MONITOR_OFFSET + it for it in range(len(MONITOR_PORTS))]
         self._python = str(python)
         self._port = port
         self._config = directory / "calamari.conf"
@@ -70,6 +79,13 @@ class OpenedServer:
         self._config.write_text(text + more)
         for name in ("run", "log"):
             (self.directory / name).mkdir(exist_ok=True)
+
+    def with_own_monitors(self, text: str) -> str:
+        """Replace the monitors' stored ports by this server's, on which nothing listens."""
+        return _with_ports(text, dict(zip(MONITOR_PORTS, self.monitor_ports, strict=True)))
+
+    def with_stored_monitors(self, text: str) -> str:
+        return _with_ports(text, dict(zip(self.monitor_ports, MONITOR_PORTS, strict=True)))
 
     def ctl(self, *words: str) -> str:
         """What `calamari-ctl` prints. CommandFailed."""

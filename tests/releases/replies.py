@@ -7,12 +7,15 @@ from typing import Any
 
 from calamari_demo.api_client import ApiClient
 
+from .used_server import answered
+
 PREFIX = "/api/v2/"
 NOT_KEPT = (
     *("stream", "auth/login", "auth/logout", "info", "docs", "schema", "audit"),
     *("event_count", "metrics/forecast", "metrics/latest", "metrics/batch"),
     *("management_server", "load", "rbd_load", "quota_sampling", "checkup", "finding", "incident"),
     *("alert_evaluation", "fleet", "fleet_finding", "fleet_incident", "search", "report"),
+    *("problem", "work"),
 )
 """Endless, about this machine, longer with each call, or about the present hour."""
 PAGED = ("event", "request", "health_history")
@@ -36,7 +39,7 @@ Replies = dict[str, Any]
 
 def all_replies(client: ApiClient, fsid: str) -> Replies:
     """By path, as `client` may see them; those that want a living cluster are left out."""
-    paths: Mapping[str, Any] = client.get("schema").json()["paths"]
+    paths: Mapping[str, Any] = answered(lambda: client.get("schema"))["paths"]
     found = {}
     for path in sorted(paths):
         short = path.removeprefix(PREFIX)

@@ -15,9 +15,11 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 import ldap
+import pytest
 
 from calamari_demo import ports
 from calamari_demo.api_client import ApiClient
+from calamari_demo.errors import DemoError
 from tests.sso import slapd
 from tests.sso.scripted_provider import ScriptedProvider
 
@@ -99,3 +101,8 @@ def sign_on(used: UsedServer) -> None:
         }
         used.ports[int(running.oidc.issuer.rpartition(":")[2])] = ISSUER_PORT
     config.write_text(before)
+
+
+def mistype_a_password(used: UsedServer) -> None:
+    with pytest.raises(DemoError, match="rita"):
+        used.visitor().login("rita", "not her password")

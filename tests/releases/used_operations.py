@@ -8,7 +8,7 @@ from calamari_demo.api_client import ApiClient
 from calamari_demo.ceph_cluster import CephCluster
 
 from .replies import Replies
-from .used_server import UsedServer, done, wait
+from .used_server import UsedServer, answered, done, wait
 
 STORED = {
     "movement": (
@@ -29,7 +29,8 @@ def pause_a_movement(used: UsedServer) -> None:
     ceph.command("osd set-require-min-compat-client", version="luminous")
     given = {"kind": "balance", "continuous": True, "pace": "automatic", "max_latency_ms": 50}
     given |= {"windows": ["Sat 20:00-06:00"], "time_zone": "Europe/Berlin"}
-    path = used.path(f"movement/{done(used.otto.post(used.path('movement'), given))['id']}")
+    movement = answered(lambda: used.otto.post(used.path("movement"), given))
+    path = used.path(f"movement/{movement['id']}")
     wait("the movement runs", lambda: done(used.otto.get(path))["stage"] in ("moving", "idle"))
     done(used.otto.post(f"{path}/pause"))
 
@@ -37,7 +38,7 @@ def pause_a_movement(used: UsedServer) -> None:
 def reserve_a_host(used: UsedServer) -> None:
     """It expires at once, so that later releases find it as it was recorded."""
     given = {"host": "node3", "reason": "New kernel", "expires_in": 1}
-    done(used.otto.post(used.path("host_reservation"), given))
+    answered(lambda: used.otto.post(used.path("host_reservation"), given))
     wait("the host is overdue", lambda: "Reserved host is overdue" in used.otto.get("alert").text)
 
 

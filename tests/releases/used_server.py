@@ -52,6 +52,14 @@ def wait(what: str, condition: Callable[[], T], patience: float = LONGEST_WAIT) 
     return value
 
 
+def answered(call: Callable[[], ApiResponse]) -> Any:
+    """Repeat a call while it gets 503: on a busy machine, its query of the cluster can time out."""
+    deadline = time.monotonic() + LONGEST_WAIT
+    while (reply := call()).status_code == 503 and time.monotonic() < deadline:
+        time.sleep(1)
+    return done(reply)
+
+
 class UsedServer:
     """`tree` is a clone of the release with its `.venv`. DemoError, CommandFailed, AssertionError."""
 
