@@ -173,3 +173,10 @@ CORRECTIONS |= {
     )
     for option in ("osd_max_backfills", "osd_max_scrubs")
 }
+
+CORRECTIONS |= {
+    f"server: [node{number}.calamari.demo].agent.state is 'late' and was 'unknown'": (
+        "A silent agent is `unknown` only until cthulhu has listened for half a minute."
+    )
+    for number in (1, 2, 3)
+}
