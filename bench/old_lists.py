@@ -105,7 +105,8 @@ def compare(new: Api, old: Api, path: str, values: Mapping[str, str]) -> Compari
         if reply.status != 200:
             return f"answers {reply.status}"
         page = reply.json()
-        rows = len(page["results"] if isinstance(page, dict) else page)
+        # A list that is no page, such as a log, has its rows under another name
+        rows = len(page.get("results", ()) if isinstance(page, dict) else page)
         url += str(rows or PAGE)
     try:
         samples = _in_turns(new, old, url, 1 + SAMPLES)[1:]
