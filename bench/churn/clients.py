@@ -14,8 +14,8 @@ from .calls import PATIENCE, UnexpectedReply, require
 
 SCRAPE = "/metrics/prometheus"
 OF_SERVER = ("cluster", "connection", "fleet", "problem", "server", "event", "request", "audit")
-OF_MAPS = ("osd", "pool", "mon", "health", "crush_node", "server", "finding", "event", "config")
-QUERIED = ("status", "cephx_user", "log_entry", "pg", "df", "osd_df", "rbd_image", "capacity")
+OF_MAPS = ("osd", "pool", "mon", "health", "crush_node", "server", "finding", "event")
+QUERIED = ("status", "config", "log_entry", "pg", "df", "osd_df", "rbd_image", "capacity")
 """Each costs a Salt job, so a round reads only one of them."""
 STREAMS, STREAM_SECONDS = 3, 4
 
