@@ -285,8 +285,9 @@ def _headline(given: MovementCreate) -> str:
         return "Balancing continuously" if given.continuous else "Balancing"
     if given.kind == TAKE_OVER:
         return "Pacing the running backfills"
+    new_osds = "a new OSD" if given.new_osds == 1 else f"{given.new_osds} new OSDs"
     parts = {
-        f"adding {given.new_osds} new OSDs": given.new_osds,
+        f"adding {new_osds}": given.new_osds,
         f"adding {listed(given.add, 3)}": given.add,
         f"draining {listed(given.drain, 3)}": given.drain,
         f"reweighting {listed([f'osd.{it.osd}' for it in given.weights], 3)}": given.weights,
