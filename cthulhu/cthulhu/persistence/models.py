@@ -522,7 +522,10 @@ class PastStateRecord(models.Model):
 
     class Meta:
         db_table = "cthulhu_past_state"
-        indexes = [models.Index(fields=["fsid", "kind", "when"], name="past_state_when")]
+        indexes = [
+            models.Index(fields=["fsid", "kind", "when"], name="past_state_when"),
+            models.Index(fields=["fsid", "kind", "id"], name="past_state_in_order"),
+        ]
 
 
 class IncidentRecord(models.Model):

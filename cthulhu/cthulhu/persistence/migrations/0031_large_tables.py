@@ -73,6 +73,7 @@ class Migration(migrations.Migration):
                 condition=models.Q(until__isnull=True),
             ),
         ),
+        _index("paststaterecord", "past_state_in_order", "fsid", "kind", "id"),
         _index("incidentrecord", "incident_by_end", "ended_at"),
         _index("reportactivityrecord", "report_activity_by_end", "fsid", "ended_at"),
     ]
