@@ -88,3 +88,11 @@ def test_only_so_many_results_are_kept(monkeypatch: pytest.MonkeyPatch) -> None:
         computed.get(key, 60, lambda: "first")
     assert computed.get("a", 60, lambda: "second").value == "second"
     assert computed.get("c", 60, lambda: "second").value == "first"
+
+
+def test_a_result_that_is_too_old_to_be_served_is_dropped() -> None:
+    results = Computed()
+    results.get("expired", 0, lambda: 1)
+    results.get("current", 60, lambda: 2)
+    results.get("new", 60, lambda: 3)
+    assert list(results._cache) == ["current", "new"]

@@ -24,6 +24,11 @@ class Cached(Generic[T]):
     value: T
     computed_at: float
     """Seconds since 1970."""
+    ttl: float
+
+    def is_usable(self, now: float) -> bool:
+        """Tell whether it may still be served, at least while it is refreshed."""
+        return 0 <= now - self.computed_at < GRACE * self.ttl
 
 
 class Computed:
@@ -44,8 +49,8 @@ class Computed:
                 return cached
         pending = self._pending.get(key)
         if pending is None:
-            pending = self._pending[key] = gevent.spawn(self._compute, key, compute)
-        if cached is not None and 0 <= now - cached.computed_at < GRACE * ttl:
+            pending = self._pending[key] = gevent.spawn(self._compute, key, ttl, compute)
+        if cached is not None and cached.is_usable(now):
             return cached
         result = pending.get()
         if isinstance(result, StoreUnavailable):
@@ -55,7 +60,9 @@ class Computed:
     def clear(self) -> None:
         self._cache.clear()
 
-    def _compute(self, key: Hashable, compute: Callable[[], Any]) -> Cached[Any] | StoreUnavailable:
+    def _compute(
+        self, key: Hashable, ttl: float, compute: Callable[[], Any]
+    ) -> Cached[Any] | StoreUnavailable:
         def run() -> Any:
             try:
                 return compute()
@@ -69,7 +76,11 @@ class Computed:
             self._pending.pop(key, None)
         if isinstance(result, StoreUnavailable):
             return result
-        cached = self._cache[key] = Cached(result, time.time())
+        now = time.time()
+        # Many keys are never asked for again, such as those with the ids of all pools
+        for expired in [old for old, it in self._cache.items() if not it.is_usable(now)]:
+            del self._cache[expired]
+        cached = self._cache[key] = Cached(result, now, ttl)
         while len(self._cache) > MAX_ENTRIES:
             self._cache.popitem(last=False)
         return cached
