@@ -25,7 +25,7 @@ from cthulhu.metrics.storage_classes import DAY, YEAR
 from ..report import Report
 from .calls import require, wait_until
 from .clients import SCRAPE
-from .objects import LASTING_POOL, PASSING
+from .objects import PASSING
 
 ARCHIVE_AFTER = 100
 """Seconds."""
@@ -37,9 +37,8 @@ _OF_CLUSTER = re.compile(r"ceph/cluster/[^/]+/(osd|pool)/(\d+)")
 class Expiry:
     def __init__(self, config: Config, api: ApiClient, lasting: Sequence[CephCluster]) -> None:
         self._config, self._api = config, api
-        self._lasting = {
-            ceph.fsid: {"osd": "0", "pool": str(_id_of_lasting_pool(ceph))} for ceph in lasting
-        }
+        self._clusters = lasting
+        self._lasting = {ceph.fsid: {"osd": {"0"}, "pool": set[str]()} for ceph in lasting}
         self._numbers = itertools.count(1)
         self._seen_gone: dict[str, set[str]] = defaultdict(set)
         self._seen_lasting: set[Path] = set()
@@ -48,6 +47,8 @@ class Expiry:
 
     def age_files(self) -> None:
         """Note which series exist, and let the long periods pass for those of what is gone."""
+        for ceph in self._clusters:
+            self._lasting[ceph.fsid]["pool"] = _ids_of_lasting_pools(ceph)
         for kind, owners in self._passing_in_store().items():
             self._seen_gone[kind] |= owners
         self._seen_lasting |= self._lasting_files(self._config.whisper_path)
@@ -115,7 +116,7 @@ class Expiry:
         if image := re.search(rf"ceph/rbd/.*{PASSING}\d+", path):
             return "image", image[0]
         numbered = _OF_CLUSTER.search(path)
-        if numbered and numbered[2] != self._lasting[fsid[0]][numbered[1]]:
+        if numbered and numbered[2] not in self._lasting[fsid[0]][numbered[1]]:
             return numbered[1], numbered[0]
         return None
 
@@ -135,9 +136,10 @@ class Expiry:
         lasting = self._lasting[fsid[0]]
         osds = set(re.findall(r'"osd\.(\d+)"', line))
         pools = set(re.findall(r'pool_id="(\d+)"', line))
-        return bool(osds - {lasting["osd"]} or pools - {lasting["pool"]})
+        return bool(osds - lasting["osd"] or pools - lasting["pool"])
 
 
-def _id_of_lasting_pool(ceph: CephCluster) -> int:
+def _ids_of_lasting_pools(ceph: CephCluster) -> set[str]:
+    """They include `.mgr`, which the manager creates at some time during the run."""
     pools = ceph.command("osd lspools")
-    return int(next(pool["poolnum"] for pool in pools if pool["poolname"] == LASTING_POOL))
+    return {str(pool["poolnum"]) for pool in pools if not pool["poolname"].startswith(PASSING)}
