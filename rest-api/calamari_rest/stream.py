@@ -26,7 +26,8 @@ from .remote import rpc
 logger = logging.getLogger(__name__)
 
 RING_SIZE = 5000
-QUEUE_SIZE = 500
+QUEUE_SIZE = 2000
+"""The loss of a rack causes an event for each OSD at once. Beyond this, each page reloads everything."""
 MAX_STREAMS = 2000
 KEEP_ALIVE = 15.0
 MAX_AGE = 900.0

@@ -187,3 +187,10 @@ def test_browsers_are_told_once_that_cthulhu_is_gone_and_once_that_it_is_back(
     assert [kind for kind, _ in read(late)][:3] == ["hello", "service", "service"]
     hub.close()
     client.said.put(LostRemote("the test is over"))
+
+
+def test_the_events_of_a_lost_rack_reach_a_browser_without_a_resync(hub: StreamHub) -> None:
+    subscription = hub.subscribe()
+    for number in range(1, 1001):
+        hub.publish(message(number))
+    assert [kind for kind, _ in read(subscription)] == ["hello", *["event"] * 1000]

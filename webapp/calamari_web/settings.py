@@ -245,5 +245,7 @@ LOGGING = {
         "axes": {"level": "WARNING"},
         # At DEBUG it logs the secrets of a login.
         "authlib": {"level": "WARNING"},
+        # It warns of each spare connection to cthulhu that it closes after a burst of calls.
+        "urllib3.connectionpool": {"level": "ERROR"},
     },
 }
