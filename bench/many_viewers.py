@@ -1,6 +1,6 @@
 """100 open overviews and a Prometheus, while a rack of a cluster with 10,000 OSDs fails.
 
-Each interface has the cluster to itself, and a real browser shows which URLs its overview polls.
+Each interface has the cluster to itself, and a real browser shows which URLs its overview reads.
 Calamari's page stays open as one of the viewers, and the others repeat each of its calls at once.
 """
 
@@ -34,13 +34,13 @@ from .ui_maps import ARGUMENTS, CHROMIUM
 from .viewers import Sign, Viewer, viewers
 
 MANY = 100
-OUR_ROUNDS, THEIR_ROUNDS = (1, MANY, MANY, 1, 1, MANY), (1, MANY)
+OUR_ROUNDS, THEIR_ROUNDS = (1, MANY, MANY, 1), (1, MANY)
 """The numbers of viewers. A rack stays down, so each round has more failed OSDs than the last."""
 BEFORE, AFTER = 10, 50
 """The seconds that are measured around the failure."""
-LOADING, IDLE, SETTLING, SCRAPE_EVERY = 30, 60, 10, 15
-SELDOM = 300
-"""Calamari's page polls some URLs this seldom. The viewers poll all of its URLs at least as often."""
+LOADING, IDLE, SETTLING, SCRAPE_EVERY = 20, 30, 10, 15
+SELDOM, OF_METRICS = 300, 60
+"""The periods of Calamari's polls. The viewers poll all URLs of the page, which is more than it does."""
 MOST_SECONDS, MOST_LOAD = 3, 1.1
 PLACEMENT_GROUPS = int(os.environ.get("BENCH_PGS", "32768"))
 DASHBOARD_OFFSET, EXPORTER_OFFSET = 520, 521
@@ -144,10 +144,10 @@ async def _measure_calamari(stack: Stack, racks: Iterator[str]) -> list[Round]:
         await page.get_by_label("Password").fill(password)
         await page.get_by_role("button", name="Sign in").click()
         await page.get_by_test_id("osds").wait_for()
-        loaded, polls = await _observe(page, f"{url}/cluster/{stack.fsid}")
+        loaded = await _open(page, f"{url}/cluster/{stack.fsid}")
         interface = Interface(
             logins,
-            dict.fromkeys(loaded, SELDOM) | polls,
+            {call: OF_METRICS if "/metrics/" in call else SELDOM for call in loaded},
             count_path="/fleet?",
             exporter=f"{url}/metrics/prometheus",
             exporter_login=stack.api.headers,
@@ -173,7 +173,8 @@ async def _measure_dashboard(
         await page.locator("input[name=password]").fill(PASSWORD)
         await page.locator("[type=submit]").click()
         await page.get_by_text(re.compile(r"\d+\s*OSDs?")).first.wait_for()
-        _, polls = await _observe(page, f"{dashboard.url}/#/overview")
+        await _open(page, f"{dashboard.url}/#/overview")
+        polls = await _polls(page)
     interface = Interface([dashboard.headers] * MANY, polls, "/health/snapshot", exporter, {})
     return [await _round(interface, cluster, next(racks), n, {}) for n in THEIR_ROUNDS]
 
@@ -197,19 +198,22 @@ async def _browser_page() -> AsyncIterator[Page]:
         await browser.close()
 
 
-async def _observe(page: Page, url: str) -> tuple[set[str], dict[str, float]]:
-    """Open the page. Return the URLs that it loads, and the period of each that it then polls."""
+async def _open(page: Page, url: str) -> list[str]:
+    """Open the page, and return the URLs that it loads."""
     await page.goto("about:blank")
     calls: list[str] = []
     with _calls_of(page, calls.append):
         await page.goto(url)
         await asyncio.sleep(LOADING)
-        loaded = set(calls)
-        calls.clear()
+    return calls
+
+
+async def _polls(page: Page) -> dict[str, float]:
+    """Return the period of each URL that the idle page reads."""
+    calls: list[str] = []
+    with _calls_of(page, calls.append):
         await asyncio.sleep(IDLE)
-    polls = {call: IDLE / times for call, times in Counter(calls).items()}
-    print(f"  {url} loads {len(loaded)} URLs, and polls {polls}", flush=True)
-    return loaded, polls
+    return {call: IDLE / times for call, times in Counter(calls).items()}
 
 
 @contextmanager

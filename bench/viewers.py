@@ -15,6 +15,7 @@ import aiohttp
 
 CONNECTIONS = 6
 """A browser opens this many to one server."""
+ANNOUNCEMENT = re.compile(rb'"map":"osd_map"|event: resync')
 PATIENCE = aiohttp.ClientTimeout(total=None, sock_read=120)
 
 
@@ -37,7 +38,7 @@ class Viewer:
     announced_at: float | None = None
     """The time at which its stream first announced an OSD map."""
     statuses: Counter[str] = field(default_factory=Counter)
-    """The replies by status, and the failed calls by error."""
+    """The replies by status, the failed calls by error, and the stream's resyncs."""
     _etags: dict[str, str] = field(default_factory=dict)
     _running: set[str] = field(default_factory=set)
     _wanted: set[str] = field(default_factory=set)
@@ -58,9 +59,13 @@ class Viewer:
     async def listen(self, url: str) -> None:
         async with self.session.get(url, headers={"Accept": "text/event-stream"}) as reply:
             reply.raise_for_status()
+            last = b""
             async for chunk in reply.content.iter_any():
-                if self.announced_at is None and b'"map":"osd_map"' in chunk:
+                if b"event: resync" in chunk:
+                    self.statuses["resync"] += 1
+                if self.announced_at is None and ANNOUNCEMENT.search(last + chunk):
                     self.announced_at = time.time()
+                last = chunk[-20:]
 
     async def read(self, url: str) -> None:
         """Make one call, and note whether its reply shows the failure."""
