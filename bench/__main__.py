@@ -30,6 +30,7 @@ from . import (
     many_hosts,
     many_viewers,
     mgr_module,
+    old_server,
     orphans,
     osd_change,
     paced_drain,
@@ -82,6 +83,7 @@ STANDALONE: dict[str, Callable[[], Report]] = {
     "graphite_render": graphite_render.run,
     "small_server": small_server.run,
     "many_viewers": many_viewers.run,
+    "old_server": old_server.run,
     "long_run": long_run.run,
 }
 DASHBOARD_OFFSET = 520
