@@ -63,7 +63,12 @@ def test_each_past_state_is_what_was_listed_then(two, changed):
 
 
 def test_pruning_keeps_what_the_oldest_time_needs_unless_that_is_over_the_limit(two, changed):
-    times, prune = [*changed], lambda *given: two.manager.store.run(table.prune, *given)
+    times, store = [*changed], two.manager.store
+
+    def prune(before, most_bytes):
+        first = store.run(table.first_needed, OURS, "osd_map", before, most_bytes)
+        store.run_batches(table.forget_before, OURS, "osd_map", first)
+
     prune(times[6], 2**30)
     assert listed(two, at=times[6]) == changed[times[6]]
     reply = call(two.admin, "GET", path("osd", at=times[1])).json()
