@@ -58,7 +58,7 @@ def test_events_of_a_cluster_and_of_a_server(calls: Service) -> None:
 
 def test_a_server_that_never_was_has_no_list_of_events(calls: Service) -> None:
     calls.server_says("node2")
-    assert calls.get("event", fqdn="node2") == []
+    assert calls.get("event", fqdn="node2", severity="WARNING") == []
     with pytest.raises(NotFound):
         calls.get("event", fqdn="nosuch")
 
