@@ -6,6 +6,8 @@ from collections import Counter
 
 import pytest
 
+from cthulhu.fleet import overview
+
 from .model_ceph import HOSTS
 
 pytestmark = pytest.mark.thorough
@@ -25,7 +27,7 @@ def test_a_failure_halts_the_series_until_it_is_resumed(site, function):
     site.failing = {function}
     path = roll(site, hosts=["n2", "n6"], return_within=120)
     assert "E: no" in until(site, path, "halted")["status"]
-    attention = site.manager.fleet._of_work(site.monitor, ())
+    attention = map(overview._of_work, site.manager.work.of(site.monitor.fsid))
     assert "warning" in [
         item.urgency for item in attention if item.text.startswith("Rolling reboot")
     ]
