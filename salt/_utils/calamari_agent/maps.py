@@ -11,6 +11,7 @@ import contextlib
 import errno
 import json
 import re
+import time
 from collections import Counter, defaultdict
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
@@ -37,6 +38,8 @@ from .protocol.secret_rule import hidden_config
 MAPS = ("osd_map", "mds_map", "mon_map", "mon_status", "quorum_status")
 DIGESTS = ("pg_summary", "health", "config")
 SYNC_TYPES = MAPS + DIGESTS
+MAP_INTERVAL = 1.0
+"""While OSDs fail or peer, the monitors commit a map about this often, in seconds."""
 
 # Options that differ from monitor to monitor by nature; they are shown, but not in the version,
 # which would otherwise change whenever another host reports.
@@ -80,12 +83,15 @@ def manager_available(status: Mapping[str, Any]) -> bool:
 def osd_map(client: MonClient, parts: dict[str, bytes] | None = None) -> SyncObject:
     """`osd dump` with `tree`, `crush`, `crush_map_text` and `osd_metadata` added.
 
-    The parts come from several commands, and are fetched again if the map changed meanwhile.
+    The parts come from several commands, and are fetched again if the map changed meanwhile. After a
+    slow fetch they are not, because the next one would be overtaken too, and would only load the
+    monitor. Such parts can be newer than the dump until the next map.
     `parts` is the caller's cache: CRUSH parts are kept per `crush_version`, and OSD metadata until
     an OSD boots.
     """
     kept = parts if parts is not None else {}
     for _attempt in range(3):
+        began = time.monotonic()
         dump = client.bytes("osd dump").strip()
         tree = client.bytes("osd tree").strip()
         boots = b",".join(BOOTS.findall(dump))
@@ -99,6 +105,8 @@ def osd_map(client: MonClient, parts: dict[str, bytes] | None = None) -> SyncObj
             kept["text"] = compact(crush_text(client.bytes("osd getcrushmap"), client.tools))
             kept["version"] = mark
         epoch = epoch_of(dump)
+        if time.monotonic() - began > MAP_INTERVAL:
+            break
         if versions_of(client.json("status")).get("osd_map", epoch) == epoch:
             break
     added = b',"tree":%b,"crush":%b,"crush_map_text":%b,"osd_metadata":%b}' % (
