@@ -36,7 +36,7 @@ from .viewers import Sign, Viewer, viewers
 MANY = 100
 OUR_ROUNDS, THEIR_ROUNDS = (1, MANY, MANY, 1), (1, MANY)
 """The numbers of viewers. A rack stays down, so each round has more failed OSDs than the last."""
-BEFORE, AFTER = 10, 50
+BEFORE, AFTER = 5, 35
 """The seconds that are measured around the failure."""
 LOADING, IDLE, SETTLING, SCRAPE_EVERY = 20, 30, 10, 15
 SELDOM, OF_METRICS = 300, 60
@@ -107,6 +107,8 @@ def run() -> Report:
             timeout=400,
             with_metadata=True,
         )
+        # Maps of its own would make the rounds differ
+        cluster.command("balancer off")
         with calamari(cluster, directory, port) as stack:
             ours = asyncio.run(_measure_calamari(stack, racks))
         _summarize(report, "Calamari", ours)
