@@ -98,6 +98,7 @@ class Round:
 
 def run() -> Report:
     report = Report("many_viewers", "100 overviews while a rack of 10,000 OSDs fails")
+    report.rows["placement groups"] = PLACEMENT_GROUPS
     racks = (f"rack{number:02d}" for number in count())
     with newest_ceph(), scratch() as (directory, port):
         cluster = create_big_cluster(
@@ -108,7 +109,7 @@ def run() -> Report:
             with_metadata=True,
         )
         # Maps of its own would make the rounds differ
-        cluster.command("balancer off")
+        cluster.ceph("config", "set", "mgr", "mgr/balancer/active", "false", "--force")
         with calamari(cluster, directory, port) as stack:
             ours = asyncio.run(_measure_calamari(stack, racks))
         _summarize(report, "Calamari", ours)
