@@ -21,6 +21,12 @@ from tests.container.running import Browser
 from tests.fixtures.served import served
 
 CALAMARI = str(Path(sys.executable).with_name("calamari"))
+WITH_FIRST_VARIABLE = (
+    sys.executable,
+    "-c",
+    "import os, sys; os.execve(sys.argv[1], sys.argv[1:], {'PYTHONUNBUFFERED': '', **os.environ})",
+)
+"""Starts a program whose first variable is one that `calamari serve` changes."""
 
 
 def refusal(*words):
@@ -33,11 +39,15 @@ def refusal(*words):
 def test_it_starts_replaces_a_process_that_dies_and_leaves_nothing_running(new_path, port):
     place = new_path("serve")
     home = place / "my data"
-    with served(place, [CALAMARI, "serve", f"--dir={home}", f"--port={port}"]) as server:
+    words = [*WITH_FIRST_VARIABLE, CALAMARI, "serve", f"--dir={home}", f"--port={port}"]
+    with served(place, words) as server:
         ApiClient(server.url).login("admin", server.password)
         assert "Calamari manual" in ApiClient(server.url).get("/manual/").text
         assert "already runs" in refusal(f"--dir={home}")
         run_dir = Config.load(home / "calamari.conf").run_dir
+        # Salt knows its running jobs by their titles
+        gateway = ControlFiles(run_dir, "salt-gateway").pid()
+        assert Path(f"/proc/{gateway}/cmdline").read_text().startswith("salt_gateway")
         carbon = ControlFiles(run_dir, "carbon-cache")
         os.kill(first := carbon.pid(), signal.SIGKILL)
         assert processes.wait_until(lambda: carbon.pid() not in (None, first), 60)

@@ -15,6 +15,16 @@ from collections.abc import Callable, Sequence
 from typing import NoReturn
 
 
+def prepare_titles() -> None:
+    """Let children change their titles. Call it before this process changes its environment.
+
+    setproctitle finds the title by the address of the first variable, and otherwise does nothing.
+    """
+    from setproctitle import getproctitle
+
+    getproctitle()
+
+
 class Forked:
     """Runs `python -m MODULE …` or `python FILE …` without a new interpreter, and is used like
     `subprocess.Popen`. The parent must have no other thread. `prepare` is called in the child."""

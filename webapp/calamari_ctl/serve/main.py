@@ -13,7 +13,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from calamari_client.commands.parsers import Parser
-from cthulhu.base import installation
+from cthulhu.base import forked, installation
 from cthulhu.config import Config, ConfigError
 
 from .. import config_file
@@ -83,6 +83,7 @@ def ip_address(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address:
 
 
 def _serve(home: Home, options: argparse.Namespace) -> None:
+    forked.prepare_titles()
     # It is removed so that salt-master does not report for the whole server
     notify_socket = os.environ.pop("NOTIFY_SOCKET", None)
 
