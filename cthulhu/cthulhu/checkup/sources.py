@@ -105,7 +105,9 @@ def _options(view: ClusterView) -> facts.Options:
     if osd and not view.manager_contact.lost:
         try:
             given = {"who": osd, "__target__": ["mgr"]}
-            running = typed(view.ask([("config show-with-defaults", given)])[0], list[_Running])
+            # The reply is empty until the OSD has sent its options to the manager
+            reply = view.ask([("config show-with-defaults", given)])[0]
+            running = typed(reply or [], list[_Running])
         except CommandRefused as error:
             if error.status == 503:
                 raise
