@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass
 from datetime import datetime, timedelta
+from functools import reduce
+from operator import or_
 from typing import Any
 
 from django.db.models import Count, F, Func, IntegerField, Max, Q
@@ -54,13 +56,14 @@ class Only:
             return fsid in self.fsids
         return fqdn in self.fqdns and not message.startswith(ABOUT_TWO_HOSTS)
 
-    def condition(self) -> Q:
+    def conditions(self) -> list[Q]:
+        """Return conditions of which each of these events meets exactly one."""
         if not self.fqdns:
-            return Q(fsid__in=self.fsids)
+            return [Q(fsid__in=self.fsids)]
         of_hosts = Q(fsid=None, fqdn__in=self.fqdns)
         for start in ABOUT_TWO_HOSTS:
             of_hosts &= ~Q(message__startswith=start)
-        return Q(fsid__in=self.fsids) | of_hosts
+        return [Q(fsid__in=self.fsids), of_hosts]
 
 
 def insert(events: Sequence[NewEvent]) -> list[int]:
@@ -100,7 +103,7 @@ def page(
     only: Only | None = None,
 ) -> Page:
     """Events at least as severe as `severity`, newest first by default."""
-    return query_table(listing, TABLE, _severe(fsid, fqdn, severity, only))
+    return query_table(listing, TABLE, *_severe(fsid, fqdn, severity, only))
 
 
 def count(
@@ -114,24 +117,27 @@ def count(
 ) -> list[tuple[int, int, int]]:
     """(slot, severity, count) for each non-empty slot, which starts at `slot * width` epoch
     seconds."""
-    found = TABLE.rows(_severe(fsid, fqdn, severity, only) & filters_of(listing, TABLE))
+    condition = reduce(or_, _severe(fsid, fqdn, severity, only))
+    found = TABLE.rows(condition & filters_of(listing, TABLE))
     found = found.filter(when__gte=between[0], when__lt=between[1])
     slots = found.annotate(slot=_Slot(F("when"), width=width)).order_by()
     numbers = slots.values("slot", "severity").annotate(number=Count("id"))
     return sorted(numbers.values_list("slot", "severity", "number"))
 
 
-def _severe(fsid: str | None, fqdn: str | None, severity: int, only: Only | None) -> Q:
-    """Return the condition without parts that always hold, which would rule out the best index."""
+def _severe(fsid: str | None, fqdn: str | None, severity: int, only: Only | None) -> list[Q]:
+    """Return the conditions for `query_table`. Parts that always hold would rule out the best index."""
     condition = Q()
     if severity < SEVERITIES["INFO"]:
         # SQLite reads only the newest rows of each value in a list, but all rows of a range
         condition &= Q(severity__in=[it for it in SEVERITIES.values() if it <= severity])
-    if only is not None and fsid not in only.fsids:
-        condition &= only.condition()
     if fsid is not None:
         condition &= Q(fsid=fsid)
-    return condition if fqdn is None else condition & Q(fqdn=fqdn)
+    if fqdn is not None:
+        condition &= Q(fqdn=fqdn)
+    if only is None or fsid in only.fsids:
+        return [condition]
+    return [condition & each for each in only.conditions()]
 
 
 class _Slot(Func):

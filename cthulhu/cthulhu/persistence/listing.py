@@ -130,27 +130,46 @@ class Page:
         return page
 
 
-def query_table(listing: Listing | None, table: Table, condition: Q) -> Page:
-    """Return the page that the listing selects among the records which meet the condition, or
-    without a listing the newest MAX_UNPAGED.
+def query_table(listing: Listing | None, table: Table, *conditions: Q) -> Page:
+    """Return the page that the listing selects among the records which meet one of the conditions,
+    or without a listing the newest MAX_UNPAGED. No record may meet two of them.
 
     Raises Invalid for an unknown field, a value of the wrong type or an unsupported sort order.
     """
-    condition &= filters_of(listing, table)
+    filters = filters_of(listing, table)
     listing = listing or Listing()
     keys = _keys(listing, table)
-    records = table.rows(condition).order_by(*(key.order for key in keys))
+    parts = [each & filters for each in conditions]
     if listing.limit is None and listing.page is None:
-        return Page(0, list(records[:MAX_UNPAGED]))
-    count = table.count(condition)
-    if not count:  # a search in the order of the page would read all rows
-        records = records.none()
+        return Page(0, list(_first(table, parts, keys, MAX_UNPAGED)))
+    counts = [table.count(part) for part in parts]
+    # In the order of the page, a search that finds nothing would read all rows
+    parts = [part for part, rows in zip(parts, counts, strict=True) if rows]
+    count = sum(counts)
     if listing.page is None:
-        return _around_cursor(listing, records, keys, count)
+        return _around_cursor(listing, table, parts, keys, count)
     start = (listing.page - 1) * listing.page_size
     if listing.page > 1 and start >= count:
         raise Invalid("Invalid page.", field="page")
-    return Page(count, list(records[start : start + listing.page_size]))
+    return Page(count, list(_first(table, parts, keys, start + listing.page_size)[start:]))
+
+
+def _first(
+    table: Table, parts: Sequence[Q], keys: Sequence[Key], number: int, backwards: bool = False
+) -> QuerySet[Any]:
+    """Return the first records that meet one of the conditions, or with `backwards` the last ones.
+
+    Each condition gets its own subquery and index. For their OR, a database would sort all rows.
+    """
+
+    def first_of(condition: Q) -> QuerySet[Any]:
+        records = table.rows(condition).order_by(*(key.order for key in keys))
+        return (records.reverse() if backwards else records)[:number]
+
+    if len(parts) == 1:
+        return first_of(parts[0])
+    candidates = (Q(pk__in=first_of(part).values("pk")) for part in parts)
+    return first_of(reduce(or_, candidates, Q(pk__in=[])))
 
 
 def filters_of(listing: Listing | None, table: Table) -> Q:
@@ -178,18 +197,18 @@ def _keys(listing: Listing, table: Table) -> list[Key]:
 
 
 def _around_cursor(
-    listing: Listing, records: QuerySet[Any], keys: Sequence[Key], count: int
+    listing: Listing, table: Table, parts: Sequence[Q], keys: Sequence[Key], count: int
 ) -> Page:
     """Reads one extra record to find out whether there is another page."""
     assert listing.limit is not None
     cursor, limit = listing.cursor, listing.limit
+    backwards = cursor is not None and cursor.backwards
     if cursor is not None:
-        records = records.filter(_beyond(cursor, keys))
-        if cursor.backwards:
-            records = records.reverse()
-    found = list(records[: limit + 1])
+        beyond = _beyond(cursor, keys)
+        parts = [part & beyond for part in parts]
+    found = list(_first(table, parts, keys, limit + 1, backwards))
     more, found = len(found) > limit, found[:limit]
-    if cursor is not None and cursor.backwards:
+    if backwards:
         found.reverse()
         has_next, has_previous = True, more
     else:
