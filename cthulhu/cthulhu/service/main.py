@@ -15,6 +15,7 @@ from django.db import Error as DatabaseError
 from gevent import monkey
 from gevent.event import Event
 
+from ..base.imports import import_without
 from ..base.watchdog import Watchdog
 from ..config import Config, ConfigError
 from ..errors import CalamariError
@@ -40,6 +41,8 @@ def main() -> int:
     config.log_warnings()
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "cthulhu.persistence.settings")
     django.setup()
+    # cthulhu needs only the agent's table of daemon types. librados would take 3 MB
+    import_without("calamari_agent.managing.types", ["rados"])
 
     # These use the models, so Django must be set up first.
     from ..connections import files as connection_files
