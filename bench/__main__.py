@@ -45,7 +45,7 @@ from . import (
 )
 from .dashboard import Dashboard, newest_ceph
 from .report import Report
-from .stack import Stack, calamari, scratch
+from .stack import DASHBOARD_OFFSET, Stack, calamari, scratch
 
 SMALL: dict[str, Callable[[Stack], Report]] = {
     "event_latency": event_latency.run,
@@ -86,7 +86,6 @@ STANDALONE: dict[str, Callable[[], Report]] = {
     "old_server": old_server.run,
     "long_run": long_run.run,
 }
-DASHBOARD_OFFSET = 520
 
 
 def _dashboard(stack: Stack) -> Dashboard:

@@ -29,7 +29,7 @@ from calamari_demo.server import ADMIN
 from . import usage
 from .dashboard import PASSWORD, Dashboard, newest_ceph
 from .report import Report
-from .stack import Stack, calamari, scratch
+from .stack import DASHBOARD_OFFSET, Stack, calamari, scratch
 from .ui_maps import ARGUMENTS, CHROMIUM
 from .viewers import Sign, Viewer, viewers
 
@@ -43,7 +43,7 @@ SELDOM, OF_METRICS = 300, 60
 """The periods of Calamari's polls. The viewers poll all URLs of the page, which is more than it does."""
 MOST_SECONDS, MOST_LOAD = 3, 1.1
 PLACEMENT_GROUPS = int(os.environ.get("BENCH_PGS", "32768"))
-DASHBOARD_OFFSET, EXPORTER_OFFSET = 520, 521
+EXPORTER_OFFSET = DASHBOARD_OFFSET + 1
 
 # Notes the time at which the tile of the OSDs has the text, and has been painted
 WATCH = """

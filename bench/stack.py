@@ -18,7 +18,7 @@ from calamari_demo.server import ADMIN, CalamariServer
 
 from .client import Api
 
-SALT_OFFSET, WEB_OFFSET, CARBON_OFFSET, PORTS = 500, 510, 530, 600
+SALT_OFFSET, WEB_OFFSET, DASHBOARD_OFFSET, CARBON_OFFSET, PORTS = 500, 510, 520, 530, 600
 
 
 @dataclass(frozen=True)

@@ -39,7 +39,7 @@ class Retention:
         for step in (self._prune_core, *self._hooks.on_prune):
             try:
                 step()
-            except Exception:
+            except Exception:  # one table must not keep the others from being pruned
                 log.exception("Pruning failed")
         log.info("Pruning took %.1f s", time.monotonic() - began)
 
