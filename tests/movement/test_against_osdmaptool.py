@@ -163,6 +163,10 @@ def test_the_loss_of_the_target_of_an_idle_pair_takes_the_pg_upmap_along(tmp_pat
     compare(tmp_path, (777, 918), seed=3436954)
 
 
+def test_a_loss_can_change_a_take_that_only_fills_what_an_earlier_one_has_left(tmp_path):
+    compare(tmp_path, (1919,), seed=13145178)
+
+
 @pytest.mark.slow
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize("first", range(100, 2000, 100))

@@ -45,7 +45,7 @@ class Rule:
         self.allowed = np.zeros((size, len(usable)), bool)
         """For each position and OSD, whether the rule could put that replica there."""
         self.is_cut = False
-        """A later `take` chooses more OSDs than are left to emit."""
+        """A later `take` can choose more OSDs than are left to emit."""
         self.is_ambiguous = False
         """An OSD is in several buckets of a type that it chooses, so no move is known to be right."""
         self._levels: list[Level] = []
@@ -69,7 +69,8 @@ class Rule:
             counts = [max(0, step.count_for(self.size)) for step in take.choices]
             end = position + math.prod(counts)
             self.allowed[position:end] = self._with_weight(take.item) & usable
-            self.is_cut |= 0 < position < self.size < end
+            # Even after takes for all positions, because `firstn` may find fewer OSDs than it wants
+            self.is_cut |= position > 0 and end > self.size
             position = end
             self._levels += [
                 Level(
