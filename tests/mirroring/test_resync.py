@@ -7,6 +7,10 @@ from dataclasses import replace
 
 import pytest
 
+from calamari_demo import processes
+from tests.fixtures.changes import accepted
+from tests.fixtures.freezing import job_of
+
 from .disaster import PATIENCE
 from .test_mirroring_of_foreign_clusters import first as first
 from .test_mirroring_of_foreign_clusters import restart_daemon as restart_daemon
@@ -59,6 +63,30 @@ def test_after_a_split_brain_the_copy_is_fetched_again(calamari, sites):
     assert west.rbd("export", spec, "-") == "east"
 
 
+def complete_after_a_kill(calamari, reply):
+    request = accepted(reply)
+    pid = job_of(calamari, request, 120)
+    assert pid, "The job ended before it could be killed"
+    processes.send(pid, signal.SIGKILL)
+    row = calamari.wait_for_request(request, PATIENCE)
+    assert not row["error"], row
+
+
+def test_a_promotion_and_a_resync_survive_the_loss_of_their_jobs(calamari, sites):
+    _, west, spec = mirrored(calamari, sites, "killed")
+    before = set(west.rbd("ls", west.pool).split())
+    risks = {"accept_risks": ["writes_lost", "two_primaries"]}
+    complete_after_a_kill(calamari, calamari.admin.post(west.path("/command/promote"), risks))
+    west.rbd("bench", "--io-type=write", "--io-size=4", "--io-total=4", spec)
+    written = west.rbd("export", spec, "-")
+    west.ctl("mirror", "demote", spec)
+    calamari.wait_for(lambda: "split-brain" in west.rbd("mirror", "image", "status", spec), 200, 3)
+    complete_after_a_kill(calamari, resync(west, accept_risks=["discards_newest"]))
+    assert west.rbd("export", spec, "-") == "east"
+    (kept,) = set(west.rbd("ls", west.pool).split()) - before
+    assert west.rbd("export", f"{west.pool}/{kept}", "-") == written != "east"
+
+
 def test_it_is_refused_while_both_copies_are_demoted(calamari, sites):
     east, west, spec = mirrored(calamari, sites, "demoted")
     east.rbd("mirror", "image", "demote", spec)
@@ -66,8 +94,8 @@ def test_it_is_refused_while_both_copies_are_demoted(calamari, sites):
     calamari.wait_for(lambda: risks_of_resync(west) == ["no_primary"], 120, 3)
     refusal = resync(west, accept_risks=["cannot_check"]).json()
     assert f"deletes {spec} in cluster ceph ({west.fsid})" in refusal["detail"]
-    accepted = resync(west, accept_risks=refusal["risks"][0]["accept"])
-    assert not calamari.wait_for_request(accepted.json()["request_id"], 60)["error"]
+    reply = resync(west, accept_risks=refusal["risks"][0]["accept"])
+    assert not calamari.wait_for_request(reply.json()["request_id"], 60)["error"]
 
 
 def test_it_is_refused_when_the_other_cluster_is_lost(calamari, sites, first):

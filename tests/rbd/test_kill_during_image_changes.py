@@ -4,7 +4,6 @@ request still completes, and its effect is there once."""
 from __future__ import annotations
 
 import contextlib
-import json
 import os
 import random
 import signal
@@ -15,6 +14,7 @@ import pytest
 
 from calamari_demo import processes
 from tests.fixtures.changes import accepted
+from tests.fixtures.freezing import job_of
 from tests.fixtures.images import MIB
 from tests.fixtures.seeds import rounds
 
@@ -23,17 +23,6 @@ pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
 SLOW = "--object-size=4K"
 """So that an operation on all objects takes a while."""
 VOLUME_KEY = "made-up-key-of-a-volume"
-
-
-def job_of(calamari, request):
-    """The pid of the process that executes it, from the agent's journal."""
-
-    def entry():
-        found = calamari.salt.directory.glob(f"*/**/calamari/requests/{request}.1.json")
-        return next((json.loads(path.read_text()) for path in found), None)
-
-    started = calamari.wait_for(entry, 30)
-    return started["by"]["pid"] if started["state"] == "started" else None
 
 
 def kill(calamari, victim, request, delay):

@@ -38,6 +38,8 @@ STORAGE = {
     "nfs",
     "rbd",
     "rbd_long",
+    "rbd_promote",
+    "rbd_resync",
     "rbd_schedule",
     "s3",
     "s3_long",
