@@ -124,6 +124,6 @@ def test_the_page_is_accessible(states: States) -> None:
     states.check(
         "/administration",
         resource="/api/v2/user",
-        loaded=ADMIN,
+        loaded="local",
         dialog=lambda ui: ui.button("Create user").click(),
     )

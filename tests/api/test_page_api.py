@@ -51,7 +51,7 @@ def test_what_is_done_on_the_pages_is_recorded_as_a_script(ui: Ui, calamari: Cal
     ui.field("Applications").fill("rbd demo")
     ui.confirm("Save")
     try:
-        ui.page.get_by_role("link", name="API", exact=True).click()
+        ui.open_configuration("API")
         ui.page.get_by_role("tab", name="Recorder").click()
         expect(ui.page.get_by_role("status").filter(has_text="1 call")).to_be_visible(timeout=DONE)
         script = ui.page.get_by_role("group", name="Script")

@@ -167,7 +167,7 @@ def test_the_shown_commands_and_the_links_of_the_api_work(
 ) -> None:
     page = visitor.page
     enter(visitor, front, calamari, "/")
-    page.get_by_role("link", name="API", exact=True).click()
+    visitor.open_configuration("API")
     page.get_by_label("Filter API calls").fill("cluster/{fsid}/mon get", timeout=DONE)
     visitor.button("cluster/{fsid}/mon").click(timeout=DONE)
     call = page.get_by_role("region", name="GET cluster/{fsid}/mon")
