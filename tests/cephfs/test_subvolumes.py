@@ -207,9 +207,9 @@ def test_groups_hold_subvolumes_and_the_list_tells_their_owners(it: Subvolumes) 
         return [row["owner"] for row in rows if row["measured_at"]]
 
     it.calamari.wait_for(lambda: len(owners()) == 2, 90, 1)
-    assert owners() == [
-        {"kind": "manila", "name": uuid, "namespace": None},
-        {"kind": "kubernetes", "name": "db", "namespace": "shop"},
+    assert [(row["kind"], row["type"], row["name"], row["namespace"]) for row in owners()] == [
+        ("manila", "share", uuid, None),
+        ("kubernetes", "claim", "db", "shop"),
     ]
     assert len(it.api.get(f"{it.url()}?search=SHOP/db&measure=true").json()) == 1
     assert it.api.get(f"{groups}/{group}").json()["subvolumes"] == 2

@@ -128,13 +128,17 @@ def test_series_of_an_osd_and_a_pool_that_are_gone_are_archived_and_that_is_an_e
 ) -> None:
     config = Config.load(impatient.config)
     prefix = f"ceph.cluster.{calamari.fsid}"
-    gone = [f"{prefix}.osd.77.osd.op_r", f"{prefix}.pool.4711.num_read"]
+    removed = "00000000-0000-4000-8000-000000000000"
+    gone = [
+        f"{prefix}.osd.77.osd.op_r",
+        f"{prefix}.pool.4711.num_read",
+        f"ceph.cluster.{removed}.osd.77.osd.op_r",
+    ]
     host = calamari.cluster.hosts[0].fqdn.replace(".", "_")
     kept = [
         f"{prefix}.osd.0.osd.op_r",
         f"{prefix}.pool.all.num_read",
         f"servers.{host}.loadavg.01",
-        "ceph.cluster.00000000-0000-4000-8000-000000000000.osd.77.osd.op_r",
     ]
     for series in (*gone, *kept):
         path = path_of(config.whisper_path, series)
@@ -152,9 +156,10 @@ def test_series_of_an_osd_and_a_pool_that_are_gone_are_archived_and_that_is_an_e
             return []
         return [row["message"] for row in rows if row["message"].startswith("Archived")]
 
-    said = calamari.wait_for(lambda: len(rows := told()) >= 2 and rows, 150, 0.5)
+    said = calamari.wait_for(lambda: len(rows := told()) >= len(gone) and rows, 150, 0.5)
     assert sorted(message.partition(",")[0] for message in said) == [
         "Archived the metrics of OSD 77",
+        f"Archived the metrics of cluster {removed}",
         "Archived the metrics of pool 4711",
     ]
     for series in gone:
