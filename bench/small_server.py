@@ -155,8 +155,10 @@ def _at_rest(report: Report, servers: dict[str, Server], fsid: str) -> None:
 
 def _status(report: Report, servers: dict[str, Server]) -> None:
     programs = "calamari-ctl", "calamari"
-    for label, server in servers.items():
-        rounds = [[server.time_of_status(name) for name in programs] for _ in range(COMMANDS)]
+    by_server: dict[str, list[list[float]]] = {label: [] for label in servers}
+    for label, server in [*servers.items()] * COMMANDS:
+        by_server[label].append([server.time_of_status(name) for name in programs])
+    for label, rounds in by_server.items():
         for name, seconds in zip(programs, zip(*rounds, strict=True), strict=True):
             report.rows[f"{label}{name} status"] = Timing.of(seconds)
         if label == OURS:

@@ -48,6 +48,8 @@ def test_it_starts_replaces_a_process_that_dies_and_leaves_nothing_running(new_p
         # Salt knows its running jobs by their titles
         gateway = ControlFiles(run_dir, "salt-gateway").pid()
         assert Path(f"/proc/{gateway}/cmdline").read_text().startswith("salt_gateway")
+        cthulhu = ControlFiles(run_dir, "cthulhu").pid()
+        assert "librados" not in Path(f"/proc/{cthulhu}/maps").read_text()
         carbon = ControlFiles(run_dir, "carbon-cache")
         os.kill(first := carbon.pid(), signal.SIGKILL)
         assert processes.wait_until(lambda: carbon.pid() not in (None, first), 60)

@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections import defaultdict
 
 import msgspec
-from cryptography import x509
-from cryptography.hazmat.primitives.hashes import SHA256
 
 from ..cluster import agent_commands
 from ..cluster.command_output import typed
@@ -29,6 +27,14 @@ def read(view: ClusterView) -> Certificates:
     handshakes = typed(agent_commands.ask(view, "calamari s3 certificates"), list[_Handshake])
     if not handshakes:
         return Certificates([], "No running gateway serves TLS itself, and a proxy is not checked")
+    return _of_handshakes(handshakes)
+
+
+def _of_handshakes(handshakes: list[_Handshake]) -> Certificates:
+    # Imported late, because it takes 2 MB that most servers do not need
+    from cryptography import x509
+    from cryptography.hazmat.primitives.hashes import SHA256
+
     urls: dict[x509.Certificate, list[str]] = defaultdict(list)
     unread = []
     for handshake in handshakes:

@@ -9,7 +9,7 @@ import time
 from contextlib import suppress
 from functools import cached_property
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import gevent
 import msgspec
@@ -30,9 +30,11 @@ from ..persistence.store import Store
 from ..requests.caller import Caller
 from . import map_updates, status
 from .calls import Calls
-from .identity import Identity
 from .listener import Listener
 from .tickets import Tickets
+
+if TYPE_CHECKING:
+    from .identity import Identity
 
 log = logging.getLogger(__name__)
 
@@ -73,6 +75,8 @@ class Modules:
 
     @cached_property
     def _identity(self) -> Identity:
+        from .identity import Identity  # its X.509 code takes 2 MB that most servers do not need
+
         return Identity(self._config.state_dir / "mgr.pem")
 
     def tick(self) -> None:

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from typing import Unpack
+from typing import TYPE_CHECKING, Unpack
 
 from calamari_api.resources.cephx_key import CephxKey
 
-from .client import Options, RpcClient
 from .sealed import Sealed, fetch_sealed
+
+if TYPE_CHECKING:  # cthulhu imports the type of the reply, and needs no HTTP client
+    from .client import Options, RpcClient
 
 
 class SealedKey(Sealed):

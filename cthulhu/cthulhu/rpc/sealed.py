@@ -7,13 +7,14 @@ way can never be opened.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, TypeVar, Unpack
+from typing import TYPE_CHECKING, Any, TypeVar, Unpack
 
 import msgspec
 
 from calamari_agent.protocol.sealing import OneTimeKey
 
-from .client import Options, RpcClient
+if TYPE_CHECKING:  # cthulhu imports the type of the reply, and needs no HTTP client
+    from .client import Options, RpcClient
 
 
 class Sealed(msgspec.Struct):
