@@ -152,7 +152,7 @@ def test_mirroring_is_enabled_and_an_image_is_demoted_and_promoted(images, mode)
         assert images.rbd("info", spec, "--format=json")["mirroring"]["primary"] is primary
         expected = {"mode": mode, "state": "enabled", "primary": primary, "copy_time": None}
         expected["interval"] = 900 if mode == "snapshot" else None
-        expected["problem"] = "no_peer" if primary else "not_replaying"
+        expected["problem"] = "no_peer" if primary else "no_daemon"
         images.calamari.wait_for(  # the list does not wait for a slow manager
             lambda wanted=expected: (
                 images.get("rbd_image", spec)["mirroring"].items() >= wanted.items()

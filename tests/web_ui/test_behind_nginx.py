@@ -120,8 +120,17 @@ def test_help_leads_to_the_manual_whose_search_works(
         "href", f"{front.prefix}/manual/pools.html"
     )
     page.goto(f"{front.url}/manual", wait_until="networkidle")
-    page.keyboard.press("Control+k")
-    page.get_by_placeholder("Search").fill("rehearse")
+    search = page.get_by_placeholder("Search")
+
+    def is_open_after_the_key() -> bool:
+        """The key does nothing until the theme's script has set up the search."""
+        if not search.is_visible():
+            page.keyboard.press("Control+k")
+            page.wait_for_timeout(2000)
+        return search.is_visible()
+
+    calamari.wait_for(is_open_after_the_key, 60)
+    search.fill("rehearse")
     page.get_by_role("option", name="Rehearse a restore").click(timeout=PATIENCE)
     page.wait_for_url(f"{front.url}/manual/server.html*")
 
