@@ -122,6 +122,10 @@ def test_the_progress_stays_true_in_a_pause_and_a_cancel_warns_of_the_balancer(s
     command("balancer on")
     movement = call(site, "movement", DRAIN)
     assert until(site, movement, lambda row: row["bytes_moved"])["seconds_left"] is not None
+    for is_paused in (True, False):
+        reply = site.admin.patch(f"work_pause/{site.fsid}", {"paused": is_paused})
+        assert reply.status_code == 200, reply
+        assert (call(site, f"movement/{movement['id']}")["seconds_left"] is None) is is_paused
     call(site, f"movement/{movement['id']}/pause", {})
     paused = until(site, movement, lambda row: row["status"] == "Paused" and not row["pgs_moving"])
     assert (paused["seconds_left"], paused["turns_balancer_on"]) == (None, True)

@@ -79,5 +79,7 @@ class ClientLatency:
             return None
         total = sum(rates.get(osd, 0) for osd in latencies)
         if not total:
-            return 0.0 if rates else None
+            # A connection has the series of operations, but usually none of their latency
+            is_idle = bool(rates) and not any(rates.values())
+            return 0.0 if is_idle else None
         return sum(it * rates.get(osd, 0) for osd, it in latencies.items()) / total

@@ -122,7 +122,8 @@ class Movements:
         raise NotFound.of(RESOURCE, identifier)
 
     def row(self, record: Record) -> MovementRow:
-        return record.row(self._holds.of(record.fsid, record.holder.work))
+        is_cluster_paused = self._holds.work.pauses.of(record.fsid) is not None
+        return record.row(self._holds.of(record.fsid, record.holder.work), is_cluster_paused)
 
     def _list(self, fsid: str) -> list[Work]:
         records = [record for record in self._records.get(fsid, ()) if not record.has_ended]

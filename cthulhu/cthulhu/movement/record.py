@@ -160,7 +160,7 @@ class Record(msgspec.Struct, kw_only=True):
             return None
         return round(windows.time_to_work(self.given.windows, self.given.time_zone, now(), work))
 
-    def row(self, holds: Sequence[Hold] = ()) -> MovementRow:
+    def row(self, holds: Sequence[Hold] = (), is_cluster_paused: bool = False) -> MovementRow:
         given = self.given
         moved = max(0, self.bytes_released - (self.bytes_moving - self.bytes_of_others))
         left = self.bytes_left + self.bytes_moving
@@ -182,7 +182,7 @@ class Record(msgspec.Struct, kw_only=True):
             pgs_left=self.pgs_left,
             bytes_moved=moved,
             bytes_left=left,
-            seconds_left=self._seconds_left(moved, left),
+            seconds_left=None if is_cluster_paused else self._seconds_left(moved, left),
             pgs_unpinned=self.pgs_unpinned,
             unpinned=self.unpinned,
             backfills_per_osd=self.backfills_per_osd,
