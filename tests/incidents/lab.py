@@ -105,6 +105,11 @@ class Lab:
         self.losses = (5, 10, 15)
         """Percentages, of which a lossy link gets one."""
         self.ceph: CephCluster
+        self._clean_up = contextlib.ExitStack()
+
+    def release_disks(self) -> None:
+        """Delete the partitions, after the OSDs have stopped."""
+        self._clean_up.close()
 
     def inside(self, host: str) -> list[str]:
         """The prefix of a command in the host's network."""
@@ -233,6 +238,7 @@ class Lab:
     def _add_disks(self, host: str) -> dict[str, dict[str, str]]:
         """Returns the sections of its OSDs in ceph.conf."""
         self.db_disk[host] = shared = disks.plug_in(self.directory, self.directory / "disks").name
+        self._clean_up.enter_context(_without_lasting_partitions(shared))
         sections = {}
         for number, osd in enumerate(osds_of(host), 1):
             self.data_disk[osd] = disks.plug_in(self.directory, self.directory / "disks").name
@@ -289,18 +295,34 @@ def _entered(namespace: str) -> Iterator[None]:
 
 
 @contextlib.contextmanager
+def _without_lasting_partitions(loop: str) -> Iterator[None]:
+    """Delete a loop device's partitions before and after its use. The kernel would keep them."""
+
+    def delete() -> None:
+        for number in Path("/sys/block", loop).glob(f"{loop}p*/partition"):
+            processes.run(["delpart", f"/dev/{loop}", number.read_text().strip()])
+
+    # While the device is open, no other test can get it
+    with Path("/dev", loop).open("rb"):
+        delete()
+        yield
+        delete()
+
+
+@contextlib.contextmanager
 def running_lab(directory: Path, erasure: bool = False) -> Iterator[Lab]:
     if reason := unmet_prerequisite() or Throttle.unmet_prerequisite():
         pytest.skip(reason)
     directory.mkdir(parents=True)
     switch, throttle = Switch(directory), Throttle()
+    lab = Lab(directory, switch, throttle, erasure)
     try:
         switch.start()
         with _entered(switch.namespace):
-            lab = Lab(directory, switch, throttle, erasure)
             lab.build()
             yield lab
     finally:
         throttle.lift_all()
         processes.sweep(directory)
         throttle.remove()
+        lab.release_disks()
