@@ -103,8 +103,10 @@ def test_an_osd_outside_of_its_hosts_bucket_has_noout_during_maintenance(lab: De
     (number,) = lab.ceph("osd", "ls-tree", "n2")
 
     def state() -> set[str]:
-        osds = lab.ceph("osd", "dump")["osds"]
-        return {*next(osd["state"] for osd in osds if osd["osd"] == number)} & {"up", "noout"}
+        """Return the OSD's state, with the flags of the bucket that it is in."""
+        dump = lab.ceph("osd", "dump")
+        own = next(osd["state"] for osd in dump["osds"] if osd["osd"] == number)
+        return {*own, *dump["crush_node_flags"].get("n2-fast", ())} & {"up", "noout"}
 
     lab.says(f"osd crush move osd.{number} host=n2-fast root=default")
     lab.until(lambda: "n2-fast" in str(lab.get("crush_node")))

@@ -16,8 +16,8 @@ from tests.fixtures.sandbox import BAND
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
 
 IN_TIME = 300.0
-MOST_JOBS = 4
-"""Of one host at a time: its maps, the agent's own version, and what somebody asks for."""
+MOST_JOBS = 5
+"""Of one host at a time: a change, a ping, and the server's reads of maps, metadata and mirroring."""
 MAPS = ("osd_map", "mon_map", "mds_map", "mon_status", "quorum_status", "pg_summary", "health")
 
 
