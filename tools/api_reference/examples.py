@@ -140,7 +140,6 @@ ALWAYS_NEW = frozenset(
         "info",
         "management_server",
         "management_server/{id}",
-        "problem",
         "report",
         *(f"{CLUSTER}/{name}" for name in ("capacity", "failure_domain", "failure_domain/{id}")),
         f"{CLUSTER}/health_history",
