@@ -127,7 +127,7 @@ class RecoveryStepRow(msgspec.Struct, kw_only=True):
     stage: Annotated[str, one_of(*map(str, Stage))]
     status: str
     lost_since: Time | None = None
-    """A failover loses at most the writes since this time. null: none, or see `status`"""
+    """A failover loses the writes since then, and more if a copy was interrupted. null: none, or see `status`"""
     kept_as: str | None = None
     """The image that has what a failback has discarded"""
 
