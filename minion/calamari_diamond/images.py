@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import contextlib
 import heapq
-import json
 import threading
 from collections.abc import Iterator, Mapping
 from typing import Any
 
 from calamari_agent.mon_client import MonClient
-from calamari_agent.protocol import rbd_load
+from calamari_agent.protocol import ceph_json, rbd_load
 from calamari_agent.protocol.problems import CommandError
 from calamari_agent.protocol.rbd_spec import Spec
 from calamari_diamond.cluster import Point, Reply, osd_map
@@ -64,7 +63,7 @@ def _ask(client: MonClient, prefix: str, arguments: Mapping[str, str]) -> Any:
     code, out, message = client.raw(request, target=rbd_load.TARGET)
     if code:
         raise CommandError.from_reply(code, message)
-    return json.loads(out)
+    return ceph_json.loads(out)
 
 
 def top_points(images: Mapping[Spec, Mapping[str, float]]) -> Iterator[Point]:

@@ -10,6 +10,7 @@ from typing import Any, TypeVar
 import msgspec
 
 from calamari_agent.mon_client import MonClient
+from calamari_agent.protocol import ceph_json
 from calamari_agent.protocol.problems import CommandError
 from calamari_diamond.cluster import KB, Point
 
@@ -78,7 +79,7 @@ def _ask(client: MonClient, kind: type[T], prefix: str, **arguments: Any) -> T:
     code, out, message = client.raw({"prefix": prefix, "format": "json", **arguments}, b"", ["mgr"])
     if code:
         raise CommandError.from_reply(code, message)
-    return msgspec.json.decode(out, type=kind)
+    return msgspec.json.decode(ceph_json.repaired(out), type=kind)
 
 
 def fills(client: MonClient) -> list[Fill]:

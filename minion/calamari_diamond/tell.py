@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import errno
-import json
 import time
 from collections.abc import Callable, Collection, Iterator
 from functools import partial
 from typing import Any
 
 from calamari_agent.mon_client import MonClient
+from calamari_agent.protocol import ceph_json
 from calamari_agent.protocol.problems import CommandError
 from calamari_diamond import names, perf
 from calamari_diamond.cluster import Point
@@ -78,4 +78,4 @@ class Tell:
         code, out, message = client.raw(request, target=[self._kind, name])
         if code:
             raise CommandError.from_reply(code, message)
-        return json.loads(out)
+        return ceph_json.loads(out)

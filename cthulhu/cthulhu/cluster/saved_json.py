@@ -9,12 +9,12 @@ from typing import TypeVar
 
 import msgspec
 
+from calamari_agent.protocol import ceph_json
+
 from ..base import packed_files
 from ..errors import Invalid
 
 T = TypeVar("T")
-_NOT_A_NUMBER = re.compile(rb'(?<=":) ?-?(?:nan|inf)(?=\s*[,}])')
-"""Ceph writes these where it has divided by zero."""
 _BEGINNING = re.compile(rb'\{\s*["}]')
 """A shell's prompt can have a brace too."""
 _STATUS_LINE = re.compile(rb"report \d+\r?\n")
@@ -29,12 +29,10 @@ def read(path: Path, kind: type[T], command: str) -> T:
         raise Invalid(f"{_name(path)} cannot be read: {error}") from None
     except UnicodeError:
         raise not_output(path, command, "it is not JSON") from None
-    if b"nan" in data or b"inf," in data:
-        data = _NOT_A_NUMBER.sub(b"0", data)
     data = _STATUS_LINE.sub(b"", data)
     if not (beginning := _BEGINNING.search(data)):
         raise not_output(path, command, "it is not JSON")
-    document = memoryview(data)[beginning.start() : data.rfind(b"}") + 1]
+    document = ceph_json.repaired(data[beginning.start() : data.rfind(b"}") + 1])
     try:
         return msgspec.json.decode(document, type=kind, strict=False)
     except (msgspec.DecodeError, UnicodeError) as error:

@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from .protocol import ceph_json
 from .settings import DEFAULT_RUN_DIR, ROOKS_RUN_DIR
 
 # `<cluster>-<type>.<id>.asok`, with cephadm and some packages in a directory `<fsid>/`. Names
@@ -112,7 +113,7 @@ def ask_with_pid(
     """Like `ask`, but also return the daemon's pid (SO_PEERCRED)."""
     raw, pid = _exchange(path, prefix, arguments, timeout)
     try:
-        return json.loads(raw), pid
+        return ceph_json.loads(raw), pid
     except ValueError as error:
         text = raw[:200].decode("utf-8", "replace").strip()
         raise AdminSocketError(f"{path}: '{prefix}' returned {text!r}") from error

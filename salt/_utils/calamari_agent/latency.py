@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import json
 import time
 from collections.abc import Callable
 from typing import Any
 
 from .mon_client import MonClient
+from .protocol import ceph_json
 from .protocol.problems import CommandError
 
 EVERY = 4.5
@@ -79,4 +79,4 @@ class LatencySampler:
         code, out, message = self._client.raw(request, b"", ["mgr"])
         if code:
             raise CommandError.from_reply(code, message)
-        return json.loads(out)
+        return ceph_json.loads(out)

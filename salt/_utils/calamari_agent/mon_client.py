@@ -20,6 +20,7 @@ from . import cap_fixes, ceph_conf, containers, daemons
 from .containers.bindings import ContainerRados
 from .log_forward import LogLine, level_of
 from .programs import environment
+from .protocol import ceph_json
 from .protocol.connections import CLIENT_PYTHON
 from .protocol.problems import MONITOR_HOST_REQUIRED, AgentError, CommandError, Problem, problem
 from .settings import Settings
@@ -121,7 +122,7 @@ class MonClient:
         code, out, message = self.raw({"prefix": prefix, "format": "json", **arguments})
         if code:
             raise CommandError.from_reply(code, message)
-        return out
+        return ceph_json.repaired(out)
 
     def json(self, prefix: str, **arguments: Any) -> Any:
         """The decoded output of a command that succeeded."""
@@ -431,7 +432,7 @@ def decoded(out: bytes) -> Any:
     if not out.strip():
         return None
     try:
-        return json.loads(out)
+        return ceph_json.loads(out)
     except ValueError:
         pass
     try:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import errno
-import json
 import re
 import time
 import zlib
@@ -14,6 +13,7 @@ from typing import Any
 
 from .mon_client import MonClient, connect
 from .own_commands import Arguments, replying
+from .protocol import ceph_json
 from .protocol.maps import CRUSH_VERSION, compact
 from .protocol.movement import TOGETHER, UPMAPS
 from .protocol.problems import CommandError
@@ -37,7 +37,7 @@ def placement(client: MonClient) -> dict[str, Any]:
         raise CommandError.from_reply(code, message)
     pools = client.json("pg dump", dumpcontents=["pools"])
     pgs = {"pg_stats": list(pgs_in(table.decode())), "pool_stats": pools.get("pool_stats", [])}
-    nodes = _without_nan(client.bytes("osd df"))["nodes"]
+    nodes = client.json("osd df")["nodes"]
     usage = [{name: node[name] for name in ("id", "kb", "kb_used")} for node in nodes]
     osd_map, crush = _maps(client)
     parts = {
@@ -121,10 +121,6 @@ def _osds(cell: str) -> list[int]:
     ]
 
 
-def _without_nan(text: bytes) -> Any:
-    return json.loads(text.replace(b"-nan", b"0").replace(b":nan", b":0"))
-
-
 def _maps(client: MonClient) -> tuple[bytes, bytes]:
     """Of one version of the CRUSH map."""
     before = client.bytes("osd dump")
@@ -165,7 +161,7 @@ def _sessions(client: MonClient, mon: str) -> Any:
     code, out, message = client.raw({"prefix": "sessions", "format": "json"}, b"", ["mon", mon])
     if code:
         raise CommandError.from_reply(code, message)
-    return json.loads(out)
+    return ceph_json.loads(out)
 
 
 def _name(session: Mapping[str, Any]) -> str:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import errno
-import json
 import random
 import subprocess
 import tempfile
@@ -15,6 +14,7 @@ from typing import Any
 
 from .. import cap_fixes, ceph_conf, programs
 from ..mon_client import MonClient, connect
+from ..protocol import ceph_json
 from ..protocol.problems import AgentError, CommandError
 from ..settings import Settings
 
@@ -47,7 +47,7 @@ def ask(settings: Settings, fsid: str, kind: str, name: str, prefix: str, limit:
     settings = dataclasses.replace(settings, command_timeout=limit)
     client = connect(settings, ceph_conf.resolve(settings, fsid, fsid))
     try:
-        return json.loads(_output(client, kind, name, prefix))
+        return ceph_json.loads(_output(client, kind, name, prefix))
     except ValueError:
         raise CommandError(errno.EPROTO, f"The reply of {kind}.{name} is not JSON") from None
     except CommandError as error:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import dataclasses
 import errno
 import ipaddress
-import json
 import time
 import zlib
 from collections.abc import Callable, Mapping, Sequence
@@ -16,6 +15,7 @@ from typing import Any
 from .. import admin_socket, ceph_conf
 from ..connections import tell
 from ..mon_client import MonClient, connect
+from ..protocol import ceph_json
 from ..protocol.maps import compact
 from ..protocol.problems import CommandError
 from ..settings import Settings
@@ -125,7 +125,7 @@ def _told(client: MonClient, osd: int, prefix: str, **more: Any) -> Any:
         raise CommandError(errno.EPERM, _lacking(client))
     if code:
         raise CommandError.from_reply(code, message)
-    return json.loads(out)
+    return ceph_json.loads(out)
 
 
 def _lacking(client: MonClient) -> str:
