@@ -13,6 +13,7 @@ from calamari_api.risks import NOTHING_ACCEPTED, Override
 from ..base.host_names import is_same_host
 from ..cluster.osd_map import OsdMap
 from ..errors import Conflict
+from .objects import NO_OBJECTS, Objects
 
 HOST = "host"
 OSD = "OSD"
@@ -79,6 +80,8 @@ class Work:
     claims: Sequence[Claim] = ()
     explains: Sequence[Claim] = ()
     """Settings that it accounts for, although others may change them."""
+    acts_on: Objects = NO_OBJECTS
+    """What it takes down, moves or flags at this moment. Only trouble with these is planned."""
     absence: Absence | None = None
     progress: tuple[str | int, ...] | None = None
     """It changes as the work advances. None: a wait is intended, or has an alert of its own."""

@@ -11,6 +11,7 @@ from ..requests.collection import RequestCollection
 from ..requests.user_request import State as Phase
 from ..requests.user_request import UserRequest
 from .claims import Work
+from .objects import NO_OBJECTS, Objects
 from .register import Register, Source
 
 
@@ -33,6 +34,12 @@ class RequestsAsWork:
             return ""
         return str(pause) if request.record.requested_at.timestamp() < pause.created_at else ""
 
+    def _objects(self, request: UserRequest) -> Objects:
+        objects = NO_OBJECTS
+        for declared_by_feature in self.work.request_objects:
+            objects |= declared_by_feature(request)
+        return objects
+
     def _list(self, fsid: str) -> Iterator[Work]:
         for request in self.requests.under_way(fsid):
             if request.finished:
@@ -47,6 +54,7 @@ class RequestsAsWork:
                 status=request.record.status,
                 user=request.record.user,
                 started_at=request.record.requested_at,
+                acts_on=self._objects(request),
                 progress=() if is_waiting else None,
                 needs_ending=False,
                 obeys_pause=False,

@@ -14,7 +14,9 @@ from calamari_api.resources.work import SCOPE_OF_KIND, Kind, State
 from ..base.hooks import Listeners
 from ..errors import NoReply
 from ..persistence.store import Store
+from ..requests.user_request import UserRequest
 from .claims import Claims, Work
+from .objects import Objects
 from .pauses import Pauses
 
 LOCK_WAIT_SECONDS = 20.0
@@ -42,6 +44,8 @@ class Register:
         """The cluster was paused or resumed."""
         self.pauses = Pauses(store, self.on_pause)
         self.sources: list[Source] = []
+        self.request_objects: list[Callable[[UserRequest], Objects]] = []
+        """Each feature tells what its unfinished requests act on now. It must not block."""
         self._locks: defaultdict[str, RLock] = defaultdict(RLock)
 
     def load(self) -> None:
