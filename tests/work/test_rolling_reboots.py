@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import dataclasses
 from collections import Counter
 
 import pytest
+from msgspec.structs import replace
 
 from cthulhu.fleet import overview
+from tests.fixtures.orchestrator.model import FSID
 
 from .model_ceph import HOSTS
 
@@ -96,3 +99,92 @@ def test_each_host_reboots_once_although_cthulhu_dies_around_its_writes(site):
     )
     assert site.call("GET", path)["state"] == "complete"
     assert (site.ceph.boots, site.ceph.all_flags()) == (Counter(HOSTS), set())
+
+
+def enter_maintenance(site, monkeypatch):
+    site.command("host/n6", "enter_maintenance")
+
+
+def move_calamari_there(site, monkeypatch):
+    monkeypatch.setattr("socket.gethostname", lambda: "n6")
+
+
+def start_daemon_of_another_cluster(site, monkeypatch):
+    daemons = site.ceph.hosts["n6"].daemons
+    own = next(iter(daemons.values()))
+    foreign = replace(own, fsid="another", type="crash", id="n6")
+    report = site.ceph.hosts["n6"].report
+    monkeypatch.setattr(
+        site.ceph.hosts["n6"],
+        "report",
+        lambda: replace(report(), daemons=(*daemons.values(), foreign)),
+    )
+    site.ceph.epoch += 1
+
+
+EXCLUSIONS = [
+    (enter_maintenance, "n6 is in maintenance"),
+    (move_calamari_there, "n6 runs Calamari"),
+    (start_daemon_of_another_cluster, "n6 has daemons of another cluster"),
+]
+
+
+def row_of_n6(site, path):
+    return next(host for host in site.call("GET", path)["hosts"] if host["host"] == "n6")
+
+
+@pytest.mark.parametrize(("exclude", "reason"), EXCLUSIONS)
+def test_a_host_that_is_excluded_during_a_pause_is_skipped(site, monkeypatch, exclude, reason):
+    path = roll(site, hosts=["n6"])
+    site.command(path, "pause")
+    site.wait(20)
+    exclude(site, monkeypatch)
+    site.wait(20)
+    site.command(path, "resume")
+    until(site, path, "complete")
+    row = row_of_n6(site, path)
+    assert (row["stage"], row["status"].startswith(reason)) == ("skipped", True)
+    assert not site.ceph.boots
+    assert "ceph_daemon.update_packages" not in [command for command, _ in site.sent]
+
+
+@pytest.mark.parametrize(("exclude", "reason"), EXCLUSIONS)
+def test_a_host_that_is_excluded_during_its_update_is_not_rebooted(
+    site, monkeypatch, exclude, reason
+):
+    site.stalled = {"update_packages"}
+    path = roll(site, hosts=["n6"])
+    site.until(site.safe_hosts)
+    site.wait(10)
+    exclude(site, monkeypatch)
+    site.stalled = set()
+    site.until(lambda: row_of_n6(site, path)["stage"] in ("skipped", "done"))
+    assert not site.ceph.boots
+    assert row_of_n6(site, path)["status"].startswith(reason)
+    if exclude is enter_maintenance:
+        site.command("host/n6", "exit_maintenance")
+    until(site, path, "complete")
+    site.until(lambda: not site.ceph.all_flags())
+
+
+def test_a_host_whose_maintenance_ends_during_the_pause_is_rebooted(site):
+    path = roll(site, hosts=["n6"])
+    site.command(path, "pause")
+    site.wait(20)
+    site.command("host/n6", "enter_maintenance")
+    site.wait(60)
+    site.command("host/n6", "exit_maintenance")
+    site.command(path, "resume")
+    until(site, path, "complete")
+    assert site.ceph.boots == {"n6": 1}
+
+
+def test_a_host_that_is_no_longer_managed_is_skipped(site, monkeypatch):
+    path = roll(site, hosts=["n6"], windows=["Mon"])
+    engine = site.manager.orchestrator
+    snapshot = engine.snapshot(FSID)
+    hosts = {name: host for name, host in snapshot.hosts.items() if name != "n6"}
+    monkeypatch.setattr(engine, "snapshot", lambda _: dataclasses.replace(snapshot, hosts=hosts))
+    site.clock.now += 3 * 86400
+    until(site, path, "complete")
+    assert row_of_n6(site, path)["status"].startswith("n6 is no managed host")

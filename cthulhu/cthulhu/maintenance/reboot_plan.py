@@ -30,9 +30,9 @@ def turns(snapshot: ClusterSnapshot, names: Sequence[str]) -> list[Turn]:
     found = []
     for name in dict.fromkeys(names or snapshot.hosts):
         if name not in snapshot.hosts:
-            raise Invalid(f"{name} is no managed host of {snapshot.name}", field="hosts")
+            raise Invalid(why_excluded(snapshot, name), field="hosts")
         turn = Turn(host=name, domain=_domain_of(snapshot, snapshot.hosts[name]))
-        if why := _why_not(snapshot, snapshot.hosts[name]):
+        if why := why_excluded(snapshot, name):
             if names:
                 raise Conflict(why, field="hosts")
             turn.move(HostStage.SKIPPED, why)
@@ -40,7 +40,11 @@ def turns(snapshot: ClusterSnapshot, names: Sequence[str]) -> list[Turn]:
     return sorted(found, key=lambda turn: (turn.domain, turn.host))
 
 
-def _why_not(snapshot: ClusterSnapshot, host: HostState) -> str:
+def why_excluded(snapshot: ClusterSnapshot, name: str) -> str:
+    """Return why a rolling reboot must leave this host alone; empty if it can take part."""
+    host = snapshot.hosts.get(name)
+    if host is None:
+        return f"{name} is no managed host of {snapshot.name}"
     reported = host.report.daemons if host.report else ()
     daemons = [daemon for daemon in reported if daemon.state in ACTIVE]
     if _runs_this_server(host):

@@ -12,7 +12,7 @@ from calamari_api.resources.rolling_reboot import HostStage
 from calamari_api.risks import UPGRADE_RUNNING
 
 from ..errors import CalamariError
-from . import reserving
+from . import reboot_plan, reserving
 from .grants import allows_stop
 from .reservation import Reservation
 from .series import Series, Turn
@@ -88,6 +88,15 @@ class Pass:
             return self._why_stopped
         return "Waiting for the next time window"
 
+    def _why_excluded(self, turn: Turn) -> str:
+        """Repeat the plan's exclusions, because days can pass between the plan and a host's turn."""
+        snapshot = self._cluster.engine.snapshot(self.series.fsid)
+        return reboot_plan.why_excluded(snapshot, turn.host)
+
+    def _why_interrupted(self, turn: Turn) -> str:
+        """Return why a turn that has begun may not go on. `_begin` then holds or skips it."""
+        return self._why_held or self._why_excluded(turn)
+
     def _begin(self, turn: Turn) -> None:
         given = self.series.given
         facts = self._cluster.facts_of(turn.host)
@@ -96,6 +105,8 @@ class Pass:
             self._move(turn, HostStage.SKIPPED, self.series.cancelled)
         elif self._why_held:
             turn.status = self._why_held
+        elif why := self._why_excluded(turn):
+            self._move(turn, HostStage.SKIPPED, why)
         elif not facts.get("boot_id"):
             turn.status = _why_silent(turn)
         elif given.only_if_needed and not (given.update_packages or facts["needs_reboot"]):
@@ -121,14 +132,15 @@ class Pass:
 
     def _await_grant(self, turn: Turn, reservation: Reservation) -> None:
         turn.status = reservation.status
-        if why := self._why_held:
+        if why := self._why_interrupted(turn):
             self._move(turn, HostStage.WAITING, why)
         elif reservation.state is State.GRANTED:
             self._move(turn, HostStage.UPDATING, "The host is reserved")
 
     def _update(self, turn: Turn) -> None:
         given = self.series.given
-        if given.update_packages and (turn.request or not self._why_stopped):
+        may_begin = not (self._why_stopped or self._why_excluded(turn))
+        if given.update_packages and (turn.request or may_begin):
             request = self._cluster.request(turn.request)
             if request is None:
                 self._submit(turn, "update_packages", f"Updating the packages of {turn.host}")
@@ -137,7 +149,7 @@ class Pass:
             if request.phase != "complete":
                 self._halt(f"The update of {turn.host} has failed: {request.error_message}")
         facts = self._cluster.facts_of(turn.host)
-        if why := self._why_held:
+        if why := self._why_interrupted(turn):
             self._move(turn, HostStage.WAITING, why)
         elif not facts.get("boot_id"):
             turn.status = _why_silent(turn)
@@ -169,12 +181,13 @@ class Pass:
 
     def _send_reboot(self, turn: Turn, reservation: Reservation) -> None:
         """Order the reboot if the host may still go down: an update can take long."""
-        if self._why_held and not turn.is_ordered:
-            self._move(turn, HostStage.WAITING, self._why_held)
+        why = self._why_interrupted(turn)
+        if why and not turn.is_ordered:
+            self._move(turn, HostStage.WAITING, why)
             return
-        status = self._why_held or self._check_again(reservation)
+        status = why or self._check_again(reservation)
         # An operator may have stepped in during the check
-        if status := status or self._why_held:
+        if status := status or self._why_interrupted(turn):
             turn.status = status
             return
         reservation.expires_at = time.time() + self.series.given.return_within
