@@ -22,6 +22,8 @@ class Told(msgspec.Struct):
     sent_at: float
     subjects: frozenset[str]
     """All that a message has named."""
+    installation: str = ""
+    """The installation that its first message named. Release 2.4.0 named none."""
 
 
 @dataclass
