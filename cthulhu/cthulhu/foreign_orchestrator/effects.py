@@ -32,6 +32,7 @@ ADDRESS_OPTIONS = ("networks", "bind_addrs", "virtual_ip", "virtual_ips_list")
 """cephadm removes a service's daemons from the hosts that have no address to match these."""
 DEFAULT_COUNTS = {"ingress": 2, "rgw": 2, "iscsi": 1, "nfs": 1, "nvmeof": 1, "smb": 1}
 """The gateways that cephadm keeps for a spec without a placement."""
+MONITOR_WARNING = "cephadm then reconfigures all Ceph daemons, and may restart each OSD"
 
 
 class _Preview(msgspec.Struct):
@@ -76,13 +77,21 @@ class Effect:
         ]
         return f"{self.service} may format {listed(names, MOST_DISKS_NAMED)}"
 
+    @property
+    def changes_monitors(self) -> bool:
+        changes = (self.adds, self.least_added, self.removes, self.surplus.count)
+        return self.service == "mon" and any(changes)
+
     def row(self) -> ServicePlanRow:
+        warnings = [warning.what for warning in self.warnings]
+        if self.changes_monitors:
+            warnings.append(f"The monitors change. {MONITOR_WARNING}")
         return ServicePlanRow(
             self.service,
             [PlacedRow(host, self.service) for host in self.adds],
             [PlacedRow(daemon.host, daemon.name) for daemon in self.removes],
             [TakenRow(host, disk.path, None, None) for host, disk in self.disks],
-            [*(warning.what for warning in self.warnings), *self.notes],
+            [*warnings, *self.notes],
         )
 
 

@@ -20,7 +20,7 @@ from .check import is_in_maps
 from .inventory import Inventory
 from .osd_progress import below_host, names_of
 from .state import Daemon, State, named, short
-from .steps import Observation, Step
+from .steps import Observation, Step, has_monitor
 
 
 class EnterMaintenance(Step, tag="enter_maintenance"):
@@ -97,6 +97,10 @@ class Drain(Step, tag="drain", kw_only=True):
     """cephadm stops an OSD only when it holds no data, so the OSDs count until then."""
 
     osds: list[str]
+
+    @property
+    def changes_monitors(self) -> bool:
+        return has_monitor(self.interrupts)
 
     def stopping(self) -> Sequence[Sequence[str]]:
         return [self.interrupts, *([name] for name in self.osds)]

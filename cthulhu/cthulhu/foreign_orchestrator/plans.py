@@ -13,6 +13,7 @@ from calamari_api.risks import NOTHING_ACCEPTED, UPGRADE_RUNNING, Override
 
 from ..orchestrator.steps.step import VERB_HEADLINES
 from ..requests.plan import Command, Plan
+from .effects import MONITOR_WARNING
 from .state import Daemon, State, order_of
 from .steps import KIND, NOTE, DaemonAction, Step, running
 
@@ -37,6 +38,8 @@ def orch(words: str, placed: dict[str, Any] | None = None, **options: Any) -> Co
 
 
 def plan_of(step: Step, headline: str, about: Sequence[str], *commands: Command) -> Plan:
+    if step.changes_monitors:
+        headline += f" (the monitors change; {MONITOR_WARNING})"
     note = {NOTE: msgspec.to_builtins(step)}
     return Plan(
         kind=KIND,

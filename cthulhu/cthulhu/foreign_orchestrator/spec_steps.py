@@ -23,7 +23,7 @@ from .effects import Effect
 from .inventory import Inventory
 from .osd_progress import below_host, names_of
 from .state import NEW_LABEL, PAUSED, Host, State, named, short
-from .steps import Observation, Step
+from .steps import Observation, Step, has_monitor
 from .surplus import Surplus, possible_removals
 
 UNTIL_ACTIVATED = (NEW_LABEL, NO_SCHEDULE)
@@ -49,6 +49,10 @@ class DesiredChange(Step, kw_only=True):
     @property
     def removes(self) -> bool:
         return True
+
+    @property
+    def changes_monitors(self) -> bool:
+        return self.expected.get("mon", 0) > 0 or has_monitor(self.interrupts)
 
     def effects(self, monitor: ClusterMonitor, state: State, disks: Inventory) -> list[Effect]:
         raise NotImplementedError

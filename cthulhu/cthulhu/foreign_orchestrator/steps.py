@@ -124,6 +124,11 @@ class Step(msgspec.Struct, kw_only=True):
         """It changes the desired state, so the daemons of `interrupts` go for good."""
         return False
 
+    @property
+    def changes_monitors(self) -> bool:
+        """Return whether cephadm will add or remove a monitor."""
+        return False
+
     def stopping(self) -> Sequence[Sequence[str]]:
         """The groups of daemons that must be able to stop."""
         return [self.interrupts]
@@ -262,6 +267,10 @@ def why_no_actions(state: State, daemon: Daemon) -> str:
             f" service: run `ceph orch set-managed {service.name}`, or use systemctl on the host"
         )
     return host.why_unavailable if host else ""
+
+
+def has_monitor(daemons: Iterable[str]) -> bool:
+    return any(name.startswith("mon.") for name in daemons)
 
 
 def running(state: State, daemons: Iterable[Daemon]) -> list[Daemon]:
