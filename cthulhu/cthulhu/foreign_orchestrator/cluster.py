@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import TypeVar
@@ -16,6 +16,7 @@ from ..cluster.deployment_tool import advice
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.query_cache import Cached
 from ..cluster.sync_objects import SyncType
+from ..cluster.view import ClusterView
 from ..errors import ClusterUnavailable, Conflict, NoReply
 from ..orchestrator.actions.lookup import NotManaged
 from ..orchestrator.engine import RESOURCES, Engine
@@ -71,6 +72,16 @@ class ForeignCluster:
         """Raises as `ClusterView.ask`, unless there is an earlier state."""
         return self._cached("orch", self._read_state, MAX_AGE, REFRESH_EVERY)
 
+    def read_now(self) -> State:
+        """Read the lists, and keep them for other readers. Raises as `ClusterView.ask`."""
+        found = self._read_state()
+        self.remember(found)
+        return found
+
+    def ask_to_look_at(self, hosts: Iterable[str]) -> None:
+        """Make cephadm list the daemons of these hosts again. Raises as `ClusterView.ask`."""
+        state.read(self.monitor.view, hosts)
+
     def recent_disks(self) -> Cached[Inventory]:
         return self._cached("orch disks", lambda: inventory.read(self.monitor.view), REFRESH_EVERY)
 
@@ -99,7 +110,7 @@ class ForeignCluster:
 
     def _read_state(self) -> State:
         view = self.monitor.view
-        last = view.cache("orch").peek(None)
+        last = last_state(view)
         found = state.read(view, self._doubted(last) if last else ())
         if last is not None and found != last:
             view.announce(RESOURCES)
@@ -234,6 +245,12 @@ class ForeignCluster:
             elif record.state == Phase.CANCELLED or record.error_code == "not_effective":
                 unsettled |= names
         return absent | unsettled
+
+
+def last_state(view: ClusterView) -> State | None:
+    """Return the lists as they were last read, however old they are. It never blocks."""
+    found: State | None = view.cache("orch").peek(None)
+    return found
 
 
 def in_progress(request: UserRequest) -> Conflict:

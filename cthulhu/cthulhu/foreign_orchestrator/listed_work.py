@@ -1,65 +1,138 @@
-"""Lists cephadm's own work for the register, as far as Calamari has seen it."""
+"""Lists cephadm's own work for the register, by its lists, its log and Ceph's health."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from contextlib import suppress
+import re
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from functools import partial
 
-import gevent
-
 from calamari_api.resources import work as api
 
-from ..errors import CalamariError
+from ..cluster.monitor import ClusterMonitor
+from ..cluster.sync_objects import SyncType
+from ..requests.user_request import UserRequest
 from ..work.claims import Work
+from ..work.objects import NO_OBJECTS, Objects
 from ..work.register import Source
+from . import acted_on
+from .cluster import last_state
 from .clusters import ForeignClusters
+from .logged_actions import logged_actions
 from .state import State
+from .steps import KIND
+
+_IN_MAINTENANCE = re.compile(r"(\S+) is in maintenance")
+
+Lister = Callable[[ClusterMonitor, State], Iterable[Work]]
+_cephadm_work = partial(Work, user="cephadm", needs_ending=False, obeys_pause=False)
 
 
 @dataclass(frozen=True)
 class CephadmWork:
-    """It has no claims, because each check reads cephadm's present state itself."""
+    """It has no claims, because each check reads cephadm's present state itself.
+
+    `CephadmWatch` keeps the lists current."""
 
     foreign: ForeignClusters
 
     def register(self) -> None:
-        for kind in (api.Kind.UPGRADE, api.Kind.OSD_REMOVAL, api.Kind.MAINTENANCE):
-            source = Source(kind, partial(self._list, kind), self._fsids, has_claims=False)
-            self.foreign.engine.work.sources.append(source)
+        work = self.foreign.engine.work
+        listers: dict[api.Kind, Lister] = {
+            api.Kind.UPGRADE: _upgrades,
+            api.Kind.OSD_REMOVAL: _removals,
+            api.Kind.MAINTENANCE: _maintenances,
+            api.Kind.DEPLOYMENT: _deployments,
+        }
+        for kind, lister in listers.items():
+            source = Source(kind, partial(self._list, lister), self._fsids, has_claims=False)
+            work.sources.append(source)
+        work.request_objects.append(self._request_objects)
 
     def _fsids(self) -> list[str]:
         return [cluster.fsid for cluster in self.foreign.engine.monitors.all()]
 
-    def _list(self, kind: api.Kind, fsid: str) -> list[Work]:
-        cluster = self.foreign.engine.monitors.find(fsid)
-        state = cluster.view.cache("orch").peek(None) if cluster else None
-        found = [work for work in _work_in(state) if work.kind is kind] if state else []
-        if found:
-            gevent.spawn(self._refresh, fsid)
-        return found
+    def _list(self, lister: Lister, fsid: str) -> list[Work]:
+        monitor = self.foreign.engine.monitors.find(fsid)
+        if monitor is None:
+            return []
+        return list(lister(monitor, last_state(monitor.view) or State()))
 
-    def _refresh(self, fsid: str) -> None:
-        with suppress(CalamariError):
-            if cluster := self.foreign.of(fsid):
-                cluster.recent()
+    def _request_objects(self, request: UserRequest) -> Objects:
+        monitor = self.foreign.engine.monitors.find(request.record.fsid or "")
+        if monitor is None or request.plan.kind != KIND:
+            return NO_OBJECTS
+        return acted_on.request_objects(monitor, request)
 
 
-def _work_in(state: State) -> Iterator[Work]:
-    of_cephadm = partial(Work, user="cephadm", needs_ending=False, obeys_pause=False)
+def _upgrades(monitor: ClusterMonitor, state: State) -> Iterator[Work]:
     if upgrade := state.upgrade:
-        yield of_cephadm(
+        yield _cephadm_work(
             kind=api.Kind.UPGRADE,
             object="ceph",
             headline=f"Upgrade to {upgrade.target_image}",
             state=api.State.PAUSED if upgrade.is_paused else api.State.RUNNING,
             status=upgrade.message or upgrade.progress or "",
+            acts_on=Objects.of(daemons=logged_actions(monitor).on_daemons),
         )
+
+
+def _deployments(monitor: ClusterMonitor, state: State) -> Iterator[Work]:
+    """List the daemons that cephadm acts on, unless a known upgrade declares them."""
+    if state.upgrade:
+        return
+    for daemon, action in logged_actions(monitor).on_daemons.items():
+        yield _cephadm_work(
+            kind=api.Kind.DEPLOYMENT,
+            object=daemon,
+            headline=f"{action.verb} {daemon}",
+            acts_on=Objects.of(daemons=[daemon]),
+        )
+
+
+def _removals(monitor: ClusterMonitor, state: State) -> Iterator[Work]:
     for removal in state.removals:
-        headline = f"Removal of osd.{removal.osd_id}"
-        yield of_cephadm(kind=api.Kind.OSD_REMOVAL, object=str(removal.osd_id), headline=headline)
-    for host in state.hosts:
-        if host.maintenance:
-            headline = f"Maintenance of {host.name}"
-            yield of_cephadm(kind=api.Kind.MAINTENANCE, object=host.name, headline=headline)
+        name = f"osd.{removal.osd_id}"
+        objects = acted_on.removal_objects(monitor, [removal.osd_id])
+        if removal.force:  # cephadm does not wait until it is empty
+            objects |= Objects.of(daemons=[name])
+        yield _cephadm_work(
+            kind=api.Kind.OSD_REMOVAL,
+            object=str(removal.osd_id),
+            headline=f"Removal of {name}",
+            acts_on=objects,
+        )
+
+
+def _maintenances(monitor: ClusterMonitor, state: State) -> Iterator[Work]:
+    hosts = {host.name for host in state.hosts if host.maintenance}
+    hosts.update(_hosts_in_health_check(monitor))
+    hosts.update(_hosts_entering_maintenance(monitor))
+    for host in sorted(hosts):
+        daemons = [daemon.name for daemon in state.on(host)]
+        yield _cephadm_work(
+            kind=api.Kind.MAINTENANCE,
+            object=host,
+            headline=f"Maintenance of {host}",
+            acts_on=acted_on.maintenance_objects(host, daemons),
+        )
+
+
+def _hosts_in_health_check(monitor: ClusterMonitor) -> Iterator[str]:
+    if not monitor.sync_objects.peek(SyncType.HEALTH):
+        return
+    check = monitor.view.health.checks.get("HOST_IN_MAINTENANCE")
+    for line in check.detail if check else ():
+        if found := _IN_MAINTENANCE.match(line.message):
+            yield found[1]
+
+
+def _hosts_entering_maintenance(monitor: ClusterMonitor) -> Iterator[str]:
+    """Yield the hosts whose daemons cephadm is stopping. It records the maintenance only afterwards.
+
+    The orderly stop of one of the host's OSDs proves that the command was not refused."""
+    if not monitor.sync_objects.peek(SyncType.OSD_MAP):
+        return
+    for host, command in logged_actions(monitor).maintenance_commands.items():
+        if command.stopped_osds.intersection(monitor.view.osd_map.osds_on(host)):
+            yield host

@@ -11,8 +11,12 @@ from .protocol.secret_rule import hidden_text
 
 MAX_BUFFERED = 200
 """Lines kept for the next event; in a flood the first ones matter most."""
+MAX_BUFFERED_WITH_CEPHADM = 400
+"""Its lines say which daemon it restarts. A change of monitors also floods the log with health details."""
 MAX_PER_SECOND = 50
 LONGEST_MESSAGE = 2000
+MAINTENANCE_COMMAND = '"orch host maintenance enter"'
+"""Its audit line has the level debug. Nothing else tells why cephadm is stopping a host's daemons."""
 
 LEVELS = {"DBG": "debug", "INF": "info", "SEC": "sec", "WRN": "warn", "ERR": "error"}
 
@@ -36,8 +40,8 @@ def level_of(text: str) -> str:
 class LogForwarder:
     """Buffers log lines until `payload` is called. `add` is thread-safe.
 
-    Keeps level info and above, except the audit lines of `client` (the agent itself). Lines beyond
-    the rate limit are only counted.
+    Keeps level info and above and MAINTENANCE_COMMAND, except the audit lines of `client` (the agent
+    itself). Lines beyond the rate limit are only counted, except for cephadm's.
     """
 
     def __init__(self, client: str) -> None:
@@ -49,17 +53,21 @@ class LogForwarder:
         self._refilled = time.monotonic()
 
     def add(self, line: LogLine) -> None:
-        if line.level == "debug" or (line.channel == "audit" and self._ours in line.message):
+        if line.level == "debug" and MAINTENANCE_COMMAND not in line.message:
+            return
+        if line.channel == "audit" and self._ours in line.message:
             return
         with self._lock:
             now = time.monotonic()
             grown = self._allowance + (now - self._refilled) * MAX_PER_SECOND
             self._allowance, self._refilled = min(float(MAX_BUFFERED), grown), now
-            if self._allowance < 1 or len(self._lines) >= MAX_BUFFERED:
+            if self._allowance >= 1 and len(self._lines) < MAX_BUFFERED:
+                self._allowance -= 1
+                self._lines.append(line)
+            elif line.channel == "cephadm" and len(self._lines) < MAX_BUFFERED_WITH_CEPHADM:
+                self._lines.append(line)
+            else:
                 self._dropped += 1
-                return
-            self._allowance -= 1
-            self._lines.append(line)
 
     def clear(self) -> None:
         """Drop the buffer: another host forwards these lines."""

@@ -1,0 +1,117 @@
+"""What cephadm is doing to daemons and hosts right now, by the cluster log.
+
+No list of cephadm tells that. It logs when it begins to act on a daemon, but not when it has finished.
+"""
+
+from __future__ import annotations
+
+import re
+import time
+from dataclasses import dataclass, field
+from datetime import datetime
+
+from calamari_api.resources.log_entry import LogEntryRow
+
+from ..cluster.cluster_log import RING_SIZE
+from ..cluster.monitor import ClusterMonitor
+
+CHANNEL = "cephadm"
+LONGEST_ACTION_SECONDS = 60.0
+LONGEST_ENTRY_SECONDS = 150.0
+"""Of entering maintenance. systemd waits up to two minutes for a daemon to stop."""
+SHORTEST_SECONDS = 10.0
+"""An action is listed for so long even if it has ended, so that each reader of the register sees it."""
+OLDEST_LINE_SECONDS = 300.0
+"""Lines are timed by their arrival, since the clocks may differ. This excludes repeated old ones."""
+RECONFIGURED_WITHOUT_RESTART = frozenset(
+    ("mon", "mgr", "mds", "rgw", "crash", "rbd-mirror", "cephfs-mirror", "ceph-exporter")
+)
+"""OSDs are not among them: cephadm 20.2.4 restarts one if the text of its keyring changes."""
+
+_DAEMON_ACTION = re.compile(r"(Deploying|Reconfiguring|Removing) daemon (\S+) (?:on|from) \S+")
+_MAINTENANCE_COMMAND = re.compile(r'"prefix": ?"orch host maintenance enter"')
+_HOSTNAME = re.compile(r'"hostname": ?"([^"]+)"')
+_MAINTENANCE_ENTERED = re.compile(r"maintenance mode request for (\S+) has SET")
+_ORDERLY_STOP = re.compile(r"osd\.(\d+) marked itself down")
+
+
+@dataclass
+class Action:
+    """Its times are monotonic seconds."""
+
+    verb: str
+    began_at: float
+    ends_at: float
+    stopped_osds: set[int] = field(default_factory=set)
+    """The OSDs that have stopped in an orderly way since it began."""
+
+    def finish(self, moment: float) -> None:
+        self.ends_at = min(self.ends_at, max(moment, self.began_at + SHORTEST_SECONDS))
+
+
+class LoggedActions:
+    def __init__(self) -> None:
+        self.on_daemons: dict[str, Action] = {}
+        self.maintenance_commands: dict[str, Action] = {}
+        """By host. cephadm may have refused them, which it does not log."""
+        self.line_count = 0
+        """The lines that cephadm has logged so far."""
+        self._generation = 0
+        self._known_lines: set[str] = set()
+
+    def update(self, monitor: ClusterMonitor) -> None:
+        """Take in the new lines of the log, and drop the actions that have ended."""
+        moment = time.monotonic()
+        if self._generation != monitor.log.generation:
+            self._generation = monitor.log.generation
+            lines = monitor.log.latest(RING_SIZE, "*", "debug")
+            for line in lines:
+                if line.id not in self._known_lines and _is_recent(line):
+                    self._take_in(line, moment)
+            self._known_lines = {line.id for line in lines}
+        self.on_daemons = _unfinished(self.on_daemons, moment)
+        self.maintenance_commands = _unfinished(self.maintenance_commands, moment)
+
+    def _take_in(self, line: LogEntryRow, moment: float) -> None:
+        if line.channel == CHANNEL:
+            self.line_count += 1
+            self._take_in_cephadm_line(line.message, moment)
+        elif line.channel == "audit" and _MAINTENANCE_COMMAND.search(line.message):
+            for host in _HOSTNAME.findall(line.message):
+                command = Action("Entering", moment, moment + LONGEST_ENTRY_SECONDS)
+                self.maintenance_commands[host] = command
+        elif stop := _ORDERLY_STOP.match(line.message):
+            for command in self.maintenance_commands.values():
+                command.stopped_osds.add(int(stop[1]))
+
+    def _take_in_cephadm_line(self, message: str, moment: float) -> None:
+        if found := _DAEMON_ACTION.match(message):
+            verb, daemon = found.groups()
+            # cephadm acts on existing daemons one after the other
+            for action in self.on_daemons.values():
+                action.finish(moment)
+            daemon_type = daemon.partition(".")[0]
+            if verb != "Reconfiguring" or daemon_type not in RECONFIGURED_WITHOUT_RESTART:
+                self.on_daemons[daemon] = Action(verb, moment, moment + LONGEST_ACTION_SECONDS)
+        elif entered := _MAINTENANCE_ENTERED.match(message):
+            command = self.maintenance_commands.get(entered[1])
+            if command:
+                # The health check follows this line
+                command.finish(moment + SHORTEST_SECONDS)
+
+
+def logged_actions(monitor: ClusterMonitor) -> LoggedActions:
+    """Return the actions that are under way. It never blocks."""
+    actions = monitor.view.state(LoggedActions)
+    actions.update(monitor)
+    return actions
+
+
+def _is_recent(line: LogEntryRow) -> bool:
+    if line.stamp is None:
+        return False
+    return time.time() - datetime.fromisoformat(line.stamp).timestamp() < OLDEST_LINE_SECONDS
+
+
+def _unfinished(actions: dict[str, Action], moment: float) -> dict[str, Action]:
+    return {name: action for name, action in actions.items() if moment < action.ends_at}
