@@ -8,6 +8,7 @@ from collections.abc import Callable
 from typing import Any
 
 from . import daemons, heartbeat, maps
+from .gateway_beacons import GatewayBeacons
 from .latency import LatencySampler
 from .mon_client import MonClient
 from .osd_reports import OsdReports
@@ -70,6 +71,7 @@ class Reporter:
         self._pg_changed_at: float | None = None
         """Since when the last summary is known to be outdated."""
         self._osd_reports = OsdReports(client, lambda: time.monotonic())
+        self._gateway_beacons = GatewayBeacons(client, lambda: time.monotonic())
         self._pg_earliest = 0.0
         self._pg_costs = deque([0.0], maxlen=PG_SUMMARY_SAMPLES)
         self._manager_answers = True
@@ -113,6 +115,10 @@ class Reporter:
             self._osd_reports.forget()
         elif keepalive and self._pg_raw:
             self._osd_reports.sample(self._pg_raw)
+        if not (self._manager_answers and monitor.leads):
+            self._gateway_beacons.forget()
+        elif keepalive:
+            self._gateway_beacons.sample(status)
         changed = versions != self._versions
         self._versions = versions
         changes = self._changes(status, versions) if monitor.leads else {}
@@ -130,6 +136,8 @@ class Reporter:
             payload["pg_summary_delay"] = time.monotonic() - self._pg_changed_at
         if self._osd_reports.silent:
             payload["silent_osds"] = self._osd_reports.silent
+        if self._gateway_beacons.silent:
+            payload["silent_gateways"] = self._gateway_beacons.silent
         if monitor.leads:
             payload["status"] = {name: status[name] for name in STATISTICS if name in status}
             if keepalive and self._manager_answers and (sample := self._latency.sample(status)):
