@@ -19,7 +19,7 @@ from ..cluster.sync_objects import SyncType
 from ..cluster.view import ClusterView
 from ..errors import CalamariError, MissingCap, NotReady
 from .check import Check, Outcome, Unknown
-from .facts import IntendedFlags, Managers, Today
+from .facts import NO_WORK, IntendedFlags, Managers, Today, WorkUnderWay
 from .sources import SOURCES, Source
 
 log = logging.getLogger(__name__)
@@ -101,7 +101,13 @@ class Checkup:
         if isinstance(reading.value, Unknown):
             reading.when = None
 
-    def run(self, view: ClusterView, checks: Sequence[Check], intended: IntendedFlags) -> bool:
+    def run(
+        self,
+        view: ClusterView,
+        checks: Sequence[Check],
+        intended: IntendedFlags,
+        work: WorkUnderWay = NO_WORK,
+    ) -> bool:
         """Runs the checks whose facts have changed. Returns whether any outcome has."""
         facts = {kind: it.value for kind, it in self._readings.items()}
         for kind, name in MAPS.items():
@@ -113,7 +119,7 @@ class Checkup:
             if standbys is None
             else Managers(standbys)
         )
-        facts |= {Today: Today(now().date()), IntendedFlags: intended}
+        facts |= {Today: Today(now().date()), IntendedFlags: intended, WorkUnderWay: work}
         has_changed, pause = False, Yielder()
         for check in checks:
             given, before = [facts.get(kind) for kind in check.needs], self._given.get(check)

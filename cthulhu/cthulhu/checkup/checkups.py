@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from math import inf
@@ -25,10 +25,12 @@ from ..errors import Invalid
 from ..monitoring.alerts.measures import Sampled
 from ..persistence import acceptances as table
 from ..persistence.store import Store
+from ..work.claims import Work
 from .catalogue import all_checks
 from .check import SEVERITIES, Check, by_severity
 from .checkup import Checkup
 from .facts import IntendedFlags, Versions
+from .work_facts import WorkFacts
 
 RESOURCES = ("finding", "checkup")
 EVERY = 30.0
@@ -64,7 +66,9 @@ class Checkups:
         store: Store,
         clusters: Callable[[], list[ClusterMonitor]],
         intended_flags: Callable[[str], Collection[str]],
+        work: Callable[[str], Sequence[Work]] = lambda fsid: (),
     ) -> None:
+        self._work = work
         self._store, self._clusters, self._intended_flags = store, clusters, intended_flags
         self._checks = all_checks(config.plugin_path)
         self._accepted: dict[tuple[str, str], Acceptance] = {}
@@ -221,7 +225,8 @@ class Checkups:
                 return  # it was forgotten while its sources were read
             state.ran_at, was_run = time.monotonic(), bool(state.checkup.outcomes)
             intended = IntendedFlags(frozenset(self._intended_flags(cluster.fsid)))
-            if state.checkup.run(cluster.view, self._checks, intended) and was_run:
+            work = cluster.view.state(WorkFacts).read(cluster.view, self._work(cluster.fsid))
+            if state.checkup.run(cluster.view, self._checks, intended, work) and was_run:
                 cluster.view.announce(RESOURCES)
             elif not was_run:
                 cluster.view.announce(["fleet"])

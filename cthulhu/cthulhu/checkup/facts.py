@@ -50,6 +50,21 @@ class IntendedFlags:
 
 
 @dataclass(frozen=True)
+class WorkUnderWay:
+    """What the work in the register declares. It passes, so it is no finding."""
+
+    flags: frozenset[str] = frozenset()
+    """As `Objects.flags` names them."""
+    absent_managers: int = 0
+    absent_mds: int = 0
+    """These two count the daemons that it has stopped, and that will be standbys again."""
+    is_upgrading: bool = False
+
+
+NO_WORK = WorkUnderWay()
+
+
+@dataclass(frozen=True)
 class PoolUsage:
     stored: Mapping[int, int]
     """Bytes by pool id, without replicas."""

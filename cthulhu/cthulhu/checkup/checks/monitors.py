@@ -11,7 +11,7 @@ from ...cluster.crush_spread import HOST, osd_hosts, survived_types
 from ...cluster.maps import MdsMap, MonMap
 from ...cluster.osd_map import OsdMap
 from ..check import DOCS, INFO, WARNING, Found, check
-from ..facts import KeptOsdMaps, Managers, MonitorHosts
+from ..facts import NO_WORK, KeptOsdMaps, Managers, MonitorHosts, WorkUnderWay
 
 MONITORS = f"{DOCS}rados/operations/add-or-rm-mons/#adding-monitors"
 NO_QUORUM = "Without a majority of the monitors, the whole cluster stops."
@@ -85,8 +85,11 @@ def osd_maps_not_trimmed(kept: KeptOsdMaps) -> Iterator[Found]:
     "management of CephFS volumes.",
     f"{DOCS}mgr/administrator/#high-availability",
 )
-def no_standby_manager(managers: Managers, osd_map: OsdMap) -> Iterator[Found]:
-    if not managers.standbys and osd_hosts(osd_map) > 1:
+def no_standby_manager(
+    managers: Managers, osd_map: OsdMap, work: WorkUnderWay | None
+) -> Iterator[Found]:
+    standbys = managers.standbys + (work or NO_WORK).absent_managers
+    if not standbys and osd_hosts(osd_map) > 1:
         yield Found(
             "If the active manager fails, no other can take over",
             "Run a second manager on another host.",
@@ -100,8 +103,9 @@ def no_standby_manager(managers: Managers, osd_map: OsdMap) -> Iterator[Found]:
     f"{DOCS}cephfs/standby/#managing-failover",
     Scope.CEPHFS,
 )
-def no_standby_mds(mds_map: MdsMap, osd_map: OsdMap) -> Iterator[Found]:
-    for system in mds_map.filesystems if osd_hosts(osd_map) > 1 and not mds_map.standbys else ():
+def no_standby_mds(mds_map: MdsMap, osd_map: OsdMap, work: WorkUnderWay | None) -> Iterator[Found]:
+    standbys = len(mds_map.standbys) + (work or NO_WORK).absent_mds
+    for system in mds_map.filesystems if osd_hosts(osd_map) > 1 and not standbys else ():
         states = Counter(it.state for it in system.mdsmap.info.values())
         following = states.pop("up:standby-replay", 0)
         if following < states.total():

@@ -11,7 +11,7 @@ from ...cluster.maps import MonMap
 from ...cluster.osd_map import OsdMap
 from ...cluster.releases import name_of, numbers, version_in
 from ..check import DOCS, ERROR, INFO, WARNING, Found, Unknown, check
-from ..facts import Managers, Options, Today, Versions
+from ..facts import NO_WORK, Managers, Options, Today, Versions, WorkUnderWay
 
 RELEASES = f"{DOCS}releases/"
 UNRECORDED = "17.2.5"
@@ -160,12 +160,12 @@ def exposed_secret(
     "Ceph tests a mixture of versions only for the duration of an upgrade.",
     f"{DOCS}rados/operations/health-checks/#daemon-old-version",
 )
-def mixed_versions(versions: Versions) -> Iterator[Found]:
+def mixed_versions(versions: Versions, work: WorkUnderWay | None) -> Iterator[Found]:
     def daemons(version: str) -> str:
         counts = ((kind, it.get(version)) for kind, it in versions.by_type.items())
         return ", ".join(f"{count} {kind}" for kind, count in counts if count)
 
-    if len(versions.running) > 1:
+    if len(versions.running) > 1 and not (work or NO_WORK).is_upgrading:
         yield Found(
             "These run: " + "; ".join(f"{it} ({daemons(it)})" for it in versions.running),
             "Finish the upgrade, and restart the daemons that still run the older version.",
@@ -179,7 +179,11 @@ def mixed_versions(versions: Versions) -> Iterator[Found]:
     "upgrade.",
     RELEASES,
 )
-def unfinished_upgrade(versions: Versions, osd_map: OsdMap, mon_map: MonMap) -> Iterator[Found]:
+def unfinished_upgrade(
+    versions: Versions, osd_map: OsdMap, mon_map: MonMap, work: WorkUnderWay | None
+) -> Iterator[Found]:
+    if work and work.is_upgrading:
+        return
     oldest = min((numbers(it)[0] for it in versions.by_type.get("osd", ())), default=0)
     if (name := name_of(oldest)) and osd_map.require_osd_release and not osd_map.is_at_least(name):
         yield Found(

@@ -10,8 +10,9 @@ from ...cluster.crush_spread import HOST
 from ...cluster.osd_map import OsdMap
 from ...errors import listed
 from ...rados.flags.scopes import flags_in
+from ...work.objects import flag_name
 from ..check import DOCS, ERROR, INFO, WARNING, Fix, Found, check
-from ..facts import IntendedFlags
+from ..facts import NO_WORK, IntendedFlags, WorkUnderWay
 
 EFFECTS = {
     "pause": "no client can read or write",
@@ -38,14 +39,18 @@ FAILSAFE = 0.97
     f"{DOCS}rados/operations/health-checks/#osdmap-flags",
     Scope.OSD,
 )
-def flag_left_on(osd_map: OsdMap, intended: IntendedFlags | None) -> Iterator[Found]:
-    for it in flags_in(osd_map, HOST):
-        if it.id not in (intended.ids if intended else ()):
+def flag_left_on(
+    osd_map: OsdMap, intended: IntendedFlags | None, work: WorkUnderWay | None
+) -> Iterator[Found]:
+    for flag in flags_in(osd_map, HOST):
+        target = f"osd.{flag.target}" if flag.scope == "osd" else flag.target
+        is_declared = flag_name(flag.flag, target) in (work or NO_WORK).flags
+        if not is_declared and flag.id not in (intended.ids if intended else ()):
             yield Found(
-                f"The flag {it.label} is set, so {EFFECTS[it.flag]}",
+                f"The flag {flag.label} is set, so {EFFECTS[flag.flag]}",
                 "Unset it, or set it again in Calamari with a reason or an end.",
-                it.id,
-                Fix(f"Unset {it.label}", "DELETE", f"flag/{it.id}", None),
+                flag.id,
+                Fix(f"Unset {flag.label}", "DELETE", f"flag/{flag.id}", None),
             )
     for pool in osd_map.pools:
         if names := sorted(pool.flags & {"noscrub", "nodeep-scrub"}):
