@@ -27,16 +27,15 @@ TEST_SECONDS = 60.0
 def send(settings: dict[str, Any], secrets: dict[str, str], message: Message) -> str:
     now, news = time.time(), message.news
 
-    def alert(problem: Problem, ends_at: float) -> dict[str, Any]:
-        return _alert(problem, ends_at, settings, message.labels.get(problem.key, {}))
-
-    alerts = [alert(problem, now) for problem in (*news.ended, *news.replaced)]
-    alerts += [alert(told.problem, now + VALID_SECONDS) for told in news.told]
+    alerts = [_alert(problem, now, settings, message) for problem in (*news.ended, *news.replaced)]
+    alerts += [_alert(told.problem, now + VALID_SECONDS, settings, message) for told in news.told]
     if message.is_test:
-        alerts.append(_own("CalamariTest", "info", message.text.strip(), now + TEST_SECONDS))
+        labels = {"alertname": "CalamariTest", "severity": "info"}
+        alerts.append(_own(labels, message.text.strip(), now + TEST_SECONDS, settings, message))
     elif message.is_working:
+        labels = {"alertname": "CalamariHeartbeat", "severity": "none"}
         summary = "Calamari watches its clusters. This alert always fires"
-        alerts.append(_own("CalamariHeartbeat", "none", summary, now + HEARTBEAT_VALID_SECONDS))
+        alerts.append(_own(labels, summary, now + HEARTBEAT_VALID_SECONDS, settings, message))
     url = secrets["webhook_url"]
     url = url if PATH in url else url.rstrip("/") + PATH
     http.post(url, msgspec.json.encode(alerts), settings, secrets)
@@ -44,7 +43,7 @@ def send(settings: dict[str, Any], secrets: dict[str, str], message: Message) ->
 
 
 def _alert(
-    problem: Problem, ends_at: float, settings: dict[str, Any], labels: dict[str, str]
+    problem: Problem, ends_at: float, settings: dict[str, Any], message: Message
 ) -> dict[str, Any]:
     """Only what stays the same while the problem lasts is a label, apart from the severity."""
     identity = {
@@ -52,8 +51,10 @@ def _alert(
         "problem": problem.name,
         "severity": problem.severity.name.lower(),
         "fsid": problem.fsid or "",
+        "installation": message.installation_for(problem),
     }
-    notes = {f"label_{re.sub(r'[^A-Za-z0-9]', '_', name)}": it for name, it in labels.items()}
+    labels = message.labels.get(problem.key, {})
+    notes = {f"label_{re.sub(r'[^A-Za-z0-9]', '_', name)}": text for name, text in labels.items()}
     notes |= {
         "summary": problem.headline,
         "description": "\n".join(problem.details),
@@ -70,10 +71,15 @@ def _alert(
     return alert | {"generatorURL": link} if link else alert
 
 
-def _own(name: str, severity: str, summary: str, ends_at: float) -> dict[str, Any]:
-    return {
-        "labels": {"alertname": name, "severity": severity},
+def _own(
+    labels: dict[str, str], summary: str, ends_at: float, settings: dict[str, Any], message: Message
+) -> dict[str, Any]:
+    """Return an alert about Calamari itself. Its link shows which installation the label names."""
+    alert = {
+        "labels": labels | {"installation": message.installation},
         "annotations": {"summary": summary},
         "startsAt": iso(from_epoch(time.time())),
         "endsAt": iso(from_epoch(ends_at)),
     }
+    link = link_to(settings, "")
+    return alert | {"generatorURL": link} if link else alert

@@ -7,6 +7,7 @@ import re
 import urllib.error
 import urllib.request
 from collections.abc import Mapping
+from http import HTTPStatus
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -18,6 +19,10 @@ TIMEOUT = 10.0
 MOST_OF_A_REPLY = 200
 _HEADER = re.compile(r"([A-Za-z0-9!#$%&'*+.^_`|~-]+): *([\x20-\x7e]+)")
 _OWN_HEADERS = "host", "content-length", "transfer-encoding", "connection"
+
+
+class BadRequest(NotDelivered):
+    """The receiver has refused this body, and may accept another."""
 
 
 class _NoRedirect(urllib.request.HTTPRedirectHandler):
@@ -65,7 +70,8 @@ def post(
                 error.read(4096).decode(errors="replace"), url, headers, secrets
             )
         status = f"The webhook returned {error.code} {error.reason}"
-        raise NotDelivered(f"{status}: {said}" if said else status) from None
+        failure = BadRequest if error.code == HTTPStatus.BAD_REQUEST else NotDelivered
+        raise failure(f"{status}: {said}" if said else status) from None
 
 
 def _without_secrets(

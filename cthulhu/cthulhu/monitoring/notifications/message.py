@@ -14,7 +14,9 @@ from ...base.clock import from_epoch, iso, now
 from ...events.event import Severity, row_of
 from ...persistence.models import EventRecord
 from ...persistence.notifications import Target
+from .installation import installation_id
 from .news import News
+from .problem import Problem
 
 MAX_SUBJECT = 150
 MAX_PROBLEMS = 20
@@ -40,6 +42,17 @@ class Message:
     """Those of each problem's cluster, by the problem's key."""
     is_working: bool = False
     """Calamari would notice and report a failure now."""
+    severity: Severity = Severity.INFO
+    """That of its worst event or problem; RECOVERY if it has only resolutions."""
+    short_text: str = ""
+    """The text without the problems' details, if it has several problems."""
+    installation: str = ""
+    installations: Mapping[str, str] = field(default_factory=dict)
+    """By key: the installation under which the target already knows a problem."""
+
+    def installation_for(self, problem: Problem) -> str:
+        """Return the installation to name with this problem; empty if it is known without one."""
+        return self.installations.get(problem.key, self.installation)
 
     @property
     def text_with_link(self) -> str:
@@ -62,6 +75,7 @@ def message_of(target: Target, records: Sequence[EventRecord], count: int) -> Me
         count=count,
         events=events,
         link=_link(target, _page_of(worst)),
+        severity=Severity(worst.severity),
     )
 
 
@@ -72,13 +86,14 @@ def message_of_news(target: Target, news: News) -> Message:
     entries += [("RESOLVED", problem) for problem in news.ended]
     if not entries:
         return Message(target.series, "", "", 0, [], news=news)
-    lines = []
+    lines, headlines = [], []
     for word, problem in entries[:MAX_PROBLEMS]:
         since = f"{from_epoch(problem.since):%Y-%m-%d %H:%M:%S} UTC"
         span = f"since {since}"
         if word == "RESOLVED":
             span = f"it began at {since}, {round((now().timestamp() - problem.since) / 60)} minutes ago"
-        lines.append(f"{word}: {_line(problem.headline)} ({span})")
+        headlines.append(f"{word}: {_line(problem.headline)}")
+        lines.append(f"{headlines[-1]} ({span})")
         if word != "RESOLVED":
             planned = [f"This is planned: {problem.planned}"] if problem.planned else []
             lines += [f"  {_line(detail)}" for detail in (*planned, *problem.details)]
@@ -95,14 +110,24 @@ def message_of_news(target: Target, news: News) -> Message:
         events=[],
         link=_link(target, first.page),
         news=news,
+        severity=firing[0].severity if firing else Severity.RECOVERY,
+        short_text="\n".join(headlines) if len(entries) > 1 else "",
     )
 
 
 def test_message(target: Target) -> Message:
     moment = iso(now())
     text = f"{TEST} ({target.name}, {moment}).\n"
-    link = _link(target, "")
-    return Message(f"{target.series}.test.{moment}", "Test", text, 0, [], link, is_test=True)
+    return Message(
+        id=f"{target.series}.test.{moment}",
+        subject="Test",
+        text=text,
+        count=0,
+        events=[],
+        link=_link(target, ""),
+        is_test=True,
+        installation=installation_id(),
+    )
 
 
 def _link(target: Target, page: str) -> str:

@@ -12,6 +12,7 @@ from math import inf
 import gevent
 import msgspec
 from gevent.event import Event
+from msgspec import structs
 
 from ...base.clock import from_epoch
 from ...base.timers import scaled
@@ -19,9 +20,11 @@ from ...errors import NotDelivered
 from ...persistence import notifications as table
 from ...persistence.notifications import PROGRESS, Target
 from ...persistence.store import Store
-from .delivery import deliver
-from .kinds import ALERTMANAGER, HEARTBEAT, sends_events, sends_problems
-from .message import Message, message_of_news
+from . import http, pagerduty
+from .delivery import TIMEOUT, deliver
+from .installation import installation_id
+from .kinds import ALERTMANAGER, HEARTBEAT, PAGERDUTY, sends_events, sends_problems
+from .message import message_of_news
 from .news import News, Told, news_for
 from .problem import Problem, ProblemSource
 from .silences import Silences
@@ -59,6 +62,7 @@ class ProblemWorker:
         self._source = source
         self._silences = silences
         self._clock = clock
+        self._installation = installation_id()
         self._told = msgspec.convert(target.problems, list[Told])
         self._repeated_at = self._failed_at = -inf
         self._wakeup = Event()
@@ -85,11 +89,14 @@ class ProblemWorker:
             return
         problems = [] if target.kind == HEARTBEAT else self._source.open()
         news = news_for(self._told, problems, self._is_wanted, self._source.is_over, now)
+        news.told = self._with_installations(news.told)
         is_working = not self._source.why_not_working()
         is_repeat_due = not 0 <= now - self._repeated_at < REPEAT_SECONDS
         repeats = target.kind == ALERTMANAGER or (target.kind == HEARTBEAT and is_working)
-        if news or (repeats and is_repeat_due):
-            self._send(news, replace(message_of_news(target, news), is_working=is_working), now)
+        if news and target.kind == PAGERDUTY:
+            self._send_singly(news, now)
+        elif news or (repeats and is_repeat_due):
+            self._send(news, is_working, now)
         else:
             self._keep(news)
 
@@ -105,18 +112,70 @@ class ProblemWorker:
             return False
         return self._silences.of_problem(problem, labels) is None
 
-    def _send(self, news: News, message: Message, now: float) -> None:
-        target = self.target
-        labels = {it.problem.key: self._source.labels_of(it.problem.fsid) for it in news.told}
+    def _installations(self) -> dict[str, str]:
+        return {told.problem.key: told.installation for told in self._told}
+
+    def _with_installations(self, entries: list[Told]) -> list[Told]:
+        """Name this installation in new entries. The others must end as they have begun."""
+        known = self._installations()
+        return [
+            structs.replace(told, installation=known.get(told.problem.key, self._installation))
+            for told in entries
+        ]
+
+    def _send(self, news: News, is_working: bool, now: float) -> None:
         try:
-            target.error = deliver(target, replace(message, labels=labels))
+            partial_error = self._deliver(news, is_working)
         except NotDelivered as error:
             self._failed(error)
             return
-        target.last_sent = from_epoch(now)
+        self._keep(news)
+        self._succeeded(now, partial_error)
+
+    def _send_singly(self, news: News, now: float) -> None:
+        """Send one event at a time, and record each that is accepted, so that none is repeated."""
+        former = self._told
+        events = pagerduty.single_events(news)
+        unsent = set(events)
+        failure: NotDelivered | None = None
+        for key, event in events.items():
+            try:
+                self._deliver(event)
+            except http.BadRequest as error:
+                failure = error  # it must not hold up the other events
+            except NotDelivered as error:
+                failure = error
+                break
+            else:
+                unsent.remove(key)
+                known = [told for told in news.told if told.problem.key not in unsent]
+                known += [told for told in former if told.problem.key in unsent]
+                self._keep(replace(news, told=known))
+                self.target.last_sent = from_epoch(now)
+            if self._clock() - now >= TIMEOUT:
+                break  # the next step sends the rest, after any worse problem that has begun since
+        if failure:
+            self._failed(failure)
+        else:
+            self._succeeded(now)
+
+    def _deliver(self, news: News, is_working: bool = False) -> str:
+        """Send the news as one message. Returns and raises as `deliver`."""
+        problems = [told.problem for told in news.told]
+        message = replace(
+            message_of_news(self.target, news),
+            labels={problem.key: self._source.labels_of(problem.fsid) for problem in problems},
+            is_working=is_working,
+            installation=self._installation,
+            installations=self._installations(),
+        )
+        return deliver(self.target, message)
+
+    def _succeeded(self, now: float, partial_error: str = "") -> None:
+        target = self.target
+        target.last_sent, target.error = from_epoch(now), partial_error
         target.attempts, target.next_attempt, target.failing_since = 0, None, None
         self._repeated_at, self._failed_at = now, -inf
-        self._keep(news)
         self._store.later(table.save, target, PROGRESS)
 
     def _keep(self, news: News) -> None:
@@ -151,4 +210,4 @@ class ProblemWorker:
 
 def _identity(told: Told) -> object:
     problem = told.problem
-    return problem.key, problem.severity, problem.subjects, problem.effects, told.subjects
+    return problem.key, problem.severity, problem.subjects, problem.is_present, told.subjects
