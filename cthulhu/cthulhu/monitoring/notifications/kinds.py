@@ -99,7 +99,8 @@ def validated(kind: str, known: Settings, given: NotificationTargetUpdate) -> Se
     elif kind != APPRISE:
         _check_http(kind, found, known, given)
     elif given.webhook_url or not known.public:
-        found.public["address"] = through_apprise.require_valid(given.webhook_url or "")
+        url = given.webhook_url or ""
+        found.public["address"] = through_apprise.require_valid(url, public["address"])
     if given.calamari_url:
         _origin(given.calamari_url, "calamari_url")
     if given.ca_certificate:

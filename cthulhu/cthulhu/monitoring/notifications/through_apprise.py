@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import re
 import subprocess
@@ -29,7 +30,6 @@ SCHEMES = frozenset(
         "gotifys",
         "hassio",
         "hassios",
-        "jira",
         "json",
         "jsons",
         "lark",
@@ -44,8 +44,6 @@ SCHEMES = frozenset(
         "nctalks",
         "ntfy",
         "ntfys",
-        "opsgenie",
-        "pagertree",
         "pbul",
         "pover",
         "prowl",
@@ -54,13 +52,10 @@ SCHEMES = frozenset(
         "rockets",
         "signal",
         "signals",
-        "signl4",
         "slack",
-        "splunk",
         "tgram",
         "threema",
         "twilio",
-        "victorops",
         "vonage",
         "wecombot",
         "whatsapp",
@@ -71,16 +66,29 @@ SCHEMES = frozenset(
     ]
 )
 """Apprise also has services that write to this machine's desktop, logs and devices."""
+FORMER_SCHEMES = frozenset(["jira", "opsgenie", "pagertree", "signl4", "splunk", "victorops"])
+"""Release 2.4.0 allowed these services for incidents, in which Apprise cannot resolve one problem."""
 TIMEOUT = 75.0
 """Its first start compiles some hundred modules."""
 _READS_FILES = re.compile(r"[?&;][^=&;]*(?:template|file|attach|pgp|cert|store)", re.IGNORECASE)
 
 
-def require_valid(url: str) -> str:
-    """Return the URL without its secret part. Raises Invalid."""
+def require_valid(url: str, stored_address: str) -> str:
+    """Return the URL without its secret part. Raises Invalid.
+
+    A target that is stored with one of the former schemes may keep it.
+    """
     scheme = url.partition("://")[0].lower()
+    address = f"{scheme}://…"
+    if scheme in FORMER_SCHEMES and address != stored_address:
+        raise Invalid(
+            f"Apprise cannot resolve a single problem in {scheme}. Use a target of kind "
+            "alertmanager, or the service's own address for email",
+            field="webhook_url",
+        )
+    is_known = scheme in SCHEMES | FORMER_SCHEMES
     # Apprise would take what follows a blank or a comma for a further URL
-    if scheme not in SCHEMES or re.search(r"\s|,\w+://", url) or not url.isprintable():
+    if not is_known or re.search(r"\s|,\w+://", url) or not url.isprintable():
         known = ", ".join(sorted(SCHEMES))
         raise Invalid(f"Must be one URL of Apprise, with one of: {known}", field="webhook_url")
     if _READS_FILES.search(unquote(url)):
@@ -89,27 +97,25 @@ def require_valid(url: str) -> str:
         _run({"url": url})
     except NotDelivered as error:
         raise Invalid(error.detail, field="webhook_url") from None
-    return f"{scheme}://…"
+    return address
 
 
 def send(settings: dict[str, Any], secrets: dict[str, str], message: Message) -> str:
-    is_good = message.subject.startswith(("RESOLVED", "RECOVERY"))
-    is_bad = message.subject.startswith(("ERROR", "CRITICAL"))
-    kind = (
-        "info" if message.is_test else "success" if is_good else "failure" if is_bad else "warning"
-    )
-    _run(
-        {
-            "url": secrets["webhook_url"],
-            "title": without_mentions(f"[Calamari] {message.subject}"),
-            "body": without_mentions(message.text_with_link),
-            "type": kind,
-        }
-    )
+    """Pass the message to the program, as its `Message`. Raises NotDelivered."""
+    fields = {
+        "id": hashlib.sha256(message.id.encode()).hexdigest()[:16],
+        "title": without_mentions(f"[Calamari] {message.subject}"),
+        "text": without_mentions(message.text),
+        "short_text": without_mentions(message.short_text or message.text),
+        "link": without_mentions(message.link),
+        "severity": message.severity.name,
+        "is_test": message.is_test,
+    }
+    _run({"url": secrets["webhook_url"], "message": fields})
     return ""
 
 
-def _run(job: dict[str, str]) -> None:
+def _run(job: dict[str, Any]) -> None:
     """The URL goes to standard input, because other users can see a command line."""
     words = [sys.executable, "-m", f"{__package__}.apprise_program"]
     try:
