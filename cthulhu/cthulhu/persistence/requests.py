@@ -100,6 +100,8 @@ TABLE = Table(
         "user": Column("user"),
         "server": Column("minion_id", nullable=True),
         "attempt": Column("attempt", "number"),
+        "object_type": Column("params__about__0", nullable=True, sortable=False),
+        "object_id": Column("params__about__1", nullable=True, sortable=False),
     },
 )
 

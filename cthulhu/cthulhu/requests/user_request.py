@@ -140,7 +140,9 @@ def row_of(record: UserRequestRecord) -> RequestListedRow:
     state = State(record.state)
     finished = not TRANSITIONS[state]
     share = None if finished else (record.progress or {}).get("share")
-    about = [*((record.params or {}).get("about") or []), None, None]
+    plan = record.params or {}
+    about = [*(plan.get("about") or []), None, None]
+    command_names = [name for name, _ in plan.get("commands") or []]
     return RequestListedRow(
         id=record.id,
         state="complete" if finished else "submitted",
@@ -160,4 +162,5 @@ def row_of(record: UserRequestRecord) -> RequestListedRow:
         progress=Progress(*share) if share else None,
         object_type=about[0],
         object_id=about[1],
+        command_names=list(dict.fromkeys(command_names)),
     )

@@ -22,7 +22,8 @@ export const replaceQueries = {
   ended: (fsid: string, id: number) =>
     readResource(fsid, "request", {
       query: {
-        headline__contains: `osd.${id}`,
+        object_type: "osd",
+        object_id: String(id),
         phase: "complete",
         since: new Date(Math.floor(Date.now() / HOUR) * HOUR - RECENT).toISOString(),
         page_size: 100,
@@ -33,11 +34,9 @@ export const replaceQueries = {
 
 /** The request that destroyed this OSD for a replacement, unless the new disk is being replaced too. */
 export function lastDestroyed(rows: readonly RequestRow[] | undefined, id: number): RequestRow | undefined {
-  const last = rows?.find(
-    (row) =>
-      row.object_type === "osd" && row.object_id === String(id) && /^(Destroying |Marking .* out)/.test(row.headline),
-  );
-  return last?.headline.startsWith("Destroying ") ? last : undefined;
+  const own = rows?.filter((row) => row.object_type === "osd" && row.object_id === String(id));
+  const last = own?.find((row) => row.command_names.includes("osd destroy") || row.command_names.includes("osd out"));
+  return last?.command_names.includes("osd destroy") ? last : undefined;
 }
 
 /**
