@@ -120,7 +120,7 @@ def test_a_request_can_be_cancelled_and_stays_so(running_cthulhu: CthulhuProcess
     assert identifier in [one["id"] for one in listed]
 
 
-def test_a_request_is_found_by_its_object_and_names_its_commands(
+def test_a_request_is_found_by_its_object_and_names_its_command(
     running_cthulhu: CthulhuProcess,
 ) -> None:
     minion_that_does_it(running_cthulhu)
@@ -128,7 +128,7 @@ def test_a_request_is_found_by_its_object_and_names_its_commands(
         running_cthulhu.rpc.update("osd", osd, {"in": False}, fsid=FSID).decode()["request_id"]
         for osd in ("1", "2")
     ]
-    query = [("object_type__eq", "osd"), ("object_id__eq", "1")]
+    query = [("object_type__eq", "osd"), ("object_id__eq", "1"), ("command_name__eq", "osd out")]
     rows = running_cthulhu.rpc.list("request", fsid=FSID, query=query).decode()
-    names = {row["id"]: row["command_names"] for row in rows if row["id"] in identifiers}
-    assert names == {identifiers[0]: ["osd out"]}
+    names = {row["id"]: row["command_name"] for row in rows if row["id"] in identifiers}
+    assert names == {identifiers[0]: "osd out"}

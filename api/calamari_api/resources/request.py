@@ -52,8 +52,8 @@ class RequestListedRow(msgspec.Struct):
     """The resource that it changes, such as `pool`"""
     object_id: str | None
     """null if it does not change a single object, or creates one"""
-    command_names: list[str]
-    """The names of its initial commands, each once and without arguments, such as `osd out`"""
+    command_name: str | None
+    """The name of its first command, without the arguments, such as `osd out`"""
 
 
 class RequestCall(msgspec.Struct, omit_defaults=True):

@@ -102,6 +102,7 @@ TABLE = Table(
         "attempt": Column("attempt", "number"),
         "object_type": Column("params__about__0", nullable=True, sortable=False),
         "object_id": Column("params__about__1", nullable=True, sortable=False),
+        "command_name": Column("params__commands__0__0", nullable=True, sortable=False),
     },
 )
 

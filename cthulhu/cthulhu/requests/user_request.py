@@ -142,7 +142,7 @@ def row_of(record: UserRequestRecord) -> RequestListedRow:
     share = None if finished else (record.progress or {}).get("share")
     plan = record.params or {}
     about = [*(plan.get("about") or []), None, None]
-    command_names = [name for name, _ in plan.get("commands") or []]
+    commands = plan.get("commands")
     return RequestListedRow(
         id=record.id,
         state="complete" if finished else "submitted",
@@ -162,5 +162,5 @@ def row_of(record: UserRequestRecord) -> RequestListedRow:
         progress=Progress(*share) if share else None,
         object_type=about[0],
         object_id=about[1],
-        command_names=list(dict.fromkeys(command_names)),
+        command_name=commands[0][0] if commands else None,
     )

@@ -20,12 +20,12 @@ describe("the replacement of a disk", () => {
   });
 
   it("remembers only what destroyed this very OSD", () => {
-    const request = (object_id: string, ...command_names: string[]) =>
-      ({ object_type: "osd", object_id, command_names }) as RequestRow;
+    const request = (object_id: string, command_name: string) =>
+      ({ object_type: "osd", object_id, command_name }) as RequestRow;
     const rows = [request("1", "osd in"), request("12", "osd destroy"), request("1", "osd destroy")];
     expect(lastDestroyed(rows, 1)).toBe(rows[2]);
     expect(lastDestroyed(rows, 2)).toBeUndefined();
-    expect(lastDestroyed([request("1", "osd out", "osd crush reweight"), ...rows], 1)).toBeUndefined();
+    expect(lastDestroyed([request("1", "osd out"), ...rows], 1)).toBeUndefined();
   });
 
   it("proposes the place of the old disk only where there was one", () => {

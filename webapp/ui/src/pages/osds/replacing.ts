@@ -35,8 +35,8 @@ export const replaceQueries = {
 /** The request that destroyed this OSD for a replacement, unless the new disk is being replaced too. */
 export function lastDestroyed(rows: readonly RequestRow[] | undefined, id: number): RequestRow | undefined {
   const own = rows?.filter((row) => row.object_type === "osd" && row.object_id === String(id));
-  const last = own?.find((row) => row.command_names.includes("osd destroy") || row.command_names.includes("osd out"));
-  return last?.command_names.includes("osd destroy") ? last : undefined;
+  const last = own?.find((row) => row.command_name === "osd destroy" || row.command_name === "osd out");
+  return last?.command_name === "osd destroy" ? last : undefined;
 }
 
 /**
