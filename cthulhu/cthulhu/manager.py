@@ -16,6 +16,7 @@ from .fleet.labels import Labels
 from .fleet.overview import Fleet
 from .foreign_orchestrator.clusters import ForeignClusters
 from .foreign_orchestrator.listed_work import CephadmWork
+from .foreign_orchestrator.watch import CephadmWatch
 from .history.history import History
 from .incidents.incidents import Incidents
 from .maintenance.keeper import MaintenanceKeeper
@@ -49,8 +50,8 @@ from .orchestrator.hosts import HostInventory
 from .orchestrator.package_versions import Sources
 from .orchestrator.stops import Stops
 from .persistence.store import Store
-from .problems.of_schedules import of_schedules
-from .problems.of_server import ServerWatch
+from .problems.schedules import schedule_signs
+from .problems.server import ServerWatch
 from .problems.watch import ProblemWatch
 from .provisioning.agents import AgentKeeper
 from .provisioning.diamond import DiamondKeeper
@@ -149,7 +150,7 @@ class Manager(Core):
             lambda fsid: {row.osd for row in resources["osd_removal"].list(self, fsid, {})},
         )
         self.surveys = Surveys(config, self.clusters, self.movements.ledger_of)
-        self.checkups = Checkups(config, store, self.clusters, self._intended_flags)
+        self.checkups = Checkups(config, store, self.clusters, self._intended_flags, self.work.of)
         self.history = History(store, self.cluster)
         self.incidents = Incidents(
             config, store, eventer, self.cluster_table, self.hosts, self.work
@@ -164,15 +165,13 @@ class Manager(Core):
             self.cluster_table,
             self.gateway,
             eventer,
-            requests,
             self.work,
             ServerWatch(config, store, self.gateway, self.notifier),
             self.notifier,
             self.alerts,
             self.incidents,
             self.labels.of,
-            lambda fsid: bool(self.hosts.all(fsid)),
-            [partial(of_schedules, self.rbd_schedules, fs_schedules)],
+            [partial(schedule_signs, self.rbd_schedules, fs_schedules)],
         )
         self.fleet = Fleet(
             self.labels,
@@ -200,6 +199,7 @@ class Manager(Core):
         finders.register()
         owners.register()
         CephadmWork(self.foreign).register()
+        CephadmWatch(self.foreign).register(self.hooks)
         # A feature comes after those that it depends on
         for feature in (
             *(self.connections, self.protection),

@@ -12,6 +12,7 @@ from cthulhu.cluster.monitor import ClusterMonitor
 from cthulhu.incidents import investigation, judging
 from cthulhu.incidents.latency import LatencyWatch
 from cthulhu.work.claims import HOST, Absence, Claim, Work
+from cthulhu.work.objects import Objects
 from cthulhu.work.register import Source
 from tests.fixtures.service.fake_hosts import wait_for
 from tests.fixtures.web.two_clusters import OURS, THEIRS, get
@@ -65,6 +66,7 @@ def test_a_planned_incident_names_its_work_and_is_not_announced(two, monkeypatch
         headline=f"Reservation of {host}",
         user="alice",
         claims=[Claim(HOST, host)],
+        acts_on=Objects.of(hosts=[host]),
         absence=Absence(host),
     )
     two.manager.work.sources.append(Source(Kind.RESERVATION, lambda _: [work], lambda: [OURS]))
@@ -99,8 +101,10 @@ def test_contact_that_is_lost_for_long_is_recorded_once_with_its_times(two, monk
     assert lost.span in after["notes"][0]
 
 
-def test_trouble_is_the_signs_of_latency_that_are_present_now(two, monkeypatch):
-    trouble = two.manager.incidents.trouble
+def test_slowness_is_the_signs_of_latency_that_are_present_now(two, monkeypatch):
+    def trouble(fsid):
+        return [text for _, text in two.manager.incidents.slowness(fsid)]
+
     assert trouble(OURS) == trouble("no such cluster") == []
     two.open_incident(OURS)
     assert trouble(OURS) == [], "a health check is no such sign"

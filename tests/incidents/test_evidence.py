@@ -116,7 +116,8 @@ class Manager:
         self.asked += 1
         if request["prefix"] == "osd pool stats":
             rates = {"read_op_per_sec": 2, "write_op_per_sec": 3, "write_bytes_sec": 99}
-            return 0, json.dumps([{"pool_id": 1, "client_io_rate": rates, "recovery_rate": {}}]), ""
+            pool = {"pool_id": 1, "client_io_rate": rates, "recovery_rate": {}}
+            return 0, json.dumps([pool]).encode(), ""
         ages = {
             "osd_stats_sum": {"op_queue_age_hist": {"histogram": [0] * 9 + [1] + [0] * 22 + [1]}}
         }

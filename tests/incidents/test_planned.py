@@ -7,11 +7,12 @@ from dataclasses import replace
 import msgspec
 import pytest
 
-from calamari_api.resources.work import Kind, State
+from calamari_api.resources.work import Kind
 from cthulhu.incidents.anonymous import Anonymizer, names_of_work
-from cthulhu.incidents.planned import record_work
 from cthulhu.incidents.record import Incident, LostContact
-from cthulhu.work.claims import Absence, Work
+from cthulhu.work.claims import Work
+from cthulhu.work.objects import NO_OBJECTS, Objects
+from cthulhu.work.planned import record_work
 
 from .cases import OPENED, case, diagnosed, logged, osd_map, slow_disk, went_down
 
@@ -20,10 +21,11 @@ RESERVATION = Work(
     object="1",
     headline="Reservation of bee",
     user="alice",
-    absence=Absence("bee", ["mon.bee", "mgr.bee"]),
+    acts_on=Objects.of(hosts=["bee"], daemons=["mon.bee", "mgr.bee"]),
 )
-UPGRADE = Work(kind=Kind.UPGRADE, object="ceph", headline="Upgrade to Ceph 20.2.4")
-REMOVAL = Work(kind=Kind.OSD_REMOVAL, object="4", headline="Removal of osd.4")
+OSD_4 = Objects.of(daemons=["osd.4"])
+UPGRADE = Work(kind=Kind.UPGRADE, object="ceph", headline="Upgrade to Ceph 20.2.4", acts_on=OSD_4)
+RESTART = Work(kind=Kind.REQUEST, object="1", headline="Restarting osd.4", acts_on=OSD_4)
 PLANNED = "This is planned: daemons were down for 'Reservation of bee' by alice."
 ORDERLY = "OSDs were stopped in an orderly way. No work in Calamari is recorded as the reason."
 
@@ -67,16 +69,16 @@ def test_a_reserved_host_s_monitor_and_manager_are_no_suspects_and_others_are():
         (during(), (3, 4, 5)),
         (during(RESERVATION), (3, 4, 5, 9)),
         (during(RESERVATION, since=100), (3, 4, 5)),
-        (during(replace(RESERVATION, absence=None)), (3, 4, 5)),
-        (during(replace(UPGRADE, state=State.PAUSED)), (4,)),
-        (during(REMOVAL), (5,)),
+        (during(replace(RESERVATION, acts_on=NO_OBJECTS)), (3, 4, 5)),
+        (during(UPGRADE), (5,)),
+        (during(RESTART), (5,)),
     ],
 )
 def test_an_orderly_stop_that_no_work_explains_is_not_called_planned(incident, osds):
     assert conclusion(incident, **stopped(*osds)) == ORDERLY
 
 
-@pytest.mark.parametrize("work", [UPGRADE, REMOVAL])
+@pytest.mark.parametrize("work", [UPGRADE, RESTART])
 def test_work_that_stops_single_osds_explains_a_stop_and_not_a_failure(work):
     assert work.name in conclusion(during(work), **stopped(4))
     assert "suspect is osd.4" in conclusion(during(work), changes=went_down(4), down=[4])

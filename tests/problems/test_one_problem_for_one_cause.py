@@ -1,170 +1,199 @@
-"""What a target hears as signs come and go. The clock and the cluster's facts are made up."""
+"""What a pager hears as the model's daemons fail and return."""
 
 from __future__ import annotations
 
-from dataclasses import replace
+import time
 
-import msgspec
+import pytest
 
-from calamari_api.resources.work import Kind, State
-from cthulhu.cluster.maps import HealthCheck
+from cthulhu.base.clock import now
 from cthulhu.events.event import Severity
-from cthulhu.monitoring.notifications.news import news_for
-from cthulhu.problems.grouping import Facts, problems_of
-from cthulhu.problems.outages import Outage
-from cthulhu.problems.planned import Planned
-from cthulhu.problems.signs import Role, Sign
-from cthulhu.problems.tracker import Tracker
-from cthulhu.work.claims import FLAG, Absence, Claim, Work
+from cthulhu.fleet.concerns import as_concern
+from cthulhu.persistence.alerts import Alert, Rule
+from tests.fixtures.orchestrator.model import FSID
 
-RESERVED = Work(
-    kind=Kind.RESERVATION,
-    object="1",
-    headline="Reservation of a",
-    absence=Absence("a"),
-    claims=[Claim(FLAG, "noout on host a")],
-)
-DEGRADED, CRASH = ("check PG_DEGRADED", Role.OF_ABSENCE), ("check RECENT_CRASH", Role.OF_FAULT)
-BLOCKED = "blocked", Role.OF_ABSENCE, Severity.CRITICAL
+from .model import check
+
+pytestmark = pytest.mark.thorough
+
+DEAD_DISK = "Redundancy is reduced: osd.1 on n2 is down"
 
 
-def down(host, *osds, name=""):
-    return Outage(name or f"host/{host}", {f"osd.{osd}": host for osd in osds})
+@pytest.fixture
+def ceph(pager):
+    """Its OSDs stay in while they are down."""
+    pager.report.ignored = {"OSDMAP_FLAGS"}
+    pager.site.ceph.cluster_flags.add("noout")
+    return pager.site.ceph
 
 
-class Night:
-    """A target with `skip_expected`."""
-
-    def __init__(self):
-        self.now, self.tracker, self.told = 0.0, Tracker(), []
-        self._began = {}
-
-    def passes(self, seconds, *outages, signs=(), work=(), is_known=True):
-        """Return what the target hears while this state lasts."""
-        names = [it.name for it in outages] + [sign[0] for sign in signs]
-        self._began = {name: self._began.get(name, self.now) for name in names}
-        heard = []
-        for _ in range(seconds // 5):
-            self.now += 5
-            made = [
-                Sign(name, name, *(severity or [Severity.WARNING]), role, self._began[name])
-                for name, role, *severity in signs
-            ]
-            planned = Planned(work, {}, False)
-            facts = Facts(outages, self._began, made, work, planned, None, self.now)
-            self.tracker.update(problems_of(facts), lambda _: is_known, self.now, self.now)
-            news = news_for(
-                self.told,
-                self.tracker.open(),
-                lambda problem: not problem.planned,
-                lambda problem: not self.tracker.may_continue(problem),
-                self.now,
-            )
-            self.told = news.told
-            for word in ("begun", "worse", "ended"):
-                heard += [f"{word} {problem.name}" for problem in getattr(news, word)]
-        return heard
+@pytest.fixture
+def dead_disk(pager, ceph):
+    ceph.stop("osd.1")
+    assert pager.wait(600) == [f"begun: {DEAD_DISK}"]
 
 
-def test_a_slow_disk_that_dies_and_its_recovery_are_one_problem():
-    night, slow = Night(), ("check SLOW_OPS", Role.OF_ABSENCE)
-    assert night.passes(40, signs=[slow]) == ["begun service"]
-    assert night.passes(200, down("a", 1), signs=[slow, DEGRADED, CRASH]) == []
-    assert night.passes(600, signs=[DEGRADED]) == []
-    assert night.passes(130) == ["ended service"]
+def test_a_dead_disk_and_its_recovery_are_one_problem(pager, ceph, dead_disk):
+    ceph.is_frozen = True
+    ceph.start_host("n2")
+    assert pager.wait(600) == []
+    title = "Redundancy is reduced: PGs are recovering after osd.1 on n2 was down"
+    assert pager.problems()["host/n2"].title == title
+    ceph.is_frozen = False
+    assert pager.wait(200) == [f"ended: {DEAD_DISK}"]
 
 
-def test_what_lasts_a_moment_is_not_told_unless_it_keeps_returning():
-    night = Night()
-    assert night.passes(10, down("a", 1)) + night.passes(200) == []
-    heard = [line for _ in range(8) for line in night.passes(10, down("a", 1)) + night.passes(100)]
-    assert heard + night.passes(300) == ["begun host/a", "ended host/a"]
+def test_a_disk_that_is_marked_out_ends_when_its_data_has_recovered(pager):
+    pager.site.ceph.is_frozen = True
+    pager.site.ceph.stop("osd.1")
+    assert pager.wait(600) == [f"begun: {DEAD_DISK}"]
+    assert pager.site.ceph.marked_out == [1]
+    pager.site.ceph.is_frozen = False
+    assert pager.wait(200) == [f"ended: {DEAD_DISK}"]
 
 
-def test_a_second_host_is_a_second_problem_and_each_ends_by_itself():
-    night = Night()
-    assert night.passes(600, down("a", 1), signs=[DEGRADED]) == ["begun host/a"]
-    assert night.passes(60, down("a", 1), down("b", 2), signs=[DEGRADED]) == ["begun host/b"]
-    assert night.passes(200, down("b", 2), signs=[DEGRADED]) == ["ended host/a"]
+def test_what_lasts_a_moment_is_not_told_unless_it_keeps_returning(pager):
+    def flap(seconds_up):
+        pager.report.down.add("osd.9")
+        heard = pager.wait(12)
+        pager.report.down.clear()
+        return heard + pager.wait(seconds_up)
+
+    assert flap(200) == []
+    heard = [line for _ in range(8) for line in flap(100)] + pager.wait(300)
+    assert heard == ["begun: osd.9 on n9 is down", "ended: osd.9 on n9 is down"]
 
 
-def test_two_hosts_that_fail_together_end_one_by_one():
-    night = Night()
-    heard = night.passes(60, down("a", 1), down("b", 2), signs=[DEGRADED])
-    assert heard == ["begun host/a", "begun host/b"]
-    assert night.passes(200, down("b", 2), signs=[DEGRADED]) == ["ended host/a"]
+def test_a_dead_host_is_one_problem_with_all_that_follows(pager, ceph):
+    ceph.stop_host("n3")
+    assert pager.wait(100) == ["begun: Redundancy is reduced: the host n3 is down"]
+    pager.report.late.add("n3")
+    pager.report.checks["CEPHADM_HOST_CHECK_FAILED"] = check("1 host", "host n3 (::1) failed check")
+    assert pager.wait(100) == []
+    (problem,) = pager.problems().values()
+    assert problem.checks > {"MON_DOWN", "MDS_INSUFFICIENT_STANDBY", "CEPHADM_HOST_CHECK_FAILED"}
 
 
-def test_a_host_that_turns_into_its_rack_stays_one_problem_and_gets_worse():
-    night, rack = Night(), down("a", 1, 2, name="rack/r")
-    assert night.passes(60, down("a", 1)) == ["begun host/a"]
-    assert night.passes(60, rack, signs=[BLOCKED]) == ["worse host/a"]
-    assert night.passes(200, down("b", 2)) == []
-    assert night.passes(200) == ["ended host/a"]
+def test_a_rack_is_one_problem(pager, ceph):
+    ceph.stop_host("n5")
+    ceph.stop_host("n6")
+    assert pager.wait(60) == ["begun: Redundancy is reduced: the rack r2 is down"]
 
 
-def test_a_further_osd_of_the_same_host_is_told_later():
-    night = Night()
-    night.passes(600, down("a", 1))
-    assert night.passes(30, down("a", 1, 2)) == ["worse host/a"]
+@pytest.mark.parametrize("seconds", [40, 7 * 86400])
+def test_a_later_failure_on_the_same_host_has_its_own_title_and_time(pager, seconds):
+    pager.report.down.add("osd.8")
+    pager.wait(40)
+    pager.site.clock.now += seconds
+    pager.wait(40)
+    pager.report.down.add("osd.9")
+    began_at = time.time()
+    assert pager.wait(32) == ["begun: osd.9 on n9 is down"]
+    assert pager.problems()["host/n9/2"].since == pytest.approx(began_at, abs=5)
 
 
-def test_an_old_crash_report_is_no_part_of_a_new_outage():
-    night = Night()
-    assert night.passes(600, signs=[CRASH]) == ["begun check/RECENT_CRASH"]
-    assert night.passes(600, down("a", 1), signs=[CRASH]) == ["begun host/a"]
+def test_the_managers_die_while_a_disk_is_dead(pager, ceph, dead_disk):
+    ceph.stop("mgr.n1")
+    ceph.stop("mgr.n4")
+    assert pager.wait(32) == ["begun: no active mgr (MGR_DOWN)"]
 
 
-def test_a_flag_is_no_part_of_an_outage_and_does_not_keep_it_open():
-    night, flag = Night(), ("check OSDMAP_FLAGS", Role.OWN)
-    heard = night.passes(60, down("a", 1), signs=[flag, BLOCKED])
-    assert heard == ["begun host/a", "begun check/OSDMAP_FLAGS"]
-    assert night.passes(200, signs=[flag]) == ["ended host/a"]
+def test_a_second_disk_that_blocks_io_says_so_and_ends_by_itself(pager, ceph, dead_disk):
+    second = next(osd for pg in ceph.pgs.values() if 1 in pg.holders for osd in pg.holders[1:])
+    title = f"I/O is blocked: osd.{second} on n{second + 1} is down"
+    ceph.stop(f"osd.{second}")
+    assert pager.wait(200) == [f"begun: {title}"]
+    ceph.start_host(f"n{second + 1}")
+    assert pager.wait(300) == [f"ended: {title}"]
 
 
-def test_an_old_outage_is_listed_again_right_after_a_restart():
-    night = Night()
-    night.passes(60, down("a", 1))
-    night.tracker = Tracker()
-    assert night.passes(10, down("a", 1)) == []
-    assert [problem.name for problem in night.tracker.open()] == ["host/a"]
+def test_the_older_of_two_dead_disks_ends_by_itself(pager, ceph, dead_disk):
+    ceph.stop("osd.0")
+    assert len(pager.wait(600)) == 1
+    ceph.start_host("n2")
+    assert pager.wait(300) == [f"ended: {DEAD_DISK}"]
 
 
-def test_nothing_ends_while_the_cluster_is_out_of_contact():
-    night = Night()
-    night.passes(60, down("a", 1))
-    assert night.passes(900, is_known=False) == []
-    assert night.passes(130) == ["ended host/a"]
+def test_a_pool_that_wants_too_many_replicas_is_no_effect_of_a_dead_disk(pager, ceph, dead_disk):
+    pager.site.by_hand("osd pool set", pool="data", var="size", val="4")
+    (line,) = pager.wait(32)
+    assert line.startswith("begun: Redundancy is reduced: ")
+    assert "of 6 PGs of the pool data" in line
 
 
-def test_a_reserved_host_and_its_recovery_are_quiet():
-    night = Night()
-    assert night.passes(600, down("a", 1), signs=[DEGRADED], work=[RESERVED]) == []
-    assert night.passes(10, down("a", 1), signs=[DEGRADED]) == []
-    assert night.passes(300, signs=[DEGRADED]) + night.passes(400) == []
+def test_a_pool_at_its_quota_is_no_effect_of_a_dead_disk(pager, ceph, dead_disk):
+    ceph.pools[1].flags_names = "full,full_quota"
+    pager.report.checks["POOL_FULL"] = check("1 pool(s) full", "pool 'data' is full (quota)")
+    assert pager.wait(32) == ["begun: I/O is blocked: 1 pool(s) full (POOL_FULL)"]
 
 
-def test_a_reserved_host_is_told_if_it_is_overdue_or_blocks_io():
-    overdue = replace(RESERVED, state=State.NEEDS_PERSON)
-    for signs, work in (([], overdue), ([BLOCKED], RESERVED)):
-        night = Night()
-        night.passes(100, down("a", 1), work=[RESERVED])
-        assert night.passes(25, down("a", 1), signs=signs, work=[work]) == ["begun host/a"]
+def test_a_critical_alert_is_not_blocked_io(pager, dead_disk):
+    measure = {"scope": "osd", "measure": "latency", "condition": "above", "threshold": 0.1}
+    rule = Rule(
+        id=1, name="Slow", severity=Severity.CRITICAL, lasting=0, fsid=None, enabled=True, **measure
+    )
+    pager.alerts = [
+        (rule, Alert(rule=1, fsid=FSID, object="3", since=now(), value=2.0, seen=now()))
+    ]
+    (line,) = pager.wait(32)
+    assert line.startswith("begun: Slow: OSD ceph.3")
+    assert {as_concern(problem).topic for problem in pager.problems().values()} == {
+        "outage",
+        "alert",
+    }
 
 
-def test_a_failure_beside_a_reserved_host_is_one_problem():
-    night, contested = Night(), replace(RESERVED, state=State.NEEDS_PERSON)
-    night.passes(100, down("a", 1), signs=[DEGRADED], work=[RESERVED])
-    both = down("a", 1), down("b", 2)
-    heard = night.passes(5, *both, signs=[DEGRADED], work=[RESERVED])
-    assert heard + night.passes(100, *both, signs=[DEGRADED], work=[contested]) == ["begun host/b"]
+def test_an_object_that_drops_out_of_a_truncated_list_is_not_resolved(pager):
+    def late_scrubs(pool):
+        lines = [f"pg {pool}.{number:x} not scrubbed since 2026" for number in range(50)]
+        pager.report.checks["PG_NOT_SCRUBBED"] = check("99 pgs not scrubbed in time", *lines)
+        return [line.partition(":")[0] for line in pager.wait(200)]
+
+    assert late_scrubs(1) + late_scrubs(99) + late_scrubs(1) == ["begun", "begun"]
 
 
-def test_only_the_flags_that_work_holds_are_planned():
-    def check(summary, *lines):
-        given = {"summary": {"message": summary}, "detail": [{"message": it} for it in lines]}
-        return Planned([RESERVED], {}, False).of_flags(msgspec.convert(given, HealthCheck))
+def test_nothing_else_ends_while_the_cluster_is_out_of_contact(pager, ceph, dead_disk):
+    pager.lost_at = time.time()
+    ceph.start_host("n2")
+    assert pager.wait(900) == ["begun: The cluster is out of contact"]
+    pager.lost_at = None
+    assert pager.wait(32) == ["ended: The cluster is out of contact"]
+    assert pager.wait(100) == [f"ended: {DEAD_DISK}"]
 
-    assert check("1 OSDs or CRUSH nodes have flags set", "host a has flags noout") == RESERVED
-    assert check("2 have flags set", "host a has flags noout", "osd.3 has flags noout") is None
-    assert check("noout flag(s) set") is None
+
+def test_a_restart_changes_nothing(pager, ceph, dead_disk):
+    pager.report.checks["OSD_NEARFULL"] = check("1 nearfull", "osd.3 is near full")
+    pager.wait(600)
+    pager.report.checks["OSD_NEARFULL"] = check("2", "osd.3 is near full", "osd.4 is near full")
+    pager.wait(600)
+    before = {name: problem.row() for name, problem in pager.problems().items()}
+    pager.is_running = False
+    pager.wait(600)
+    pager.restart()
+    assert pager.wait(600) == []
+    assert {name: problem.row() for name, problem in pager.problems().items()} == before
+
+
+def test_a_disk_that_returns_and_fails_again_while_the_server_is_down_is_news(
+    pager, ceph, dead_disk
+):
+    pager.is_running = False
+    ceph.start_host("n2")
+    pager.wait(300)
+    ceph.stop("osd.1")
+    pager.wait(20)
+    pager.restart()
+    assert sorted(pager.wait(32)) == [f"begun: {DEAD_DISK}", f"ended: {DEAD_DISK}"]
+
+
+@pytest.mark.parametrize("seconds_between_restarts", [8, 100])
+def test_the_second_loss_of_a_cluster_is_news_across_restarts(pager, seconds_between_restarts):
+    pager.lost_at = time.time()
+    heard = pager.wait(100)
+    pager.lost_at = None
+    for _ in range(5):
+        pager.restart()
+        heard += pager.wait(seconds_between_restarts)
+    pager.lost_at = time.time()
+    heard += pager.wait(60)
+    assert [line.partition(":")[0] for line in heard] == ["begun", "ended", "begun"]

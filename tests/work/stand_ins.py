@@ -99,6 +99,7 @@ class Monitor:
         self.view = ClusterView(fsid, name, self, servers, self)
         self.view.why_stale = lambda kind: "There is no contact" if self.is_lost else None
         self.view.manager_contact = SimpleNamespace(doubt=None)
+        self.log = SimpleNamespace(generation=0)
         self.slowness = 0.0
         """The share of answers that arrive a tick late."""
         self._epoch = None

@@ -8,7 +8,7 @@ from collections import Counter
 import pytest
 from msgspec.structs import replace
 
-from cthulhu.fleet import overview
+from cthulhu.fleet import concerns, notes
 from tests.fixtures.orchestrator.model import FSID
 
 from .model_ceph import HOSTS
@@ -30,7 +30,7 @@ def test_a_failure_halts_the_series_until_it_is_resumed(site, function):
     site.failing = {function}
     path = roll(site, hosts=["n2", "n6"], return_within=120)
     assert "E: no" in until(site, path, "halted")["status"]
-    attention = map(overview._of_work, site.manager.work.of(site.monitor.fsid))
+    attention = concerns.as_attention(notes.work_note("", work) for work in site.work())
     assert "warning" in [
         item.urgency for item in attention if item.text.startswith("Rolling reboot")
     ]

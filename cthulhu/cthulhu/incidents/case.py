@@ -13,9 +13,9 @@ from calamari_api.resources.incident import TimelineEntry
 
 from ..cluster.audit_log import LoggedCommand, author
 from ..monitoring.health.affected import affected
+from ..work.planned import PlannedWork
 from .evidence import Crash, Failure, Round
 from .layout import Layout
-from .planned import PlannedWork
 from .wording import names_of
 
 LEAD = 60.0

@@ -9,7 +9,7 @@ from __future__ import annotations
 import logging
 import time
 from collections import Counter
-from collections.abc import Collection, Container, Sequence
+from collections.abc import Collection, Container, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import timedelta
@@ -34,8 +34,9 @@ from ..events.eventer import Eventer
 from ..orchestrator.hosts import HostInventory
 from ..persistence import incidents as table
 from ..persistence.store import Store
+from ..work.planned import record_work
 from ..work.register import Register
-from . import planned, signs
+from . import signs
 from .background_work import BackgroundWork
 from .case import LEAD
 from .collector import checks_of
@@ -119,13 +120,20 @@ class Incidents:
         current = self._open.get(fsid)
         return current.incident.row(current.number, hidden) if current and current.number else None
 
-    def trouble(self, fsid: str) -> list[str]:
-        """Return the open incident's signs of latency that are present now. It never blocks."""
-        cluster, current = self._clusters.find(fsid), self._open.get(fsid)
-        if not cluster or not current or cluster.stale:
-            return []
-        present = dict(cluster.view.state(_State).latency.signs(time.time()))
-        return [text for key, text in current.incident.signs.items() if key in present]
+    def slowness(self, fsid: str) -> Iterator[tuple[int | None, str]]:
+        """Yield each OSD, or None for the cluster, whose latency has jumped during the open incident.
+
+        It never blocks.
+        """
+        cluster = self._clusters.find(fsid)
+        if cluster is None or cluster.stale or fsid not in self._open:
+            return
+        latency = cluster.view.state(_State).latency
+        if text := dict(latency.signs(time.time())).get("slow operations"):
+            yield None, text
+        for osd, measured in latency.of_osds(time.time()).items():
+            if measured.is_slow:
+                yield osd, f"The commit latency of osd.{osd} has jumped"
 
     def get(self, fsid: str, number: int) -> Incident:
         """Raises NotFound."""
@@ -223,7 +231,7 @@ class Incidents:
 
     def _record_work(self, cluster: ClusterMonitor, incident: Incident, moment: float) -> None:
         present = self._work.of(cluster.fsid)
-        planned.record_work(incident.work, present, cluster.view.osd_map, moment)
+        record_work(incident.work, present, cluster.view.osd_map, moment)
 
     def _tick(self) -> None:
         for cluster in self._clusters.all() if self._config.incidents else ():

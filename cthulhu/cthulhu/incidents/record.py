@@ -22,8 +22,8 @@ from calamari_api.resources.work import SCOPE_OF_KIND
 from calamari_api.scopes import Scope
 
 from ..base.clock import from_epoch, iso
+from ..work.planned import PlannedWork
 from .advice import ON_WEAK_EVIDENCE
-from .planned import PlannedWork
 from .signs import BLOCKED, Sign
 from .wording import listed
 
@@ -59,6 +59,8 @@ class Standing(msgspec.Struct):
     explains: list[tuple[str, int | str]] = []
     """These are those of its last hypothesis; `depth` and `about` of the last of its deepest."""
     seen_at: float = 0
+    outage_began_at: float = 0
+    """The first round of its latest outage of OSDs; 0 if it has had none."""
 
 
 class Offer(msgspec.Struct):

@@ -9,11 +9,12 @@ from enum import StrEnum, auto
 from typing import NamedTuple
 
 from ..cluster.client_io import Service, service_of
+from ..work.objects import Objects
+from ..work.planned import PlannedWork, work_behind
 from . import counters, heartbeats, operations
 from .case import LEAD, Case
 from .evidence import Round
 from .operations import LEAST_OPS
-from .planned import PlannedWork, work_behind
 
 STALLED = 5.0
 SLOW_COMMIT, OWN_FACTOR = 0.05, 8
@@ -190,8 +191,9 @@ def _outages(case: Case) -> Outages:
         is_orderly = any(osd == each and abs(it.when - when) < LEAD / 2 for each, when in stops)
         is_still_down = osd in case.now.down and it.when == last_down[it.name]
         still_down_at = case.now.when if is_still_down else None
+        objects = Objects.of(daemons=[it.name])
         work = work_behind(
-            case.work, it.name, it.when, is_orderly=is_orderly, still_down_at=still_down_at
+            case.work, objects, it.when, is_orderly=is_orderly, still_at=still_down_at
         )
         if work and is_recent:
             stopped.add(osd)

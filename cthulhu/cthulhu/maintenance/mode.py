@@ -19,6 +19,7 @@ from ..rados.holds.hold import why_contested
 from ..requests.caller import Caller
 from ..risk_check import require_accepted
 from ..work.claims import HOST, Absence, Claim, Work, work_id
+from ..work.objects import Objects
 from ..work.register import Source
 from . import mode_steps
 from .mode_steps import accepted_key, force_key, override_for, user_key
@@ -83,6 +84,7 @@ class MaintenanceMode:
             status="It lasts until you end it" if host.maintenance else "Starting the daemons",
             user=cluster.annotations.get(user_key(host.name), ""),
             claims=[Claim(HOST, host.name), *self.engine.holds.claims_of(fsid, identifier)],
+            acts_on=Objects.of(hosts=[host.name] if host.maintenance else [], daemons=stopped),
             absence=absence if host.maintenance else None,
         )
         if why := why_contested(self.engine.holds.of(fsid, identifier)):

@@ -16,6 +16,7 @@ from ..rados.flags.scopes import ScopedFlag
 from ..rados.holds.hold import Hold, Holder, why_contested
 from ..rados.holds.settings import Flag
 from ..work.claims import HOST, VERSION, Absence, Claim, Work, work_id
+from ..work.objects import NO_OBJECTS, Objects
 from ..work.table import Stored
 from .daemons import Daemon, Running
 
@@ -182,10 +183,18 @@ class Reservation(Stored, kw_only=True):
             user=self.user,
             started_at=from_epoch(self.created_at),
             claims=[Claim(HOST, self.host), VERSION, *claims] if self.holds_host else claims,
+            acts_on=self._objects(),
             absence=absence if self.holds_host else None,
             progress=self._progress(verdict, is_behind_another),
             obeys_pause=self.granted_at is None,
         )
+
+    def _objects(self) -> Objects:
+        """Return the host for as long as it may be down."""
+        is_away = self.state in (State.GRANTED, State.RETURNING) and self.back_at is None
+        if self.overdue_by() or not (is_away or self.in_maintenance):
+            return NO_OBJECTS
+        return Objects.of(hosts=[self.host], daemons=self.daemon_names)
 
     def _progress(self, verdict: Verdict, is_behind_another: bool) -> tuple[int, ...] | None:
         """Return None where an expiry, its own or that of another, raises the alert."""

@@ -9,6 +9,7 @@ from ..cluster.osd_map import OsdMap
 from ..rados.holds.hold import why_contested
 from ..rados.holds.keeper import Holds
 from ..work.claims import POOL, Claim, Work
+from ..work.objects import Objects
 from .record import Record
 
 MAX_BACKFILL_SECONDS = 12 * 3600.0
@@ -30,6 +31,8 @@ def work_of(record: Record, holds: Holds, osd_map: OsdMap | None) -> Work:
         state = State.WAITING if record.is_waiting else State.RUNNING
     is_intended = record.paused or record.stage is Stage.IDLE or record.is_window_closed
     progress = state, record.stage, record.pgs_left, record.pgs_moving
+    is_moving = record.pgs_moving > 0 or record.stage is Stage.PINNING
+    pools = [pool.name for pool in osd_map.pools] if osd_map and is_moving else []
     return Work(
         kind=Kind.MOVEMENT,
         object=record.id,
@@ -39,6 +42,7 @@ def work_of(record: Record, holds: Holds, osd_map: OsdMap | None) -> Work:
         user=record.user,
         started_at=record.started_at,
         claims=claims,
+        acts_on=Objects.of(pools=pools),
         progress=None if is_intended and not contested else progress,
         step_seconds=MAX_BACKFILL_SECONDS if state is State.RUNNING else 0.0,
     )

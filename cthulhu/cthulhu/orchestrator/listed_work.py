@@ -8,9 +8,12 @@ from dataclasses import dataclass, replace
 from calamari_api.resources.work import Kind, State
 
 from ..cluster.osd_map import OsdMap
+from ..requests.user_request import UserRequest
 from ..work.claims import OSD, VERSION, Claim, Work, weight_of
+from ..work.objects import Objects
 from ..work.register import Source
 from .desired import DesiredState
+from .disruptions import interrupted_by
 from .steps import upgrade_cephfs
 from .steps.step import UPGRADE, Wait
 
@@ -26,6 +29,24 @@ def with_waits(work: Work, waits: Sequence[Wait], subjects: Collection[str]) -> 
     return replace(work, state=state, status="; ".join(reasons[:3]))
 
 
+def _pools_leaving(osd_map: OsdMap, osd_id: int) -> list[str]:
+    """Return the pools whose PGs leave this OSD, because it is out."""
+    osd = osd_map.osd_by_id.get(osd_id)
+    if osd is None or osd.in_ or osd.destroyed:
+        return []
+    return [osd_map.pool_by_id[pool].name for pool in osd_map.pools_by_osd[osd_id]]
+
+
+def _daemon_changed_by(request: UserRequest) -> Objects:
+    """Return the daemon that a request stops or creates. A new monitor is down until it has joined."""
+    created = [
+        f"{given['type']}.{given['id']}"
+        for command, given in request.plan.commands
+        if command == "ceph_daemon.create" and "id" in given
+    ]
+    return Objects.of(daemons=filter(None, [interrupted_by(request.plan), *created]))
+
+
 @dataclass(frozen=True)
 class ListedWork:
     desired: DesiredState
@@ -35,6 +56,7 @@ class ListedWork:
     def register(self) -> None:
         loaders = self.desired.hosts.restore, self.desired.restore
         fsids = self.desired.fsids
+        self.desired.work.request_objects.append(_daemon_changed_by)
         self.desired.work.sources += [
             Source(Kind.UPGRADE, self._upgrade, fsids, loaders),
             Source(Kind.OSD_REMOVAL, self._removals, fsids),
@@ -69,6 +91,7 @@ class ListedWork:
             osd = osd_map.osd_by_id.get(removal.osd_id) if osd_map else None
             if osd and osd.uuid == removal.uuid:  # its replacement may be marked in
                 claims.append(weight_of(osd.id))
+            pools = _pools_leaving(osd_map, removal.osd_id) if osd_map else []
             work = Work(
                 kind=Kind.OSD_REMOVAL,
                 object=str(removal.osd_id),
@@ -76,6 +99,7 @@ class ListedWork:
                 user=removal.user,
                 started_at=removal.started_at,
                 claims=claims,
+                acts_on=Objects.of(pools=pools),
             )
             yield with_waits(work, waits, [name])
 

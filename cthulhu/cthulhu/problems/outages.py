@@ -1,96 +1,119 @@
-"""Outage: the daemons that are down on one host, or in one rack or site that is down as a whole."""
+"""The signs of daemons and agents that are down. Those of one host, rack or site have one name."""
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Iterator
-from dataclasses import dataclass, field
 
-from ..cluster.monitor import ClusterMonitor
 from ..cluster.osd_map import OsdMap
-from ..errors import listed
-from ..monitoring.health.affected import affected
+from ..cluster.sync_objects import SyncType
+from ..monitoring.notifications.problem import Impact, Problem
+from ..work.objects import Objects
+from .look import Look
+from .pgs import PgWatch
 
-AGENT = "the agent of "
-
-
-@dataclass
-class Outage:
-    name: str
-    """`host/<name>`, or `<type of the CRUSH bucket>/<name>`."""
-    daemons: dict[str, str] = field(default_factory=dict)
-    """Each daemon with its host."""
-    is_whole: bool = False
-
-    @property
-    def hosts(self) -> list[str]:
-        return sorted({*self.daemons.values()} - {""})
-
-    @property
-    def title(self) -> str:
-        kind, _, name = self.name.partition("/")
-        names = sorted(daemon for daemon in self.daemons if not daemon.startswith(AGENT))
-        if self.is_whole:
-            return f"The {kind} {name} is down"
-        if not names:
-            return f"The agent of {name} does not report"
-        where = f" on {name}" if self.hosts else ""
-        return f"{listed(names, 4)}{where} {'is' if len(names) == 1 else 'are'} down"
-
-    @property
-    def details(self) -> list[str]:
-        names = sorted(self.daemons, key=lambda name: (len(name), name))
-        return [f"Down: {listed(names, 30)}"] if self.is_whole or len(names) > 4 else []
+RECOVERY_SECONDS = 1800.0
+"""For this long after work, the recovery of the OSDs that it has stopped is still planned."""
+OSDS_DOWN = re.compile(r"OSD_(\w+_)?DOWN")
+DOWN_IN_LINE = {
+    "MON_DOWN": re.compile(r"(?P<daemon>mon\.\S+) .*is down(?P<host>)"),
+    "CEPHADM_FAILED_DAEMON": re.compile(r"daemon (?P<daemon>\S+) on (?P<host>\S+) is in"),
+}
+"""These health checks name a daemon that is down in each line."""
 
 
-@dataclass
-class _Last:
-    """Each reader of the fleet asks for the outages, and grouping them walks the CRUSH tree."""
-
-    inputs: object = None
-    outages: list[Outage] = field(default_factory=list)
-
-
-def outages_of(cluster: ClusterMonitor) -> list[Outage]:
-    """Ceph's health decides what counts: a muted check, or an OSD that is also out, does not."""
-    osd_map, down = cluster.view.osd_map, [*_down(cluster)]
-    last = cluster.view.state(_Last)
-    if last.inputs != (osd_map.epoch, down):
-        last.inputs, last.outages = (osd_map.epoch, down), _grouped(osd_map, down)
-    return last.outages
-
-
-def _grouped(osd_map: OsdMap, down: list[tuple[str, str]]) -> list[Outage]:
-    by_host = defaultdict[str, dict[str, str]](dict)
-    for daemon, host in down:
-        by_host[host or daemon][daemon] = host
-    outages: dict[str, Outage] = {}
+def outage_signs(look: Look, pgs: PgWatch) -> list[Problem]:
+    by_subject: dict[frozenset[str], Problem] = {}
+    for sign in (
+        *_osd_signs(look, pgs),
+        *_mds_signs(look),
+        *_daemon_signs(look),
+        *_agent_signs(look),
+    ):
+        by_subject.setdefault(sign.subjects, sign).checks |= sign.checks
+    signs = [*by_subject.values()]
+    by_host = defaultdict[str, list[Problem]](list)
+    for sign in signs:
+        for host in sign.hosts:
+            by_host[host].append(sign)
+    osd_map = look.view.osd_map
     buckets = _down_buckets(osd_map) if len(by_host) > 1 else {}
-    for host, daemons in sorted(by_host.items()):
-        osds = [int(name[4:]) for name in daemons if name.startswith("osd.")]
-        name = next((buckets[osd] for osd in osds if osd in buckets), f"host/{host}")
-        outage = outages.setdefault(name, Outage(name))
-        outage.daemons |= daemons
-        has_no_osd_up = not any(osd_map.osd_by_id[osd].up for osd in osd_map.osds_on(host))
-        outage.is_whole = not name.startswith("host/") or (len(daemons) > 1 and has_no_osd_up)
-    return [*outages.values()]
+    down = {daemon for sign in signs for daemon in sign.objects.daemons}
+    for host, own in by_host.items():
+        osds = look.hosts.osds_on(host)
+        has_osd_up = any(osd_map.osd_by_id[osd].up for osd in osds)
+        is_down = not has_osd_up and down.issuperset(look.hosts.daemons("mon", host))
+        for sign in own:
+            sign.is_host_down = is_down
+            sign.name = next((buckets[osd] for osd in osds if osd in buckets), sign.name)
+    return signs
 
 
-def _down(cluster: ClusterMonitor) -> Iterator[tuple[str, str]]:
-    view = cluster.view
-    checks, osd_map = view.health.unmuted, view.osd_map
-    for osd in osd_map.osds if "OSD_DOWN" in checks else ():
-        if osd.in_ and not osd.up:
-            metadata = osd_map.metadata_by_id.get(osd.id)
-            yield f"osd.{osd.id}", short_name(metadata.hostname if metadata else "")
-    if check := checks.get("MON_DOWN"):
-        for mon in affected("", [line.message for line in check.detail]):
-            if mon.kind == "mon":
-                fqdn = view.servers.fqdn_of_service(view.fsid, "mon", mon.id)
-                yield f"mon.{mon.id}", short_name(fqdn or "")
-    for server in view.servers.servers(view.fsid):
+def _osd_signs(look: Look, pgs: PgWatch) -> Iterator[Problem]:
+    """Yield the OSDs that Ceph's health counts as down, and others for as long as PGs lack them."""
+    checks = frozenset(filter(OSDS_DOWN.fullmatch, look.checks))
+    if "OSD_DOWN" in look.view.health.checks.keys() - checks:
+        return
+    lacking = set[int]().union(*pgs.lacking.values())
+    for number, since in sorted(pgs.went_down_at.items()):
+        osd = look.view.osd_map.osd_by_id[number]
+        objects = look.daemon(f"osd.{number}")
+        if not osd.up and (number in lacking or (osd.in_ and "OSD_DOWN" in checks)):
+            sign = _sign(look, f"osd.{number}", objects, since)
+            sign.checks = checks
+            yield sign
+        elif number in lacking:
+            sign = _sign(look, f"recovery of osd.{number}", objects, since)
+            sign.planned = look.planned([objects], since, RECOVERY_SECONDS)
+            sign.recoveries = sign.subjects
+            sign.hosts = []
+            yield sign
+
+
+def _daemon_signs(look: Look) -> Iterator[Problem]:
+    for code, pattern in DOWN_IN_LINE.items():
+        for line in look.checks[code].detail if code in look.checks else ():
+            if match := pattern.match(line.message):
+                daemon = match["daemon"]
+                objects = look.daemon(daemon, match["host"])
+                sign = _sign(look, daemon, objects, look.since(daemon, code))
+                sign.checks = frozenset([code])
+                yield sign
+
+
+def _mds_signs(look: Look) -> Iterator[Problem]:
+    """Yield the laggy MDS daemons. Ceph raises no check for a rank that no standby can take over."""
+    held = look.view.sync_objects.peek(SyncType.MDS_MAP)
+    for name, mds in held.data.daemons.items() if held else ():
+        if mds.laggy_since and mds.rank >= 0:
+            daemon = f"mds.{name}"
+            sign = _sign(look, daemon, look.daemon(daemon), look.since(daemon))
+            sign.impact = Impact.FILE_SYSTEM_DOWN
+            yield sign
+
+
+def _agent_signs(look: Look) -> Iterator[Problem]:
+    for server in look.hosts.servers:
         if server.late:
-            yield AGENT + short_name(server.hostname), short_name(server.hostname)
+            host = look.hosts.shortened(server.own_name)
+            subject = f"the agent of {host}"
+            since = server.last_contact.timestamp() if server.last_contact else look.since(subject)
+            yield _sign(look, subject, Objects.of(hosts=[host]), since)
+
+
+def _sign(look: Look, subject: str, objects: Objects, since: float) -> Problem:
+    return Problem(
+        name=f"host/{min(objects.hosts, default=subject)}",
+        topic="outage",
+        title=subject,
+        subjects=frozenset([subject]),
+        objects=objects,
+        hosts=sorted(objects.hosts),
+        since=since,
+        planned=look.planned([objects], since),
+        page="health",
+    )
 
 
 def _down_buckets(osd_map: OsdMap) -> dict[int, str]:
@@ -100,15 +123,11 @@ def _down_buckets(osd_map: OsdMap) -> dict[int, str]:
     for osd, paths in osd_map.ancestry.items():
         for bucket in paths[0] if paths and osd in osd_map.osd_by_id else ():
             members[bucket].append(osd)
-    found: dict[int, str] = {}
+    names: dict[int, str] = {}
+    metadata = osd_map.metadata_by_id
     for bucket, osds in sorted(members.items(), key=lambda item: len(item[1])):
         if any(osd_map.osd_by_id[osd].up for osd in osds):
             continue
-        hosts = {osd_map.metadata_by_id[it].hostname for it in osds if it in osd_map.metadata_by_id}
-        if len(hosts) > 1:
-            found |= dict.fromkeys(osds, f"{nodes[bucket].type}/{nodes[bucket].name}")
-    return found
-
-
-def short_name(host: str) -> str:
-    return host.partition(".")[0].lower()
+        if len({metadata[osd].hostname for osd in osds if osd in metadata}) > 1:
+            names |= dict.fromkeys(osds, f"{nodes[bucket].type}/{nodes[bucket].name}")
+    return names

@@ -1,122 +1,174 @@
-"""Sign: a health check, an alert or another finding that a problem is made of."""
+"""All signs of a cluster that is in contact."""
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
-from enum import Enum, auto
 
-from ..cluster.monitor import ClusterMonitor
+from msgspec.structs import replace
+
+from calamari_api.resources.work import Kind, State
+
+from ..errors import listed
 from ..events.event import Severity
-from ..monitoring.alerts import messages
-from ..monitoring.alerts.measures import (
-    FINDING,
-    RESERVATION_OVERDUE,
-    UNSAFE_GRANTS,
-    WITHOUT_CONTACT,
-)
+from ..monitoring.alerts import measures, messages
+from ..monitoring.notifications.problem import Impact, Problem
 from ..persistence.alerts import Alert, Rule
+from ..work.claims import Work
+from ..work.objects import Objects
+from .causes import Causes
+from .checks import check_signs
+from .look import TOGETHER_SECONDS, Look
+from .merging import SLOW
+from .outages import outage_signs
+from .pgs import PgWatch
 
-MOST_LINES = 5
-CHECKUP_PAGE = "health?tab=checkup"
-BLOCKED = "blocked I/O"
-DAMAGE = "check PG_DAMAGED", "check OBJECT_UNFOUND", "check OSD_SCRUB_ERRORS"
-FLAG_CHECKS = "OSD_FLAGS", "OSDMAP_FLAGS"
-
-
-class Role(Enum):
-    """What a sign can follow from."""
-
-    OF_ABSENCE = auto()
-    """Daemons that are down, whether that is planned or not."""
-    OF_FAULT = auto()
-    """Only daemons that have failed."""
-    OWN = auto()
-    """Nothing else: it is a problem of its own."""
-
-
-_OF_ABSENCE = re.compile(
-    r"OSD_(\w+_)?DOWN|MON_DOWN|MGR_DOWN|PG_DEGRADED|PG_AVAILABILITY|OBJECT_MISPLACED|SLOW_OPS"
-    r"|OSD_SLOW_PING_TIME_\w+|MON_CLOCK_SKEW|MON_NETSPLIT|FS_DEGRADED|FS_WITH_FAILED_MDS"
-    r"|MDS_(INSUFFICIENT_STANDBY|ALL_DOWN|UP_LESS_THAN_MAX|SLOW_REQUEST|SLOW_METADATA_IO)"
-    r"|CEPHADM_(FAILED_DAEMON|HOST_CHECK_FAILED|REFRESH_FAILED|APPLY_SPEC_FAIL)|HOST_IN_MAINTENANCE"
-    r"|DEGRADED_STRETCH_MODE|RECOVERING_STRETCH_MODE|NVMEOF_GATEWAY_DOWN"
-)
-_OF_FAULT = re.compile(
-    r"RECENT_CRASH|BLUESTORE_(SLOW_OP_ALERT|SPURIOUS_READ_ERRORS)|\w+_STALLED_READ_ALERT"
-    r"|OSD_TOO_MANY_REPAIRS|OSD_UNREACHABLE|MON_DISK_CRIT"
-)
-_LATENCIES = "latency", "commit_latency", "apply_latency"
+MAX_ALERTS_OF_A_RULE = 200
+"""A wrong threshold can fire for thousands of objects."""
+_BLOCKED = {
+    "paused": ("paused", "the cluster is paused"),
+    "unfound": ("damage", "objects are unfound"),
+    "full": ("full", "an OSD is full"),
+    "quota": ("full", "a pool has reached its quota"),
+}
+"""The name and the title for each cause of blocked I/O, other than inactive PGs."""
 
 
-@dataclass(frozen=True)
-class Sign:
-    subject: str
-    title: str
-    severity: Severity
-    role: Role
-    since: float
-    details: Sequence[str] = ()
-    topic: str = "health"
-    page: str = "health"
+def cluster_signs(
+    look: Look, firing: Iterable[tuple[Rule, Alert]], slowness: Iterable[tuple[int | None, str]]
+) -> list[Problem]:
+    pgs = look.view.state(PgWatch)
+    pg_signs = pgs.signs(look)
+    outages = outage_signs(look, pgs)
+    causes = Causes(look, pgs)
+    covered = {code for sign in (*outages, *pg_signs) for code in sign.checks}
+    stuck_work = [*_work_signs(look, outages)]
+    return [
+        *outages,
+        *pg_signs,
+        *check_signs(look, causes, covered),
+        *_blocked_signs(look),
+        *(_latency_sign(look, causes, osd, text) for osd, text in slowness),
+        *stuck_work,
+        *_alert_signs(look, firing, stuck_work),
+    ]
 
 
-def of_health(cluster: ClusterMonitor, now: float) -> Iterator[Sign]:
-    for code, check in cluster.view.health.unmuted.items():
-        role = Role.OF_FAULT if _OF_FAULT.fullmatch(code) else Role.OWN
-        since = cluster.health_log.since(code)
-        yield Sign(
-            subject=f"check {code}",
-            title=f"{check.summary.message} ({code})",
-            severity=Severity.ERROR if check.severity == "HEALTH_ERR" else Severity.WARNING,
-            role=Role.OF_ABSENCE if _OF_ABSENCE.fullmatch(code) else role,
-            since=since.timestamp() if since else now,
-            details=shortened([line.message for line in check.detail]),
-            page=f"health/{code}",
+def alert_subject(alert: Alert) -> str:
+    return f"alert {alert.rule} {alert.object}"
+
+
+def _blocked_signs(look: Look) -> Iterator[Problem]:
+    for row in look.cluster.client_io.blocked:
+        if row.id not in _BLOCKED:
+            continue
+        name, title = _BLOCKED[row.id]
+        pools = [pool.name for pool in row.pools]
+        # A second pool at its quota is a second problem, but one full OSD blocks many pools
+        for names in [[pool] for pool in pools] if row.id == "quota" else [pools]:
+            subject = f"blocked {row.id} {names[0]}" if row.id == "quota" else f"blocked {row.id}"
+            verbs = "read or write" if row.reads else "write"
+            yield Problem(
+                name=name,
+                topic="service",
+                severity=Severity.CRITICAL,
+                impact=Impact.BLOCKED,
+                title=title,
+                details=[f"Clients of {listed(names, 8)} cannot {verbs}"],
+                subjects=frozenset([subject]),
+                objects=Objects.of(pools=names),
+                since=look.since(subject),
+                page="health",
+            )
+
+
+def _latency_sign(look: Look, causes: Causes, osd: int | None, text: str) -> Problem:
+    subject = "latency" if osd is None else f"latency osd.{osd}"
+    since = look.since(subject)
+    behind = causes.behind_latency(osd, since)
+    return Problem(
+        name=SLOW,
+        topic="service",
+        impact=Impact.SLOW,
+        title=text,
+        subjects=frozenset([subject]),
+        objects=Objects.of(daemons=[] if osd is None else [f"osd.{osd}"]),
+        causes=behind,
+        since=since,
+        planned=look.planned(behind, since),
+        page="health",
+    )
+
+
+def _work_signs(look: Look, outages: Sequence[Problem]) -> Iterator[Problem]:
+    for work in look.work:
+        if work.state is not State.NEEDS_PERSON or work.kind is Kind.REQUEST:
+            continue
+        subject = f"work {work.id}"
+        since = look.since(subject)
+        recent = [sign for sign in outages if abs(since - sign.since) < TOGETHER_SECONDS]
+        reserved = [work.absence.host] if work.absence and work.kind is Kind.RESERVATION else []
+        yield Problem(
+            name=f"work/{work.id}",
+            topic="work",
+            title=f"{work.name} needs a person",
+            plain_title="Some work needs a person",
+            details=[work.status],
+            scoped_details=frozenset([work.status]),
+            subjects=frozenset([subject]),
+            objects=Objects.of(hosts=reserved),
+            causes=[sign.objects for sign in recent if _breaks_grant(look, sign, work)],
+            since=since,
+            page="work",
         )
 
 
-def of_clients(cluster: ClusterMonitor, latencies: Sequence[str], now: float) -> Iterator[Sign]:
-    """`latencies` are the present signs of the open incident that Ceph's health lacks."""
-    if blocked := cluster.client_io.blocked:
-        causes = ", ".join(cause.id for cause in blocked)
-        title = f"Some or all clients cannot read or write ({causes})"
-        yield Sign(BLOCKED, title, Severity.CRITICAL, Role.OF_ABSENCE, now)
-    if latencies:
-        yield Sign("latency", latencies[0], Severity.WARNING, Role.OF_ABSENCE, now, latencies[1:])
+def _breaks_grant(look: Look, outage: Problem, work: Work) -> bool:
+    """Return whether a failed daemon shares its pools, or the quorum, with a granted host."""
+    if work.kind is not Kind.RESERVATION or outage.planned:
+        return False
+    osd_map = look.view.osd_map
+    own_osds = [osd for host in work.acts_on.hosts for osd in osd_map.osds_on(host)]
+    own_pools = {pool for osd in own_osds for pool in osd_map.pools_by_osd[osd]}
+    kind, _, name = min(outage.objects.daemons, default="").partition(".")
+    if kind == "osd":
+        return not own_pools.isdisjoint(osd_map.pools_by_osd.get(int(name), ()))
+    return kind == "mon" and any(daemon.startswith("mon.") for daemon in work.acts_on.daemons)
 
 
-def of_alerts(cluster: ClusterMonitor, firing: Iterable[tuple[Rule, Alert]]) -> Iterator[Sign]:
-    """Yield one sign for each rule, because a wrong threshold can fire for thousands of objects."""
+def _alert_signs(
+    look: Look, firing: Iterable[tuple[Rule, Alert]], stuck_work: Sequence[Problem]
+) -> Iterator[Problem]:
     by_rule = defaultdict[Rule, list[Alert]](list)
     for rule, alert in firing:
         by_rule[rule].append(alert)
+    reservations = [sign for sign in stuck_work if sign.objects.hosts]
     for rule, alerts in by_rule.items():
         measure = messages.measure_of(rule)
-        if measure == WITHOUT_CONTACT:
+        if measure == measures.WITHOUT_CONTACT:
             continue
-        role = Role.OF_FAULT if measure in (RESERVATION_OVERDUE, UNSAFE_GRANTS) else Role.OWN
-        texts = [_text(cluster, rule, alert) for alert in alerts[:MOST_LINES]]
-        more = [f"and {len(alerts) - len(texts)} more"] if len(alerts) > len(texts) else []
-        yield Sign(
-            subject=f"alert {rule.id}",
-            title=texts[0] if len(alerts) == 1 else f"{rule.name} ({len(alerts)} alerts)",
-            severity=Severity(rule.severity),
-            role=Role.OF_FAULT if rule.measure in _LATENCIES else role,
-            since=min(alert.since for alert in alerts).timestamp(),
-            details=[*texts, *more] if len(alerts) > 1 else (),
-            topic="alert",
-            page=CHECKUP_PAGE if rule.scope == FINDING.scope else "health?tab=alerts",
-        )
+        alerts.sort(key=lambda alert: alert.since)
+        for alert in alerts[:MAX_ALERTS_OF_A_RULE]:
+            sign = _alert_sign(look, rule, alert)
+            if len(alerts) > 1:
+                sign.summary = f"{rule.name} ({len(alerts)} alerts)"
+            if reservations and measure in (measures.UNSAFE_GRANTS, measures.RESERVATION_OVERDUE):
+                same = reservations[0]
+                sign = replace(sign, name=same.name, objects=same.objects, causes=same.causes)
+            yield sign
 
 
-def _text(cluster: ClusterMonitor, rule: Rule, alert: Alert) -> str:
-    if why := cluster.view.state(messages.Reasons).get(rule.measure, {}).get(alert.object):
-        return f"{rule.name}: {why}"
-    return messages.began(rule, alert, messages.phrase(rule.scope, alert.object, cluster.view))
-
-
-def shortened(lines: Sequence[str], most: int = MOST_LINES) -> list[str]:
-    return [*lines[:most], *([f"and {len(lines) - most} more"] if len(lines) > most else [])]
+def _alert_sign(look: Look, rule: Rule, alert: Alert) -> Problem:
+    why = look.view.state(messages.Reasons).get(rule.measure, {}).get(alert.object)
+    phrase = messages.phrase(rule.scope, alert.object, look.view)
+    is_finding = rule.scope == measures.FINDING.scope
+    return Problem(
+        name=f"alert/{rule.id}",
+        topic="alert",
+        severity=Severity(rule.severity),
+        title=f"{rule.name}: {why}" if why else messages.began(rule, alert, phrase),
+        plain_title="The checkup has found a risk" if is_finding else "",
+        subjects=frozenset([alert_subject(alert)]),
+        since=alert.since.timestamp(),
+        page="health?tab=checkup" if is_finding else "health?tab=alerts",
+    )

@@ -1,168 +1,259 @@
-"""Tracker: gives problems their duration, so that one which comes and goes stays one problem."""
+"""Tracker: gives each sign to a problem, and each problem its duration."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
+from itertools import count
 
 from msgspec.structs import replace
 
 from ..base.timers import scaled
 from ..events.event import Severity
 from ..monitoring.notifications.problem import Problem
+from ..work.objects import Objects
+from .look import TOGETHER_SECONDS
+from .merging import SLOW, is_whole_host, merged
 
 SETTLE_SECONDS = max(scaled(20.0), 8.0)
 """PGs peer after each change, and Ceph reports the daemons of a dead host one by one."""
 HOLD_SECONDS = max(scaled(120.0), 15.0)
 FLAPPING_HOLD_SECONDS = max(scaled(300.0), 30.0)
-AFTERMATH_SECONDS = 1800.0
-"""For this long after work, the recovery that it has caused still counts as planned."""
+SPREAD_SECONDS = 900.0
+"""cephadm takes this long to notice a dead host, and slow I/O to reach all daemons."""
 LONGEST_STEP_SECONDS = 10.0
 """A longer time between two looks was not observed."""
+MAX_PROBLEMS_OF_A_NAME = 5
 
 
-@dataclass
-class _Tracked:
+@dataclass(eq=False)
+class _Entry:
     problem: Problem
-    seen_at: float
+    group: str
+    """The name of the signs that began it."""
+    seen_at: dict[str, float] = field(default_factory=dict)
+    """When each of its subjects was last seen."""
+    signs: list[Problem] = field(default_factory=list)
+    effects: list[Problem] = field(default_factory=list)
+    is_open: bool = False
     seconds: float = 0.0
     """For how long it was seen, in all."""
     unplanned_seconds: float = 0.0
-    returns: int = 0
-    planned: str | None = None
-    planned_at: float = 0.0
+    worst: Severity = Severity.INFO
+    has_returned: bool = False
+    is_restored: bool = False
 
     @property
-    def settle_seconds(self) -> float:
-        own = self.problem.settle_seconds
-        return SETTLE_SECONDS if own is None else own
+    def hold_seconds(self) -> float:
+        if self.problem.topic == "contact":
+            return SETTLE_SECONDS
+        return FLAPPING_HOLD_SECONDS if self.has_returned else HOLD_SECONDS
+
+    @property
+    def down_daemons(self) -> list[str]:
+        outages = [sign for sign in self.signs if sign.topic == "outage"]
+        return [daemon for sign in outages for daemon in sign.objects.daemons]
+
+    def add(self, sign: Problem, now: float) -> None:
+        self.signs.append(sign)
+        self.seen_at |= dict.fromkeys(sign.subjects, now)
 
 
 class Tracker:
-    """Each problem passes through these states. Times are monotonic seconds.
+    """It serves one cluster, or Calamari itself. Each problem passes through these states:
 
-        pending     it is seen, but not for SETTLE_SECONDS in all; nobody is told
-        present     it is open, and seen
-        absent      it is open, and not seen. If it is seen again, it is present
-        ended       it was absent for HOLD_SECONDS, or for longer if it has returned before
+        pending   it is seen, but not for SETTLE_SECONDS in all. Nobody is told, and signs with its
+                  name join it
+        present   it is open and seen. Its name and its beginning stay, and it takes a further sign
+                  only with proof
+        absent    it is open and not seen. If one of its signs returns, it is present again
+        ended     it was absent for HOLD_SECONDS, or for longer if it has returned before
 
-    While its cluster is out of contact, a problem stays as it is.
+    While the cluster is out of contact, its other problems stay as they are.
     """
 
     def __init__(self) -> None:
-        self._tracked: list[_Tracked] = []
+        self._entries: list[_Entry] = []
         self._looked_at: float | None = None
+        self._known_since: float | None = None
+        """Absence counts only from then on."""
 
-    def update(
-        self,
-        found: Sequence[Problem],
-        is_known: Callable[[Problem], bool],
-        now: float,
-        epoch: float,
-    ) -> None:
-        """`epoch` is the present time on the clock of `Problem.since`."""
-        step = 0.0 if self._looked_at is None else min(now - self._looked_at, LONGEST_STEP_SECONDS)
+    def restore(self, problems: Iterable[Problem], stopped_at: float) -> None:
+        """Continue the problems that were open when the last process was last seen working."""
+        for problem in problems:
+            seen_at = dict.fromkeys(problem.subjects, problem.gone_at or stopped_at)
+            entry = _Entry(problem, problem.name, seen_at, is_open=True, is_restored=True)
+            entry.worst = problem.severity
+            # A schedule is seen to fail only when it has run again
+            entry.has_returned = problem.topic == "schedule"
+            self._entries.append(entry)
+
+    def update(self, signs: Sequence[Problem], now: float, is_known: bool = True) -> None:
+        """`is_known` is false if a sign that is missing may be there all the same."""
+        elapsed = now - (self._looked_at or now)
+        is_first = self._known_since is None
+        if is_known and (is_first or elapsed > 3 * LONGEST_STEP_SECONDS):
+            self._known_since = now
         self._looked_at = now
-        former, self._tracked = self._tracked, []
-        for problem, entry in _pairs(found, former):
-            self._tracked.append(
-                _seen(entry, problem, step, now) if entry else _new(problem, now, epoch)
-            )
-        for entry in former:
-            if _stays(entry, is_known(entry.problem), now):
-                self._tracked.append(entry)
+        self._assign(signs, now)
+        summaries = Counter(sign.summary for sign in signs)
+        step = min(max(elapsed, 0.0), LONGEST_STEP_SECONDS)
+        for entry in self._entries:
+            entry.is_restored &= not is_known
+            if entry.signs:
+                found = merged(entry.problem.name, entry.signs, entry.effects, summaries)
+                _note_presence(entry, found, step, now, is_first)
+            elif is_known:
+                gone_at = max(entry.seen_at.values(), default=now)
+                entry.problem = replace(
+                    entry.problem, is_present=False, is_known=True, gone_at=gone_at
+                )
+            else:
+                entry.problem = replace(entry.problem, is_known=False)
+        if not is_known:
+            self._known_since = None
+        for entry in self._entries:
+            if self._known_since is not None and now - self._known_since >= entry.hold_seconds:
+                seen = entry.seen_at.items()
+                entry.seen_at = {
+                    subject: at for subject, at in seen if now - at < entry.hold_seconds
+                }
+        self._entries = [entry for entry in self._entries if entry.seen_at]
 
     def open(self) -> list[Problem]:
-        """Return those that have lasted, the worst first."""
-        problems = [it.problem for it in self._tracked if it.seconds >= it.settle_seconds]
-        return sorted(problems, key=lambda it: (bool(it.planned), it.severity, it.since, it.key))
+        """Return those that have lasted, each with the worst severity that it has had."""
+        entries = [entry for entry in self._entries if entry.is_open]
+        return [replace(entry.problem, severity=entry.worst) for entry in entries]
 
-    def with_history(self, fsid: str, found: Sequence[Problem]) -> list[Problem]:
-        """Return what was `found` in a cluster just now, with the ids and beginnings of earlier looks.
+    def current(self) -> list[Problem]:
+        """Return those that are seen, however new they are, and the open ones that are not."""
+        return [entry.problem for entry in self._entries if entry.signs or entry.is_open]
 
-        The open problems that are absent, or whose state is not known, follow.
-        """
-        former = [entry for entry in self._tracked if entry.problem.fsid == fsid]
-        problems = []
-        for problem, entry in _pairs(found, former):
+    def _assign(self, signs: Sequence[Problem], now: float) -> None:
+        owners: dict[str, _Entry] = {}
+        for entry in self._entries:
+            entry.signs = []
+            entry.effects = []
+            if entry.is_open:
+                owners |= dict.fromkeys(entry.seen_at, entry)
+        new_signs = []
+        for sign in signs:
+            if owner := self._owner(sign, owners):
+                owner.add(sign, now)
+            else:
+                new_signs.append(sign)
+        # Causes have to be in place before their effects
+        for sign in new_signs:
+            if not sign.causes:
+                self._entry_for(sign, now).add(sign, now)
+        down = {daemon: entry for entry in self._entries for daemon in entry.down_daemons}
+        for sign in new_signs:
+            causes = self._causes(sign, down)
+            for entry in causes:
+                entry.effects.append(sign)
+            if sign.causes and not causes:
+                self._entry_for(sign, now).add(sign, now)
+
+    def _owner(self, sign: Problem, owners: dict[str, _Entry]) -> _Entry | None:
+        """Return the open problem that has this sign, unless the sign has begun anew."""
+        # The recovery of an OSD continues its outage
+        daemons = sign.objects.daemons if sign.recoveries else ()
+        subject = next((name for name in (*daemons, *sign.subjects) if name in owners), None)
+        if subject is None:
+            return next((entry for entry in self._entries if _had_sign(entry, sign)), None)
+        entry = owners[subject]
+        absent_seconds = sign.since - entry.seen_at.get(subject, sign.since)
+        follows_work = bool(entry.problem.planned) and not sign.planned
+        if absent_seconds > (0.0 if follows_work else entry.hold_seconds):
+            del entry.seen_at[subject]
+            return None
+        return entry
+
+    def _causes(self, sign: Problem, down: dict[str, _Entry]) -> list[_Entry]:
+        """Return the outages that a sign follows from; none unless each of its causes is in one."""
+        entries = []
+        for cause in sign.causes:
+            entry = down.get(min(cause.daemons, default="")) or self._outage_of_host(sign, cause)
             if entry is None:
-                problems.append(problem)
-                continue
-            known = entry.problem
-            planned = problem.planned or (known.planned if _is_aftermath(problem) else None)
-            problems.append(replace(problem, name=known.name, since=known.since, planned=planned))
-        lasted = [entry.problem for entry in former if entry.seconds >= entry.settle_seconds]
-        return [*problems, *(it for it in lasted if not it.is_present or not it.is_known)]
+                return []
+            entries.append(entry)
+        if sign.severity <= Severity.ERROR or (sign.name == SLOW and not sign.planned):
+            entries = [entry for entry in entries if not entry.problem.planned]
+        return [*dict.fromkeys(entries)]
 
-    def may_continue(self, former: Problem) -> bool:
-        return any(entry.problem.continues(former) for entry in self._tracked)
+    def _outage_of_host(self, sign: Problem, cause: Objects) -> _Entry | None:
+        for entry in self._entries:
+            own = [down for down in entry.signs if cause.hosts.intersection(down.hosts)]
+            limit = TOGETHER_SECONDS if cause.daemons else SPREAD_SECONDS
+            is_down = is_whole_host(own) and abs(sign.since - entry.problem.since) < limit
+            if own and (sign.planned if entry.problem.planned else is_down):
+                return entry
+        return None
 
-
-def _pairs(
-    found: Sequence[Problem], former: list[_Tracked]
-) -> list[tuple[Problem, _Tracked | None]]:
-    """Pair each problem with the entry that it continues, and remove those entries from `former`."""
-    pairs = []
-    taken: set[int] = set()
-    # A problem keeps its own entry, even if another one could continue that too
-    names = {problem.key for problem in found}
-    for problem in found:
-        earlier = [entry for entry in former if problem.continues(entry.problem)]
-        own = [entry for entry in earlier if entry.problem.key == problem.key]
-        free = [it for it in earlier if id(it) not in taken and it.problem.key not in names]
-        entry = next(iter(own or sorted(free, key=lambda it: it.problem.since)), None)
-        taken |= {id(it) for it in (*own, *free)}
-        pairs.append((problem, entry))
-    former[:] = [entry for entry in former if id(entry) not in taken]
-    return pairs
-
-
-def _is_aftermath(problem: Problem) -> bool:
-    """Return whether it can be the recovery after planned work."""
-    return problem.topic == "service" and problem.severity > Severity.ERROR
+    def _entry_for(self, sign: Problem, now: float) -> _Entry:
+        """Return the problem with this sign's name that it is a part of, or else a new one."""
+        alike = [entry for entry in self._entries if entry.group == sign.name and entry.seen_at]
+        alike = [entry for entry in alike if entry.problem.planned == sign.planned]
+        for entry in alike:
+            if not entry.is_open or _belongs_to(sign, entry):
+                return entry
+        present = [entry for entry in alike if entry.signs]
+        if len(present) >= MAX_PROBLEMS_OF_A_NAME:
+            return present[-1]
+        taken = {entry.problem.name for entry in self._entries}
+        names = (f"{sign.name}/{number}" if number > 1 else sign.name for number in count(1))
+        name = next(name for name in names if name not in taken)
+        problem = replace(sign, name=name, since=sign.since or now, subjects=frozenset())
+        self._entries.append(_Entry(problem, sign.name))
+        return self._entries[-1]
 
 
-def _new(found: Problem, now: float, epoch: float) -> _Tracked:
-    """What Ceph has shown since before a restart needs only one more look."""
-    has_lasted = found.settle_seconds is None and epoch - found.since > SETTLE_SECONDS
-    seconds = SETTLE_SECONDS - 0.1 if has_lasted else 0.0
-    return _Tracked(found, now, seconds, planned=found.planned, planned_at=now)
+def _had_sign(entry: _Entry, sign: Problem) -> bool:
+    """Return whether 2.4.0 has counted this sign in a problem. Its subjects named no objects."""
+    if not entry.is_restored:
+        return False
+    (subject,) = sign.subjects
+    is_same = any(subject.startswith(f"{former} ") for former in entry.problem.subjects)
+    is_contact = sign.topic == "contact" and "the return" in entry.problem.subjects
+    return is_same or is_contact
 
 
-def _seen(entry: _Tracked, found: Problem, step: float, now: float) -> _Tracked:
-    former = entry.problem
-    entry.returns += not former.is_present
-    entry.seconds += step
-    entry.seen_at = now
-    planned = found.planned
-    if planned:
-        entry.planned, entry.planned_at, entry.unplanned_seconds = planned, now, 0.0
-    elif _is_aftermath(found) and entry.planned and now - entry.planned_at < AFTERMATH_SECONDS:
-        planned = entry.planned
-    else:
-        entry.unplanned_seconds += step
-        # Ceph's health follows the end of work by some seconds
-        is_settled = entry.unplanned_seconds >= entry.settle_seconds
-        planned = entry.planned = None if is_settled else entry.planned
-    is_open = entry.seconds > entry.settle_seconds and not planned and not former.planned
-    is_open &= found.topic == former.topic
-    entry.problem = replace(
-        found,
-        name=former.name,
-        since=min(former.since, found.since),
-        severity=min(former.severity, found.severity) if is_open else found.severity,
-        effects=found.effects | former.effects,
-        planned=planned,
-    )
-    if former.topic == "outage" and found.topic != "outage":  # the daemons may fail again
-        entry.problem.effects |= former.subjects
-    return entry
-
-
-def _stays(entry: _Tracked, is_known: bool, now: float) -> bool:
-    if not is_known:
-        entry.seen_at = now
-        entry.problem = replace(entry.problem, is_known=False)
+def _belongs_to(sign: Problem, entry: _Entry) -> bool:
+    """Return whether a new sign is a part of an open problem with the same name."""
+    if not entry.signs:
+        return False
+    seconds = abs(sign.since - entry.problem.since)
+    if sign.planned:
         return True
-    entry.problem = replace(entry.problem, is_known=True, is_present=False)
-    return now - entry.seen_at < (FLAPPING_HOLD_SECONDS if entry.returns else HOLD_SECONDS)
+    if sign.topic == "outage":
+        if not sign.name.startswith("host/") or is_whole_host(entry.signs):
+            return seconds < SPREAD_SECONDS
+        return seconds < TOGETHER_SECONDS and is_whole_host([*entry.signs, sign])
+    if sign.name == SLOW:
+        return seconds < SPREAD_SECONDS
+    return seconds < TOGETHER_SECONDS and sign.objects.overlaps(entry.problem.objects)
+
+
+def _note_presence(entry: _Entry, found: Problem, step: float, now: float, is_first: bool) -> None:
+    former = entry.problem
+    settle_seconds = SETTLE_SECONDS if found.settle_seconds is None else found.settle_seconds
+    found.subjects = frozenset(entry.seen_at)
+    found.recoveries |= former.recoveries
+    found.since = former.since
+    if not entry.is_open:
+        found.since = min(sign.since or former.since for sign in entry.signs)
+    if is_first and found.settle_seconds is None and now - found.since > settle_seconds:
+        entry.seconds = (
+            settle_seconds - 0.1
+        )  # it is older than the restart, so one more look will do
+    elif former.subjects:
+        entry.seconds += step
+    entry.has_returned |= not former.is_present
+    entry.unplanned_seconds = 0.0 if found.planned else entry.unplanned_seconds + step
+    is_in_doubt = entry.unplanned_seconds < settle_seconds and found.severity > Severity.ERROR
+    if not former.planned or (not found.planned and is_in_doubt):
+        found.planned = former.planned
+    entry.worst = min(entry.worst, found.severity) if entry.is_open else found.severity
+    entry.is_open |= entry.seconds >= settle_seconds
+    entry.problem = found

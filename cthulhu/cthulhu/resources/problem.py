@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from calamari_api.resources.problem import CurrentProblemRow
 from cthulhu.manager import Manager
-from cthulhu.problems.roles import readable
 from cthulhu.resource import ONLY_CLUSTERS, Query, ServiceResource
 from cthulhu.wire import HIDDEN_SCOPES
 
@@ -20,7 +19,7 @@ class ProblemResource(ServiceResource):
             if only is None or problem.fsid in only:
                 labels = manager.problems.labels_of(problem.fsid)
                 silence = manager.silences.of_problem(problem, labels)
-                shown = readable(problem, query.get(HIDDEN_SCOPES, ()))
+                shown = problem.readable(query.get(HIDDEN_SCOPES, ()))
                 rows.append(shown.row(silence.id if silence else None))
         return sorted(rows, key=self.id_of)
 

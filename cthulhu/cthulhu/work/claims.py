@@ -41,6 +41,8 @@ class Claim:
     """The values that others may give the setting."""
     yields_to_people: bool = field(default=False, compare=False)
     """Only automatic changes have to respect it."""
+    acts_on: Objects = field(default=NO_OBJECTS, compare=False)
+    """What its holder thereby acts on, such as a flag."""
 
     def __str__(self) -> str:
         subject = f"{self.type} {self.name}".strip()
@@ -78,8 +80,6 @@ class Work:
     user: str = ""
     started_at: datetime | None = None
     claims: Sequence[Claim] = ()
-    explains: Sequence[Claim] = ()
-    """Settings that it accounts for, although others may change them."""
     acts_on: Objects = NO_OBJECTS
     """What it takes down, moves or flags at this moment. Only trouble with these is planned."""
     absence: Absence | None = None

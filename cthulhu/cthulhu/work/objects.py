@@ -8,7 +8,7 @@ import msgspec
 
 
 class Objects(msgspec.Struct, frozen=True, kw_only=True):
-    """Incidents store it, so a new field needs a default."""
+    """Notification targets store it with their problems, so a new field needs a default."""
 
     hosts: frozenset[str] = frozenset()
     """Each host stands for all daemons on it."""
@@ -43,6 +43,10 @@ class Objects(msgspec.Struct, frozen=True, kw_only=True):
 
     def __bool__(self) -> bool:
         return any(msgspec.structs.astuple(self))
+
+    def overlaps(self, other: Objects) -> bool:
+        pairs = zip(msgspec.structs.astuple(self), msgspec.structs.astuple(other), strict=True)
+        return any(not own.isdisjoint(others) for own, others in pairs)
 
     def __or__(self, other: Objects) -> Objects:
         return Objects(

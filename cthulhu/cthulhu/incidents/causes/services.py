@@ -9,10 +9,11 @@ from collections.abc import Iterable, Iterator
 
 from calamari_api.resources.incident import Clue, Suspect
 
+from ...work.objects import Objects
+from ...work.planned import PlannedWork, work_behind
 from ..case import Case, Subject
 from ..clues import clue
 from ..hypothesis import Depth, Hypothesis
-from ..planned import PlannedWork, work_behind
 from ..signs import skewed
 from ..symptoms import SLOW, Kind, Symptom, Symptoms
 
@@ -61,16 +62,17 @@ def hypotheses(case: Case, seen: Symptoms) -> Iterator[Hypothesis]:
 
 
 def _work_behind(case: Case, daemon: str, found: Clue) -> PlannedWork | None:
-    """Return the work that has taken the daemon's host down, if this clue only shows its absence."""
+    """Return the work that has stopped the daemon, if this clue only shows its absence."""
+    objects = Objects.of(daemons=[daemon])
     if found.code == "ceph_logs":
         quote = found.values["quote"]
         when = max(at for at, _ in case.logged(re.compile(re.escape(quote)), 30))
-        return work_behind(case.work, daemon, when, is_orderly=False)
+        return work_behind(case.work, objects, when)
     if found.code in ("laggy", "left_its_rank") or found.values.get("check") == "MON_DOWN":
         # Ceph does not say since when it is absent, so any work of this incident counts
         for work in reversed(case.work):
             now = case.now.when
-            if work_behind([work], daemon, work.since, is_orderly=False, still_down_at=now):
+            if work_behind([work], objects, work.since, still_at=now):
                 return work
     return None
 

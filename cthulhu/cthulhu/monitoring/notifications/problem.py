@@ -1,45 +1,94 @@
-"""Problem: one cause of trouble, as the notifier gets it, and when two of them are the same."""
+"""Problem: the one record of what is wrong, from which lists, overviews and messages are derived."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
+from enum import IntEnum
 from typing import Protocol
 
 import msgspec
+from msgspec.structs import replace
 
 from calamari_api.resources.problem import CurrentProblemRow
 
 from ...base.clock import from_epoch, iso
 from ...events.event import Severity
-
-LEAD_SECONDS = 120.0
-"""A sign that began longer than this before an outage does not follow from it."""
+from ...work.objects import NO_OBJECTS, Objects
 
 
-class Problem(msgspec.Struct, kw_only=True):
-    """A target's record has those that it was told of, so a new field needs a default."""
+class Impact(IntEnum):
+    """What a problem does to clients or data. The worst comes first."""
+
+    BLOCKED = 1
+    FILE_SYSTEM_DOWN = 2
+    DAMAGED = 3
+    REDUCED_REDUNDANCY = 4
+    SLOW = 5
+    NONE = 6
+
+
+class Problem(msgspec.Struct, kw_only=True, omit_defaults=True):
+    """A sign is a problem with one subject. The signs of one cause are merged into one problem.
+
+    A target's record has those that it was told of, so a new field needs a default.
+    """
 
     name: str
-    """It is unique within the cluster, such as `host/node1`."""
+    """It is unique within the cluster, such as `host/node1`. Signs with one name may be merged."""
     fsid: str | None = None
     cluster: str | None = None
     topic: str
     severity: Severity = Severity.WARNING
+    impact: Impact = Impact.NONE
     title: str
     details: list[str] = []
-    subjects: frozenset[str]
-    """What is wrong, such as `osd.3` or `check PG_DAMAGED`."""
+    subjects: frozenset[str] = frozenset()
+    """What is wrong, such as `osd.3` or `check OSD_NEARFULL osd.3`."""
     effects: frozenset[str] = frozenset()
     """The subjects that follow from it, and would otherwise be problems of their own."""
+    recoveries: frozenset[str] = frozenset()
+    """The subjects that only stand for the recovery of an OSD that is up again."""
+    objects: Objects = NO_OBJECTS
+    checks: frozenset[str] = frozenset()
+    """The codes of Ceph's health checks that show it or its effects."""
     hosts: list[str] = []
+    """Those whose daemons are down."""
     since: float = 0.0
+    """In epoch seconds. A sign has 0 if only the tracker can tell."""
     planned: str | None = None
     incident: int | None = None
     page: str = ""
     is_present: bool = True
+    gone_at: float | None = None
+    """When it was last seen, if it is not present."""
     is_known: bool = True
     settle_seconds: float | None = None
     """How long it must last to count; None: the default."""
+
+    # For a role that lacks a scope
+
+    plain_title: str = ""
+    """It replaces a title that can name an object of any scope."""
+    scoped_details: frozenset[str] = frozenset()
+    """The details that can name such an object."""
+
+    # Only for a sign
+
+    causes: list[Objects] = []
+    """The daemons, each with its host, whose absence brings it about according to the maps."""
+    summary: str = ""
+    """The title for all signs of its health check or alert rule."""
+    is_host_down: bool = False
+    """No OSD or monitor runs on its host."""
+
+    # Only in the fleet
+
+    source_id: str | None = None
+    """That of the incident, alert, finding or request that it states."""
+    folded: str | None = None
+    """Why it does not count for the cluster's verdict."""
+    is_unchecked: bool = False
+    """It says that something could not be checked."""
 
     @property
     def key(self) -> str:
@@ -49,19 +98,15 @@ class Problem(msgspec.Struct, kw_only=True):
     def headline(self) -> str:
         return f"{self.cluster}: {self.title}" if self.cluster else self.title
 
-    def continues(self, former: Problem) -> bool:
-        """Return whether this is what has become of `former`.
-
-        A dead OSD can turn into a dead host, a slow disk into a dead one, and each of them into the
-        recovery that follows.
-        """
-        if self.fsid != former.fsid:
-            return False
-        if self.name == former.name or self.subjects & former.subjects:
-            return True
-        is_recent = former.topic == "contact" or self.since - former.since <= LEAD_SECONDS
-        return bool(
-            self.subjects & former.effects or (is_recent and former.subjects & self.effects)
+    def readable(self, hidden: Collection[str]) -> Problem:
+        """Return it for a role that may not read the scopes `hidden`."""
+        if not hidden:
+            return self
+        return replace(
+            self,
+            title=self.plain_title or self.title,
+            details=[detail for detail in self.details if detail not in self.scoped_details],
+            planned=self.planned and "running work",
         )
 
     def row(self, silence: str | None = None) -> CurrentProblemRow:
@@ -90,7 +135,7 @@ class ProblemSource(Protocol):
     def open(self) -> Sequence[Problem]: ...
 
     def is_over(self, told: Problem) -> bool:
-        """Return whether it is known to have ended, given that no open problem continues it."""
+        """Return whether it is known to have ended, given that it is not open."""
 
     def labels_of(self, fsid: str | None) -> dict[str, str]: ...
 

@@ -26,6 +26,7 @@ from ...persistence.store import Store
 from ...requests.caller import Caller
 from ...requests.collection import RequestCollection
 from ...work.claims import Claim, HeldByWork, Work
+from ...work.objects import NO_OBJECTS
 from ...work.register import Register, Source
 from ...work.table import Table
 from ..flags.scopes import ScopedFlag
@@ -178,7 +179,7 @@ class Holds:
                 status=hold.status if hold.failure or not hold.holders else status,
                 user=owner.user,
                 started_at=from_epoch(owner.since),
-                explains=[] if is_due else [hold.claim],
+                acts_on=NO_OBJECTS if is_due else hold.claim.acts_on,
                 progress=() if is_due else None,
             )
 

@@ -14,6 +14,7 @@ from ...cluster.view import ClusterView
 from ...requests.plan import Command
 from ...work import claims
 from ...work.claims import Claim
+from ...work.objects import Objects, flag_name
 from ..flags.scopes import ScopedFlag
 
 SET = "true"
@@ -69,7 +70,10 @@ class Flag(_Setting, frozen=True, tag="flag"):
         return self.scoped.plan(value == SET, "").commands[0]
 
     def claim(self, name: str) -> Claim:
-        return Claim(claims.FLAG, self.scoped.label)
+        scoped = self.scoped
+        target = f"osd.{scoped.target}" if scoped.scope == "osd" else scoped.target
+        flags = Objects.of(flags=[flag_name(scoped.flag, target)])
+        return Claim(claims.FLAG, scoped.label, acts_on=flags)
 
 
 class Autoscaler(_Setting, frozen=True, tag="autoscaler"):

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import gevent
 from django.db import Error as DatabaseError
+from msgspec.structs import replace
 
 from ..base.clock import from_epoch
 from ..base.timers import scaled
@@ -50,6 +51,11 @@ class ServerWatch:
         """In epoch seconds, because the monotonic clock does not advance while a machine sleeps."""
         self._downtime: Problem | None = None
 
+    @property
+    def looked_at(self) -> float | None:
+        """Return when the problems were last derived, which may be before this process began."""
+        return self._looked_at
+
     def restore(self) -> None:
         times = [data for data in self._store.run(rows.load, ALIVE) if isinstance(data, float)]
         self._looked_at = max(times, default=None)
@@ -61,23 +67,23 @@ class ServerWatch:
     def has_database(self) -> bool:
         return time.monotonic() - self._written_at < DATABASE_SILENT_SECONDS
 
-    def problems(self, now: float) -> Iterator[Problem]:
-        disks = [*self._of_disks(now)]
+    def signs(self, now: float) -> Iterator[Problem]:
+        disks = [*self._disk_signs()]
         yield from disks
-        if not self.has_database and not any(it.severity is Severity.ERROR for it in disks):
+        if not self.has_database and not any(disk.severity is Severity.ERROR for disk in disks):
             why = self._database_error or "It does not answer"
             lost = "Calamari still watches the clusters, but stores nothing and refuses changes"
             title = "Calamari cannot write to its database"
-            yield _problem("database", Severity.ERROR, title, now, why, lost)
+            yield _sign("database", Severity.ERROR, title, [why, lost])
         if error := self._gateway.error:
             title = "Calamari cannot reach Salt, so it sees no cluster"
-            problem = _problem("salt", Severity.ERROR, title, now, error)
-            problem.settle_seconds = LOST_SECONDS
-            yield problem
-        yield from self._of_targets(now)
-        yield from self._of_downtime(now)
+            yield replace(
+                _sign("salt", Severity.ERROR, title, [error]), settle_seconds=LOST_SECONDS
+            )
+        yield from self._target_signs(now)
+        yield from self._downtime_signs(now)
 
-    def _of_disks(self, now: float) -> Iterator[Problem]:
+    def _disk_signs(self) -> Iterator[Problem]:
         disks = {}
         for path in (self._config.whisper_path, self._config.state_dir):
             with contextlib.suppress(OSError):
@@ -92,29 +98,27 @@ class ServerWatch:
             severity = Severity.ERROR if space.stops_metrics else Severity.WARNING
             title = f"The disk of {path} is {'full' if space.stops_metrics else 'nearly full'}"
             details = [f"{space.free // MIB} of {space.total // MIB} MiB are free"]
-            details += [
-                "Calamari creates no new series of metrics until it has more room"
-            ] * space.stops_metrics
+            if space.stops_metrics:
+                details.append("Calamari creates no new series of metrics until it has more room")
             name = "disk" if path == self._config.state_dir else "disk of metrics"
-            yield _problem(name, severity, title, now, *details)
+            yield _sign(name, severity, title, details)
 
-    def _of_targets(self, now: float) -> Iterator[Problem]:
+    def _target_signs(self, now: float) -> Iterator[Problem]:
         for target in self._notifier.targets():
             since = target.failing_since.timestamp() if target.failing_since else now
             if target.enabled and now - since >= FAILING_SECONDS:
                 title = f"The notification target {target.name} cannot be reached"
-                problem = _problem(subject_of(target), Severity.WARNING, title, since, target.error)
-                problem.settle_seconds = 0
-                yield problem
+                sign = _sign(subject_of(target), Severity.WARNING, title, [target.error])
+                yield replace(sign, since=since, settle_seconds=0)
 
-    def _of_downtime(self, now: float) -> Iterator[Problem]:
+    def _downtime_signs(self, now: float) -> Iterator[Problem]:
         """Yield it for a while after its end, so that every target gets it."""
         if self._looked_at is not None and now - self._looked_at > DOWNTIME_SECONDS:
             span = f"{_clock(self._looked_at)} to {_clock(now)} UTC"
             title = f"Calamari did not run for {round((now - self._looked_at) / 60)} minutes"
             detail = f"Nothing was watched from {span}"
-            self._downtime = _problem("downtime", Severity.WARNING, title, now, detail)
-            self._downtime.settle_seconds = 0
+            sign = _sign("downtime", Severity.WARNING, title, [detail])
+            self._downtime = replace(sign, since=now, settle_seconds=0)
         self._looked_at = now
         if self._downtime and now - self._downtime.since < DOWNTIME_SECONDS:
             yield self._downtime
@@ -130,15 +134,14 @@ class ServerWatch:
             gevent.sleep(PROBE_SECONDS)
 
 
-def _problem(subject: str, severity: Severity, title: str, since: float, *details: str) -> Problem:
+def _sign(subject: str, severity: Severity, title: str, details: list[str]) -> Problem:
     return Problem(
         name=subject.replace(" ", "/"),
         topic="server",
         severity=severity,
         title=title,
-        details=[*details],
+        details=details,
         subjects=frozenset([subject]),
-        since=since,
     )
 
 

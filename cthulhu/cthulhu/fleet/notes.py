@@ -1,0 +1,171 @@
+"""What the fleet says of a cluster beside its tracked problems. Each note is a `Problem` too."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from datetime import datetime
+
+from msgspec.structs import replace
+
+from calamari_api.resources.finding import FindingRow
+from calamari_api.resources.incident import IncidentRow
+from calamari_api.resources.work import Kind, State
+from calamari_api.verdict import Verdict
+
+from ..cluster.monitor import ClusterMonitor
+from ..cluster.sync_objects import SyncType
+from ..events.event import Severity
+from ..monitoring.alerts.mutes import id_of
+from ..monitoring.notifications.problem import Problem
+from ..persistence.alerts import Alert, Rule
+from ..problems.checks import FLAG_CHECKS
+from ..problems.merging import shortened
+from ..work.claims import Work
+from . import sentences
+
+PLANNED_FLAG = "a flag that Calamari will unset"
+_SEVERITIES = {"error": Severity.ERROR, "warning": Severity.WARNING}
+_PAGE_OF_TOPIC = {
+    "alert": "cluster/{fsid}/health?tab=alerts",
+    "finding": "cluster/{fsid}/health?tab=checkup",
+    "recovery": "recovery/{source_id}",
+    "connection": "connections/{fsid}",
+    "work": "work",
+}
+
+
+def note(fsid: str, topic: str, urgency: str, text: str, source_id: str | None = None) -> Problem:
+    """Return a note whose title is the first sentence of the text."""
+    title, _, rest = text.partition(". ")
+    page = _PAGE_OF_TOPIC.get(topic, "cluster/{fsid}/health")
+    return Problem(
+        name=f"{topic}/{source_id or title}",
+        fsid=fsid,
+        topic=topic,
+        severity=_SEVERITIES.get(urgency, Severity.INFO),
+        is_unchecked=urgency == "unknown",
+        title=title,
+        details=[rest] if rest else [],
+        page=page.format(fsid=fsid, source_id=source_id),
+        source_id=source_id,
+        folded="note" if urgency == "info" else None,
+    )
+
+
+def ceph_notes(cluster: ClusterMonitor, health: Verdict) -> Iterator[Problem]:
+    fsid = cluster.fsid
+    if cluster.stale:
+        yield note(fsid, "contact", "unknown", health.reason)
+        return
+    if cluster.client_io.state == "blocked":
+        yield note(fsid, "blocked_io", "error", "Some or all clients cannot read or write")
+    if health.is_unknown:
+        yield note(fsid, "health", "unknown", health.reason)
+    elif not health.is_ok:
+        yield note(fsid, "health", health.state, f"Ceph reports: {health.reason}")
+
+
+def work_note(fsid: str, work: Work) -> Problem:
+    urgency = "warning" if work.state is State.NEEDS_PERSON else "info"
+    if work.kind is Kind.REQUEST:
+        return note(fsid, "request", urgency, work.headline, work.object)
+    text = f"{work.headline}: {work.status}" if work.status else work.headline
+    return note(fsid, "movement" if work.kind is Kind.MOVEMENT else "work", urgency, text)
+
+
+def alert_note(cluster: ClusterMonitor, rule: Rule, alert: Alert) -> Problem:
+    text = sentences.of_alert(rule, alert, cluster.view, {})
+    urgency = sentences.URGENCY[Severity(rule.severity).name]
+    return note(cluster.fsid, "alert", urgency, text, id_of(alert.key))
+
+
+def muted_rule_note(fsid: str, rule: Rule) -> Problem:
+    urgency = sentences.URGENCY[Severity(rule.severity).name]
+    muted = note(fsid, "alert", urgency, "")
+    return replace(muted, name=f"muted_alert/{rule.id}", title=rule.name, folded="muted")
+
+
+def incident_note(fsid: str, incident: IncidentRow) -> Problem:
+    sign = f" ({incident.signs[0]})" if incident.signs else ""
+    text = f"Incident {incident.id} is open{sign}. {incident.conclusion.rstrip('.')}"
+    return note(fsid, "incident", "warning", text, str(incident.id))
+
+
+def quiet_incident_note(fsid: str, incident: IncidentRow) -> Problem:
+    """Return an open incident that no problem refers to. It stays open after its signs are gone."""
+    return Problem(
+        name=f"incident/{incident.id}",
+        fsid=fsid,
+        topic="incident",
+        severity=Severity.INFO,
+        title=f"Incident {incident.id} is still open, although no problem shows now",
+        details=[incident.conclusion],
+        since=datetime.fromisoformat(incident.opened_at).timestamp(),
+        page=f"cluster/{fsid}/health/incident/{incident.id}",
+    )
+
+
+def other_check_notes(cluster: ClusterMonitor, problems: Sequence[Problem]) -> Iterator[Problem]:
+    """Yield the health checks that are part of no problem: the muted ones, and planned flags."""
+    if cluster.stale or cluster.sync_objects.peek(SyncType.HEALTH) is None:
+        return
+    covered = {code for problem in problems if problem.is_present for code in problem.checks}
+    health = cluster.view.health
+    for code, check in health.checks.items():
+        is_muted = code not in health.unmuted
+        if is_muted or code not in covered:
+            yield Problem(
+                name=f"other_check/{code}",
+                fsid=cluster.fsid,
+                topic="health",
+                severity=Severity.ERROR if check.severity == "HEALTH_ERR" else Severity.WARNING,
+                title=f"{check.summary.message} ({code})",
+                checks=frozenset([code]),
+                page=f"cluster/{cluster.fsid}/health/{code}",
+                planned=PLANNED_FLAG if code in FLAG_CHECKS and not is_muted else None,
+                folded="muted" if is_muted else None,
+            )
+
+
+def finding_notes(cluster: ClusterMonitor, findings: list[FindingRow] | None) -> Iterator[Problem]:
+    """Yield one note for each remedy that is still to be applied."""
+    if findings is None and not cluster.stale:
+        text = "The checkup has not run yet. It starts by itself"
+        yield note(cluster.fsid, "finding", "unknown", text)
+    remedies: set[str] = set()
+    for finding in findings or ():
+        remedy = finding.remedy or finding.id
+        if finding.severity != "INFO" and not finding.accepted and remedy not in remedies:
+            remedies.add(remedy)
+            text = sentences.of_finding(finding, cluster.view)
+            urgency = sentences.URGENCY[finding.severity]
+            yield note(cluster.fsid, "finding", urgency, text, finding.id)
+
+
+def merged_finding_notes(
+    cluster: ClusterMonitor, findings: Sequence[FindingRow]
+) -> Iterator[Problem]:
+    """Yield one note for each check or shared remedy. The most severe finding must come first."""
+    groups: dict[tuple[str, bool], list[FindingRow]] = {}
+    for finding in findings:
+        if finding.severity != "INFO" and not _repeats_a_check(cluster, finding):
+            key = finding.remedy or finding.check, finding.accepted is None
+            groups.setdefault(key, []).append(finding)
+    for worst, *others in groups.values():
+        title = sentences.title_of(worst, cluster.view)
+        yield replace(
+            note(cluster.fsid, "finding", sentences.URGENCY[worst.severity], "", worst.id),
+            title=f"{title} (and {len(others)} more)" if others else title,
+            details=shortened([finding.evidence for finding in (worst, *others)]),
+            folded="accepted" if worst.accepted else None,
+        )
+
+
+def _repeats_a_check(cluster: ClusterMonitor, finding: FindingRow) -> bool:
+    """Return whether it is about a flag of which Ceph's health already warns."""
+    health = cluster.sync_objects.peek(SyncType.HEALTH)
+    if finding.check != "flag_left_on" or health is None:
+        return False
+    flag = finding.id.partition(":")[2]
+    check = health.data.unmuted.get("OSDMAP_FLAGS")
+    return check is not None and flag in check.summary.message.split()[0].split(",")

@@ -1,0 +1,118 @@
+"""Causes: the daemons, hosts and pools behind a health check or slow I/O, as the maps show them."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from ..cluster.maps import MdsMap
+from ..cluster.sync_objects import SyncType
+from ..work.objects import Objects
+from .look import TOGETHER_SECONDS, Look
+from .pgs import DEGRADED, INACTIVE, PgWatch, count_inactive, count_pgs
+
+_ABOUT_A_HOST = re.compile(r"HOST_IN_MAINTENANCE|CEPHADM_(HOST_CHECK|REFRESH)_FAILED")
+_ABOUT_A_RANK = re.compile(r"FS_DEGRADED|FS_WITH_FAILED_MDS|MDS_ALL_DOWN|MDS_UP_LESS_THAN_MAX")
+
+
+class _Mds(NamedTuple):
+    objects: Objects
+    file_system: str
+    address: str = ""
+
+
+@dataclass
+class _MdsHistory:
+    """The MDS map forgets a daemon that has stopped, and its host."""
+
+    running: dict[str, _Mds] = field(default_factory=dict)
+    stopped_at: dict[_Mds, float] = field(default_factory=dict)
+
+
+class Causes:
+    def __init__(self, look: Look, pgs: PgWatch) -> None:
+        self._look = look
+        self._pgs = pgs
+        self._mds = look.view.state(_MdsHistory)
+        if held := look.view.sync_objects.peek(SyncType.MDS_MAP):
+            self._note_stopped_mds(held.data)
+
+    def behind_check(self, code: str, objects: Objects, since: float) -> list[Objects]:
+        """Return what has to be absent, or moving, for this sign to be a mere effect."""
+        look = self._look
+        if _ABOUT_A_HOST.fullmatch(code):
+            return [Objects.of(hosts=[look.hosts.shortened(host)]) for host in objects.hosts]
+        if _ABOUT_A_RANK.fullmatch(code) or code == "MDS_INSUFFICIENT_STANDBY":
+            return [
+                mds.objects
+                for mds, stopped_at in self._mds.stopped_at.items()
+                if since - stopped_at < TOGETHER_SECONDS
+                if code == "MDS_INSUFFICIENT_STANDBY" or mds.file_system in objects.file_systems
+            ]
+        if code == "MGR_DOWN":
+            return [look.daemon(name) for name in look.hosts.daemons("mgr")]
+        if code == "MON_CLOCK_SKEW":
+            return [look.daemon(name) for name in objects.daemons]
+        if code == "OBJECT_MISPLACED":
+            return self._moving_pools()
+        osds = [int(name[4:]) for name in objects.daemons if name.startswith("osd.")]
+        if code.startswith("OSD_SLOW_PING_TIME"):
+            return self._failed_near(since, set(osds))
+        if code == "SLOW_OPS" and osds:
+            is_waiting = count_inactive(self._pgs.summary.by_osd.get(str(osds[0]), {}))
+            return self._failed_near(since, self._pgs.lacking[INACTIVE] if is_waiting else {*osds})
+        return []
+
+    def behind_latency(self, osd: int | None, since: float) -> list[Objects]:
+        """Return the same for the latency of an OSD, or with None for that of the cluster."""
+        summary = self._pgs.summary
+        states = summary.all if osd is None else summary.by_osd.get(str(osd), {})
+        if count_inactive(states) and (causes := self._lacking(INACTIVE, since)):
+            return causes
+        if count_pgs(states, "recovering", "backfilling"):
+            return self._lacking(DEGRADED, since) or self._moving_pools()
+        return []
+
+    def _lacking(self, code: str, since: float) -> list[Objects]:
+        return self._failed_near(since, self._pgs.lacking[code])
+
+    def _failed_near(self, since: float, osds: set[int]) -> list[Objects]:
+        """Return those of these OSDs that went down or came back when the sign began, or later."""
+        near = [osd for osd in sorted(osds) if self._pgs.has_changed_near(osd, since)]
+        return [self._look.daemon(f"osd.{osd}") for osd in near]
+
+    def _moving_pools(self) -> list[Objects]:
+        by_pool = self._pgs.summary.by_pool
+        pools = self._look.view.osd_map.pools
+        names = [
+            pool.name for pool in pools if count_pgs(by_pool.get(str(pool.id), {}), "backfill")
+        ]
+        return [Objects.of(pools=names)] if names else []
+
+    def _note_stopped_mds(self, mds_map: MdsMap) -> None:
+        look = self._look
+        file_systems = {
+            mds.name: system.mdsmap.fs_name
+            for system in mds_map.filesystems
+            for mds in system.mdsmap.info.values()
+        }
+        running = {
+            f"mds.{name}": _Mds(look.daemon(f"mds.{name}"), file_systems.get(name, ""), mds.addr)
+            for name, mds in mds_map.daemons.items()
+            if not mds.laggy_since
+        }
+        former = self._mds.running
+        if look.is_first:
+            declared = {daemon for work in look.work for daemon in work.acts_on.daemons}
+            former = {name: _Mds(look.daemon(name), "") for name in declared - running.keys()}
+        for name, mds in former.items():
+            has_stopped = name not in running or running[name].address != mds.address
+            if has_stopped and name.startswith("mds."):
+                self._mds.stopped_at[mds._replace(address="")] = look.now
+        self._mds.running = running
+        if not any(code.startswith(("MDS_", "FS_")) for code in look.checks):
+            stops = self._mds.stopped_at.items()
+            self._mds.stopped_at = {
+                mds: at for mds, at in stops if look.now - at < TOGETHER_SECONDS
+            }

@@ -1,0 +1,68 @@
+"""Look: one moment of a cluster, with what earlier looks tell about it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+from ..cluster.daemon_hosts import DaemonHosts
+from ..cluster.monitor import ClusterMonitor
+from ..monitoring.notifications.problem import Problem
+from ..work.claims import Work
+from ..work.objects import Objects
+from ..work.planned import RETURN_GRACE_SECONDS, PlannedWork, work_behind
+
+TOGETHER_SECONDS = 60.0
+"""Ceph notices the daemons of a dead host, and what follows from their absence, within this time."""
+
+
+@dataclass
+class Memory:
+    began_at: dict[str, float] = field(default_factory=dict)
+    """By the subject of each sign of the last look, in epoch seconds."""
+    signs: Sequence[Problem] | None = None
+    """Those of the last look; None before the first."""
+    work: list[PlannedWork] = field(default_factory=list)
+
+
+class Look:
+    def __init__(self, cluster: ClusterMonitor, work: Sequence[Work], now: float) -> None:
+        self.cluster = cluster
+        self.view = cluster.view
+        self.work = work
+        self.now = now
+        self.checks = cluster.view.health.unmuted
+        self.hosts = DaemonHosts(cluster.view)
+        self.memory = cluster.view.state(Memory)
+
+    @property
+    def is_first(self) -> bool:
+        return self.memory.signs is None
+
+    def since(self, subject: str, check: str = "") -> float:
+        """Return when a sign began. At the first look, only the age of its health check tells."""
+        if subject in self.memory.began_at:
+            return self.memory.began_at[subject]
+        raised_at = self.cluster.health_log.since(check) if self.is_first else None
+        return raised_at.timestamp() if raised_at else self.now
+
+    def daemon(self, name: str, host: str = "") -> Objects:
+        """Return a daemon with its host."""
+        host = self.hosts.shortened(host) or self.hosts.host_of(name)
+        return Objects.of(daemons=[name], hosts=[host] if host else [])
+
+    def planned(
+        self, causes: Sequence[Objects], since: float, grace: float = RETURN_GRACE_SECONDS
+    ) -> str | None:
+        """Return the name of the work behind a sign, if work explains each of its causes."""
+        name = None
+        for cause in causes:
+            work = work_behind(self.memory.work, cause, since, still_at=self.now, grace=grace)
+            if work is None:
+                return None
+            name = work.name
+        return name
+
+    def remember(self, signs: Sequence[Problem]) -> None:
+        self.memory.signs = signs
+        self.memory.began_at = {subject: sign.since for sign in signs for subject in sign.subjects}

@@ -1,0 +1,160 @@
+"""Words the one problem that some signs and their effects make. These functions are pure."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+
+from msgspec.structs import replace
+
+from calamari_api.resources.incident import IncidentRow, Suspect
+
+from ..base.host_names import is_same_host
+from ..errors import listed
+from ..monitoring.notifications.problem import Impact, Problem
+from ..work.objects import NO_OBJECTS
+
+MAX_LINES = 5
+MAX_DETAILS = 20
+SLOW = "slow"
+"""The name of all signs of slow I/O."""
+_IMPACTS = {
+    Impact.BLOCKED: "I/O is blocked",
+    Impact.FILE_SYSTEM_DOWN: "A file system is down",
+    Impact.DAMAGED: "Data is damaged",
+    Impact.REDUCED_REDUNDANCY: "Redundancy is reduced",
+    Impact.SLOW: "I/O is slow",
+}
+_DAMAGE_ADVICE = "`calamari pg damaged-objects` names the images and their owners"
+
+
+def merged(
+    name: str, signs: Sequence[Problem], effects: Sequence[Problem], summaries: Counter[str]
+) -> Problem:
+    """Return the problem of these signs. `summaries` counts all signs of the cluster by summary."""
+    # A health check names the cause, where a sign of blocked I/O only says what clients notice
+    lead = min(signs, key=lambda sign: (not sign.checks, sign.severity, not sign.objects))
+    members = [*signs, *effects]
+    impact = min(sign.impact for sign in members)
+    others = [sign for sign in members if sign is not lead and sign.topic != "outage"]
+    if lead.topic == "outage":
+        cause, details = _describe_outage(name, signs)
+    else:
+        cause, details = _describe(lead, signs, summaries)
+        others = [sign for sign in others if not lead.summary or sign.summary != lead.summary]
+    details += [line for sign in others for line in _lines(sign)]
+    if any(sign.impact is Impact.DAMAGED for sign in signs):
+        details.append(_DAMAGE_ADVICE)
+    objects = NO_OBJECTS
+    for sign in signs:
+        objects |= sign.objects
+    scoped = [sign for sign in members if sign.plain_title or sign.scoped_details]
+    return replace(
+        lead,
+        name=name,
+        severity=min(sign.severity for sign in members),
+        impact=impact,
+        title=_with_impact(impact, cause),
+        details=shortened([*dict.fromkeys(details)], MAX_DETAILS),
+        scoped_details=frozenset(line for sign in scoped for line in (sign.title, *sign.details)),
+        effects=frozenset(subject for sign in effects for subject in sign.subjects),
+        recoveries=frozenset(subject for sign in signs for subject in sign.recoveries),
+        objects=objects,
+        checks=frozenset(code for sign in members for code in sign.checks),
+        hosts=sorted({host for sign in signs for host in sign.hosts}),
+        planned=lead.planned if all(sign.planned for sign in signs) else None,
+        causes=[],
+    )
+
+
+def is_whole_host(signs: Sequence[Problem]) -> bool:
+    """Return whether these signs of one host show that it is down. One daemon is no proof of that."""
+    return len(signs) > 1 and all(sign.is_host_down for sign in signs)
+
+
+def shortened(lines: Sequence[str], most: int = MAX_LINES) -> list[str]:
+    return [*lines[:most], *([f"and {len(lines) - most} more"] if len(lines) > most else [])]
+
+
+def with_context(problems: Sequence[Problem], incident: IncidentRow | None) -> list[Problem]:
+    """Return a cluster's problems with the suspect of each, and with the work that goes on beside."""
+    outages = [problem for problem in problems if problem.topic == "outage" and problem.is_present]
+    meanwhile = [
+        f"Meanwhile, for {outage.planned}: {outage.title}" for outage in outages if outage.planned
+    ]
+    suspects = incident.suspects if incident else []
+    suspects = [found for found in suspects if found.is_current and found.confidence != "weak"]
+    others = [found for found in suspects if not any(_accuses(found, down) for down in outages)]
+    result = []
+    for problem in problems:
+        if problem.is_present and not problem.planned and problem.topic in ("outage", "service"):
+            own = [found for found in suspects if _accuses(found, problem)]
+            if problem.impact is Impact.SLOW:
+                own += others
+            findings = [_finding(suspect) for suspect in own[:1]]
+            problem = replace(
+                problem,
+                details=[*findings, *problem.details, *meanwhile],
+                scoped_details=problem.scoped_details.union(findings, meanwhile),
+            )
+            if incident:
+                problem.incident = incident.id
+                problem.page = f"health/incident/{incident.id}"
+        result.append(problem)
+    return result
+
+
+def _accuses(suspect: Suspect, problem: Problem) -> bool:
+    if suspect.kind in ("osd", "daemon"):
+        return suspect.name in problem.objects.daemons
+    return any(is_same_host(suspect.host or "", host) for host in problem.objects.hosts)
+
+
+def _finding(suspect: Suspect) -> str:
+    sentence = f"The suspect is {suspect.name}, on {suspect.confidence} evidence"
+    return ". ".join([sentence, *suspect.reasons[:1]])
+
+
+def _with_impact(impact: Impact, cause: str) -> str:
+    if impact is Impact.NONE:
+        return cause
+    return f"{_IMPACTS[impact]}: {'t' + cause[1:] if cause.startswith('The ') else cause}"
+
+
+def _lines(sign: Problem) -> list[str]:
+    """Return what a problem says of a further sign."""
+    if sign.impact is Impact.BLOCKED and sign.details:
+        return sign.details
+    return [sign.title, *sign.details] if sign.topic == "work" else [sign.title]
+
+
+def _describe(
+    lead: Problem, signs: Sequence[Problem], summaries: Counter[str]
+) -> tuple[str, list[str]]:
+    """Return the title and the details for the signs of one check or alert rule."""
+    same = [sign for sign in signs if lead.summary and sign.summary == lead.summary] or [lead]
+    lines = [line for sign in same for line in sign.details or [sign.title]]
+    if lead.summary and len(same) == summaries[lead.summary]:
+        return lead.summary, shortened(lines)
+    if len(same) > 1:
+        return f"{lead.title}, and {len(same) - 1} more", shortened(lines)
+    return lead.title, [] if lead.summary else [*lead.details]
+
+
+def _describe_outage(name: str, signs: Sequence[Problem]) -> tuple[str, list[str]]:
+    down = [sign for sign in signs if not sign.recoveries]
+    hosts = sorted({host for sign in down or signs for host in sign.objects.hosts})
+    daemons = [daemon for sign in down or signs for daemon in sign.objects.daemons]
+    daemons.sort(key=lambda daemon: (len(daemon), daemon))
+    details = [f"Down: {listed([sign.title for sign in down], 30)}"]
+    named = f"{listed(daemons, 4)} on {listed(hosts, 4)}" if hosts else listed(daemons, 4)
+    kind, _, bucket = signs[0].name.partition("/")
+    if not down:
+        return f"PGs are recovering after {named} {'was' if len(daemons) == 1 else 'were'} down", []
+    if kind != "host" and f"{name}/".startswith(f"{signs[0].name}/"):
+        return f"The {kind} {bucket} is down", details
+    if len(hosts) == 1 and is_whole_host(down):
+        return f"The host {hosts[0]} is down", details
+    if not daemons:
+        return f"The agent of {listed(hosts, 4)} does not report", []
+    return f"{named} {'is' if len(daemons) == 1 else 'are'} down", details if len(down) > 4 else []

@@ -1,0 +1,206 @@
+"""The signs of degraded and inactive PGs, pool by pool, with the OSDs that these PGs lack.
+
+No map names the OSD that a degraded PG lacks. So an OSD counts as the cause of as many PGs as were
+degraded right after it changed, in the pools whose rule uses it. Any further PG has another cause.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+
+from ..cluster.client_io import Service, service_of
+from ..cluster.crush_spread import Hierarchy
+from ..cluster.down_stamps import down_stamps
+from ..cluster.maps import PgSummary
+from ..cluster.osd_map import Osd, OsdMap, Pool
+from ..cluster.sync_objects import SyncType
+from ..events.event import Severity
+from ..monitoring.notifications.problem import Impact, Problem
+from ..work.objects import Objects
+from .look import TOGETHER_SECONDS, Look
+
+DEGRADED = "PG_DEGRADED"
+INACTIVE = "PG_AVAILABILITY"
+RECOVERING = "recover", "backfill", "peering"
+"""Parts of the states of PGs."""
+MAP_DELAY_SECONDS = 15.0
+"""The states of PGs can arrive this long before the OSD map that explains them."""
+UNSEEN_SECONDS = 30.0
+"""After a longer time without a look, only Ceph knows when an OSD went down."""
+
+
+@dataclass
+class _Pgs:
+    """The degraded PGs of one pool, or its inactive ones."""
+
+    osds: set[int] = field(default_factory=set)
+    explained: int = 0
+    unexplained: int = 0
+    unexplained_since: float = 0.0
+
+
+class PgWatch:
+    def __init__(self) -> None:
+        self.went_down_at: dict[int, float] = {}
+        """For the OSDs that are down, or have just been, or whose PGs are recovering."""
+        self.lacking: dict[str, set[int]] = {DEGRADED: set(), INACTIVE: set()}
+        """By health check, the OSDs that PGs lack now."""
+        self.summary = PgSummary()
+        self._changed_at: dict[int, float] = {}
+        self._pgs: dict[tuple[str, str], _Pgs] = {}
+        self._osd_map: OsdMap | None = None
+        self._looked_at = 0.0
+
+    def signs(self, look: Look) -> list[Problem]:
+        self._note_changes(look)
+        held = look.view.sync_objects.peek(SyncType.PG_SUMMARY)
+        self.summary = held.data if held else PgSummary()
+        self.lacking = {DEGRADED: set(), INACTIVE: set()}
+        rows = [row for row in look.cluster.client_io.blocked if row.id == "inactive"]
+        blocked = {pool.id: pool.pgs for row in rows for pool in row.pools}
+        signs: list[Problem] = []
+        for pool in look.view.osd_map.pools:
+            signs += self._pool_signs(look, pool, blocked.get(pool.id, 0))
+        self._forget_recovered(look)
+        self._looked_at = look.now
+        return signs
+
+    def has_changed_near(self, osd: int, moment: float) -> bool:
+        return moment - self._changed_at.get(osd, 0.0) < TOGETHER_SECONDS
+
+    def _note_changes(self, look: Look) -> None:
+        osd_map = look.view.osd_map
+        if osd_map is self._osd_map:
+            return
+        stamps = down_stamps(look.view) if look.now - self._looked_at > UNSEEN_SECONDS else {}
+        for osd in osd_map.osds:
+            if self._osd_map:
+                former = self._osd_map.osd_by_id.get(osd.id, osd)
+                held_data = bool(former.in_) or str(osd.id) in self.summary.by_osd
+                has_failed = held_data and _has_restarted_or_stopped(former, osd)
+                has_changed = (former.up, former.in_) != (osd.up, osd.in_)
+            else:
+                subjects = {f"osd.{osd.id}", f"recovery of osd.{osd.id}"}
+                has_failed = not subjects.isdisjoint(look.memory.began_at)
+                has_changed = False
+            if has_failed or (osd.in_ and not osd.up and osd.id not in self.went_down_at):
+                seen_at = look.since(f"osd.{osd.id}", "OSD_DOWN") if look.is_first else look.now
+                self.went_down_at[osd.id] = min(stamps.get(osd.id, seen_at), look.now)
+                has_changed = True
+            if has_changed and osd.id in self.went_down_at:
+                self._changed_at[osd.id] = look.now
+        self._osd_map = osd_map
+
+    def _forget_recovered(self, look: Look) -> None:
+        needed = {osd for pgs in self._pgs.values() for osd in pgs.osds}
+        for number in self.went_down_at.keys() - needed:
+            osd = look.view.osd_map.osd_by_id.get(number)
+            if osd is None or (osd.up and not self.has_changed_near(number, look.now)):
+                del self.went_down_at[number]
+                del self._changed_at[number]
+
+    def _pool_signs(self, look: Look, pool: Pool, blocked: int) -> Iterator[Problem]:
+        states = self.summary.by_pool.get(str(pool.id), {})
+        degraded = count_pgs(states, "degraded", "undersized")
+        inactive = max(blocked, count_inactive(states))
+        for code, count in ((DEGRADED, degraded), (INACTIVE, inactive)):
+            # While PGs peer, their states do not say whether they are degraded
+            if not count and not inactive:
+                self._pgs.pop((code, pool.name), None)
+                continue
+            pgs = self._pgs.setdefault((code, pool.name), _Pgs())
+            subject = f"check {code} {pool.name}"
+            if look.is_first and subject in look.memory.began_at:
+                pgs.unexplained = count
+            self._attribute(look, pool, pgs, count, states)
+            is_blocked = code == INACTIVE and blocked > 0
+            if not count or not (code in look.checks or is_blocked):
+                continue
+            if pgs.osds and count > pgs.unexplained:
+                self.lacking[code] |= pgs.osds
+                sign = _sign(look, code, f"effect {subject}", pool, count, is_blocked)
+                sign.causes = [look.daemon(f"osd.{osd}") for osd in sorted(pgs.osds)]
+                yield sign
+            if pgs.unexplained:
+                sign = _sign(look, code, subject, pool, pgs.unexplained, is_blocked)
+                if not is_blocked and pgs.unexplained <= _count_moving(states, code):
+                    sign.planned = look.planned([sign.objects], sign.since)
+                yield sign
+
+    def _attribute(
+        self, look: Look, pool: Pool, pgs: _Pgs, count: int, states: Mapping[str, int]
+    ) -> None:
+        """Work out which OSDs these PGs lack, and how many of the PGs have another cause."""
+        osd_map = look.view.osd_map
+        usable = osd_map.osds_by_rule.get(pool.rule_id, frozenset())
+        changed = {osd for osd in self._changed_at if self.has_changed_near(osd, look.now)} & usable
+        changed &= osd_map.osd_by_id.keys()
+        pgs.osds &= osd_map.osd_by_id.keys()
+        if changed:
+            pgs.osds = changed | {osd for osd in pgs.osds if not self._has_recovered(osd_map, osd)}
+            has_lasted = look.now - pgs.unexplained_since > MAP_DELAY_SECONDS
+            pgs.explained = count + count_pgs(states, "peering")
+            pgs.explained -= pgs.unexplained if has_lasted else 0
+        elif not count_pgs(states, *RECOVERING):
+            down = {osd for osd in pgs.osds if not osd_map.osd_by_id[osd].up}
+            pgs.osds = {osd for osd in down if osd_map.osd_by_id[osd].in_} or down
+        if not pgs.osds or (changed and _lacks_places(osd_map, pool, pgs.osds)):
+            pgs.explained = 0
+        if not pgs.unexplained:
+            pgs.unexplained_since = look.now
+        pgs.unexplained = min(count, max(0, count - pgs.explained))
+
+    def _has_recovered(self, osd_map: OsdMap, osd: int) -> bool:
+        states = self.summary.by_osd.get(str(osd), {})
+        return bool(osd_map.osd_by_id[osd].up) and not count_pgs(states, *RECOVERING)
+
+
+def count_pgs(states: Mapping[str, int], *words: str) -> int:
+    return sum(count for state, count in states.items() if any(word in state for word in words))
+
+
+def count_inactive(states: Mapping[str, int]) -> int:
+    inactive = Service.INACTIVE, Service.CHANGING
+    return sum(count for state, count in states.items() if service_of(state) in inactive)
+
+
+def _count_moving(states: Mapping[str, int], code: str) -> int:
+    """Count the PGs that a change of their placement can have made degraded, or inactive."""
+    if code == INACTIVE:
+        return count_pgs(states, "peering", "activating")
+    moving = {state: count for state, count in states.items() if "backfill" in state}
+    return count_pgs(moving, "degraded", "undersized")
+
+
+def _has_restarted_or_stopped(former: Osd, osd: Osd) -> bool:
+    return bool(former.up) and (not osd.up or osd.up_from != former.up_from)
+
+
+def _lacks_places(osd_map: OsdMap, pool: Pool, osds: set[int]) -> bool:
+    """Return whether the pool's rule could not be met even if these OSDs were up."""
+    rule = osd_map.rule_by_id.get(pool.rule_id)
+    if rule is None or not all(osd_map.osd_by_id[osd].in_ for osd in osds):
+        return False
+    return Hierarchy(osd_map).most_placed(rule, pool.size) < pool.size
+
+
+def _sign(look: Look, code: str, subject: str, pool: Pool, count: int, is_blocked: bool) -> Problem:
+    state = "degraded" if code == DEGRADED else "inactive"
+    verb = "is" if count == 1 else "are"
+    sign = Problem(
+        name="service",
+        topic="service",
+        title=f"{count} of {pool.pg_num} PGs of the pool {pool.name} {verb} {state}",
+        subjects=frozenset([subject]),
+        objects=Objects.of(pools=[pool.name]),
+        checks=frozenset({code} & look.checks.keys()),
+        since=look.since(subject, code),
+        page=f"health/{code}" if code in look.checks else "health",
+    )
+    if code == DEGRADED:
+        sign.impact = Impact.REDUCED_REDUNDANCY
+    if is_blocked:
+        sign.impact = Impact.BLOCKED
+        sign.severity = Severity.CRITICAL
+    return sign
