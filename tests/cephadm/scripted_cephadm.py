@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import errno
 import json
+import time
 from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
@@ -22,6 +23,7 @@ from calamari_agent.mon_client import MonClient, decoded
 from calamari_agent.protocol.checks import LIVE_STATE, MAPPED_DAEMONS
 from calamari_agent.settings import Settings
 from cthulhu.cluster.connected import Connected, ReadOnly
+from cthulhu.foreign_orchestrator import watch
 from tests.fixtures.service.fake_hosts import wait_for
 from tests.fixtures.service.rpc_calls import Service
 
@@ -47,6 +49,8 @@ class Cephadm(MonClient):
         self.refreshes = True
         """Whether it looks at a host again when it is asked to."""
         self.on_refresh = lambda: None
+        self.looked_at: list[str] = []
+        """The hosts whose daemons it was asked to list again."""
         self.dm_crypt_keys: set[str] | None = None
         """The UUIDs of the OSDs with a key at the monitors; None if our caps do not let us ask."""
         self.specs: list[dict[str, Any]] = []
@@ -79,6 +83,48 @@ class Cephadm(MonClient):
         self.maps["osd_map"]["epoch"] += 1
         self.service.cluster_says(self.minion, FSID, **self.maps)
         self.manager.cluster(FSID).view.changes += 1
+
+    def tick(self) -> None:
+        """Let the watch do what it does every ten seconds."""
+        watch.CephadmWatch(self.manager.foreign)._tick()
+        wait_for(lambda: not self.manager.cluster(FSID).view.state(watch._State).reader)
+
+    def logs(
+        self, message: str, channel: str = "cephadm", level: str = "info", age: float = 0
+    ) -> None:
+        self._ticks += 1
+        origin = {"stamp": time.time() - age, "who": ACTIVE_MGR, "seq": self._ticks}
+        line = origin | {"channel": channel, "level": level, "message": message}
+        self.manager.cluster(FSID).log.on_lines(self.minion, {"lines": [line]})
+
+    def raises(self, **details: list[str]) -> None:
+        """Replace the health checks."""
+        checks = {
+            code: {"detail": [{"message": line} for line in lines]}
+            for code, lines in details.items()
+        }
+        self._replace_map("health", {"status": "HEALTH_WARN", "checks": checks})
+
+    def has_pgs_on(self, counts: dict[int, int]) -> None:
+        by_osd = {str(osd): {"active+clean": count} for osd, count in counts.items()}
+        self._replace_map("pg_summary", {"by_osd": by_osd})
+
+    def reports(self, standbys: int, **more: Any) -> None:
+        """Send a report of the leader's host, whose manager answers."""
+        self.has_pgs_on({})
+        payload = {
+            "fsid": FSID,
+            "name": "ceph",
+            "versions": {"pg_summary": self.maps["pg_summary"]["epoch"]},
+            "status": {"mgrmap": {"available": True, "num_standbys": standbys}},
+        }
+        event = {"id": self.minion, "data": payload | more}
+        self.manager.hooks.dispatch(f"ceph/cluster/{FSID}", event)
+
+    def _replace_map(self, name: str, data: dict[str, Any]) -> None:
+        self._ticks += 1
+        self.maps[name] = data | {"epoch": self._ticks}
+        self.changed()
 
     # What the tests read and change
 
@@ -259,6 +305,8 @@ class Cephadm(MonClient):
 
     def raw(self, request: Mapping[str, Any], inbuf: bytes = b"", target: Any = None) -> Any:
         prefix = request["prefix"]
+        if request.get("refresh") and prefix == "orch ps":
+            self.looked_at.append(request["hostname"])
         if request.get("refresh") and self.refreshes:
             gevent.spawn(self._refresh)
         if prefix in ("config-key exists", "auth get"):

@@ -66,7 +66,7 @@ class Checkups:
         store: Store,
         clusters: Callable[[], list[ClusterMonitor]],
         intended_flags: Callable[[str], Collection[str]],
-        work: Callable[[str], Sequence[Work]] = lambda fsid: (),
+        work: Callable[[str], Sequence[Work]],
     ) -> None:
         self._work = work
         self._store, self._clusters, self._intended_flags = store, clusters, intended_flags

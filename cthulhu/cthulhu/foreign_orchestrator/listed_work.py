@@ -130,9 +130,12 @@ def _hosts_in_health_check(monitor: ClusterMonitor) -> Iterator[str]:
 def _hosts_entering_maintenance(monitor: ClusterMonitor) -> Iterator[str]:
     """Yield the hosts whose daemons cephadm is stopping. It records the maintenance only afterwards.
 
-    The orderly stop of one of the host's OSDs proves that the command was not refused."""
+    That all OSDs of the host are down shows that the command was not refused. Ceph may not log their
+    stop as orderly, because the host's monitor stops at the same time."""
     if not monitor.sync_objects.peek(SyncType.OSD_MAP):
         return
-    for host, command in logged_actions(monitor).maintenance_commands.items():
-        if command.stopped_osds.intersection(monitor.view.osd_map.osds_on(host)):
+    osd_map = monitor.view.osd_map
+    for host in logged_actions(monitor).maintenance_commands:
+        osds = [osd_map.osd_by_id[osd] for osd in osd_map.osds_on(host)]
+        if osds and not any(osd.up for osd in osds):
             yield host

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 import time
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from datetime import datetime
 
 from calamari_api.resources.log_entry import LogEntryRow
@@ -32,7 +32,6 @@ _DAEMON_ACTION = re.compile(r"(Deploying|Reconfiguring|Removing) daemon (\S+) (?
 _MAINTENANCE_COMMAND = re.compile(r'"prefix": ?"orch host maintenance enter"')
 _HOSTNAME = re.compile(r'"hostname": ?"([^"]+)"')
 _MAINTENANCE_ENTERED = re.compile(r"maintenance mode request for (\S+) has SET")
-_ORDERLY_STOP = re.compile(r"osd\.(\d+) marked itself down")
 
 
 @dataclass
@@ -42,8 +41,6 @@ class Action:
     verb: str
     began_at: float
     ends_at: float
-    stopped_osds: set[int] = field(default_factory=set)
-    """The OSDs that have stopped in an orderly way since it began."""
 
     def finish(self, moment: float) -> None:
         self.ends_at = min(self.ends_at, max(moment, self.began_at + SHORTEST_SECONDS))
@@ -80,9 +77,6 @@ class LoggedActions:
             for host in _HOSTNAME.findall(line.message):
                 command = Action("Entering", moment, moment + LONGEST_ENTRY_SECONDS)
                 self.maintenance_commands[host] = command
-        elif stop := _ORDERLY_STOP.match(line.message):
-            for command in self.maintenance_commands.values():
-                command.stopped_osds.add(int(stop[1]))
 
     def _take_in_cephadm_line(self, message: str, moment: float) -> None:
         if found := _DAEMON_ACTION.match(message):
