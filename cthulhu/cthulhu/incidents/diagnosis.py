@@ -45,9 +45,10 @@ def update(incident: Incident, case: Case, stoppable: Container[str] | None = ()
             judgement = judge(case, attempts.withdrawn(incident))
     _keep_images(incident, case, judgement)
     services.recall_full_disks(case, judgement.standing, incident.suspects)
+    ongoing = {suspect.id for suspect in incident.suspects if suspect.is_current}
     _review_former(incident, judgement)
     current = [it for it in judgement.standing if not _is_aftermath(incident, it, case.now.when)]
-    _add_current(incident, current, case.now.when)
+    _add_current(incident, current, ongoing, case.now.when)
     _add_ruled_out(incident, judgement.dropped)
     incident.damaged = damage.merged(incident.damaged, case)
     if stoppable is not None:
@@ -140,7 +141,10 @@ def _is_aftermath(incident: Incident, new: Hypothesis, now: float) -> bool:
     )
 
 
-def _add_current(incident: Incident, hypotheses: Sequence[Hypothesis], now: float) -> None:
+def _add_current(
+    incident: Incident, hypotheses: Sequence[Hypothesis], ongoing: Container[str], now: float
+) -> None:
+    """Add or renew the suspects of this round. `ongoing` has the ids of those of the round before."""
     suspects = {it.id: it for it in incident.suspects}
     for it in hypotheses:
         standing = incident.standings.setdefault(it.subject.id, Standing())
@@ -149,6 +153,9 @@ def _add_current(incident: Incident, hypotheses: Sequence[Hypothesis], now: floa
         if not is_fading:
             standing.depth, standing.about = it.depth, [*sorted(it.about, key=str)[:100]]
         standing.explains, standing.seen_at = [*sorted(it.explains, key=str)[:200]], now
+        is_outage = any(symptom.kind is Kind.DOWN for symptom in it.about)
+        if is_outage and it.subject.id not in ongoing:
+            standing.outage_began_at = now
         standing.gravity = max(
             standing.gravity, *(GRAVITY.get(each.kind, 0) for each in it.explains)
         )
@@ -167,10 +174,24 @@ def _add_current(incident: Incident, hypotheses: Sequence[Hypothesis], now: floa
             best = former
         best.score = SCORES[best.confidence] + 5 * standing.gravity + min(9, standing.rounds)
         suspects[best.id] = best
-    ranked = sorted(suspects.values(), key=lambda it: (-it.score, -len(it.clues), it.id))
-    incident.suspects = ranked[:MOST_SUSPECTS]
+    incident.suspects = _ranked(incident, list(suspects.values()))[:MOST_SUSPECTS]
     kept = {it.id for it in incident.suspects} | {it.subject.id for it in hypotheses}
     incident.standings = {it: incident.standings[it] for it in kept}
+
+
+def _ranked(incident: Incident, suspects: list[Suspect]) -> list[Suspect]:
+    """Sort by score. A fault that had passed before the latest outage began comes last: it has had
+    more rounds to gain its score, but it is not the cause."""
+    standings = incident.standings
+    outage_began_at = max(
+        (standings[suspect.id].outage_began_at for suspect in suspects), default=0
+    )
+
+    def rank(suspect: Suspect) -> tuple[bool, int, int, str]:
+        had_passed = standings[suspect.id].seen_at + LEAD < outage_began_at
+        return had_passed, -suspect.score, -len(suspect.clues), suspect.id
+
+    return sorted(suspects, key=rank)
 
 
 def _add_ruled_out(incident: Incident, dropped: Sequence[Hypothesis]) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 from ..case import Case, Subject
@@ -11,18 +12,22 @@ from ..wording import listed
 from .device_errors import kernel_messages
 from .network import paths_of
 from .processes import OF_THE_HOST
+from .services import IN_HEALTH, IN_LOG
 
 OF_ITS_OWN = "permission", "open_files", "no_space"
 """The reasons in an OSD's log that leave no other suspect. Each has its advice."""
+_ADDRESS = re.compile(r"v[12]:\[?([0-9a-fA-F.:]+?)\]?:\d+/")
 
 
 def hypotheses(case: Case, seen: Symptoms) -> Iterator[Hypothesis]:
-    groups = [*case.hosts_or_osds(seen.failures, 1)]
+    groups = [*_failed_hosts_or_osds(case, seen)]
     hosts = case.layout.by_host(seen.failures)
     if bucket := _bucket(case, {it.key for it, _ in groups if it.kind == "host"}):
         yield _failed(case, seen, bucket, set(bucket.osds) & seen.failures.keys())
     for subject, osds in groups:
         it = _failed(case, seen, subject, osds)
+        if subject.kind == "host":
+            _add_lost_daemons(case, it)
         is_widespread = len(hosts) >= max(3, len(case.layout.osds_of) / 3)
         if is_widespread and it.depth is Depth.PLACE and subject.kind == "osd":
             it.refute("down_everywhere", count=len(hosts))
@@ -38,6 +43,51 @@ def hypotheses(case: Case, seen: Symptoms) -> Iterator[Hypothesis]:
             it = Hypothesis(case.osd(int(name)), Depth.PLACE, {Symptom(Kind.SERVICE, crash.daemon)})
             it.support("crashed", daemon=crash.daemon, message=crash.what)
             yield it
+
+
+def _failed_hosts_or_osds(case: Case, seen: Symptoms) -> Iterator[tuple[Subject, set[int]]]:
+    """Yield what has failed. A host's only OSD stands for the host if its monitor has failed too."""
+    by_id = case.layout.osd_map.osd_by_id
+    for subject, osds in case.hosts_or_osds(seen.failures, 1):
+        host = subject.host or ""
+        others = [osd for osd in case.layout.osds_of.get(host, ()) if osd not in osds]
+        is_whole = not any(by_id[osd].up for osd in others)
+        if len(osds) == 1 and is_whole and _lost_monitors(case, host):
+            yield case.host(host), osds
+        else:
+            yield subject, osds
+
+
+def _lost_monitors(case: Case, host: str) -> dict[str, str]:
+    """Return the monitors that a host has lost in this incident, each with its line of MON_DOWN.
+
+    A host whose agent still answers has not failed, whatever has happened to its daemons."""
+    if host in case.now.hosts:
+        return {}
+    by_host = case.layout.addresses_of
+    shared = {address for other in by_host if other != host for address in by_host[other]}
+    addresses = by_host.get(host, {}).keys() - shared
+    pattern = IN_HEALTH["MON_DOWN"]
+    earlier = filter(None, map(pattern.match, case.now.earlier_checks.get("MON_DOWN", [])))
+    excluded = {found[1] for found in earlier}
+    excluded.update(name for work in case.work if work.ended_at is None for name in work.daemons)
+    return {
+        found[1]: found.string
+        for found in filter(None, map(pattern.match, case.now.checks.get("MON_DOWN", [])))
+        if found[1] not in excluded and addresses.intersection(_ADDRESS.findall(found.string))
+    }
+
+
+def _add_lost_daemons(case: Case, failed_host: Hypothesis) -> None:
+    """Let a failed host explain its monitors and its manager, which would otherwise be suspects."""
+    host = failed_host.subject.key
+    for monitor, line in _lost_monitors(case, host).items():
+        failed_host.also.add(Symptom(Kind.SERVICE, monitor))
+        failed_host.support("ceph_reports", check="MON_DOWN", quote=line)
+    # Ceph forgets the host of a failed manager, but it is usually named after its host
+    for _, found in case.logged(IN_LOG["mgr"]):
+        if found[1].partition(".")[0] == host.partition(".")[0]:
+            failed_host.also.add(Symptom(Kind.SERVICE, f"mgr.{found[1]}"))
 
 
 def _failed(case: Case, seen: Symptoms, subject: Subject, osds: set[int]) -> Hypothesis:
