@@ -29,7 +29,8 @@ _FURTHER = {
 
 
 def as_concern(problem: Problem, silence: str | None = None) -> Concern:
-    is_one_check = len(problem.checks) == 1 and problem.topic != "outage"
+    is_more = problem.topic == "outage" or problem.impact is Impact.BLOCKED
+    is_one_check = len(problem.checks) == 1 and not is_more
     return Concern(
         id=problem.key,
         topic="blocked_io" if problem.impact is Impact.BLOCKED else problem.topic,

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 
+from ..cluster.crush_spread import Hierarchy
 from ..cluster.daemon_hosts import DaemonHosts
 from ..cluster.monitor import ClusterMonitor
 from ..monitoring.notifications.problem import Problem
@@ -14,6 +16,7 @@ from ..work.planned import RETURN_GRACE_SECONDS, PlannedWork, work_behind
 
 TOGETHER_SECONDS = 60.0
 """Ceph notices the daemons of a dead host, and what follows from their absence, within this time."""
+WORK_MEMORY_SECONDS = 3600.0
 
 
 @dataclass
@@ -34,6 +37,11 @@ class Look:
         self.checks = cluster.view.health.unmuted
         self.hosts = DaemonHosts(cluster.view)
         self.memory = cluster.view.state(Memory)
+        self._daemons: dict[str, Objects] = {}
+
+    @cached_property
+    def hierarchy(self) -> Hierarchy:
+        return Hierarchy(self.view.osd_map)
 
     @property
     def is_first(self) -> bool:
@@ -48,8 +56,10 @@ class Look:
 
     def daemon(self, name: str, host: str = "") -> Objects:
         """Return a daemon with its host."""
-        host = self.hosts.shortened(host) or self.hosts.host_of(name)
-        return Objects.of(daemons=[name], hosts=[host] if host else [])
+        if host or name not in self._daemons:
+            host = self.hosts.shortened(host) if host else self.hosts.host_of(name)
+            self._daemons[name] = Objects.of(daemons=[name], hosts=[host] if host else [])
+        return self._daemons[name]
 
     def planned(
         self, causes: Sequence[Objects], since: float, grace: float = RETURN_GRACE_SECONDS
@@ -64,5 +74,11 @@ class Look:
         return name
 
     def remember(self, signs: Sequence[Problem]) -> None:
+        running = {work.id for work in self.work}
+        self.memory.work = [
+            entry
+            for entry in self.memory.work
+            if entry.id in running or self.now - (entry.ended_at or self.now) < WORK_MEMORY_SECONDS
+        ]
         self.memory.signs = signs
         self.memory.began_at = {subject: sign.since for sign in signs for subject in sign.subjects}

@@ -45,9 +45,6 @@ def merged(
     details += [line for sign in others for line in _lines(sign)]
     if any(sign.impact is Impact.DAMAGED for sign in signs):
         details.append(_DAMAGE_ADVICE)
-    objects = NO_OBJECTS
-    for sign in signs:
-        objects |= sign.objects
     scoped = [sign for sign in members if sign.plain_title or sign.scoped_details]
     return replace(
         lead,
@@ -59,7 +56,7 @@ def merged(
         scoped_details=frozenset(line for sign in scoped for line in (sign.title, *sign.details)),
         effects=frozenset(subject for sign in effects for subject in sign.subjects),
         recoveries=frozenset(subject for sign in signs for subject in sign.recoveries),
-        objects=objects,
+        objects=NO_OBJECTS.union([sign.objects for sign in signs]),
         checks=frozenset(code for sign in members for code in sign.checks),
         hosts=sorted({host for sign in signs for host in sign.hosts}),
         planned=lead.planned if all(sign.planned for sign in signs) else None,

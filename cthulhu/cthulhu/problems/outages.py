@@ -23,6 +23,20 @@ DOWN_IN_LINE = {
 """These health checks name a daemon that is down in each line."""
 
 
+class _DownBuckets:
+    """Each reader of the fleet asks for them, and finding them walks the CRUSH tree."""
+
+    def __init__(self) -> None:
+        self._osd_map: OsdMap | None = None
+        self._names: dict[int, str] = {}
+
+    def of(self, osd_map: OsdMap) -> dict[int, str]:
+        if osd_map is not self._osd_map:
+            self._osd_map = osd_map
+            self._names = _down_buckets(osd_map)
+        return self._names
+
+
 def outage_signs(look: Look, pgs: PgWatch) -> list[Problem]:
     by_subject: dict[frozenset[str], Problem] = {}
     for sign in (
@@ -38,7 +52,7 @@ def outage_signs(look: Look, pgs: PgWatch) -> list[Problem]:
         for host in sign.hosts:
             by_host[host].append(sign)
     osd_map = look.view.osd_map
-    buckets = _down_buckets(osd_map) if len(by_host) > 1 else {}
+    buckets = look.view.state(_DownBuckets).of(osd_map) if len(by_host) > 1 else {}
     down = {daemon for sign in signs for daemon in sign.objects.daemons}
     for host, own in by_host.items():
         osds = look.hosts.osds_on(host)

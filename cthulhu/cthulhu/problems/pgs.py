@@ -10,7 +10,6 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
 from ..cluster.client_io import Service, service_of
-from ..cluster.crush_spread import Hierarchy
 from ..cluster.down_stamps import down_stamps
 from ..cluster.maps import PgSummary
 from ..cluster.osd_map import Osd, OsdMap, Pool
@@ -145,7 +144,7 @@ class PgWatch:
         elif not count_pgs(states, *RECOVERING):
             down = {osd for osd in pgs.osds if not osd_map.osd_by_id[osd].up}
             pgs.osds = {osd for osd in down if osd_map.osd_by_id[osd].in_} or down
-        if not pgs.osds or (changed and _lacks_places(osd_map, pool, pgs.osds)):
+        if not pgs.osds or (changed and _lacks_places(look, pool, pgs.osds)):
             pgs.explained = 0
         if not pgs.unexplained:
             pgs.unexplained_since = look.now
@@ -177,12 +176,13 @@ def _has_restarted_or_stopped(former: Osd, osd: Osd) -> bool:
     return bool(former.up) and (not osd.up or osd.up_from != former.up_from)
 
 
-def _lacks_places(osd_map: OsdMap, pool: Pool, osds: set[int]) -> bool:
+def _lacks_places(look: Look, pool: Pool, osds: set[int]) -> bool:
     """Return whether the pool's rule could not be met even if these OSDs were up."""
+    osd_map = look.view.osd_map
     rule = osd_map.rule_by_id.get(pool.rule_id)
     if rule is None or not all(osd_map.osd_by_id[osd].in_ for osd in osds):
         return False
-    return Hierarchy(osd_map).most_placed(rule, pool.size) < pool.size
+    return look.hierarchy.most_placed(rule, pool.size) < pool.size
 
 
 def _sign(look: Look, code: str, subject: str, pool: Pool, count: int, is_blocked: bool) -> Problem:

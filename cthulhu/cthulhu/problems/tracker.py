@@ -244,9 +244,8 @@ def _note_presence(entry: _Entry, found: Problem, step: float, now: float, is_fi
     if not entry.is_open:
         found.since = min(sign.since or former.since for sign in entry.signs)
     if is_first and found.settle_seconds is None and now - found.since > settle_seconds:
-        entry.seconds = (
-            settle_seconds - 0.1
-        )  # it is older than the restart, so one more look will do
+        # It began before the restart or the loss of contact, so one more look is enough
+        entry.seconds = settle_seconds - 0.1
     elif former.subjects:
         entry.seconds += step
     entry.has_returned |= not former.is_present

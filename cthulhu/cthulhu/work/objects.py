@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 import msgspec
 
@@ -49,13 +49,16 @@ class Objects(msgspec.Struct, frozen=True, kw_only=True):
         return any(not own.isdisjoint(others) for own, others in pairs)
 
     def __or__(self, other: Objects) -> Objects:
+        return self.union([other])
+
+    def union(self, others: Sequence[Objects]) -> Objects:
         return Objects(
-            hosts=self.hosts | other.hosts,
-            daemons=self.daemons | other.daemons,
-            pools=self.pools | other.pools,
-            pgs=self.pgs | other.pgs,
-            file_systems=self.file_systems | other.file_systems,
-            flags=self.flags | other.flags,
+            hosts=self.hosts.union(*(other.hosts for other in others)),
+            daemons=self.daemons.union(*(other.daemons for other in others)),
+            pools=self.pools.union(*(other.pools for other in others)),
+            pgs=self.pgs.union(*(other.pgs for other in others)),
+            file_systems=self.file_systems.union(*(other.file_systems for other in others)),
+            flags=self.flags.union(*(other.flags for other in others)),
         )
 
 

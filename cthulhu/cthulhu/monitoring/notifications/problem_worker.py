@@ -210,4 +210,5 @@ class ProblemWorker:
 
 def _identity(told: Told) -> object:
     problem = told.problem
-    return problem.key, problem.severity, problem.subjects, problem.is_present, told.subjects
+    state = problem.severity, problem.is_present, problem.planned
+    return problem.key, state, problem.subjects, told.subjects

@@ -115,7 +115,10 @@ class Silences:
 
     def of_problem(self, problem: Problem, labels: Mapping[str, str]) -> Silence | None:
         """A host's silence does not cover what that host does to the cluster's clients."""
-        hosts = problem.hosts if problem.severity > Severity.ERROR else []
+        hosts = []
+        if problem.topic == "outage" and problem.severity > Severity.ERROR:
+            # While its OSDs recover, no daemon of the host is down
+            hosts = problem.hosts or sorted(problem.objects.hosts)
         return self.covering(time.time(), problem.fsid, labels, hosts)
 
     def _emit(self, silence: Silence, what: str) -> None:
