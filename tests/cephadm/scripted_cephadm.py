@@ -49,6 +49,8 @@ class Cephadm(MonClient):
         self.refreshes = True
         """Whether it looks at a host again when it is asked to."""
         self.on_refresh = lambda: None
+        self.stored_log: list[dict[str, Any]] = []
+        """The lines that only `log last` returns."""
         self.looked_at: list[str] = []
         """The hosts whose daemons it was asked to list again."""
         self.dm_crypt_keys: set[str] | None = None
@@ -287,6 +289,9 @@ class Cephadm(MonClient):
             elif prefix == MAPPED_DAEMONS:
                 mapped = {"daemons": self.mapped, "monitors": [], "active_manager": ACTIVE_MGR}
                 code, out, message = 0, json.dumps(mapped).encode(), ""
+            elif prefix == "log last":
+                lines = [line for line in self.stored_log if line["channel"] == given["channel"]]
+                code, out, message = 0, json.dumps(lines).encode(), ""
             elif prefix == "mgr fail":
                 self.sent.append(f"ceph mgr fail {given['who']}")
                 self.live["mgrs"].reverse()

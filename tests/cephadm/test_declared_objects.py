@@ -6,6 +6,7 @@ The lines of its log and of its health checks are those of the real cephadm 20.2
 from __future__ import annotations
 
 import json
+from datetime import UTC, datetime
 
 import pytest
 
@@ -112,6 +113,16 @@ def test_a_change_of_monitors_declares_only_the_daemons_that_cephadm_restarts(ce
         cephadm.logs(f"Reconfiguring daemon {daemon} on ceph1")
     assert declared(cephadm) == Objects.of(daemons=["osd.0"])
     assert [row["headline"] for row in cephadm.get("work")] == ["Reconfiguring osd.0"]
+
+
+def test_a_line_that_was_lost_during_an_election_is_read_afterwards(cephadm):
+    cephadm.tick()
+    stamp = f"{datetime.now(UTC):%Y-%m-%dT%H:%M:%S.%f%z}"
+    message = "Reconfiguring daemon osd.0 on ceph1"
+    cephadm.stored_log.append({"stamp": stamp, "channel": "cephadm", "message": message})
+    cephadm.maps["mon_status"] = {"election_epoch": 8}
+    cephadm.changed()
+    wait_for(lambda: declared(cephadm) == Objects.of(daemons=["osd.0"]))
 
 
 def test_a_logged_action_ends_by_itself_and_an_old_line_begins_none(cephadm, monkeypatch):

@@ -7,12 +7,13 @@ from __future__ import annotations
 
 import re
 import time
+from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import datetime
 
 from calamari_api.resources.log_entry import LogEntryRow
 
-from ..cluster.cluster_log import RING_SIZE
+from ..cluster.cluster_log import RING_SIZE, merged, rows_of_reply
 from ..cluster.monitor import ClusterMonitor
 
 CHANNEL = "cephadm"
@@ -21,8 +22,12 @@ LONGEST_ENTRY_SECONDS = 150.0
 """Of entering maintenance. systemd waits up to two minutes for a daemon to stop."""
 SHORTEST_SECONDS = 10.0
 """An action is listed for so long even if it has ended, so that each reader of the register sees it."""
-OLDEST_LINE_SECONDS = 300.0
+OLDEST_LINE_SECONDS = 90.0
 """Lines are timed by their arrival, since the clocks may differ. This excludes repeated old ones."""
+LAST_LINES = (
+    {"num": 30, "level": "info", "channel": CHANNEL},
+    {"num": 300, "level": "debug", "channel": "audit"},
+)
 RECONFIGURED_WITHOUT_RESTART = frozenset(
     ("mon", "mgr", "mds", "rgw", "crash", "rbd-mirror", "cephfs-mirror", "ceph-exporter")
 )
@@ -54,20 +59,33 @@ class LoggedActions:
         self.line_count = 0
         """The lines that cephadm has logged so far."""
         self._generation = 0
-        self._known_lines: set[str] = set()
+        self._known_lines: dict[str, LogEntryRow] = {}
 
     def update(self, monitor: ClusterMonitor) -> None:
         """Take in the new lines of the log, and drop the actions that have ended."""
-        moment = time.monotonic()
         if self._generation != monitor.log.generation:
             self._generation = monitor.log.generation
-            lines = monitor.log.latest(RING_SIZE, "*", "debug")
-            for line in lines:
-                if line.id not in self._known_lines and _is_recent(line):
-                    self._take_in(line, moment)
-            self._known_lines = {line.id for line in lines}
+            self._take_in_new(monitor.log.latest(RING_SIZE, "*", "debug"))
+        moment = time.monotonic()
         self.on_daemons = _unfinished(self.on_daemons, moment)
         self.maintenance_commands = _unfinished(self.maintenance_commands, moment)
+
+    def catch_up(self, monitor: ClusterMonitor) -> None:
+        """Ask the monitors for the last lines, because the agent loses some during an election.
+
+        Raises as `ClusterView.ask`."""
+        commands = [("log last", arguments) for arguments in LAST_LINES]
+        replies = monitor.view.asker.ask(commands, resume=False)
+        lines = [line for reply in replies for line in rows_of_reply(reply)]
+        self._take_in_new(merged(lines, "debug"))
+
+    def _take_in_new(self, lines: Iterable[LogEntryRow]) -> None:
+        known = {line.id: line for line in self._known_lines.values() if _is_recent(line)}
+        for line in lines:
+            if line.id not in known and _is_recent(line):
+                known[line.id] = line
+                self._take_in(line, time.monotonic())
+        self._known_lines = known
 
     def _take_in(self, line: LogEntryRow, moment: float) -> None:
         if line.channel == CHANNEL:

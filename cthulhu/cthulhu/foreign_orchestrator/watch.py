@@ -20,9 +20,9 @@ from calamari_agent.protocol.orchestrator import CEPHADM
 
 from ..base.hooks import Hooks
 from ..cluster.monitor import ClusterMonitor
-from ..cluster.sync_objects import SyncType
+from ..cluster.sync_objects import SyncType, Version
 from ..errors import CalamariError
-from .cluster import ForeignCluster
+from .cluster import ForeignCluster, last_state
 from .clusters import ForeignClusters
 from .logged_actions import logged_actions
 from .state import Daemon, State
@@ -57,6 +57,7 @@ class _State:
     silent_gateways: frozenset[str] = frozenset()
     doubts: dict[tuple[str, bool], _Doubt] = field(default_factory=dict)
     """By the daemon's name, and whether the maps have it."""
+    election: Version | None = None
     reader: gevent.Greenlet[..., None] | None = None
 
 
@@ -66,6 +67,7 @@ class CephadmWatch:
 
     def register(self, hooks: Hooks) -> None:
         hooks.on_tick.append(self._tick)
+        hooks.on_cluster_change.append(self._on_change)
         hooks.subscribe("ceph/cluster/*", self._on_report)
 
     def _on_report(self, fsid: str, _minion_id: str, payload: dict[str, Any]) -> None:
@@ -74,6 +76,16 @@ class CephadmWatch:
         if monitor and "status" in payload:
             names = payload.get("silent_gateways") or ()
             monitor.view.state(_State).silent_gateways = frozenset(map(str, names))
+
+    def _on_change(self, fsid: str) -> None:
+        monitor = self.foreign.engine.monitors.find(fsid)
+        if monitor is None or last_state(monitor.view) is None:
+            return
+        watched = monitor.view.state(_State)
+        election = monitor.view.version(SyncType.MON_STATUS)
+        if election != watched.election:
+            watched.election = election
+            gevent.spawn(_catch_up_on_log, monitor)
 
     def _tick(self) -> None:
         for monitor in self.foreign.engine.monitors.all():
@@ -96,6 +108,13 @@ class CephadmWatch:
             log.info("Reading the lists of cephadm in %s: %s", monitor.name, error)
             if cluster:
                 watched.next_reading_at = time.monotonic() + BUSY_SECONDS
+
+
+def _catch_up_on_log(monitor: ClusterMonitor) -> None:
+    try:
+        logged_actions(monitor).catch_up(monitor)
+    except CalamariError as error:
+        log.info("Reading the log of %s: %s", monitor.name, error)
 
 
 def _signs(monitor: ClusterMonitor, watched: _State) -> Hashable:
