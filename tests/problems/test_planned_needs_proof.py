@@ -50,13 +50,15 @@ def test_a_failure_after_the_reservation_has_its_own_time(pager):
     assert told.problem.since == pytest.approx(began_at, abs=5)
 
 
-def test_a_disk_that_was_dead_before_its_host_was_reserved_stays_a_problem(pager):
+@pytest.mark.parametrize("seconds", [4, 60])
+def test_a_disk_that_was_dead_before_its_host_was_reserved_stays_a_problem(pager, seconds):
     pager.site.ceph.broken.add("osd.2")
     pager.site.ceph.stop("osd.2")
-    pager.wait(60)
+    pager.wait(seconds)
     pager.site.granted("n3")
     pager.site.ceph.stop_host("n3")
-    assert pager.wait(200) == []
+    pager.wait(200)
+    assert pager.heard == ["begun: Redundancy is reduced: osd.2 on n3 is down"]
     planned = {name: bool(problem.planned) for name, problem in pager.problems().items()}
     assert planned == {"host/n3": False, "host/n3/2": True}
 

@@ -25,7 +25,9 @@ from .steps import KIND
 _IN_MAINTENANCE = re.compile(r"(\S+) is in maintenance")
 
 Lister = Callable[[ClusterMonitor, State], Iterable[Work]]
-_cephadm_work = partial(Work, user="cephadm", needs_ending=False, obeys_pause=False)
+_cephadm_work = partial(
+    Work, user="cephadm", needs_ending=False, obeys_pause=False, is_seen_late=True
+)
 
 
 @dataclass(frozen=True)

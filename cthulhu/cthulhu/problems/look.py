@@ -12,7 +12,7 @@ from ..cluster.monitor import ClusterMonitor
 from ..monitoring.notifications.problem import Problem
 from ..work.claims import Work
 from ..work.objects import Objects
-from ..work.planned import RETURN_GRACE_SECONDS, PlannedWork, work_behind
+from ..work.planned import NOTICE_DELAY_SECONDS, RETURN_GRACE_SECONDS, PlannedWork, work_behind
 
 TOGETHER_SECONDS = 60.0
 """Ceph notices the daemons of a dead host, and what follows from their absence, within this time."""
@@ -67,7 +67,16 @@ class Look:
         """Return the name of the work behind a sign, if work explains each of its causes."""
         name = None
         for cause in causes:
-            work = work_behind(self.memory.work, cause, since, still_at=self.now, grace=grace)
+            # Each look records the work first, but an agent's silence begins with its last report
+            inaccuracy = 1.0 if cause.daemons else NOTICE_DELAY_SECONDS
+            work = work_behind(
+                self.memory.work,
+                cause,
+                since,
+                still_at=self.now,
+                grace=grace,
+                inaccuracy=inaccuracy,
+            )
             if work is None:
                 return None
             name = work.name

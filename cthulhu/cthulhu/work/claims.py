@@ -82,6 +82,8 @@ class Work:
     claims: Sequence[Claim] = ()
     acts_on: Objects = NO_OBJECTS
     """What it takes down, moves or flags at this moment. Only trouble with these is planned."""
+    is_seen_late: bool = False
+    """Another program does it, so its effects can be seen before it is."""
     absence: Absence | None = None
     progress: tuple[str | int, ...] | None = None
     """It changes as the work advances. None: a wait is intended, or has an alert of its own."""

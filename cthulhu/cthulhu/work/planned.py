@@ -41,6 +41,7 @@ class PlannedWork(msgspec.Struct):
     hosts: list[str] = []
     pools: list[str] = []
     flags: list[str] = []
+    is_seen_late: bool = False
 
     @property
     def takes_hosts_down(self) -> bool:
@@ -98,11 +99,13 @@ def work_behind(
     is_orderly: bool = True,
     still_at: float | None = None,
     grace: float = RETURN_GRACE_SECONDS,
+    inaccuracy: float = NOTICE_DELAY_SECONDS,
 ) -> PlannedWork | None:
     """Return the work that explains trouble with these objects, from its beginning on.
 
     `still_at` is a time at which the trouble was still seen. That may be `grace` seconds after the
     work. `is_orderly` is false for a daemon that is known to have ended without being stopped.
+    `began_at` may be too early by `inaccuracy` seconds.
     """
     covering = [work for work in recorded if work.covers(objects)]
     is_going_on = any(work.ended_at is None for work in covering)
@@ -110,7 +113,8 @@ def work_behind(
     if still_at and not is_going_on and still_at > last_end + grace:
         return None
     for work in reversed(covering):
-        is_before = began_at < work.since - NOTICE_DELAY_SECONDS
+        lead = NOTICE_DELAY_SECONDS if work.is_seen_late else inaccuracy
+        is_before = began_at < work.since - lead
         is_after = work.ended_at is not None and began_at > work.ended_at + NOTICE_DELAY_SECONDS
         if not is_before and not is_after and (is_orderly or work.takes_hosts_down):
             return work
@@ -132,6 +136,7 @@ def _entry_for(work: Work, osd_map: OsdMap, moment: float) -> PlannedWork:
         hosts=sorted(objects.hosts),
         pools=sorted(objects.pools),
         flags=sorted(objects.flags),
+        is_seen_late=work.is_seen_late,
     )
 
 
