@@ -35,6 +35,8 @@ class Causes:
         self._look = look
         self._pgs = pgs
         self._mds = look.view.state(_MdsHistory)
+        for osd, went_down_at in pgs.went_down_at.items():
+            look.absent_since[look.daemon(f"osd.{osd}")] = went_down_at
         if held := look.view.sync_objects.peek(SyncType.MDS_MAP):
             self._note_stopped_mds(held.data)
 
@@ -111,6 +113,7 @@ class Causes:
             if has_stopped and name.startswith("mds."):
                 self._mds.stopped_at[mds._replace(address="")] = look.now
         self._mds.running = running
+        look.absent_since |= {mds.objects: at for mds, at in self._mds.stopped_at.items()}
         if not any(code.startswith(("MDS_", "FS_")) for code in look.checks):
             stops = self._mds.stopped_at.items()
             self._mds.stopped_at = {

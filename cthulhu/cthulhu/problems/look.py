@@ -37,6 +37,8 @@ class Look:
         self.checks = cluster.view.health.unmuted
         self.hosts = DaemonHosts(cluster.view)
         self.memory = cluster.view.state(Memory)
+        self.absent_since: dict[Objects, float] = {}
+        """By daemon. One sign can follow from several daemons that have stopped at different times."""
         self._daemons: dict[str, Objects] = {}
 
     @cached_property
@@ -72,7 +74,7 @@ class Look:
             work = work_behind(
                 self.memory.work,
                 cause,
-                since,
+                self.absent_since.get(cause, since),
                 still_at=self.now,
                 grace=grace,
                 inaccuracy=inaccuracy,

@@ -132,7 +132,7 @@ def _describe(
     same = [sign for sign in signs if lead.summary and sign.summary == lead.summary] or [lead]
     lines = [line for sign in same for line in sign.details or [sign.title]]
     if lead.summary and len(same) == summaries[lead.summary]:
-        return lead.summary, shortened(lines)
+        return lead.summary, shortened([line for line in lines if line != lead.summary])
     if len(same) > 1:
         return f"{lead.title}, and {len(same) - 1} more", shortened(lines)
     return lead.title, [] if lead.summary else [*lead.details]
