@@ -27,9 +27,9 @@ class CurrentProblemRow(msgspec.Struct, kw_only=True):
     """The name of the cluster"""
     topic: Annotated[str, one_of(*TOPICS)]
     """`contact`: the cluster is lost. `outage`: daemons are down. `service`: I/O is slow, blocked or
-    at risk, although no daemon is down. `server`: Calamari itself"""
+    at risk, and that follows from no outage. `server`: Calamari itself"""
     severity: AlertSeverity
-    """It does not fall while the topic stays the same"""
+    """It does not fall while the problem lasts"""
     title: str
     details: list[str]
     hosts: list[str]
