@@ -7,8 +7,12 @@ from dataclasses import replace
 import msgspec
 import pytest
 
+from calamari_api.resources.work import Kind
+from cthulhu.incidents.evidence import Round
 from cthulhu.incidents.layout import Layout
 from cthulhu.incidents.record import Incident
+from cthulhu.incidents.timeline import MAX_ENTRIES, Timeline
+from cthulhu.work.planned import PlannedWork
 
 from .cases import ADDRESS, OPENED, case, diagnosed, logged, osd_map, probed, went_down
 
@@ -70,3 +74,28 @@ def test_a_single_osd_does_not_stand_for_a_host_that_may_be_running(evidence: di
     found = suspects(diagnosed(replace(failed, layout=layout_with([3]))))
     assert "osd:3" in found
     assert "host:bee" not in found
+
+
+@pytest.mark.parametrize(("seconds", "expected"), [(5, []), (60, ["osd:6"])])
+def test_a_running_osd_is_no_suspect_while_pgs_peer_after_a_restart(seconds, expected) -> None:
+    peering = {"pgs": {1: {"peering": 8}}, "blocking": {6: 8}}
+    stop = {"changes": went_down(3), "timeline": [logged("log", "osd.3 marked itself down")]}
+    found = case(Round(OPENED, **peering), at=seconds, **stop, **peering)
+    assert suspects(diagnosed(found)) == expected
+
+
+def test_the_suspects_of_the_first_round_go_when_work_turns_out_to_explain_them() -> None:
+    down = case(changes=went_down(3, 4, 5), down=[3, 4, 5], checks=monitor_down("cat"))
+    incident = diagnosed(down, rounds=1)
+    assert sorted(suspects(incident)) == ["daemon:mon.cat", "host:bee"]
+    daemons = ["mon.cat", "osd.3", "osd.4", "osd.5"]
+    work = PlannedWork("1", Kind.MAINTENANCE, "", "", daemons, since=OPENED + 1)
+    assert suspects(diagnosed(replace(down, work=[work]), incident=incident, rounds=1)) == []
+
+
+def test_an_orderly_stop_stays_in_the_timeline_however_much_cephadm_logs() -> None:
+    flood = [logged("log", "Delaying rotation", at=second) for second in range(4 * MAX_ENTRIES)]
+    stop = logged("log", "osd.3 marked itself down and dead", at=2 * MAX_ENTRIES)
+    timeline = Timeline(OPENED)
+    timeline._add(*flood, stop)
+    assert stop in timeline.entries

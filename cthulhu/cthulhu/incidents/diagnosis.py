@@ -98,11 +98,23 @@ def _review_former(incident: Incident, judgement: Judgement) -> None:
         standing.doubts = standing.doubts + 1 if against or is_replaced else 0
         needed = min(max(1, standing.rounds), MOST_DOUBTS - is_replaced)
         is_slight = standing.gravity < GRAVITY[Kind.DOWN] or former.confidence == "weak"
-        was_fleeting = standing.rounds == 1 and is_slight
+        # The first round may have come before the work was declared, or the stop was logged
+        is_planned = _is_stopped_by_work(former, judgement.seen)
+        was_fleeting = standing.rounds == 1 and (is_slight or is_planned)
         if standing.doubts >= needed or was_fleeting or former.id in withdrawn:
             incident.suspects.remove(former)
             if against:
                 incident.ruled_out.insert(0, _ruled_out(former, against))
+
+
+def _is_stopped_by_work(suspect: Suspect, seen: Symptoms) -> bool:
+    if suspect.kind == "daemon":
+        daemons = {suspect.name}
+    elif suspect.kind in ("osd", "host") and seen.stopped.issuperset(suspect.osds):
+        daemons = {f"osd.{osd}" for osd in suspect.osds}
+    else:
+        return False
+    return any(daemons.issubset(work.daemons) for work in seen.planned)
 
 
 def _against_the_past(dropped: Hypothesis | None, standing: Standing) -> Clue | None:

@@ -31,6 +31,8 @@ MAX_ENTRIES = 150
 """Entries of one kind: before the incident, at its beginning, and at its end."""
 _BOOT = re.compile(r"osd\.\d+ \S+ boot$")
 """The change of the OSD map says the same."""
+_ORDERLY_STOP = re.compile(r"osd\.\d+ marked itself down")
+"""Without this line a stop counts as a failure, so cephadm's many lines must not crowd it out."""
 _REPEATED = (
     "Health check ",
     "Health detail",
@@ -109,7 +111,8 @@ class Timeline:
         entries_by_key = {(it.when, it.kind, it.text, it.who): it for it in (*self.entries, *clean)}
         for it in sorted(entries_by_key.values(), key=lambda it: (it.when, it.text)):
             if it.when >= since:
-                parts[it.kind, it.when >= opened].append(it)
+                kind = "stop" if _ORDERLY_STOP.match(it.text) else it.kind
+                parts[kind, it.when >= opened].append(it)
         kept: set[TimelineEntry] = set()
         for (_, is_during_incident), entries in parts.items():
             kept.update(entries[-MAX_ENTRIES:])

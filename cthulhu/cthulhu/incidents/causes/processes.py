@@ -21,6 +21,7 @@ STARVED, PEER_FACTOR = 3, 4
 COMMIT_CPU = 0.02
 """Seconds: the most processor time that a commit needs."""
 SWAPPING = 50
+PEERING_SECONDS = 20.0
 OF_THE_HOST = r"Out of memory|soft lockup|Hardware Error|megaraid|mpt3sas|smartpqi|hpsa|aacraid"
 
 
@@ -86,12 +87,21 @@ def _slow_to_answer(case: Case, seen: Symptoms) -> Iterator[Hypothesis]:
         yield it
 
 
+def _blocking_peering(case: Case, seen: Symptoms) -> set[int]:
+    """Return the running OSDs for which inactive PGs wait. After an OSD's start or stop, that is normal."""
+    flips = [change for change in case.changes if (change.kind, change.field) == ("osd", "up")]
+    is_peering = any(0 <= case.now.when - flip.when < PEERING_SECONDS for flip in flips)
+    if is_peering or not seen.of(Kind.INACTIVE):
+        return set()
+    return case.now.blocking.keys() - case.now.down
+
+
 def _holding_up(case: Case, seen: Symptoms) -> Iterator[Hypothesis]:
     """Only the place is known. It stands if nothing else explains why operations wait there."""
     silent, awaited = seen.osds(Kind.SILENT), seen.osds(Kind.AWAITED)
     # The queues of the others are long because they wait for these
     holding = (silent | awaited) or set(seen.queues)
-    blocking = {osd for osd in case.now.blocking if seen.of(Kind.INACTIVE)} - {*case.now.down}
+    blocking = _blocking_peering(case, seen)
     hosts = len(case.layout.by_host(holding or blocking))
     for subject, osds in case.hosts_or_osds(holding or blocking, MOST):
         about: set[Symptom] = seen.of(Kind.QUEUE, Kind.AWAITED, Kind.SILENT, on=osds)
