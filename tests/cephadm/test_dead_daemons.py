@@ -12,6 +12,8 @@ from calamari_agent.gateway_beacons import SAMPLE_SECONDS, GatewayBeacons
 from calamari_agent.log_forward import MAX_BUFFERED, LogForwarder, LogLine
 from cthulhu.cluster.connected import ReadOnly
 from cthulhu.foreign_orchestrator import watch
+from cthulhu.problems.checks import _objects_in
+from cthulhu.work.objects import Objects
 
 from .scripted_cephadm import ACTIVE_MGR, STANDBY_MGR
 from .test_declared_objects import BY_HAND
@@ -88,6 +90,16 @@ def test_a_failed_daemon_is_looked_at_a_few_times_and_again_when_it_is_back(watc
     watched.reports(standbys=1)
     watched.tick()
     assert len(watched.looked_at) == 4
+
+
+@pytest.mark.parametrize(
+    "failure", ["(10.88.0.2) failed check", "(::2) failed check", "`ls` failed"]
+)
+def test_a_host_that_cephadm_cannot_reach_is_the_only_object_of_its_line(failure):
+    error = (
+        "Can't communicate with remote host `10.88.0.2`, possibly because the host is not reachable"
+    )
+    assert _objects_in(f"host ceph2 {failure}: {error}") == Objects.of(hosts=["ceph2"])
 
 
 class Beacons:

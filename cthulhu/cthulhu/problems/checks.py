@@ -37,6 +37,8 @@ _KINDS = (
 """Several checks describe the same trouble, so their signs have one name."""
 _DAEMON_TYPES = "osd", "mon", "mgr", "mds", "rgw"
 _OWN_FLAGS = re.compile(r"(?:\S+ )?(\S+) has flags ([a-z,]+)")
+_FAILED_HOST = re.compile(r"host (\S+) [^:]*(?:\(\S+\) )?failed")
+"""cephadm appends the error's text, whose words would be taken for further hosts and daemons."""
 _IN_MAINTENANCE = re.compile(r"(\S+) is in maintenance")
 
 
@@ -92,6 +94,8 @@ def _label(code: str, objects: Objects) -> str:
 
 @lru_cache(maxsize=4096)
 def _objects_in(line: str) -> Objects:
+    if failed := _FAILED_HOST.match(line):
+        return Objects.of(hosts=[failed[1]])
     found = affected("", [line])
     in_maintenance = _IN_MAINTENANCE.fullmatch(line)
 
