@@ -6,7 +6,7 @@ The lines of its log and of its health checks are those of the real cephadm 20.2
 from __future__ import annotations
 
 import json
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 
 import pytest
 
@@ -125,8 +125,30 @@ def test_a_line_that_was_lost_during_an_election_is_read_afterwards(cephadm):
     wait_for(lambda: declared(cephadm) == Objects.of(daemons=["osd.0"]))
 
 
+def test_a_deployment_ends_when_cephadm_lists_the_new_process(cephadm, monkeypatch):
+    monkeypatch.setattr(logged_actions, "SHORTEST_SECONDS", 0)
+    cephadm.daemon("osd.0")["started"] = (datetime.now(UTC) - timedelta(hours=1)).isoformat()
+    cephadm.logs("Deploying daemon osd.0 on ceph1", age=10)
+    cephadm.tick()
+    assert declared(cephadm) == Objects.of(daemons=["osd.0"])
+    cephadm.daemon("osd.0")["started"] = datetime.now(UTC).isoformat()
+    cephadm.logs("Detected new or changed devices on ceph1")
+    cephadm.tick()
+    assert not declared(cephadm)
+
+
+def test_an_orderly_stop_counts_as_cephadms_only_after_a_change_of_monitors(cephadm):
+    cephadm.logs("Saving service mon spec with placement ceph1;ceph2")
+    cephadm.logs("osd.0 marked itself down and dead", channel="cluster")
+    assert not declared(cephadm)
+    cephadm.maps["mon_map"]["epoch"] += 1
+    cephadm.changed()
+    cephadm.logs("osd.1 marked itself down and dead", channel="cluster")
+    assert declared(cephadm) == Objects.of(daemons=["osd.1"])
+
+
 def test_a_logged_action_ends_by_itself_and_an_old_line_begins_none(cephadm, monkeypatch):
-    cephadm.logs("Deploying daemon osd.0 on ceph1", age=3600)
+    cephadm.logs("Deploying daemon osd.0 on ceph1", age=70)
     assert not declared(cephadm)
     monkeypatch.setattr(logged_actions, "LONGEST_ACTION_SECONDS", 0.2)
     cephadm.logs("Deploying daemon osd.0 on ceph1")

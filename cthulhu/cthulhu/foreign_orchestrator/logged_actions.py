@@ -10,20 +10,23 @@ import time
 from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import datetime
+from math import inf
 
 from calamari_api.resources.log_entry import LogEntryRow
 
 from ..cluster.cluster_log import RING_SIZE, merged, rows_of_reply
 from ..cluster.monitor import ClusterMonitor
+from ..cluster.sync_objects import SyncType, Version
+from .state import State
 
 CHANNEL = "cephadm"
 LONGEST_ACTION_SECONDS = 60.0
 LONGEST_ENTRY_SECONDS = 150.0
 """Of entering maintenance. systemd waits up to two minutes for a daemon to stop."""
-SHORTEST_SECONDS = 10.0
-"""An action is listed for so long even if it has ended, so that each reader of the register sees it."""
-OLDEST_LINE_SECONDS = 90.0
-"""Lines are timed by their arrival, since the clocks may differ. This excludes repeated old ones."""
+SHORTEST_SECONDS = 15.0
+"""An action is listed for so long even if it has ended, because its line may arrive late."""
+LOST_LINES_SECONDS = 90.0
+"""After a change of the monitor map, Ceph itself may have lost the lines of this time."""
 LAST_LINES = (
     {"num": 30, "level": "info", "channel": CHANNEL},
     {"num": 300, "level": "debug", "channel": "audit"},
@@ -37,6 +40,7 @@ _DAEMON_ACTION = re.compile(r"(Deploying|Reconfiguring|Removing) daemon (\S+) (?
 _MAINTENANCE_COMMAND = re.compile(r'"prefix": ?"orch host maintenance enter"')
 _HOSTNAME = re.compile(r'"hostname": ?"([^"]+)"')
 _MAINTENANCE_ENTERED = re.compile(r"maintenance mode request for (\S+) has SET")
+_ORDERLY_STOP = re.compile(r"(osd\.\d+) marked itself down")
 
 
 @dataclass
@@ -60,15 +64,20 @@ class LoggedActions:
         """The lines that cephadm has logged so far."""
         self._generation = 0
         self._known_lines: dict[str, LogEntryRow] = {}
+        self._mon_map_epoch: Version | None = None
+        self._monitors_changed_at = -inf
 
     def update(self, monitor: ClusterMonitor) -> None:
         """Take in the new lines of the log, and drop the actions that have ended."""
+        epoch = monitor.view.version(SyncType.MON_MAP)
+        if self._mon_map_epoch not in (None, epoch):
+            self._monitors_changed_at = time.monotonic()
+        self._mon_map_epoch = epoch
         if self._generation != monitor.log.generation:
             self._generation = monitor.log.generation
             self._take_in_new(monitor.log.latest(RING_SIZE, "*", "debug"))
-        moment = time.monotonic()
-        self.on_daemons = _unfinished(self.on_daemons, moment)
-        self.maintenance_commands = _unfinished(self.maintenance_commands, moment)
+        self.on_daemons = _unfinished(self.on_daemons)
+        self.maintenance_commands = _unfinished(self.maintenance_commands)
 
     def catch_up(self, monitor: ClusterMonitor) -> None:
         """Ask the monitors for the last lines, because the agent loses some during an election.
@@ -79,12 +88,22 @@ class LoggedActions:
         lines = [line for reply in replies for line in rows_of_reply(reply)]
         self._take_in_new(merged(lines, "debug"))
 
+    def finish_deployed(self, state: State) -> None:
+        """End the action on each daemon that cephadm lists as running since the action began."""
+        moment = time.monotonic()
+        for name, action in self.on_daemons.items():
+            daemon = state.daemon_by_name.get(name)
+            if daemon and daemon.started and state.state_of(daemon) == "running":
+                uptime = time.time() - daemon.started.timestamp()
+                if uptime < moment - action.began_at:
+                    action.finish(moment)
+
     def _take_in_new(self, lines: Iterable[LogEntryRow]) -> None:
         known = {line.id: line for line in self._known_lines.values() if _is_recent(line)}
         for line in lines:
             if line.id not in known and _is_recent(line):
                 known[line.id] = line
-                self._take_in(line, time.monotonic())
+                self._take_in(line, time.monotonic() - _age(line))
         self._known_lines = known
 
     def _take_in(self, line: LogEntryRow, moment: float) -> None:
@@ -95,13 +114,16 @@ class LoggedActions:
             for host in _HOSTNAME.findall(line.message):
                 command = Action("Entering", moment, moment + LONGEST_ENTRY_SECONDS)
                 self.maintenance_commands[host] = command
+        elif stop := _ORDERLY_STOP.match(line.message):
+            self._take_in_orderly_stop(stop[1], moment)
 
     def _take_in_cephadm_line(self, message: str, moment: float) -> None:
         if found := _DAEMON_ACTION.match(message):
             verb, daemon = found.groups()
             # cephadm acts on existing daemons one after the other
             for action in self.on_daemons.values():
-                action.finish(moment)
+                if action.began_at <= moment:
+                    action.finish(moment)
             daemon_type = daemon.partition(".")[0]
             if verb != "Reconfiguring" or daemon_type not in RECONFIGURED_WITHOUT_RESTART:
                 self.on_daemons[daemon] = Action(verb, moment, moment + LONGEST_ACTION_SECONDS)
@@ -111,6 +133,12 @@ class LoggedActions:
                 # The health check follows this line
                 command.finish(moment + SHORTEST_SECONDS)
 
+    def _take_in_orderly_stop(self, osd: str, moment: float) -> None:
+        """Take a stop right after a change of monitors for cephadm's, whose own line may be lost."""
+        if self.line_count and moment - self._monitors_changed_at < LOST_LINES_SECONDS:
+            action = Action("Reconfiguring", moment, moment + SHORTEST_SECONDS)
+            self.on_daemons[osd] = action
+
 
 def logged_actions(monitor: ClusterMonitor) -> LoggedActions:
     """Return the actions that are under way. It never blocks."""
@@ -119,11 +147,17 @@ def logged_actions(monitor: ClusterMonitor) -> LoggedActions:
     return actions
 
 
-def _is_recent(line: LogEntryRow) -> bool:
+def _age(line: LogEntryRow) -> float:
+    """Return the seconds since a line was written; 0 if the cluster's clock is ahead by more."""
     if line.stamp is None:
-        return False
-    return time.time() - datetime.fromisoformat(line.stamp).timestamp() < OLDEST_LINE_SECONDS
+        return inf
+    return max(0.0, time.time() - datetime.fromisoformat(line.stamp).timestamp())
 
 
-def _unfinished(actions: dict[str, Action], moment: float) -> dict[str, Action]:
+def _is_recent(line: LogEntryRow) -> bool:
+    return _age(line) < LONGEST_ENTRY_SECONDS
+
+
+def _unfinished(actions: dict[str, Action]) -> dict[str, Action]:
+    moment = time.monotonic()
     return {name: action for name, action in actions.items() if moment < action.ends_at}

@@ -134,6 +134,8 @@ def _signs(monitor: ClusterMonitor, watched: _State) -> Hashable:
 def _compare_with_maps(cluster: ForeignCluster, watched: _State) -> None:
     """Read the lists, and ask cephadm to look at the hosts of the daemons that are in doubt."""
     state = cluster.read_now()
+    actions = logged_actions(cluster.monitor)
+    actions.finish_deployed(state)
     mapped = _mapped_daemons(cluster.monitor) - watched.silent_gateways
     moment = time.monotonic()
     doubts = {}
@@ -150,7 +152,7 @@ def _compare_with_maps(cluster: ForeignCluster, watched: _State) -> None:
             doubt.looks += 1
     watched.doubts = doubts
     due_times = [watched.next_reading_at, *(doubt.next_look_at for doubt in doubts.values())]
-    if hosts or state.upgrade or state.removals:
+    if hosts or actions.on_daemons or state.upgrade or state.removals:
         due_times.append(moment + BUSY_SECONDS)
     watched.next_reading_at = min(due_times)
     if hosts:
