@@ -197,3 +197,21 @@ def test_the_second_loss_of_a_cluster_is_news_across_restarts(pager, seconds_bet
     pager.lost_at = time.time()
     heard += pager.wait(60)
     assert [line.partition(":")[0] for line in heard] == ["begun", "ended", "begun"]
+
+
+def test_the_problems_that_2_4_0_has_sent_go_on_after_the_upgrade(pager, ceph):
+    def told(name, topic, subject):
+        fields = {"name": name, "fsid": FSID, "topic": topic, "title": name, "since": time.time()}
+        return {"problem": {**fields, "subjects": [subject]}, "sent_at": 0, "subjects": [subject]}
+
+    pager.is_running = False
+    ceph.stop("osd.1")
+    pager.report.checks["OSD_NEARFULL"] = check("1 nearfull", "osd.3 is near full")
+    pager.told = [
+        told("host/n2", "outage", "osd.1"),
+        told("check/OSD_NEARFULL", "health", "check OSD_NEARFULL"),
+    ]
+    pager.wait(60)
+    pager.restart()
+    assert not [line for line in pager.wait(400) if not line.startswith("worse")]
+    assert pager.problems().keys() == {"host/n2", "check/OSD_NEARFULL"}
