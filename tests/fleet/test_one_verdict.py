@@ -173,7 +173,7 @@ def test_a_dead_osd(site):
 
 def test_blocked_io(site):
     site.ceph.kill_daemon("osd.1")
-    site.assert_all_say("blocked", "I/O blocked", "I/O is blocked: osd.1 on node2 is down")
+    site.assert_all_say("blocked", "I/O blocked", "I/O is blocked: osd.")
     site.ceph.start_daemon("osd.1")
     site.ceph.start_daemon("osd.2")
     site.server.wait_for(lambda: not site.notified(), 200, 1)

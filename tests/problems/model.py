@@ -45,6 +45,8 @@ class Report:
         self.checks = {}
         """Those beyond what the model's state gives."""
         self.down, self.late, self.other_pgs = set(), set(), {"active+clean": 8}
+        self.extra_states = {}
+        """Those of further PGs in the pool `data`."""
         self.ignored = set()
         """The codes of checks that are left out."""
         self.hostnames = {host: host for host in (*HOSTS, "n9")}
@@ -115,6 +117,7 @@ class Report:
             state = "+".join(dict.fromkeys(words)) if words[1:] else "active+clean"
             for counter in (by_pool[str(pg.pool)], *(by_osd[str(osd)] for osd in acting)):
                 counter[state] += 1
+        by_pool["1"].update(self.extra_states)
         by_pool["99"] = Counter(self.other_pgs)
         return PgSummary(by_osd, by_pool, sum(by_pool.values(), Counter()))
 

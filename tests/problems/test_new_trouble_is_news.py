@@ -36,6 +36,8 @@ CAN_BE_EFFECTS = [
 LINES = {
     "RECENT_CRASH": "osd.9 crashed on host n9 at 2027-01-15T08:00:00Z",
     "CEPHADM_FAILED_DAEMON": "daemon rgw.s3.n9.abc on n9 is in error state",
+    "CALAMARI_FAILED_DAEMON": "rgw.s3.n9.abc on n9: It has failed",
+    "CALAMARI_HOST_SILENT": "n9: No report since 08:00",
     "HOST_IN_MAINTENANCE": "n9 is in maintenance",
     "OSD_FLAGS": "osd.9 has flags noup",
     "CEPHADM_": "host n9 (10.0.0.9) failed check",
@@ -48,6 +50,12 @@ LINES = {
     "": "osd.9 is affected",
 }
 """By the beginning of a check's code."""
+TITLES = {
+    "MON_DOWN": "mon.z is down",
+    "CEPHADM_FAILED_DAEMON": "rgw.s3.n9.abc on n9 is down",
+    "CALAMARI_FAILED_DAEMON": "rgw.s3.n9.abc on n9 is down",
+    "CALAMARI_HOST_SILENT": "The agent of n9 does not report",
+}
 STOP_DAEMONS = Kind.RESERVATION, Kind.MAINTENANCE, Kind.UPGRADE
 OLD_CHECKS = {
     "RECENT_CRASH": check("1 crash", "osd.4 crashed on host n5 at 2027-01-01T08:00:00Z"),
@@ -92,9 +100,7 @@ def raise_check(report, code):
     former = report.maps["health"].data.checks.get(code)
     lines = [detail.message for detail in former.detail] if former else []
     report.checks[code] = check("Something is wrong", *lines, line)
-    return {"MON_DOWN": "mon.z is down", "CEPHADM_FAILED_DAEMON": "rgw.s3.n9.abc on n9"}.get(
-        code, code
-    )
+    return TITLES.get(code, code)
 
 
 def assert_each_is_heard(pager, codes):

@@ -116,9 +116,33 @@ def test_the_older_of_two_dead_disks_ends_by_itself(pager, ceph, dead_disk):
 
 def test_a_pool_that_wants_too_many_replicas_is_no_effect_of_a_dead_disk(pager, ceph, dead_disk):
     pager.site.by_hand("osd pool set", pool="data", var="size", val="4")
-    (line,) = pager.wait(32)
-    assert line.startswith("begun: Redundancy is reduced: ")
-    assert "of 6 PGs of the pool data" in line
+    assert pager.wait(32) == [
+        "begun: Redundancy is reduced: 6 of 6 PGs of the pool data are degraded,"
+        " because its rule can place only 3 of 4 replicas"
+    ]
+    ceph.stop("osd.2")
+    ceph.stop("osd.3")
+    assert pager.wait(60) == ["begun: I/O is blocked: the rack r1 is down"]
+
+
+def test_blocked_io_is_not_laid_on_a_disk_that_has_just_come_back(pager, ceph, dead_disk):
+    ceph.start_host("n2")
+    pager.wait(20)
+    for osd in (2, 3, 4):
+        ceph.stop(f"osd.{osd}")
+    assert sorted(pager.wait(60)) == [
+        "begun: I/O is blocked: osd.4 on n5 is down",
+        "begun: I/O is blocked: the rack r1 is down",
+    ]
+
+
+def test_the_checks_of_the_mgr_module_are_signs_of_the_same_outage(pager, ceph):
+    ceph.stop_host("n3")
+    pager.wait(60)
+    pager.report.late.add("n3")
+    pager.report.checks["CALAMARI_HOST_SILENT"] = check("1 host(s)", "n3: No report since 8:00")
+    pager.report.checks["CALAMARI_FAILED_DAEMON"] = check("1 daemon(s)", "osd.2 on n3: It failed")
+    assert pager.wait(100) == []
 
 
 def test_a_pool_at_its_quota_is_no_effect_of_a_dead_disk(pager, ceph, dead_disk):
@@ -215,3 +239,12 @@ def test_the_problems_that_2_4_0_has_sent_go_on_after_the_upgrade(pager, ceph):
     pager.restart()
     assert not [line for line in pager.wait(400) if not line.startswith("worse")]
     assert pager.problems().keys() == {"host/n2", "check/OSD_NEARFULL"}
+
+
+def test_a_dead_disk_ends_when_it_is_purged_with_its_degraded_pool(pager, ceph, dead_disk):
+    ceph.pools.clear()
+    ceph.pgs.clear()
+    pager.wait(8)
+    del ceph.osds[1], ceph.hosts["n2"].daemons["osd.1"]
+    pager.look_for(156)
+    assert pager.heard[1:] == [f"ended: {DEAD_DISK}"]

@@ -32,6 +32,26 @@ def test_a_reserved_host_is_quiet_across_a_restart_of_the_server(pager):
     assert pager.heard == []
 
 
+def test_the_silent_agent_of_a_reserved_host_is_planned(pager):
+    pager.site.granted("n3")
+    pager.site.ceph.stop_host("n3")
+    pager.wait(60)
+    pager.report.late.add("n3")
+    pager.report.checks["CALAMARI_HOST_SILENT"] = check("1 host(s)", "n3: No report since 8:00")
+    assert pager.wait(100) == []
+
+
+def test_a_recovery_after_a_loss_of_contact_is_not_that_of_the_work_before(pager):
+    path = reboot(pager, "n3", 100)
+    pager.site.until(lambda: pager.site.row(path).state == "complete")
+    pager.report.extra_states = {"active+recovering+degraded": 1}
+    pager.wait(4)
+    pager.lost_at = time.time()
+    pager.wait(100)
+    pager.lost_at = None
+    assert "begun: Redundancy is reduced: 1 of 6 PGs of the pool data is degraded" in pager.wait(40)
+
+
 def test_a_reserved_host_is_told_when_it_is_overdue(pager):
     pager.site.granted("n3", expires_in=300)
     pager.site.ceph.stop_host("n3")

@@ -94,7 +94,10 @@ def with_context(problems: Sequence[Problem], incident: IncidentRow | None) -> l
                 details=[*findings, *problem.details, *meanwhile],
                 scoped_details=problem.scoped_details.union(findings, meanwhile),
             )
-            if incident:
+            is_examined = (
+                problem.topic == "outage" or problem.impact is not Impact.REDUCED_REDUNDANCY
+            )
+            if incident and is_examined:
                 problem.incident = incident.id
                 problem.page = f"health/incident/{incident.id}"
         result.append(problem)

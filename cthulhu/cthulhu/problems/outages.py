@@ -19,8 +19,10 @@ OSDS_DOWN = re.compile(r"OSD_(\w+_)?DOWN")
 DOWN_IN_LINE = {
     "MON_DOWN": re.compile(r"(?P<daemon>mon\.\S+) .*is down(?P<host>)"),
     "CEPHADM_FAILED_DAEMON": re.compile(r"daemon (?P<daemon>\S+) on (?P<host>\S+) is in"),
+    "CALAMARI_FAILED_DAEMON": re.compile(r"(?P<daemon>\S+) on (?P<host>\S+):"),
+    "CALAMARI_HOST_SILENT": re.compile(r"(?P<daemon>)(?P<host>\S+):"),
 }
-"""These health checks name a daemon that is down in each line."""
+"""Each line of these health checks names a daemon that is down, or else a host whose agent is."""
 
 
 class _DownBuckets:
@@ -39,12 +41,8 @@ class _DownBuckets:
 
 def outage_signs(look: Look, pgs: PgWatch) -> list[Problem]:
     by_subject: dict[frozenset[str], Problem] = {}
-    for sign in (
-        *_osd_signs(look, pgs),
-        *_mds_signs(look),
-        *_daemon_signs(look),
-        *_agent_signs(look),
-    ):
+    in_maps = *_osd_signs(look, pgs), *_mds_signs(look), *_agent_signs(look)
+    for sign in (*in_maps, *_signs_in_checks(look)):
         by_subject.setdefault(sign.subjects, sign).checks |= sign.checks
     signs = [*by_subject.values()]
     by_host = defaultdict[str, list[Problem]](list)
@@ -85,13 +83,16 @@ def _osd_signs(look: Look, pgs: PgWatch) -> Iterator[Problem]:
             yield sign
 
 
-def _daemon_signs(look: Look) -> Iterator[Problem]:
+def _signs_in_checks(look: Look) -> Iterator[Problem]:
     for code, pattern in DOWN_IN_LINE.items():
         for line in look.checks[code].detail if code in look.checks else ():
             if match := pattern.match(line.message):
-                daemon = match["daemon"]
-                objects = look.daemon(daemon, match["host"])
-                sign = _sign(look, daemon, objects, look.since(daemon, code))
+                if match["daemon"]:
+                    subject = match["daemon"]
+                    objects = look.daemon(subject, match["host"])
+                else:
+                    subject, objects = _agent_on(look, match["host"])
+                sign = _sign(look, subject, objects, look.since(subject, code))
                 sign.checks = frozenset([code])
                 yield sign
 
@@ -110,10 +111,15 @@ def _mds_signs(look: Look) -> Iterator[Problem]:
 def _agent_signs(look: Look) -> Iterator[Problem]:
     for server in look.hosts.servers:
         if server.late:
-            host = look.hosts.shortened(server.own_name)
-            subject = f"the agent of {host}"
+            subject, objects = _agent_on(look, server.own_name)
             since = server.last_contact.timestamp() if server.last_contact else look.since(subject)
-            yield _sign(look, subject, Objects.of(hosts=[host]), since)
+            yield _sign(look, subject, objects, since)
+
+
+def _agent_on(look: Look, host: str) -> tuple[str, Objects]:
+    """Return the subject and the objects for the agent of a host."""
+    name = look.hosts.shortened(host)
+    return f"the agent of {name}", Objects.of(hosts=[name])
 
 
 def _sign(look: Look, subject: str, objects: Objects, since: float) -> Problem:

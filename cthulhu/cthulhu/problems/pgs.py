@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from ..cluster.client_io import Service, service_of
 from ..cluster.down_stamps import down_stamps
 from ..cluster.maps import PgSummary
-from ..cluster.osd_map import Osd, OsdMap, Pool
+from ..cluster.osd_map import ERASURE, Osd, OsdMap, Pool
 from ..cluster.sync_objects import SyncType
 from ..events.event import Severity
 from ..monitoring.notifications.problem import Impact, Problem
@@ -52,6 +52,8 @@ class PgWatch:
         self._looked_at = 0.0
 
     def signs(self, look: Look) -> list[Problem]:
+        if self._was_unseen(look):
+            self._forget_returned()
         self._note_changes(look)
         held = look.view.sync_objects.peek(SyncType.PG_SUMMARY)
         self.summary = held.data if held else PgSummary()
@@ -68,11 +70,23 @@ class PgWatch:
     def has_changed_near(self, osd: int, moment: float) -> bool:
         return moment - self._changed_at.get(osd, 0.0) < TOGETHER_SECONDS
 
+    def _was_unseen(self, look: Look) -> bool:
+        return look.now - self._looked_at > UNSEEN_SECONDS
+
+    def _forget_returned(self) -> None:
+        """Forget the OSDs that were recovering, because PGs may since have had another reason to."""
+        returned = {osd.id for osd in self._osd_map.osds if osd.up} if self._osd_map else set()
+        for pgs in self._pgs.values():
+            pgs.osds -= returned
+        for osd in returned & self.went_down_at.keys():
+            del self.went_down_at[osd]
+            del self._changed_at[osd]
+
     def _note_changes(self, look: Look) -> None:
         osd_map = look.view.osd_map
         if osd_map is self._osd_map:
             return
-        stamps = down_stamps(look.view) if look.now - self._looked_at > UNSEEN_SECONDS else {}
+        stamps = down_stamps(look.view) if self._was_unseen(look) else {}
         for osd in osd_map.osds:
             if self._osd_map:
                 former = self._osd_map.osd_by_id.get(osd.id, osd)
@@ -80,8 +94,7 @@ class PgWatch:
                 has_failed = held_data and _has_restarted_or_stopped(former, osd)
                 has_changed = (former.up, former.in_) != (osd.up, osd.in_)
             else:
-                subjects = {f"osd.{osd.id}", f"recovery of osd.{osd.id}"}
-                has_failed = not subjects.isdisjoint(look.memory.began_at)
+                has_failed = not osd.up and f"osd.{osd.id}" in look.memory.began_at
                 has_changed = False
             if has_failed or (osd.in_ and not osd.up and osd.id not in self.went_down_at):
                 seen_at = look.since(f"osd.{osd.id}", "OSD_DOWN") if look.is_first else look.now
@@ -92,6 +105,8 @@ class PgWatch:
         self._osd_map = osd_map
 
     def _forget_recovered(self, look: Look) -> None:
+        pools = look.view.osd_map.pool_by_name
+        self._pgs = {key: pgs for key, pgs in self._pgs.items() if key[1] in pools}
         needed = {osd for pgs in self._pgs.values() for osd in pgs.osds}
         for number in self.went_down_at.keys() - needed:
             osd = look.view.osd_map.osd_by_id.get(number)
@@ -112,8 +127,11 @@ class PgWatch:
             subject = f"check {code} {pool.name}"
             if look.is_first and subject in look.memory.began_at:
                 pgs.unexplained = count
-            self._attribute(look, pool, pgs, count, states)
             is_blocked = code == INACTIVE and blocked > 0
+            self._attribute(look, pool, pgs, count, is_blocked)
+            places = _places_for(look, pool, pgs.osds) if code == DEGRADED and count else pool.size
+            if places < pool.size:
+                pgs.unexplained = count
             if not count or not (code in look.checks or is_blocked):
                 continue
             if pgs.osds and count > pgs.unexplained:
@@ -125,16 +143,24 @@ class PgWatch:
                 sign = _sign(look, code, subject, pool, pgs.unexplained, is_blocked)
                 if not is_blocked and pgs.unexplained <= _count_moving(states, code):
                     sign.planned = look.planned([sign.objects], sign.since)
+                if places < pool.size:
+                    sign.title += f", because its rule can place only {places} of {pool.size}"
+                    sign.title += " shards" if pool.type == ERASURE else " replicas"
                 yield sign
 
-    def _attribute(
-        self, look: Look, pool: Pool, pgs: _Pgs, count: int, states: Mapping[str, int]
-    ) -> None:
+    def _attribute(self, look: Look, pool: Pool, pgs: _Pgs, count: int, is_blocked: bool) -> None:
         """Work out which OSDs these PGs lack, and how many of the PGs have another cause."""
         osd_map = look.view.osd_map
+        states = self.summary.by_pool.get(str(pool.id), {})
         usable = osd_map.osds_by_rule.get(pool.rule_id, frozenset())
         changed = {osd for osd in self._changed_at if self.has_changed_near(osd, look.now)} & usable
         changed &= osd_map.osd_by_id.keys()
+        just_down = {osd for osd in changed if not osd_map.osd_by_id[osd].up}
+        if just_down:
+            changed = just_down
+        elif is_blocked:
+            # An OSD that has come back blocks nothing, and the next map may show the real cause
+            changed &= pgs.osds
         pgs.osds &= osd_map.osd_by_id.keys()
         if changed:
             pgs.osds = changed | {osd for osd in pgs.osds if not self._has_recovered(osd_map, osd)}
@@ -144,7 +170,7 @@ class PgWatch:
         elif not count_pgs(states, *RECOVERING):
             down = {osd for osd in pgs.osds if not osd_map.osd_by_id[osd].up}
             pgs.osds = {osd for osd in down if osd_map.osd_by_id[osd].in_} or down
-        if not pgs.osds or (changed and _lacks_places(look, pool, pgs.osds)):
+        if not pgs.osds:
             pgs.explained = 0
         if not pgs.unexplained:
             pgs.unexplained_since = look.now
@@ -176,13 +202,13 @@ def _has_restarted_or_stopped(former: Osd, osd: Osd) -> bool:
     return bool(former.up) and (not osd.up or osd.up_from != former.up_from)
 
 
-def _lacks_places(look: Look, pool: Pool, osds: set[int]) -> bool:
-    """Return whether the pool's rule could not be met even if these OSDs were up."""
+def _places_for(look: Look, pool: Pool, osds: set[int]) -> int:
+    """Return how many replicas or shards the pool's rule could place if these OSDs were up and in."""
     osd_map = look.view.osd_map
     rule = osd_map.rule_by_id.get(pool.rule_id)
     if rule is None or not all(osd_map.osd_by_id[osd].in_ for osd in osds):
-        return False
-    return look.hierarchy.most_placed(rule, pool.size) < pool.size
+        return pool.size
+    return look.hierarchy.most_placed(rule, pool.size)
 
 
 def _sign(look: Look, code: str, subject: str, pool: Pool, count: int, is_blocked: bool) -> Problem:

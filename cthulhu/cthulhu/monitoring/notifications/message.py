@@ -83,12 +83,13 @@ def message_of_news(target: Target, news: News) -> Message:
     """Return one message for all that is new, named after the worst of it."""
     firing = sorted([*news.begun, *news.worse], key=lambda problem: problem.severity)
     entries = [(problem.severity.name, problem) for problem in firing]
-    entries += [("RESOLVED", problem) for problem in news.ended]
+    ended = sorted(news.ended, key=lambda problem: problem.severity)
+    entries += [("RESOLVED", problem) for problem in ended]
     if not entries:
         return Message(target.series, "", "", 0, [], news=news)
     lines, headlines = [], []
     for word, problem in entries[:MAX_PROBLEMS]:
-        since = f"{from_epoch(problem.since):%Y-%m-%d %H:%M:%S} UTC"
+        since = f"{from_epoch(round(problem.since)):%Y-%m-%d %H:%M:%S} UTC"
         span = f"since {since}"
         if word == "RESOLVED":
             span = f"it began at {since}, {round((now().timestamp() - problem.since) / 60)} minutes ago"
