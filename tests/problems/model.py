@@ -21,6 +21,9 @@ from cthulhu.cluster.maps import (
     HealthDetail,
     HealthSummary,
     MdsMetadata,
+    Mon,
+    MonMap,
+    MonStatus,
     PgSummary,
 )
 from cthulhu.cluster.osd_map import Osd, OsdMetadata, Pool
@@ -82,10 +85,16 @@ class Report:
         raw = msgspec.json.encode({"osd_xinfo": stamps})
         self.maps = {
             SyncType.OSD_MAP: SimpleNamespace(data=osd_map, raw=raw),
+            SyncType.MON_STATUS: SimpleNamespace(data=self._mon_status(down)),
             SyncType.MDS_MAP: SimpleNamespace(data=mds_map),
             SyncType.PG_SUMMARY: SimpleNamespace(data=summary),
             SyncType.HEALTH: SimpleNamespace(data=Health("HEALTH_WARN", checks=checks)),
         }
+
+    def _mon_status(self, down):
+        mons = [Mon(mon.name, rank) for rank, mon in enumerate(self.ceph.mons())]
+        quorum = [mon.rank for mon in mons if f"mon.{mon.name}" not in down]
+        return MonStatus(quorum=quorum, monmap=MonMap(1, mons))
 
     def _osd_map(self, down):
         osd_map, homes = self.ceph.osd_map(), self.homes()

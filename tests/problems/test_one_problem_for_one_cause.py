@@ -74,6 +74,14 @@ def test_a_dead_host_is_one_problem_with_all_that_follows(pager, ceph):
     assert problem.checks > {"MON_DOWN", "MDS_INSUFFICIENT_STANDBY", "CEPHADM_HOST_CHECK_FAILED"}
 
 
+def test_a_monitor_is_part_of_it_however_late_ceph_warns_of_it(pager, ceph):
+    pager.report.ignored.add("MON_DOWN")
+    ceph.stop_host("n3")
+    assert pager.wait(140) == ["begun: Redundancy is reduced: the host n3 is down"]
+    pager.report.ignored.remove("MON_DOWN")
+    assert pager.wait(60) == []
+
+
 def test_a_rack_is_one_problem(pager, ceph):
     ceph.stop_host("n5")
     ceph.stop_host("n6")

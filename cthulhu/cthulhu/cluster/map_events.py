@@ -106,17 +106,11 @@ def _pools(view: ClusterView, old: OsdMap, new: OsdMap) -> Iterator[Finding]:
 
 
 def _mon_status(view: ClusterView, old: MonStatus, new: MonStatus) -> Iterator[Finding]:
-    before, after = _quorum_names(old), _quorum_names(new)
+    before, after = old.quorum_names, new.quorum_names
     for name in sorted(after - before):
         yield _about_mon(view, name, Severity.RECOVERY, "joined quorum")
     for name in sorted(before - after):
         yield _about_mon(view, name, Severity.WARNING, "left quorum")
-
-
-def _quorum_names(status: MonStatus) -> set[str]:
-    """By name, because ranks shift when a mon is added or removed."""
-    mons = status.monmap.mons if status.monmap else []
-    return {mon.name for mon in mons if mon.rank in status.quorum}
 
 
 def _quorum_status(

@@ -56,6 +56,12 @@ class MonStatus(msgspec.Struct):
     quorum: list[int] = []
     monmap: MonMap | None = None
 
+    @property
+    def quorum_names(self) -> set[str]:
+        """Return the members by name, because ranks shift when a mon is added or removed."""
+        mons = self.monmap.mons if self.monmap else []
+        return {mon.name for mon in mons if mon.rank in self.quorum}
+
 
 class MdsInfo(msgspec.Struct):
     """One MDS of `fs dump`. `state` is such as `up:active` or `up:standby`."""

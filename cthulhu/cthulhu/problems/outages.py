@@ -39,9 +39,13 @@ class _DownBuckets:
         return self._names
 
 
+class _SeenInQuorum(set[str]):
+    """The names of monitors. One that is new is out of the quorum until it has synchronized."""
+
+
 def outage_signs(look: Look, pgs: PgWatch) -> list[Problem]:
     by_subject: dict[frozenset[str], Problem] = {}
-    in_maps = *_osd_signs(look, pgs), *_mds_signs(look), *_agent_signs(look)
+    in_maps = *_osd_signs(look, pgs), *_monitor_signs(look), *_mds_signs(look), *_agent_signs(look)
     for sign in (*in_maps, *_signs_in_checks(look)):
         by_subject.setdefault(sign.subjects, sign).checks |= sign.checks
     signs = [*by_subject.values()]
@@ -65,7 +69,7 @@ def outage_signs(look: Look, pgs: PgWatch) -> list[Problem]:
 def _osd_signs(look: Look, pgs: PgWatch) -> Iterator[Problem]:
     """Yield the OSDs that Ceph's health counts as down, and others for as long as PGs lack them."""
     checks = frozenset(filter(OSDS_DOWN.fullmatch, look.checks))
-    if "OSD_DOWN" in look.view.health.checks.keys() - checks:
+    if _is_muted(look, "OSD_DOWN"):
         return
     lacking = set[int]().union(*pgs.lacking.values())
     for number, since in sorted(pgs.went_down_at.items()):
@@ -95,6 +99,26 @@ def _signs_in_checks(look: Look) -> Iterator[Problem]:
                 sign = _sign(look, subject, objects, look.since(subject, code))
                 sign.checks = frozenset([code])
                 yield sign
+
+
+def _monitor_signs(look: Look) -> Iterator[Problem]:
+    """Yield the monitors that have left the quorum. Ceph 20 can take minutes to raise MON_DOWN."""
+    held = look.view.sync_objects.peek(SyncType.MON_STATUS)
+    if held is None or held.data.monmap is None or not held.data.quorum:
+        return
+    seen = look.view.state(_SeenInQuorum)
+    seen.intersection_update(mon.name for mon in held.data.monmap.mons)
+    seen.update(held.data.quorum_names)
+    if not _is_muted(look, "MON_DOWN"):
+        for name in sorted(seen - held.data.quorum_names):
+            daemon = f"mon.{name}"
+            yield _sign(look, daemon, look.daemon(daemon), look.since(daemon))
+
+
+def _is_muted(look: Look, code: str) -> bool:
+    health = look.view.health
+    is_raised_and_muted = code in health.checks and code not in look.checks
+    return is_raised_and_muted or any(mute.code == code for mute in health.mutes)
 
 
 def _mds_signs(look: Look) -> Iterator[Problem]:
