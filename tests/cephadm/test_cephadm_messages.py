@@ -198,7 +198,7 @@ def test_only_a_gateway_that_dies_elsewhere_is_sent(
         try:
             lab.server.wait_for(lab.messages, LONGEST_DELAY_SECONDS, 0.5, why="a message")
             print(f"The message took {time.monotonic() - lab.killed_at:.0f} s")
-            assert lab.get(f"daemon/{lab.gateway}")["state"] == "error"
+            lab.wait_for(f"daemon/{lab.gateway}", lambda daemon: daemon["state"] == "error")
         finally:
             lab.revive_gateway()
 

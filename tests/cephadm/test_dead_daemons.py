@@ -15,7 +15,7 @@ from cthulhu.foreign_orchestrator import watch
 from cthulhu.problems.checks import _objects_in
 from cthulhu.work.objects import Objects
 
-from .scripted_cephadm import ACTIVE_MGR, STANDBY_MGR
+from .scripted_cephadm import ACTIVE_MGR, FSID, STANDBY_MGR
 from .test_declared_objects import BY_HAND
 
 GATEWAY = "rgw.ceph2"
@@ -52,6 +52,28 @@ def test_a_silent_gateway_makes_cephadm_look_at_its_host_even_with_a_read_only_k
     watched.reports(standbys=1, silent_gateways=[GATEWAY])
     watched.tick()
     assert watched.looked_at == ["ceph2"]
+
+
+@pytest.mark.thorough
+def test_a_silent_gateway_is_a_problem_until_it_is_back_even_if_cephadm_is_busy(watched):
+    def problems():
+        current = watched.manager.problems.current(watched.manager.cluster(FSID), [])
+        return [problem.title for problem in current if GATEWAY in problem.title]
+
+    watched.refreshes = False
+    watched.raises()
+    watched.reports(standbys=1, silent_gateways=[GATEWAY])
+    watched.tick()
+    assert problems() == ["rgw.ceph2 on ceph2 is down"]
+    running = watched.mapped
+    leave_the_map(watched, GATEWAY)
+    watched.reports(standbys=1)
+    watched.tick()
+    assert problems() == ["rgw.ceph2 on ceph2 is down"]
+    watched.mapped = running
+    watched.logs("Detected new or changed devices on ceph2")
+    watched.tick()
+    assert problems() == []
 
 
 @pytest.mark.thorough

@@ -19,6 +19,7 @@ from calamari_agent.protocol.checks import MAPPED_DAEMONS
 from calamari_agent.protocol.orchestrator import CEPHADM
 
 from ..base.hooks import Hooks
+from ..cluster.lost_gateways import LostGateways
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.sync_objects import SyncType, Version
 from ..errors import CalamariError
@@ -137,6 +138,14 @@ def _compare_with_maps(cluster: ForeignCluster, watched: _State) -> None:
     actions = logged_actions(cluster.monitor)
     actions.finish_deployed(state)
     mapped = _mapped_daemons(cluster.monitor) - watched.silent_gateways
+    lost = cluster.monitor.view.state(LostGateways)
+    # A silent gateway leaves the service map after a minute, and is then no longer reported
+    missing = watched.silent_gateways.union(lost.hosts) - mapped
+    lost.hosts = {
+        daemon.name: daemon.host
+        for daemon in state.daemons
+        if daemon.name in missing and state.state_of(daemon) == "running"
+    }
     moment = time.monotonic()
     doubts = {}
     hosts = set()
@@ -152,7 +161,7 @@ def _compare_with_maps(cluster: ForeignCluster, watched: _State) -> None:
             doubt.looks += 1
     watched.doubts = doubts
     due_times = [watched.next_reading_at, *(doubt.next_look_at for doubt in doubts.values())]
-    if hosts or actions.on_daemons or state.upgrade or state.removals:
+    if hosts or lost.hosts or actions.on_daemons or state.upgrade or state.removals:
         due_times.append(moment + BUSY_SECONDS)
     watched.next_reading_at = min(due_times)
     if hosts:

@@ -6,6 +6,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator
 
+from ..cluster.lost_gateways import LostGateways
 from ..cluster.osd_map import OsdMap
 from ..cluster.sync_objects import SyncType
 from ..monitoring.notifications.problem import Impact, Problem
@@ -46,7 +47,7 @@ class _SeenInQuorum(set[str]):
 def outage_signs(look: Look, pgs: PgWatch) -> list[Problem]:
     by_subject: dict[frozenset[str], Problem] = {}
     in_maps = *_osd_signs(look, pgs), *_monitor_signs(look), *_mds_signs(look), *_agent_signs(look)
-    for sign in (*in_maps, *_signs_in_checks(look)):
+    for sign in (*in_maps, *_signs_in_checks(look), *_gateway_signs(look)):
         by_subject.setdefault(sign.subjects, sign).checks |= sign.checks
     signs = [*by_subject.values()]
     by_host = defaultdict[str, list[Problem]](list)
@@ -119,6 +120,13 @@ def _is_muted(look: Look, code: str) -> bool:
     health = look.view.health
     is_raised_and_muted = code in health.checks and code not in look.checks
     return is_raised_and_muted or any(mute.code == code for mute in health.mutes)
+
+
+def _gateway_signs(look: Look) -> Iterator[Problem]:
+    """Yield the silent gateways that cephadm still lists as running."""
+    if not _is_muted(look, "CEPHADM_FAILED_DAEMON"):
+        for daemon, host in look.view.state(LostGateways).hosts.items():
+            yield _sign(look, daemon, look.daemon(daemon, host), look.since(daemon))
 
 
 def _mds_signs(look: Look) -> Iterator[Problem]:
