@@ -156,7 +156,7 @@ class Tracker:
                 self._entry_for(sign, now).add(sign, now)
 
     def _owner(self, sign: Problem, owners: dict[str, _Entry]) -> _Entry | None:
-        """Return the open problem that has this sign, unless the sign has begun anew."""
+        """Return the open problem that has this sign, unless the sign has begun again."""
         # The recovery of an OSD continues its outage
         daemons = sign.objects.daemons if sign.recoveries else ()
         subject = next((name for name in (*daemons, *sign.subjects) if name in owners), None)
