@@ -54,7 +54,6 @@ def merged(
         title=_with_impact(impact, cause),
         details=shortened([*dict.fromkeys(details)], MAX_DETAILS),
         scoped_details=frozenset(line for sign in scoped for line in (sign.title, *sign.details)),
-        effects=frozenset(subject for sign in effects for subject in sign.subjects),
         recoveries=frozenset(subject for sign in signs for subject in sign.recoveries),
         objects=NO_OBJECTS.union([sign.objects for sign in signs]),
         checks=frozenset(code for sign in members for code in sign.checks),
@@ -94,10 +93,9 @@ def with_context(problems: Sequence[Problem], incident: IncidentRow | None) -> l
                 details=[*findings, *problem.details, *meanwhile],
                 scoped_details=problem.scoped_details.union(findings, meanwhile),
             )
-            is_examined = (
-                problem.topic == "outage" or problem.impact is not Impact.REDUCED_REDUNDANCY
-            )
-            if incident and is_examined:
+            # No incident examines PGs that are only degraded
+            is_only_degraded = problem.impact is Impact.REDUCED_REDUNDANCY
+            if incident and (problem.topic == "outage" or not is_only_degraded):
                 problem.incident = incident.id
                 problem.page = f"health/incident/{incident.id}"
         result.append(problem)
@@ -118,7 +116,9 @@ def _finding(suspect: Suspect) -> str:
 def _with_impact(impact: Impact, cause: str) -> str:
     if impact is Impact.NONE:
         return cause
-    return f"{_IMPACTS[impact]}: {'t' + cause[1:] if cause.startswith('The ') else cause}"
+    if cause.startswith("The "):
+        cause = "the " + cause.removeprefix("The ")
+    return f"{_IMPACTS[impact]}: {cause}"
 
 
 def _lines(sign: Problem) -> list[str]:

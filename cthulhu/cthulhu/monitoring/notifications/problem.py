@@ -44,8 +44,6 @@ class Problem(msgspec.Struct, kw_only=True, omit_defaults=True):
     details: list[str] = []
     subjects: frozenset[str] = frozenset()
     """What is wrong, such as `osd.3` or `check OSD_NEARFULL osd.3`."""
-    effects: frozenset[str] = frozenset()
-    """The subjects that follow from it, and would otherwise be problems of their own."""
     recoveries: frozenset[str] = frozenset()
     """The subjects that only stand for the recovery of an OSD that is up again."""
     objects: Objects = NO_OBJECTS
