@@ -125,6 +125,15 @@ def test_only_the_flags_that_work_holds_are_left_out(pager):
     assert pager.wait(32) == ["begun: noout on osd.0 is set (OSD_FLAGS)"]
 
 
+@pytest.mark.parametrize(("seconds", "messages"), [(80, 0), (200, 1)])
+def test_slow_operations_after_a_restart_are_planned_unless_they_last(pager, seconds, messages):
+    pager.site.command("daemon/osd.1", "restart")
+    pager.wait(52)
+    assert pager.has_seen_planned
+    pager.slowness = [(None, "Operations are slow")]
+    assert len(pager.wait(seconds - 20)) == messages
+
+
 def test_a_movement_explains_latency_only_where_pgs_move(pager):
     site = pager.site
     site.call("POST", "movement", kind="change", drain=["n2"])

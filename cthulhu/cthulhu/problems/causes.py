@@ -70,11 +70,13 @@ class Causes:
         """Return the same for the latency of an OSD, or with None for that of the cluster."""
         summary = self._pgs.summary
         states = summary.all if osd is None else summary.by_osd.get(str(osd), {})
-        if count_inactive(states) and (causes := self._lacking(INACTIVE, since)):
-            return causes
-        if count_pgs(states, "recovering", "backfilling"):
-            return self._lacking(DEGRADED, since) or self._moving_pools()
-        return []
+        causes = self._lacking(INACTIVE, since) if count_inactive(states) else []
+        if not causes and count_pgs(states, "recovering", "backfilling"):
+            causes = self._lacking(DEGRADED, since) or self._moving_pools()
+        if not causes and osd is None:
+            # Operations wait while PGs peer, and count as slow for some samples afterwards
+            causes = self._failed_near(since, set(self._pgs.went_down_at))
+        return causes
 
     def _lacking(self, code: str, since: float) -> list[Objects]:
         return self._failed_near(since, self._pgs.lacking[code])

@@ -25,6 +25,8 @@ RECOVERING = "recover", "backfill", "peering"
 """Parts of the states of PGs."""
 MAP_DELAY_SECONDS = 15.0
 """The states of PGs can arrive this long before the OSD map that explains them."""
+REMEMBERED_SECONDS = 180.0
+"""The latency that an OSD's restart has caused shows for this long."""
 UNSEEN_SECONDS = 30.0
 """After a longer time without a look, only Ceph knows when an OSD went down."""
 
@@ -110,7 +112,8 @@ class PgWatch:
         needed = {osd for pgs in self._pgs.values() for osd in pgs.osds}
         for number in self.went_down_at.keys() - needed:
             osd = look.view.osd_map.osd_by_id.get(number)
-            if osd is None or (osd.up and not self.has_changed_near(number, look.now)):
+            is_long_ago = look.now - self._changed_at[number] > REMEMBERED_SECONDS
+            if osd is None or (osd.up and is_long_ago):
                 del self.went_down_at[number]
                 del self._changed_at[number]
 
