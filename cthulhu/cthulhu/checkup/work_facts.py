@@ -11,10 +11,8 @@ from ..base.host_names import is_same_host
 from ..cluster.sync_objects import SyncType
 from ..cluster.view import ClusterView
 from ..work.claims import Work
+from ..work.planned import RETURN_GRACE_SECONDS
 from .facts import WorkUnderWay
-
-RETURN_SECONDS = 120.0
-"""Work can end when it has started a daemon, which is before that is a standby again."""
 
 
 class WorkFacts:
@@ -31,7 +29,7 @@ class WorkFacts:
         self._declared_at = {
             daemon: declared_at
             for daemon, declared_at in self._declared_at.items()
-            if moment - declared_at < RETURN_SECONDS
+            if moment - declared_at < RETURN_GRACE_SECONDS
         }
         absent = self._declared_at.keys() - _running_daemons(view)
         managers = [name for name in absent if name.startswith("mgr.")]

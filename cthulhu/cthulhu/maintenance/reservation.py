@@ -105,6 +105,11 @@ class Reservation(Stored, kw_only=True):
     def is_granted(self) -> bool:
         return self.state is State.GRANTED and not self.is_ending
 
+    @property
+    def is_away(self) -> bool:
+        """Return whether the host has been granted, and has not been seen to be back."""
+        return self.state in (State.GRANTED, State.RETURNING) and self.back_at is None
+
     def override(self, running: Running) -> Override:
         """Return what the caller has accepted. For the outage of a pool, naming the pool is enough."""
         implied = [f"{PGS_INACTIVE}:osd.{osd}" for osd in running.osd_map.osds_on(self.host)]
@@ -112,8 +117,7 @@ class Reservation(Stored, kw_only=True):
 
     def overdue_by(self) -> float:
         """Return the seconds since the host should have been back. A long recovery does not count."""
-        is_away = self.state in (State.GRANTED, State.RETURNING) and self.back_at is None
-        return max(0.0, time.time() - self.expires_at) if is_away and self.expires_at else 0.0
+        return max(0.0, time.time() - self.expires_at) if self.is_away and self.expires_at else 0.0
 
     def release(self, finished: bool) -> None:
         self.released_at = self.released_at or time.time()
@@ -191,8 +195,7 @@ class Reservation(Stored, kw_only=True):
 
     def _objects(self) -> Objects:
         """Return the host for as long as it may be down."""
-        is_away = self.state in (State.GRANTED, State.RETURNING) and self.back_at is None
-        if self.overdue_by() or not (is_away or self.in_maintenance):
+        if self.overdue_by() or not (self.is_away or self.in_maintenance):
             return NO_OBJECTS
         return Objects.of(hosts=[self.host], daemons=self.daemon_names)
 

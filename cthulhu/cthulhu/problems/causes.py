@@ -67,7 +67,7 @@ class Causes:
         return []
 
     def behind_latency(self, osd: int | None, since: float) -> list[Objects]:
-        """Return the same for the latency of an OSD, or with None for that of the cluster."""
+        """Return the OSDs or moving pools that explain the latency of an OSD, or of the cluster."""
         summary = self._pgs.summary
         states = summary.all if osd is None else summary.by_osd.get(str(osd), {})
         causes = self._lacking(INACTIVE, since) if count_inactive(states) else []

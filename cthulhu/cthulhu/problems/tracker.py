@@ -90,7 +90,10 @@ class Tracker:
             self._entries.append(entry)
 
     def update(self, signs: Sequence[Problem], now: float, is_known: bool = True) -> None:
-        """`is_known` is false if a sign that is missing may be there all the same."""
+        """Give the signs of one look to problems, and end those that have been absent for long.
+
+        `is_known` is false while the cluster is out of contact, so that no absence counts.
+        """
         elapsed = now - (self._looked_at or now)
         is_first = self._known_since is None
         if is_known and (is_first or elapsed > 3 * LONGEST_STEP_SECONDS):
