@@ -50,6 +50,7 @@ from .orchestrator.hosts import HostInventory
 from .orchestrator.package_versions import Sources
 from .orchestrator.stops import Stops
 from .persistence.store import Store
+from .problems.lost_site import plan_advice
 from .problems.schedules import schedule_signs
 from .problems.server import ServerWatch
 from .problems.watch import ProblemWatch
@@ -172,6 +173,7 @@ class Manager(Core):
             self.incidents,
             self.labels.of,
             [partial(schedule_signs, self.rbd_schedules, fs_schedules)],
+            partial(plan_advice, self.recovery),
         )
         self.fleet = Fleet(
             self.labels,

@@ -47,6 +47,9 @@ class CurrentProblemRow(msgspec.Struct, kw_only=True):
     """The open incident that examines it"""
     page: str
     """Its page in the web UI, below Calamari's URL"""
+    recovery_plans: list[str]
+    """The names of the recovery plans of a cluster that is out of contact. Empty for any other
+    problem, and for a role that may not read `rbd`"""
 
 
 RESOURCE = Resource(

@@ -69,6 +69,7 @@ class ProblemWatch:
         incidents: Incidents,
         labels_of: Callable[[str], dict[str, str]],
         others: Sequence[Callable[[str], Iterable[Problem]]] = (),
+        plan_advice: Callable[[str], dict[str, str]] = lambda _: {},
     ) -> None:
         self._clusters = clusters
         self._gateway = gateway
@@ -79,6 +80,7 @@ class ProblemWatch:
         self._incidents = incidents
         self._labels_of = labels_of
         self._others = others
+        self._plan_advice = plan_advice
         self._server = server
         self._own_tracker = Tracker()
         self._open: list[Problem] = []
@@ -117,6 +119,11 @@ class ProblemWatch:
 
     def labels_of(self, fsid: str | None) -> dict[str, str]:
         return self._labels_of(fsid) if fsid else {}
+
+    def plan_advice(self, fsid: str) -> dict[str, str]:
+        """Return a sentence for each recovery plan of a cluster, if that is out of contact."""
+        cluster = self._clusters.find(fsid)
+        return self._plan_advice(fsid) if cluster and cluster.stale else {}
 
     def has_database(self) -> bool:
         return self._server.has_database
@@ -239,7 +246,9 @@ class ProblemWatch:
         located = []
         for problem in with_context(problems, self._incidents.open_row(cluster.fsid, ())):
             page = "work" if problem.page == "work" else f"cluster/{cluster.fsid}/{problem.page}"
-            located.append(replace(problem, fsid=cluster.fsid, cluster=cluster.name, page=page))
+            advice = self.plan_advice(cluster.fsid) if "contact" in problem.subjects else {}
+            advised = problem.with_plan_advice(advice)
+            located.append(replace(advised, fsid=cluster.fsid, cluster=cluster.name, page=page))
         return located
 
     def _announce(self, before: Sequence[Problem]) -> None:

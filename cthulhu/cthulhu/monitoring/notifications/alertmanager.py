@@ -67,7 +67,7 @@ def _alert(
         "startsAt": iso(from_epoch(min(problem.since, ends_at))),
         "endsAt": iso(from_epoch(ends_at)),
     }
-    link = link_to(settings, problem.page)
+    link = link_to(settings, problem.linked_page)
     return alert | {"generatorURL": link} if link else alert
 
 

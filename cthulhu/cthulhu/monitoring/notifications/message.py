@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 from urllib.parse import quote
@@ -16,7 +16,7 @@ from ...persistence.models import EventRecord
 from ...persistence.notifications import Target
 from .installation import installation_id
 from .news import News
-from .problem import Problem
+from .problem import Problem, page_of_plans
 
 MAX_SUBJECT = 150
 MAX_PROBLEMS = 20
@@ -59,8 +59,16 @@ class Message:
         return f"{self.text}\n{self.link}\n" if self.link else self.text
 
 
-def message_of(target: Target, records: Sequence[EventRecord], count: int) -> Message:
-    """`records` are the first of `count` events."""
+def message_of(
+    target: Target,
+    records: Sequence[EventRecord],
+    count: int,
+    plan_advice: Callable[[str], dict[str, str]] = lambda _: {},
+) -> Message:
+    """Return one message for `count` events, of which `records` are the first.
+
+    `plan_advice` is that of `ProblemSource`.
+    """
     events = [row_of(event.id, event) for event in records]
     worst = min(records, key=lambda event: event.severity)
     rest = count - 1
@@ -68,13 +76,18 @@ def message_of(target: Target, records: Sequence[EventRecord], count: int) -> Me
     lines = [f"{_moment(event)}  {event.severity:<8}  {_line(event.message)}" for event in events]
     if count > len(events):
         lines += ["", f"and {count - len(events)} more: see Calamari's Events page."]
+    troubled = [event.fsid for event in records if event.severity <= Severity.WARNING]
+    advice = {fsid: plan_advice(fsid) for fsid in troubled if fsid}
+    link = _link(target, page_of_plans(advice.get(worst.fsid or "", {})) or _page_of(worst))
+    for by_plan in advice.values():
+        lines += [*map(_line, by_plan.values()), *_further_links(target, by_plan, link)]
     return Message(
         id=f"{target.series}.{target.sending_until}",
         subject=_cut(subject, MAX_SUBJECT) + (f" (and {rest} more)" if rest else ""),
         text="\n".join(lines) + "\n",
         count=count,
         events=events,
-        link=_link(target, _page_of(worst)),
+        link=link,
         severity=Severity(worst.severity),
     )
 
@@ -87,6 +100,7 @@ def message_of_news(target: Target, news: News) -> Message:
     entries += [("RESOLVED", problem) for problem in ended]
     if not entries:
         return Message(target.series, "", "", 0, [], news=news)
+    link = _link(target, firing[0].linked_page if firing else ended[0].page)
     lines, headlines = [], []
     for word, problem in entries[:MAX_PROBLEMS]:
         since = f"{from_epoch(round(problem.since)):%Y-%m-%d %H:%M:%S} UTC"
@@ -98,6 +112,7 @@ def message_of_news(target: Target, news: News) -> Message:
         if word != "RESOLVED":
             planned = [f"This is planned: {problem.planned}"] if problem.planned else []
             lines += [f"  {_line(detail)}" for detail in (*planned, *problem.details)]
+            lines += [f"  {url}" for url in _further_links(target, problem.plan_advice, link)]
     if len(entries) > MAX_PROBLEMS:
         lines += ["", f"and {len(entries) - MAX_PROBLEMS} more: see `calamari problems`."]
     word, first = entries[0]
@@ -109,7 +124,7 @@ def message_of_news(target: Target, news: News) -> Message:
         text="\n".join(lines) + "\n",
         count=0,
         events=[],
-        link=_link(target, first.page),
+        link=link,
         news=news,
         severity=firing[0].severity if firing else Severity.RECOVERY,
         short_text="\n".join(headlines) if len(entries) > 1 else "",
@@ -133,6 +148,12 @@ def test_message(target: Target) -> Message:
 
 def _link(target: Target, page: str) -> str:
     return link_to(target.settings, page)
+
+
+def _further_links(target: Target, plans: Iterable[str], own_link: str) -> list[str]:
+    """Return the links to those recovery plans that the message's own link does not open."""
+    links = [_link(target, page_of_plans([name])) for name in plans]
+    return [link for link in links if link != own_link]
 
 
 def link_to(settings: Mapping[str, Any], page: str) -> str:

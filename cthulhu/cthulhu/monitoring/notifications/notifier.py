@@ -147,7 +147,9 @@ class Notifier:
         """Start those of its workers that do not run yet."""
         self._targets[target.id] = target
         if target.enabled and sends_events(target) and target.id not in self._of_events:
-            events = DeliveryWorker(self._store, target, is_silenced=self._is_silenced)
+            events = DeliveryWorker(
+                self._store, target, is_silenced=self._is_silenced, plan_advice=self._plan_advice
+            )
             self._of_events[target.id] = events
             events.start()
         if target.enabled and self._source and self._silences:
@@ -159,6 +161,9 @@ class Notifier:
         for workers in (self._of_events, self._of_problems):
             if target.id in workers:
                 workers.pop(target.id).stop()
+
+    def _plan_advice(self, fsid: str) -> dict[str, str]:
+        return self._source.plan_advice(fsid) if self._source else {}
 
     def _is_silenced(self, mark: Mark) -> bool:
         if self._silences is None:

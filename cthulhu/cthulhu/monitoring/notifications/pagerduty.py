@@ -46,7 +46,7 @@ def _events(settings: dict[str, Any], message: Message) -> Iterator[dict[str, An
         yield {"event_action": "trigger", "dedup_key": message.id, "payload": payload}
         yield {"event_action": "resolve", "dedup_key": message.id}
     for problem in (*message.news.begun, *message.news.worse):
-        yield _trigger(problem, _key(problem, message), link_to(settings, problem.page))
+        yield _trigger(problem, _key(problem, message), link_to(settings, problem.linked_page))
     for problem in message.news.ended:
         yield {"event_action": "resolve", "dedup_key": _key(problem, message)}
 

@@ -10,6 +10,7 @@ import msgspec
 from msgspec.structs import replace
 
 from calamari_api.resources.problem import CurrentProblemRow
+from calamari_api.scopes import Scope
 
 from ...base.clock import from_epoch, iso
 from ...events.event import Severity
@@ -56,6 +57,8 @@ class Problem(msgspec.Struct, kw_only=True, omit_defaults=True):
     planned: str | None = None
     incident: int | None = None
     page: str = ""
+    plan_advice: dict[str, str] = {}
+    """By the name of each recovery plan of a lost cluster: its sentence among the details."""
     is_present: bool = True
     gone_at: float | None = None
     """When it was last seen, if it is not present."""
@@ -96,14 +99,25 @@ class Problem(msgspec.Struct, kw_only=True, omit_defaults=True):
     def headline(self) -> str:
         return f"{self.cluster}: {self.title}" if self.cluster else self.title
 
+    @property
+    def linked_page(self) -> str:
+        """Return the page that a message links to."""
+        return page_of_plans(self.plan_advice) or self.page
+
+    def with_plan_advice(self, advice: dict[str, str]) -> Problem:
+        """Return it with this advice in place of the one that it has."""
+        own = [detail for detail in self.details if detail not in self.plan_advice.values()]
+        return replace(self, details=[*own, *advice.values()], plan_advice=advice)
+
     def readable(self, hidden: Collection[str]) -> Problem:
         """Return it for a role that may not read the scopes `hidden`."""
         if not hidden:
             return self
+        shown = self.with_plan_advice({}) if Scope.RBD.value in hidden else self
         return replace(
-            self,
+            shown,
             title=self.plain_title or self.title,
-            details=[detail for detail in self.details if detail not in self.scoped_details],
+            details=[detail for detail in shown.details if detail not in self.scoped_details],
             planned=self.planned and "running work",
         )
 
@@ -124,7 +138,15 @@ class Problem(msgspec.Struct, kw_only=True, omit_defaults=True):
             silence=silence,
             incident=self.incident,
             page=self.page,
+            recovery_plans=[*self.plan_advice],
         )
+
+
+def page_of_plans(names: Collection[str]) -> str:
+    """Return the UI's page of one recovery plan, or the list for several. Empty without a plan."""
+    if len(names) > 1:
+        return "recovery"
+    return f"recovery/{min(names)}" if names else ""
 
 
 class ProblemSource(Protocol):
@@ -136,6 +158,9 @@ class ProblemSource(Protocol):
         """Return whether it is known to have ended, given that it is not open."""
 
     def labels_of(self, fsid: str | None) -> dict[str, str]: ...
+
+    def plan_advice(self, fsid: str) -> dict[str, str]:
+        """Return a sentence for each recovery plan of a cluster, if that is out of contact."""
 
     def why_not_working(self) -> str:
         """Return why Calamari would not notice or report a failure now; empty if it would."""

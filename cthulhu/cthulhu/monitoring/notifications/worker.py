@@ -43,7 +43,9 @@ class DeliveryWorker:
         target: Target,
         clock: Callable[[], datetime] = now,
         is_silenced: Callable[[Mark], bool] = lambda _: False,
+        plan_advice: Callable[[str], dict[str, str]] = lambda _: {},
     ) -> None:
+        self._plan_advice = plan_advice
         self._is_silenced = is_silenced
         self.target = target
         self._clock = clock
@@ -90,8 +92,9 @@ class DeliveryWorker:
             target.sending_until = marks[-1].id
             self._save()
         events = self._store.run(table.events, remaining)
+        message = message_of(target, events, len(remaining), self._plan_advice)
         try:
-            partial_error = deliver(target, message_of(target, events, len(remaining)))
+            partial_error = deliver(target, message)
         except NotDelivered as error:
             return self._failed(error)
         target.last_sent = self._clock()
