@@ -1,4 +1,4 @@
-import type { Risk } from "./risks";
+import type { Risk } from "./types";
 
 /** An error reply of the API (problem details, RFC 9457), or that there was no reply. */
 export class ApiProblem extends Error {

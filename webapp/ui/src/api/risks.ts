@@ -1,8 +1,5 @@
 import type { Action } from "./action";
-import type { components } from "./schema";
-
-/** A reason for a refusal that the operator can accept. */
-export type Risk = components["schemas"]["Risk"];
+import type { Risk } from "./types";
 
 export const riskKey = ({ accept }: Risk) => accept.join("\n");
 

@@ -20,6 +20,9 @@ export interface Page<T> {
 /** A judgement that may be unknown. Show it with `VerdictMark`. */
 export type Verdict = components["schemas"]["Verdict"];
 
+/** A reason for a refusal that the operator can accept. */
+export type Risk = components["schemas"]["Risk"];
+
 export type ClusterRow = Row<Json<"/api/v2/cluster", "get", 200>>;
 export type OsdRow = Row<Json<"/api/v2/cluster/{fsid}/osd", "get", 200>>;
 export type PoolRow = Row<Json<"/api/v2/cluster/{fsid}/pool", "get", 200>>;

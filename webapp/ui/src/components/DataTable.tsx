@@ -6,18 +6,25 @@ import { usePreferences } from "@/app/preferences";
 import { Icon } from "@/icons";
 import classes from "./DataTable.module.css";
 import { type RowAction, RowMenu } from "./RowMenu";
-import { type Cursor, matches, nextPlace, type Order, placeOf, sortRows, toggled, useTableState } from "./tableState";
+import {
+  type Cursor,
+  matches,
+  nextPlace,
+  type Order,
+  placeOf,
+  type SortableColumn,
+  sortRows,
+  toggled,
+  useTableState,
+} from "./tableState";
 import { TableToolbar } from "./TableToolbar";
 import { type Tree, treeKey, unfolded } from "./tree";
 import { TreeCell } from "./TreeCell";
 import { useRowKeys } from "./useRowKeys";
 
-export interface Column<T> {
-  key: string;
+export interface Column<T> extends SortableColumn<T> {
   title: string;
   cell: (row: T) => ReactNode;
-  /** What the column is sorted and filtered by; a column without it is neither. */
-  sort?: (row: T) => string | number;
   /** Numbers stand on the right. */
   end?: boolean;
   /** The title is for screen readers only. */

@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import type { Action, Outcome } from "@/api/action";
 import type { Reply } from "@/api/client";
-import type { Risk } from "@/api/risks";
+import type { Risk } from "@/api/types";
 import { Store, useStore } from "@/store";
 
 /** The element that gets the focus back when a dialog closes. */

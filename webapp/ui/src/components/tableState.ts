@@ -1,6 +1,12 @@
 import { useCallback, useMemo, useState } from "react";
 import { list, text, useUrlState } from "@/app/urlState";
-import type { Column } from "./DataTable";
+
+/** What filtering and sorting need of a column. */
+export interface SortableColumn<T> {
+  key: string;
+  /** What the column is sorted and filtered by; a column without it is neither. */
+  sort?: (row: T) => string | number;
+}
 
 export interface Order {
   key: string;
@@ -57,7 +63,7 @@ export function toggled(order: Order | null, key: string): Order | null {
 }
 
 /** Whether each word of the filter is in one of the row's columns. */
-export function matches<T>(row: T, columns: readonly Column<T>[], find: string): boolean {
+export function matches<T>(row: T, columns: readonly SortableColumn<T>[], find: string): boolean {
   const cells = columns.flatMap((column) => (column.sort ? [String(column.sort(row)).toLowerCase()] : []));
   return find
     .toLowerCase()
@@ -67,7 +73,7 @@ export function matches<T>(row: T, columns: readonly Column<T>[], find: string):
 
 export function sortRows<T>(
   rows: readonly T[],
-  columns: readonly Column<T>[],
+  columns: readonly SortableColumn<T>[],
   order: Order | null,
   locale: string,
 ): readonly T[] {

@@ -3,7 +3,7 @@
 import type { TFunction } from "i18next";
 import { okToStop } from "@/api/checks";
 import { api } from "@/api/client";
-import type { Risk } from "@/api/risks";
+import type { Risk } from "@/api/types";
 import type { Check } from "@/components/sheets";
 import type { DaemonRow } from "./data";
 
