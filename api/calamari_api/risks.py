@@ -72,6 +72,9 @@ DISCARDS_NEWEST = _code(
 MIRRORED_CLONE = _code("mirrored_clone", "Ceph corrupts the copy of a clone that it mirrors.")
 DAMAGED_COPY = _code("damaged_copy", "A drill has found that the copy differs from the primary.")
 LEFT_BEHIND = _code("left_behind", "Images without a usable copy would stay in the other cluster.")
+TARGET_NOT_READY = _code(
+    "target_not_ready", "The cluster that would take over is full, or cannot serve I/O."
+)
 
 OWNED = _code("owned", "The volume's platform would not know of the change, and could fail.")
 UNMAPPABLE = _code("unmappable", "The kernel's client may be unable to map the image again.")

@@ -38,6 +38,7 @@ from calamari_api.verdict import Verdict
 
 MAX_IMAGES = 10_000
 DEFAULT_DRILL_BUDGET = 100 << 30
+NOT_READ = Verdict.unknown("The clusters have not been read yet")
 
 
 class Kind(StrEnum):
@@ -158,6 +159,9 @@ class RecoveryPreviewRow(msgspec.Struct, kw_only=True):
     images: list[RecoveryStepRow]
     risks: list[Risk]
     """The operation is refused unless these are accepted"""
+    contact_lost_at: Time | None = None
+    """When the cluster that the images would leave last reported. null: it answers, or that is
+    not known"""
 
 
 class RecoveryPlanRow(msgspec.Struct, kw_only=True):
@@ -202,6 +206,18 @@ class RecoveryPlanRow(msgspec.Struct, kw_only=True):
     """The latest, without its images: see `operations`"""
     read_at: Time | None
     """When both clusters were last read"""
+    takeover: Verdict = NOT_READ
+    """Whether the cluster `takeover_by` could take over now, judged by that cluster alone. The
+    reason is a whole sentence, also for `ok`"""
+    takeover_by: str = ""
+    """The fsid of the cluster that still has contact if the other is lost, and otherwise of the
+    one that is not active"""
+    lost_cluster: str | None = None
+    """The fsid of the cluster without contact. If both are, it is the active one"""
+    contact_lost_at: Time | None = None
+    """When `lost_cluster` last reported. null: no cluster is lost, or that is not known"""
+    next_step: str | None = None
+    """What the operator should do now, in whole sentences. null: nothing"""
 
 
 Ids = Annotated[list[Id], at_most(MAX_IMAGES)]

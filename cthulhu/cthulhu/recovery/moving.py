@@ -113,7 +113,12 @@ class Moving:
             accepted = self._accepted(MIRRORED_CLONE, WRITES_LOST).accepted
             override = Override(accepted=(*accepted, TWO_PRIMARIES))
         copies = self._copies(site, turns)
-        entries = [(copy, {"force": is_failover and not is_demoted(copy)}) for copy in copies]
+        other_site = self._run.reading.other(site)
+        entries = []
+        for copy in copies:
+            force = is_failover and not is_demoted(copy)
+            arguments = mirror_gate.promotion_arguments(site.pair(copy, other_site), force)
+            entries.append((copy, arguments))
         images = {copy.global_id: copy.id for copy in copies}
         checked = mirror_gate.Checked(self._run.reading.plan.pools, images, override)
         plan = change_many(site, "promote", "Promoting", entries)

@@ -50,6 +50,14 @@ class RecoveryPlan(Stored, kw_only=True):
     zone_copies: list[WatchedCopy] = []
     late_zones: list[str] = []
     """Those whose copy was too old when that could last be judged."""
+    lost_at: dict[str, float] = {}
+    """By the fsid of each cluster without contact: when it last reported. 0: not known."""
+    data_pools: dict[str, list[str]] = {}
+    """By fsid: the separate data pools of the images, as last seen."""
+    client_caps: dict[str, dict[str, dict[str, str]]] = {}
+    """By fsid and entity: the caps of the cephx users that can use the images, as last seen."""
+    outdated_images: dict[str, tuple[str, str]] = {}
+    """By global id: the fsid and the image id of the side that a failover has left behind."""
 
     @property
     def fsids(self) -> tuple[str, str]:

@@ -13,14 +13,12 @@ from ..base.clock import optional_iso
 from ..errors import listed
 from ..storage.rbd.mirror_pairs import Pair, duration, is_whole, moment
 from ..storage.rbd.mirror_verdicts import STOPPED, judge
-from .drill import describe_difference
+from . import drill_verdict
+from .named_verdicts import worst_of
 from .plan import RecoveryPlan
 from .reading import PlanImage, Reading
-from .run import count_images
 
 VALID_SECONDS = 180.0
-MAX_DRILL_AGE_SECONDS = 90 * 86400
-"""For a plan without a schedule of drills."""
 NAMED = 5
 NO_FAULT = "Each mirrored image has one primary and a complete copy"
 
@@ -68,9 +66,9 @@ def assess(reading: Reading, prerequisites: Sequence[ReadinessCheck]) -> Readine
         found = [*judged.values()]
         verdicts = {
             "not_mirrored": _of_not_mirrored(reading),
-            "copies": _worst_of([(image.spec, image.copy) for image in found], NO_FAULT),
+            "copies": worst_of([(image.spec, image.copy) for image in found], NO_FAULT),
             "age": _of_age(plan, found),
-            "drill": _of_drills(plan, found),
+            "drill": drill_verdict.of_drills(reading),
         }
         checks += [ReadinessCheck(name, _if_read(reading, verdicts[name])) for name in verdicts]
     checks += _of_watched("directories", plan.directories, plan.directory_copies)
@@ -84,10 +82,7 @@ def _judge(reading: Reading, image: PlanImage) -> Judged:
     leader = reading.sites[reading.leading(image)]
     follower = reading.other(leader)
     pair = reading.pair_in(follower.fsid, image)
-    verified = reading.verified(image)
-    content = Verdict.ok()
-    if verified and verified.differs_at:
-        content = Verdict.error(describe_difference(verified.differs_at))
+    content = drill_verdict.of_content(reading, image)
     if pair is None or not (is_whole(pair.own) or pair.own.primary):
         missing = Verdict.warning(f"{follower.name} has no complete copy of it yet")
         if follower.why_unread:
@@ -163,17 +158,6 @@ def _of_not_mirrored(reading: Reading) -> Verdict:
     return Verdict.ok("All images are mirrored")
 
 
-def _worst_of(verdicts: Sequence[tuple[str, Verdict]], if_well: str = "") -> Verdict:
-    """Return the worst verdict, with the name of its object and the number of others like it."""
-    troubled = [(name, verdict) for name, verdict in verdicts if not verdict.is_ok]
-    if not troubled:
-        return Verdict.ok(if_well)
-    worst = Verdict.worst((verdict for _, verdict in troubled), "")
-    name = next(name for name, verdict in troubled if verdict is worst)
-    more = f" (and {len(troubled) - 1} more)" if troubled[1:] else ""
-    return Verdict(worst.state, f"{name}{more}: {worst.reason}")
-
-
 def _of_age(plan: RecoveryPlan, images: Sequence[Judged]) -> Verdict:
     timed = sorted(
         (image for image in images if image.copy_time), key=lambda image: image.copy_time
@@ -184,18 +168,7 @@ def _of_age(plan: RecoveryPlan, images: Sequence[Judged]) -> Verdict:
         if_well = f"The oldest copy is from {moment(timed[0].copy_time)}"
         if spread := timed[-1].copy_time - timed[0].copy_time:
             if_well += f", {duration(spread)} before the newest"
-    return _worst_of([(image.spec, image.age) for image in (*timed, *untimed)], if_well)
-
-
-def _of_drills(plan: RecoveryPlan, images: Sequence[Judged]) -> Verdict:
-    content = _worst_of([(image.spec, image.content) for image in images])
-    if not content.is_ok or not images:
-        return content
-    if plan.drilled_at is None:
-        return Verdict.warning(f"No drill has compared the {count_images(len(images))} yet")
-    limit = 2 * plan.drill_every if plan.drill_every else MAX_DRILL_AGE_SECONDS
-    last = f"The last drill was at {moment(plan.drilled_at)}"
-    return Verdict.warning(last) if time.time() - plan.drilled_at > limit else Verdict.ok(last)
+    return worst_of([(image.spec, image.age) for image in (*timed, *untimed)], if_well)
 
 
 def _of_watched(
@@ -206,4 +179,4 @@ def _of_watched(
         (name, read.get(name, Verdict.unknown("It has not been read yet"))) for name in names
     ]
     if verdicts:
-        yield ReadinessCheck(check, _worst_of(verdicts))
+        yield ReadinessCheck(check, worst_of(verdicts))
