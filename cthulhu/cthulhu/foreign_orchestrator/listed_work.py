@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from functools import partial
@@ -11,6 +10,7 @@ from calamari_api.resources import work as api
 
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.sync_objects import SyncType
+from ..monitoring.health.affected import host_in_maintenance
 from ..requests.user_request import UserRequest
 from ..work.claims import Work
 from ..work.objects import NO_OBJECTS, Objects
@@ -21,8 +21,6 @@ from .clusters import ForeignClusters
 from .logged_actions import logged_actions
 from .state import State
 from .steps import KIND
-
-_IN_MAINTENANCE = re.compile(r"(\S+) is in maintenance")
 
 Lister = Callable[[ClusterMonitor, State], Iterable[Work]]
 _cephadm_work = partial(
@@ -125,8 +123,8 @@ def _hosts_in_health_check(monitor: ClusterMonitor) -> Iterator[str]:
         return
     check = monitor.view.health.checks.get("HOST_IN_MAINTENANCE")
     for line in check.detail if check else ():
-        if found := _IN_MAINTENANCE.match(line.message):
-            yield found[1]
+        if host := host_in_maintenance(line.message):
+            yield host
 
 
 def _hosts_entering_maintenance(monitor: ClusterMonitor) -> Iterator[str]:

@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from ..cluster.maps import HealthCheck
 from ..events.event import Severity
-from ..monitoring.health.affected import affected
+from ..monitoring.health.affected import affected, host_in_maintenance
 from ..monitoring.notifications.problem import Impact, Problem
 from ..work.objects import NO_OBJECTS, Objects, flag_name
 from .causes import Causes
@@ -39,7 +39,6 @@ _DAEMON_TYPES = "osd", "mon", "mgr", "mds", "rgw"
 _OWN_FLAGS = re.compile(r"(?:\S+ )?(\S+) has flags ([a-z,]+)")
 _FAILED_HOST = re.compile(r"host (\S+) [^:]*(?:\(\S+\) )?failed")
 """cephadm appends the error's text, whose words would be taken for further hosts and daemons."""
-_IN_MAINTENANCE = re.compile(r"(\S+) is in maintenance")
 
 
 def check_signs(look: Look, causes: Causes, covered: Collection[str]) -> Iterator[Problem]:
@@ -97,13 +96,13 @@ def _objects_in(line: str) -> Objects:
     if failed := _FAILED_HOST.match(line):
         return Objects.of(hosts=[failed[1]])
     found = affected("", [line])
-    in_maintenance = _IN_MAINTENANCE.fullmatch(line)
+    in_maintenance = host_in_maintenance(line)
 
     def ids(kind: str) -> list[str]:
         return [named.id for named in found if named.kind == kind]
 
     return Objects.of(
-        hosts=[in_maintenance[1]] if in_maintenance else ids("host"),
+        hosts=[in_maintenance] if in_maintenance else ids("host"),
         daemons=[f"{kind}.{name}" for kind in _DAEMON_TYPES for name in ids(kind)],
         pools=ids("pool"),
         pgs=ids("pg"),

@@ -28,6 +28,7 @@ _POOL = re.compile(
 _OSD_LIST = re.compile(r"\bosds? \[?((?:\d+,)+\d+|\d+)\]?")
 _FLAGS = re.compile(r"^(?P<flags>[a-z,-]+) flag\(s\) set")
 _OWN_FLAGS = re.compile(r"\bhas flags ([a-z,]+)")
+_IN_MAINTENANCE = re.compile(r"(\S+) is in maintenance")
 
 
 def affected(summary: str, details: Iterable[str]) -> list[Affected]:
@@ -39,6 +40,12 @@ def affected(summary: str, details: Iterable[str]) -> list[Affected]:
     for line in [summary, *details]:
         found.update(dict.fromkeys(_in_line(line)))
     return list(found)
+
+
+def host_in_maintenance(line: str) -> str | None:
+    """Return the host that a line of cephadm's check HOST_IN_MAINTENANCE names."""
+    found = _IN_MAINTENANCE.match(line)
+    return found[1] if found else None
 
 
 def _in_line(line: str) -> Iterable[Affected]:
