@@ -30,18 +30,28 @@ def report_text(rows: Sequence[Row], most: int | None = MOST_LINES) -> str:
 
 def _of_cluster(row: Row, most: int | None) -> Iterator[str]:
     causes = ", ".join(f"{cause} {_minutes(time)}" for cause, time in row["blocked_by"].items())
+    # A server of release 2.4.0 has neither this field nor those of losses and failovers
+    before = row.get("before_connection_seconds", 0)
     facts = {
         "Seen available": _available(row),
         "I/O blocked": _minutes(row["blocked_seconds"]) + (f" ({causes})" if causes else ""),
-        "Unobserved": _minutes(row["unobserved_seconds"]),
+        "Unobserved": _minutes(row["unobserved_seconds"] - before),
+        **({"Before connection": _minutes(before)} if before else {}),
         "Redundancy reduced": _minutes(row["reduced_redundancy_seconds"]),
         "Raw usage": _growth(row["growth"]) if row["growth"] else "not known",
         "Forecast": _forecast(row["forecast"]) if row["forecast"] else "not known",
     }
     yield from (_fact(label, text) for label, text in facts.items())
-    for topic in ("incidents", "maintenance", "drills"):
-        yield _fact(topic.capitalize(), len(row[topic]) or "none recorded")
-        yield from _shortened([*map(_activity, row[topic])], most)
+    lists = {
+        "Incidents": row["incidents"],
+        "Losses of contact": row.get("contact_losses", []),
+        "Failovers": [work for work in row["maintenance"] if work.get("is_failover")],
+        "Maintenance": [work for work in row["maintenance"] if not work.get("is_failover")],
+        "Drills": row["drills"],
+    }
+    for label, activities in lists.items():
+        yield _fact(label, len(activities) or "none recorded")
+        yield from _shortened([*map(_activity, activities)], most)
     findings = row["findings"]
     if findings is None:
         yield _fact("Open findings", "not known")
@@ -93,7 +103,7 @@ def _activity(row: Row) -> str:
     end = f"to {_moment(row['ended_at'])}" if row["ended_at"] else "until now"
     failed = "FAILED: " if row["failed"] else ""
     by_user = f", by {row['user']}" if row["user"] else ""
-    outcome = f". {row['outcome']}" if row["outcome"] else ""
+    outcome = "".join(f". {text}" for text in (row["outcome"], row.get("loss")) if text)
     return f"{_moment(row['started_at'])} {end}: {failed}{row['headline']}{by_user}{outcome}"
 
 

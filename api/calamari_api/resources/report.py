@@ -40,10 +40,10 @@ class ReportForecast(msgspec.Struct, kw_only=True):
 
 
 class ReportActivity(msgspec.Struct, kw_only=True):
-    """An incident, a piece of maintenance or a drill. It may reach into other months."""
+    """An incident, a loss of contact or a piece of work. It may reach into other months."""
 
     kind: str
-    """`incident`, or a kind of `work`"""
+    """`incident`, `contact`, or a kind of `work`"""
     object: str
     """Its id among those of its kind. That object may have expired"""
     headline: str
@@ -54,6 +54,9 @@ class ReportActivity(msgspec.Struct, kw_only=True):
     """The conclusion of an incident, or the result of a recovery plan's operation"""
     failed: bool = False
     """A recovery plan's operation has halted, or has found that copies differ"""
+    is_failover: bool = False
+    loss: str | None = None
+    """The writes that a failover has given up"""
 
 
 class ReportFinding(msgspec.Struct):
@@ -82,6 +85,9 @@ class ReportRow(msgspec.Struct, kw_only=True):
     """Some or all clients could not read or write"""
     unobserved_seconds: int
     """Calamari has no proof of either"""
+    before_connection_seconds: int
+    """The part of `unobserved_seconds` before Calamari first had contact with the cluster. It is 0
+    for a cluster that release 2.4.0 or an earlier one knew"""
     reduced_redundancy_seconds: int
     """PGs were seen to be degraded or undersized. This overlaps the other times"""
     blocked_by: dict[str, int]
@@ -92,8 +98,10 @@ class ReportRow(msgspec.Struct, kw_only=True):
     """The last one of the month. Null with less than an hour of metrics"""
     incidents: list[ReportActivity]
     """The longest first"""
+    contact_losses: list[ReportActivity]
+    """Each lasts from the last heartbeat before it to the first after it. The longest first"""
     maintenance: list[ReportActivity]
-    """Those that failed come first, and then the longest"""
+    """It includes the failovers. Those that failed come first, and then the longest"""
     drills: list[ReportActivity]
     """In the same order"""
     findings: list[ReportFinding] | None

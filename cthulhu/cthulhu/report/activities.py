@@ -1,4 +1,4 @@
-"""Activities: a short copy of each incident, maintenance and drill, which outlasts its source."""
+"""Activities: a short copy of each incident, loss of contact and work, which outlasts its source."""
 
 from __future__ import annotations
 
@@ -22,6 +22,8 @@ from ..persistence import reports as table
 from ..persistence.store import Store
 from ..recovery.keeper import RecoveryKeeper
 from ..work.register import Register
+from .contact_losses import CONTACT, recent_losses
+from .failovers import loss_of
 from .months import Month
 
 INCIDENT, MAINTENANCE, DRILL = "incident", "maintenance", "drill"
@@ -65,6 +67,7 @@ class Activities:
         fsid, state = cluster.fsid, cluster.view.state(_State)
         ended_count = self._incidents.ended_count[fsid]
         entries = [*self._of_work(cluster), *self._of_recovery(fsid)]
+        entries += [(CONTACT, loss) for loss in recent_losses(cluster)]
         entries += self._of_incidents(fsid, with_ended=state.ended_incidents != ended_count)
         self._save(fsid, {(row.kind, row.object): (topic, row) for topic, row in entries})
         state.ended_incidents = ended_count
@@ -77,7 +80,8 @@ class Activities:
         self, month: Month, fsid: str, hidden: Collection[str]
     ) -> dict[str, list[ReportActivity]]:
         """Return by topic what reaches into a month, as far as the caller may read it."""
-        found: dict[str, list[ReportActivity]] = {INCIDENT: [], MAINTENANCE: [], DRILL: []}
+        topics = INCIDENT, CONTACT, MAINTENANCE, DRILL
+        found: dict[str, list[ReportActivity]] = {topic: [] for topic in topics}
         period = from_epoch(month.start), from_epoch(month.end)
         # A conclusion can name an object of any of these scopes
         hides_conclusions = any(scope in hidden for scope in incident.RESOURCE.combines)
@@ -85,7 +89,7 @@ class Activities:
             row = msgspec.convert(data, ReportActivity)
             if topic == INCIDENT:
                 found[topic].append(replace(row, outcome=None) if hides_conclusions else row)
-            elif Scope.TASK not in hidden and SCOPE_OF_KIND[Kind(row.kind)] not in hidden:
+            elif topic == CONTACT or _may_read_work(row, hidden):
                 found[topic].append(row)
         return {topic: sorted(rows, key=_weight, reverse=True) for topic, rows in found.items()}
 
@@ -142,6 +146,7 @@ class Activities:
             if known and known[1].ended_at:  # this spares a walk over its images
                 yield known
                 continue
+            is_failover = operation.kind is recovery_plan.Kind.FAILOVER
             activity = ReportActivity(
                 kind=str(Kind.RECOVERY),
                 object=operation.id,
@@ -151,8 +156,14 @@ class Activities:
                 user=operation.user,
                 outcome=(operation.outcome or operation.halted)[:MAX_TEXT] or None,
                 failed=operation.has_failed,
+                is_failover=is_failover,
+                loss=loss_of(operation) if is_failover else None,
             )
             yield DRILL if operation.kind is recovery_plan.Kind.DRILL else MAINTENANCE, activity
+
+
+def _may_read_work(row: ReportActivity, hidden: Collection[str]) -> bool:
+    return Scope.TASK not in hidden and SCOPE_OF_KIND[Kind(row.kind)] not in hidden
 
 
 def _weight(row: ReportActivity) -> tuple[bool, timedelta]:

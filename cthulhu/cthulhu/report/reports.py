@@ -21,6 +21,7 @@ from ..persistence import reports as table
 from ..persistence.store import Store
 from .activities import DRILL, INCIDENT, MAINTENANCE, Activities
 from .assessment import Assessments
+from .contact_losses import CONTACT, note_return
 from .months import KEPT_MONTHS, Month
 from .tally import Tallies, Tally
 
@@ -41,7 +42,7 @@ class Reports:
         self._recording = Semaphore()
 
     def register(self, hooks: Hooks) -> None:
-        hooks.on_restore.append(self._tallies.restore)
+        hooks.on_restore.append(lambda: self._tallies.restore(self._clusters.all()))
         hooks.on_restore.append(self._activities.restore)
         hooks.on_tick.append(lambda: gevent.spawn(self.record))
         hooks.on_forget_cluster.append(self._activities.end_all)
@@ -89,6 +90,8 @@ class Reports:
         total = round(min(max(now, tally.counted_until), month.end) - month.start)
         observed = round(tally.available + tally.blocked)
         blocked = round(tally.blocked)
+        connected_at = self._tallies.connected_at(fsid) or month.start
+        before_connection = max(0, round(connected_at - month.start))
         return ReportRow(
             id=fsid,
             name=cluster.name if cluster else tally.name,
@@ -98,11 +101,13 @@ class Reports:
             available_seconds=observed - blocked,
             blocked_seconds=blocked,
             unobserved_seconds=total - observed,
+            before_connection_seconds=min(before_connection, total - observed),
             reduced_redundancy_seconds=round(tally.reduced),
             blocked_by={cause: round(seconds) for cause, seconds in tally.blocked_by.items()},
             growth=None if Scope.CLUSTER in hidden else tally.growth,
             forecast=None if Scope.METRICS in hidden else assessment.forecast,
             incidents=activities[INCIDENT],
+            contact_losses=activities[CONTACT],
             maintenance=activities[MAINTENANCE],
             drills=activities[DRILL],
             findings=findings if assessment.findings_at else None,
@@ -113,6 +118,7 @@ class Reports:
     def _on_heartbeat(self, fsid: str, *_: object) -> None:
         if cluster := self._clusters.find(fsid):
             self._tallies.on_heartbeat(cluster)
+            note_return(cluster)
 
     def _prune(self) -> None:
         """Drop the oldest months. They are counted, so that a wrong clock cannot expire them all."""

@@ -6,6 +6,7 @@ can only add to that.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import NamedTuple
 
@@ -35,6 +36,8 @@ class Tally(msgspec.Struct):
     counted_until: float = 0.0
     """It keeps a clock that was set back from counting a period twice."""
     growth: ReportGrowth | None = None
+    connected_at: float | None = None
+    """The first contact with the cluster, in the month in which that happened."""
 
 
 class Sight(NamedTuple):
@@ -62,10 +65,19 @@ class Tallies:
         self._store = store
         self.by_month: dict[Month, dict[str, Tally]] = {}
         self._unsaved: dict[tuple[str, str], Tally] = {}
+        self._seen_before: set[str] = set()
+        """The fsids whose first contact is over. A release without the report left no tally."""
 
-    def restore(self) -> None:
+    def restore(self, clusters: Iterable[ClusterMonitor]) -> None:
+        self._seen_before = {cluster.fsid for cluster in clusters if cluster.age is not None}
         for month, fsid, data in self._store.run(table.load_parts, PART):
             self.by_month.setdefault(Month.parse(month), {})[fsid] = msgspec.convert(data, Tally)
+            self._seen_before.add(fsid)
+
+    def connected_at(self, fsid: str) -> float | None:
+        """Return the time of the first contact with a cluster, if that was recorded."""
+        tallies = (by_fsid[fsid] for by_fsid in self.by_month.values() if fsid in by_fsid)
+        return next((tally.connected_at for tally in tallies if tally.connected_at), None)
 
     def save(self) -> None:
         """Write the changes of all clusters in one statement. Raises Django's DatabaseError."""
@@ -83,6 +95,9 @@ class Tallies:
         state = cluster.view.state(_State)
         last, sight = state.last, _sight_of(cluster)
         state.last = sight
+        if cluster.age is not None and cluster.fsid not in self._seen_before:
+            self._seen_before.add(cluster.fsid)
+            self._to_change(cluster, Month.of(sight.at)).connected_at = sight.at
         if last is None:
             return
         if cluster.view.manager_contact.doubt:

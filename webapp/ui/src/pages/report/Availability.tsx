@@ -21,6 +21,15 @@ function shareOf(row: Report, seconds: number, locale: string) {
   return share.toLocaleString(locale, { style: "percent", maximumFractionDigits: 3 });
 }
 
+/** Returns the seconds of each column. The time before the connection is shown separately. */
+function timesOf(row: Report) {
+  return {
+    blocked: row.blocked_seconds,
+    unobserved: row.unobserved_seconds - row.before_connection_seconds,
+    reduced_redundancy: row.reduced_redundancy_seconds,
+  };
+}
+
 /** The times of all clusters. A long DataTable would print only the rows that are in view. */
 export function Availability({ rows }: { rows: Report[] }) {
   const { t, i18n } = useTranslation("report");
@@ -52,8 +61,11 @@ export function Availability({ rows }: { rows: Report[] }) {
                 )}
               </td>
               {TIMES.map((name) => (
-                <td key={name} data-time={row[`${name}_seconds`] > 0 ? name : undefined}>
-                  {minutes(row[`${name}_seconds`])}
+                <td key={name} data-time={timesOf(row)[name] > 0 ? name : undefined}>
+                  {minutes(timesOf(row)[name])}
+                  {name === "unobserved" && row.before_connection_seconds > 0 && (
+                    <Hint>{t("beforeConnection", { time: minutes(row.before_connection_seconds) })}</Hint>
+                  )}
                 </td>
               ))}
             </tr>

@@ -11,7 +11,7 @@ import { type Activity, type Report, utcDay, utcMinute } from "./data";
 import classes from "./Report.module.css";
 
 const MOST_LINES = 10;
-const TOPICS = ["incidents", "maintenance", "drills"] as const;
+const TOPICS = ["incidents", "contactLosses", "failovers", "maintenance", "drills"] as const;
 const CAUSES = ["inactive", "unfound", "paused", "full", "quota"] as const;
 const TONES = { ERROR: "err", WARNING: "warn", INFO: "quiet" } as const;
 
@@ -43,8 +43,17 @@ export function ClusterCard({ row, title }: { row: Report; title: string }) {
       nearfull: reached(forecast.nearfull_at),
       full: reached(forecast.full_at),
     });
+  const lists = {
+    incidents: row.incidents,
+    contactLosses: row.contact_losses,
+    failovers: row.maintenance.filter((work) => work.is_failover),
+    maintenance: row.maintenance.filter((work) => !work.is_failover),
+    drills: row.drills,
+  };
   const activities = TOPICS.map((topic) => {
-    const lines = row[topic].map((each) => <ActivityLine key={each.kind + each.object + each.started_at} row={each} />);
+    const lines = lists[topic].map((each) => (
+      <ActivityLine key={each.kind + each.object + each.started_at} row={each} />
+    ));
     return { label: t(topic), value: lines.length > 0 ? <Lines lines={lines} /> : t("none") };
   });
   const facts = [
@@ -88,6 +97,7 @@ function ActivityLine({ row }: { row: Activity }) {
   return (
     <li>
       {row.failed && <StateMark tone="err">{t("failed")}</StateMark>} {row.headline}
+      {row.loss && <div>{row.loss}</div>}
       <Hint>{[period, row.user, row.outcome].filter(Boolean).join(" · ")}</Hint>
     </li>
   );
