@@ -20,6 +20,7 @@ import salt.version
 
 from cthulhu.base.watchdog import Watchdog
 from cthulhu.config import is_free_tag
+from cthulhu.metrics.disk_space import DiskSpace
 
 from . import allowed
 from .bus import EventBus
@@ -145,7 +146,7 @@ class MasterLink:
         except salt.exceptions.SaltException as error:
             if "timed out" in str(error):
                 raise Refusal("timeout", f"Job {jid} was not confirmed: {error}") from error
-            raise Refusal("master_down", f"Job {jid} was not published: {error}") from error
+            raise Refusal("master_down", self._why_not_published(jid, error)) from error
         except (OSError, ConnectionError) as error:
             raise Refusal("timeout", f"Job {jid} was not confirmed: {error}") from error
         reached = sorted(answer.get("minions") or [])
@@ -180,6 +181,20 @@ class MasterLink:
             await self._ping(PUBLISH_LIMIT)
         except (salt.exceptions.SaltException, OSError) as error:
             raise Refusal("master_down", f"{UNANSWERED}: {error}") from error
+
+    def _why_not_published(self, jid: str, error: Exception) -> str:
+        """Return the reason for an operator. salt-master stores each job before it publishes it."""
+        cache = Path(self._opts["cachedir"])
+        with contextlib.suppress(OSError):
+            if DiskSpace.of(cache).is_full:
+                return (
+                    f"The disk of {cache} on Calamari's server is full, so no query and no change "
+                    "can begin. Make room on it, and try again"
+                )
+        # A master that fails answers with a mere sentence, which Salt's client takes for a dict
+        if isinstance(error.__context__, AttributeError):
+            return f"Job {jid} was not published: salt-master has failed, and its log says why"
+        return f"Job {jid} was not published: {error}"
 
     async def _published(
         self, minions: list[str], fun: str, arg: list[Any], kwarg: dict[str, Any], jid: str

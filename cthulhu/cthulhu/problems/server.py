@@ -100,6 +100,8 @@ class ServerWatch:
             details = [f"{space.free // MIB} of {space.total // MIB} MiB are free"]
             if space.stops_metrics:
                 details.append("Calamari creates no new series of metrics until it has more room")
+            if path == self._config.state_dir:
+                details.append("Once no room is left, no change can begin, not even a failover")
             name = "disk" if path == self._config.state_dir else "disk of metrics"
             yield _sign(name, severity, title, details)
 
