@@ -72,6 +72,15 @@ class Pool(msgspec.Struct, gc=False):
         return frozenset(self.flags_names.split(","))
 
     @property
+    def can_hold_images(self) -> bool:
+        """Return whether it can hold whole RBD images, and not only their data.
+
+        An image's header needs omap, which an erasure-coded pool can have since Ceph 21.
+        """
+        has_omap = self.type == REPLICATED or "supports_omap" in self.flags
+        return has_omap and self.tier_of < 0
+
+    @property
     def pg_num_goal(self) -> int:
         """The target of pg_num: since Nautilus the mgr approaches it gradually."""
         return self.pg_num if self.pg_num_target is None else self.pg_num_target

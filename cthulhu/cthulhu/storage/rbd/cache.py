@@ -9,7 +9,6 @@ from dataclasses import dataclass, replace
 import msgspec
 
 from ...cluster.command_output import typed
-from ...cluster.osd_map import REPLICATED
 from ...cluster.query_cache import Cached, QueryCache
 from ...cluster.view import ClusterView
 from ...errors import AgentFailed, CalamariError, StateUnknown
@@ -71,11 +70,11 @@ def touch(view: ClusterView, image_ids: list[str]) -> None:
 
 
 def rbd_pools(view: ClusterView) -> dict[int, str]:
-    """Those that can hold images. Erasure-coded pools and cache tiers hold only their data."""
+    """Return the names of the pools whose images are listed, by id."""
     return {
         pool.id: pool.name
         for pool in view.osd_map.pools
-        if "rbd" in pool.application_metadata and pool.type == REPLICATED and pool.tier_of < 0
+        if "rbd" in pool.application_metadata and pool.can_hold_images
     }
 
 

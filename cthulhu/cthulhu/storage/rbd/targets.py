@@ -48,7 +48,7 @@ def pool_named(view: ClusterView, name: str, field: str | None = None) -> Pool:
     if (pool := view.osd_map.pool_by_name.get(name)) is None:
         raise NotFound(f"There is no pool {name}", field=field)
     if pool.id not in cache.rbd_pools(view):
-        why = "it must be replicated, and have the application rbd"
+        why = "it must be replicated or support omap, and have the application rbd"
         raise NotFound(f"Pool {name} holds no images: {why}", field=field)
     return pool
 

@@ -12,7 +12,7 @@ from calamari_api.resources.used_by import Dependent, UnknownDependents
 
 from ...cluster.command_output import typed
 from ...cluster.dependents import Findings, Subject
-from ...cluster.osd_map import REPLICATED, Pool
+from ...cluster.osd_map import Pool
 from ...cluster.view import ClusterView
 from ...errors import CalamariError
 from ..rbd import cache
@@ -80,7 +80,7 @@ def _read_all(view: ClusterView) -> cache.Listed:
     pools = {
         pool.id: pool.name
         for pool in view.osd_map.pools
-        if pool.type == REPLICATED and pool.tier_of < 0 and _is_for_images(pool)
+        if pool.can_hold_images and _is_for_images(pool)
     }
     names = {pool.id: pool.name for pool in view.osd_map.pools}
     if not pools:
