@@ -83,6 +83,8 @@ class SubvolumeRow(msgspec.Struct, frozen=True, gc=False):
     """When its details were read; null if they have not been read yet"""
     created: str | None = None
     """When it was created, in the time zone of the manager's host, which Ceph does not name"""
+    earmark: str | None = None
+    """The service that has reserved it, such as `nfs` or `smb.cluster.office`; null if none has"""
 
 
 class SubvolumeUser(msgspec.Struct):

@@ -21,6 +21,8 @@ NOUNS = {
     "bucket": "bucket",
     "nfs_cluster": "NFS cluster",
     "nfs_export": "NFS export",
+    "smb_cluster": "SMB cluster",
+    "smb_share": "SMB share",
     "cephx_user": "cephx user",
     "session": "",
     "owner": "",

@@ -31,6 +31,7 @@ class SubvolumeDetails(msgspec.Struct):
     clone_percent: float | None = None
     error: str | None = None
     created: str | None = None
+    earmark: str | None = None
     never_written: bool = False
     csi: dict[str, str] | None = None
     """CSI's metadata; None if it was not read."""

@@ -17,6 +17,8 @@ SCOPE_OF = {
     "subvolume_group": "cephfs",
     "nfs_cluster": "nfs",
     "nfs_export": "nfs",
+    "smb_cluster": "cephfs",
+    "smb_share": "cephfs",
     "rgw": "s3",
     "bucket": "s3",
     "s3_user": "s3",

@@ -5,13 +5,17 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from ...cluster.dependents import FINDERS, Finder, Findings, Subject
-from . import cephx, exports, files, images, objects, owners
+from . import cephx, exports, files, images, objects, owners, shares
 
 _IMAGES, _EXPORTS = ("rbd_image", "rbd_client"), ("nfs_export",)
 
 
 def register() -> None:
-    of_directory = [Finder(("fs_client",), files.mounts), Finder(_EXPORTS, exports.of_directory)]
+    of_directory = [
+        Finder(("fs_client",), files.mounts),
+        Finder(_EXPORTS, exports.of_directory),
+        Finder(("smb_share",), shares.sharing_directory),
+    ]
     subvolumes = Finder(("subvolume",), files.subvolumes, guards=False)
     FINDERS.update(
         pool=[
@@ -21,13 +25,18 @@ def register() -> None:
             Finder(("rgw",), objects.gateway_of_pool),
             Finder(("bucket",), objects.buckets_of_pool),
             Finder((*_EXPORTS, "nfs_cluster"), exports.of_pool),
+            Finder(("smb_share", "smb_cluster"), shares.stored_in_pool),
             Finder(("cephx_user",), cephx.users_of_pool, guards=False),
         ],
         rbd_image=[Finder(_IMAGES, images.of_image), _of_owner(owners.of_image)],
         rbd_snapshot=[Finder(("rbd_image",), images.of_snapshot), _of_owner(owners.of_snapshot)],
         filesystem=[*of_directory, subvolumes],
         subvolume_group=[*of_directory, subvolumes],
-        subvolume=[*of_directory, _of_owner(owners.of_subvolume)],
+        subvolume=[
+            *of_directory,
+            Finder(("smb_cluster",), shares.named_by_earmark),
+            _of_owner(owners.of_subvolume),
+        ],
         bucket=[Finder(_EXPORTS, exports.of_bucket)],
         s3_user=[
             # The gateway's own count of the buckets guards the deletion.

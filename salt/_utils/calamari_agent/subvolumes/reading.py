@@ -98,6 +98,7 @@ def details_of(client: MonClient, place: SubvolumeId) -> Details | None:
         "mode": f"{info['mode'] & 0o7777:o}" if "mode" in info else None,
         "clone_of": _source(info.get("source")),
         "created": info.get("created_at"),
+        "earmark": info.get("earmark") or None,
         # Ceph counts no files, and its sum of bytes lags behind the clients
         "never_written": info.get("type") == "subvolume"
         and info.get("bytes_used") == 0
