@@ -94,8 +94,8 @@ def cinder_volume(number: int, **more) -> dict:
     return row | {"Attached to": ""} | more
 
 
-def image(name: str, created: int, pool: int = 1, **more) -> Image:
-    return Image(pool, "", f"{pool:x}{created:x}", name, size=1 << 30, created=created, **more)
+def image(name: str, created: int, pool: int = 1, size: int = 1 << 30, **more) -> Image:
+    return Image(pool, "", f"{pool:x}{created:x}", name, size=size, created=created, **more)
 
 
 def of_csi(number: int, **more) -> Image:

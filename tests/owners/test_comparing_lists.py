@@ -162,23 +162,6 @@ def test_an_unlisted_volume_in_use_shows_that_the_list_is_incomplete():
     assert second.id in comparison.doubt(first, {("kubernetes", first.place): second})
 
 
-def test_a_snapshot_needs_a_list_of_snapshots():
-    def snapshot(number):
-        csi = f"snapshot-{uid('of', number)}", "shop"
-        return image(f"csi-snap-{uid(number)}", 50 + number, csi=csi, csi_snapshot=True)
-
-    images = [*OF_CSI, snapshot(20), snapshot(21)]
-    assert orphans(compared(images, KUBECTL["json"], complete=True)) == {OF_CSI[ORPHAN].name}
-    content = {
-        "apiVersion": "snapshot.storage.k8s.io/v1",
-        "kind": "VolumeSnapshotContent",
-        "metadata": {"name": f"snapcontent-{uid('of', 20)}"},
-        "spec": {"driver": "rbd.csi.ceph.com", "volumeSnapshotRef": {"name": "daily"}},
-    }
-    found = orphans(compared(images, kubectl("json", [*PVS, content])))
-    assert found == {OF_CSI[ORPHAN].name, snapshot(21).name}
-
-
 def test_a_volume_that_ceph_lacks_is_named_unless_it_is_of_another_cluster():
     foreign = persistent_volume(71)
     foreign["spec"]["csi"]["volumeHandle"] = f"0001-0005-other-0000000000000002-{uid(71)}"

@@ -185,7 +185,7 @@ def site(kubectl, images, calamari, cephfs):
         images.create(f"volume-{uid('of Cinder')}")
         images.create("vm-100-disk-0")
         site.add_snapshot("kept", "parent")
-        site.add_snapshot("orphan-snapshot", live[0])
+        site.add_snapshot("of-a-backup", live[0])
         site.add_subvolume("orphan-files")
         site.add_subvolume("static-files")
         next_second()
@@ -223,8 +223,11 @@ def site(kubectl, images, calamari, cephfs):
         yield site
 
 
-ORPHANS = {"orphan", "orphan-snapshot", "orphan-files"}
-UNLISTED = dict.fromkeys(ORPHANS, "orphan") | {"parent": "needed", "of-staging": "uncertain"}
+ORPHANS = {"orphan", "orphan-files"}
+UNCERTAIN = {"of-staging", "of-a-backup"}
+UNLISTED = (
+    dict.fromkeys(ORPHANS, "orphan") | dict.fromkeys(UNCERTAIN, "uncertain") | {"parent": "needed"}
+)
 
 
 def orphans(states: dict[str, str]) -> set[str]:
@@ -256,7 +259,7 @@ def test_a_table_of_provisioned_volumes_shows_images_that_are_orphans(site, form
     """Nobody had claimed the images `static` and `restored` yet."""
     found = orphans(site.states(site.saved["provisioned"][form]))
     assert found
-    assert found <= {"orphan", "orphan-snapshot", "static", "restored"}
+    assert found <= {"orphan", "static", "restored"}
 
 
 @pytest.mark.parametrize("form", EXACT)

@@ -43,3 +43,14 @@ def test_only_an_image_without_clients_and_clones_is_an_orphan(images, command_l
 
     file.write_text(kubectl("json", items)[:-900])
     assert "pv.yaml: Its JSON is cut off" in command_line("orphans", "--from", str(file), status=1)
+
+
+def test_the_volume_of_a_csi_driver_is_no_orphan_of_proxmox(images, command_line, tmp_path):
+    of_driver = images.create(f"vm-9999-pvc-{uid('claim')}")
+    forgotten = images.create("vm-101-disk-0")
+    time.sleep(1)  # Ceph's times are whole seconds
+    images.create("vm-100-disk-0")
+    file = tmp_path / "guests.json"
+    file.write_text(json.dumps([{"id": "qemu/100", "vmid": 100}]))
+    found, _ = states(command_line, file)
+    assert (found[forgotten][0], found[of_driver][0]) == ("orphan", "uncertain")

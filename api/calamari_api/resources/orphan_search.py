@@ -59,8 +59,8 @@ class OrphanCandidate(msgspec.Struct, kw_only=True):
     owner: str
     """The owner that it was made for"""
     state: Annotated[str, one_of("orphan", "uncertain", "needed")]
-    """`orphan`: nothing that Calamari can see speaks against it. `uncertain`: the lists may lack it
-    for another reason. `needed`: a client or a clone uses it"""
+    """`orphan`: the lists are known to have all volumes of its kind, and nothing uses it.
+    `uncertain`: the lists may lack it for another reason. `needed`: a client or a clone uses it"""
     reason: str
     size: int | None
     """Its size or quota, in bytes"""

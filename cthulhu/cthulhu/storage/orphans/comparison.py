@@ -1,4 +1,8 @@
-"""Comparison: which volumes the lists lack, and whether that proves anything. It asks no cluster."""
+"""Comparison: which volumes the lists lack, and whether that proves anything. It asks no cluster.
+
+An unlisted volume is an orphan only if it fits one of the `patterns`, and the lists are known to
+have all volumes of that pattern. `_Platform.doubts` yields each reason against that.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +29,17 @@ _PARTIAL = {
     "nova": "It may have only one project",
     "glance": "It may lack hidden images, community images and those of other projects",
     "proxmox": "It may have only one node, or lack the containers",
+    OPENSTACK: "It may have only one project",
 }
+_HIDDEN = {
+    "nova": "Nova lists a soft-deleted instance, which can be restored, only on request. "
+    "Add the output of `openstack server list --all-projects --deleted -f json`, "
+    "and check the rest with `openstack server show`",
+    "glance": "Glance lists a hidden image only on request. "
+    "Add the output of `openstack image list --all --hidden -f json`, "
+    "and check the rest with `openstack image show`",
+}
+"""What the default lists leave out. `--complete` does not vouch for it, because few know of it."""
 
 
 class Comparison:
@@ -43,7 +57,7 @@ class Comparison:
         for found in lists:
             if found.kind == OPENSTACK:
                 found.kind = self._kind_by_matches(found)
-        keys = {key for found in lists for entry in found.entries for key in entry.keys}
+        keys = _keys_of_living_entries(lists)
         owned = [volume for volume in volumes if volume.owner]
         self.listed = [volume for volume in owned if not keys.isdisjoint(volume.keys)]
         others = [volume for volume in owned if keys.isdisjoint(volume.keys)]
@@ -69,6 +83,8 @@ class Comparison:
         `in_use` has an unlisted volume that a client has open, by its platform and place.
         """
         kind = _kind(volume)
+        if volume.why_not_covered:
+            return volume.why_not_covered
         if other := in_use.get((kind, volume.place)):
             return f"The lists are incomplete or old: they also lack {other.id}, which is in use"
         return next(self._platforms[kind].doubts(volume, self._is_complete), "")
@@ -76,7 +92,8 @@ class Comparison:
     def missing(self) -> Iterator[MissingVolume]:
         for kind, platform in sorted(self._platforms.items()):
             for found, entry in platform.unmatched:
-                if kind == "nova" or entry.backend not in platform.backends:
+                needs_volume = kind != "nova" and entry.backend is not None
+                if not needs_volume or entry.backend not in platform.backends:
                     continue
                 reason = "The cluster has no such volume"
                 if trashed := self.volumes_of(entry):
@@ -93,6 +110,8 @@ class Comparison:
                 doubts.append("None of its entries has a volume in this cluster")
             elif not (self._is_complete or self._platforms[found.kind].covers_all):
                 doubts.append(_PARTIAL[found.kind])
+            if self._platforms[found.kind].may_lack_hidden:
+                doubts.append(_HIDDEN[found.kind])
             name = PLATFORMS.get(found.kind, "OpenStack")
             yield ReadList(found.file, name, len(found.entries), matched, doubts)
 
@@ -103,18 +122,27 @@ class _Platform:
     def __init__(self, comparison: Comparison, kind: str) -> None:
         self._kind = kind
         self._lists = comparison.lists_of(kind)
-        self._listed = [volume for volume in comparison.listed if _kind(volume) == kind]
+        # A volume that only another platform lists says nothing about these lists
+        keys = _keys_of_living_entries(self._lists)
+        self._listed = [
+            volume
+            for volume in comparison.listed
+            if _kind(volume) == kind and not keys.isdisjoint(volume.keys)
+        ]
         self._listed_in = Counter(volume.place for volume in self._listed)
         self._unlisted = [volume for volume in comparison.unlisted if _kind(volume) == kind]
-        self._unlisted_in = Counter(volume.place for volume in self._unlisted)
+        self._unlisted_in = Counter(
+            volume.place for volume in self._unlisted if not volume.is_snapshot
+        )
         self.backends: set[str | None] = set()
         """Those that are in this cluster."""
         self.unmatched: list[tuple[PlatformList, Entry]] = []
+        """The entries that have no volume in this cluster."""
         for found in self._lists:
             for entry in yielding(found.entries):
                 if any(it.resource != "rbd_trash" for it in comparison.volumes_of(entry)):
                     self.backends.add(entry.backend)
-                elif entry.backend is not None:
+                else:
                     self.unmatched.append((found, entry))
 
     @cached_property
@@ -126,8 +154,14 @@ class _Platform:
         return [entry for found in self._lists for entry in found.entries]
 
     @cached_property
-    def _has_snapshots(self) -> bool:
-        return any(entry.is_snapshot for entry in self._entries)
+    def may_lack_hidden(self) -> bool:
+        """Return False if the entries show that both the default and the further list are given."""
+        shown = {entry.is_hidden for entry in self._entries if not entry.is_deleted}
+        return self._kind in _HIDDEN and shown != {True, False}
+
+    @cached_property
+    def _deleted_keys(self) -> set[str]:
+        return {key for entry in self._entries if entry.is_deleted for key in entry.keys}
 
     @cached_property
     def _has_tables(self) -> bool:
@@ -135,10 +169,19 @@ class _Platform:
 
     @cached_property
     def _times(self) -> dict[str, list[int | str]]:
-        """When the listed volumes of each resource were created, in order."""
-        found = defaultdict[str, list[int | str]](list)
+        """Return when the listed volumes of each resource were created, in order.
+
+        Only a guest's first disk counts, because it may have got the others after the list was saved.
+        """
+        by_owner = defaultdict[tuple[str, str], list[int | str]](list)
         for volume in self._listed:
-            found[volume.resource] += [volume.created] if volume.created else []
+            is_of_guest = self._kind in ("proxmox", "nova")
+            owner = volume.owner.name if volume.owner and is_of_guest else volume.id
+            if volume.created:
+                by_owner[volume.resource, owner].append(volume.created)
+        found = defaultdict[str, list[int | str]](list)
+        for (resource, _), times in by_owner.items():
+            found[resource].append(min(times))
         return {resource: sorted(times) for resource, times in found.items()}
 
     @cached_property
@@ -151,6 +194,13 @@ class _Platform:
             # Cinder may have migrated it since the list was saved
             or (self._kind == "cinder" and entry.backend in self.backends)
         }
+
+    def _alias(self, volume: Volume) -> Entry | None:
+        """Return an entry that the volume may be. It may have been extended, but never shrunk."""
+        for size, entry in self._aliases.items():
+            if size is None or volume.size is None or size <= volume.size:
+                return entry
+        return None
 
     def _may_be_here(self, entry: Entry) -> bool:
         """A PersistentVolume that somebody has written by hand can have any storage class."""
@@ -172,15 +222,17 @@ class _Platform:
         for found in self._lists:
             yield from (f"{found.file}: {doubt}" for doubt in found.doubts)
         uuids = (f"uuid:{uuid}" for uuid in _UUID.findall(" ".join(volume.keys)))
-        keys = {*volume.keys, *uuids}
+        keys = {*volume.keys, *uuids} - self._deleted_keys
         for found in self._lists:
             if not keys.isdisjoint(found.mentions):
                 yield f"{found.file} mentions it, though not as an entry that can be read"
         if not self._listed:
             yield "None of the lists' entries has a volume in this cluster"
-        if self._kind == "kubernetes":
-            yield from self._doubts_of_kubernetes(volume)
-        if alias := self._aliases.get(volume.size) or self._aliases.get(None):
+        if self.may_lack_hidden and self._deleted_keys.isdisjoint(volume.keys):
+            yield _HIDDEN[self._kind]
+        if self._kind == "kubernetes" and self._has_tables and not volume.key("pv:"):
+            yield "A table does not show which PersistentVolume has it. Save the list with `-o json`"
+        if alias := self._alias(volume):
             field = "`name_id`" if self._kind == "cinder" else "volume handles"
             yield f"It may be {alias.name}, which has no volume here: the list is old, or lacks the {field}"
         if not is_complete:
@@ -203,12 +255,6 @@ class _Platform:
         first = self._times["rbd_image"][0]
         return any(it.created and it.created <= first for it in self._unlisted)  # type: ignore[operator]
 
-    def _doubts_of_kubernetes(self, volume: Volume) -> Iterator[str]:
-        if volume.is_snapshot and not self._has_snapshots:
-            yield "It is a snapshot, and the lists have no VolumeSnapshotContent"
-        if self._has_tables and not volume.key("pv:"):
-            yield "A table does not show which PersistentVolume has it. Save the list with `-o json`"
-
     def _doubts_of_coverage(self, volume: Volume) -> Iterator[str]:
         if not self.covers_all:
             yield _PARTIAL[self._kind].replace("It ", "The list ")
@@ -225,6 +271,11 @@ class _Platform:
             return is_oldest and not (is_whole and is_complete)
         key = f"vm:{volume.key('vm:')}" if self._kind == "proxmox" else f"pv:{volume.key('pv:')}"
         return not is_whole and _padded(key) > self._last_keys.get(volume.is_snapshot, "")
+
+
+def _keys_of_living_entries(lists: Sequence[PlatformList]) -> set[str]:
+    entries = (entry for found in lists for entry in found.entries if not entry.is_deleted)
+    return {key for entry in entries for key in entry.keys}
 
 
 def _padded(key: str) -> str:

@@ -42,6 +42,13 @@ _COLUMNS_OF = {
     "glance": {"diskformat", "visibility"},
 }
 _SETTLED = "available", "in-use", "active", "reserved"
+_NO_ENTRIES = (
+    "It lists no PersistentVolume, OpenStack volume, instance or image, or Proxmox guest. "
+    "An empty list is refused, because every volume would look like an orphan. Save the output of "
+    "`kubectl get pv,volumesnapshotcontent -o json`, "
+    "`openstack volume list --all-projects -f json` or "
+    "`pvesh get /cluster/resources --type vm --output-format json`"
+)
 
 
 @dataclass(frozen=True)
@@ -57,6 +64,10 @@ class Entry:
     is_snapshot: bool = False
     is_exact: bool = True
     """False: its volume can have another name, which this list does not show."""
+    is_hidden: bool = False
+    """It is a soft-deleted instance or a hidden image, which the default list leaves out."""
+    is_deleted: bool = False
+    """Nova has deleted the instance for good, so it owns no disk."""
 
 
 @dataclass
@@ -146,10 +157,13 @@ class _Reader:
             _member(record, "spec", "csi", "volumeAttributes", "imageName"),
             _member(record, "spec", "csi", "volumeAttributes", "subvolumeName"),
             _member(record, "spec", "rbd", "image"),
-            handle,  # of a static volume
+            # The handle of a static volume is its name, and one of Proxmox's driver ends with it
+            handle.rpartition("/")[2],
         ]
         paths = [
             _member(record, "spec", "csi", "volumeAttributes", "rootPath"),
+            # That of a shallow volume is in the subvolume whose snapshot it shows
+            _member(record, "spec", "csi", "volumeAttributes", "subvolumePath"),
             _member(record, "spec", "cephfs", "path"),
         ]
         names += [part for path in paths for part in path.split("/") if _UUID.search(part)]
@@ -161,6 +175,9 @@ class _Reader:
         if is_snapshot and driver.endswith("cephfs.csi.ceph.com"):
             backend = None  # it is inside a subvolume, which has to stay for it
             keys.append(f"uuid:{_member(record, 'spec', 'source', 'volumeHandle')[-36:]}")
+        backing_snapshot = _member(record, "spec", "csi", "volumeAttributes", "backingSnapshot")
+        if backing_snapshot.lower() == "true":
+            backend = None  # ceph-csi creates no subvolume for a shallow volume
         self.of("kubernetes").entries.append(Entry(name, (*keys,), backend, None, is_snapshot))
 
     def add_row(self, row: Mapping[str, Any]) -> bool:
@@ -200,7 +217,8 @@ class _Reader:
         found.covers_all = len(found.projects) > 1 and found.kind in ("cinder", "nova")
         ids = identifier, *_UUID.findall(str(row.get(_NAME_ID)))
         size = str(row.get("size", ""))
-        is_settled = str(row.get("status", "available")).lower() in _SETTLED
+        status = str(row.get("status", "available"))
+        is_settled = status.lower() in _SETTLED
         backend = str(row.get("volumetype") or row.get("type") or "")
         found.entries.append(
             Entry(
@@ -209,6 +227,8 @@ class _Reader:
                 backend=backend if is_settled and found.kind != "nova" else None,
                 size=int(size) << 30 if size.isdecimal() and len(size) < 8 else None,
                 is_exact=_NAME_ID in row,
+                is_hidden=status == "SOFT_DELETED" or str(row.get("oshidden")).lower() == "true",
+                is_deleted=status == "DELETED",
             )
         )
 
@@ -270,14 +290,13 @@ def lists_in(file: str, text: str) -> Iterator[PlatformList]:
     if "-disk-" in text or "-cloudinit" in text:
         reader.add_disks(text)
     if not reader.lists:
-        raise UnreadableList.of(
-            file,
-            "It lists no PersistentVolume, OpenStack volume, instance or image, or Proxmox guest. "
-            "An empty list is refused, because every volume would look like an orphan",
-        )
+        raise UnreadableList.of(file, _NO_ENTRIES)
     for found in reader.lists.values():
         found.doubts += [*dict.fromkeys(reader.doubts)][:MAX_DOUBTS]
         found.mentions = reader.mentions
-        if len(found.entries) == PAGE_SIZE and found.kind in ("cinder", "nova", OPENSTACK):
+        # The list of deleted instances may have been appended to that of the living ones
+        further = sum(entry.is_hidden or entry.is_deleted for entry in found.entries)
+        lengths = further, len(found.entries) - further
+        if PAGE_SIZE in lengths and found.kind in ("cinder", "nova", OPENSTACK):
             found.doubts.append(f"It has exactly {PAGE_SIZE} entries, which is one page of the API")
         yield found

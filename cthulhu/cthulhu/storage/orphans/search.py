@@ -23,11 +23,9 @@ from ..subvolumes import inventory as subvolumes
 from .comparison import Comparison
 from .documents import text_of
 from .lists import PlatformList, lists_in
-from .uses import Uses
+from .uses import MAX_SUBVOLUMES, Uses
 from .volumes import Volume, of_images, of_subvolumes
 
-MAX_MEASURED = 200
-"""Ceph tells the details of one subvolume at a time."""
 STATES = "orphan", "uncertain", "needed"
 SHARED = (
     "Check an orphan before you delete it. A second installation that shares its pool and has "
@@ -87,7 +85,7 @@ def _subvolumes(view: ClusterView, lists: Sequence[PlatformList]) -> Sequence[Su
     volumes = [volume for volume in of_subvolumes(subvolumes.current(view)) if volume.owner]
     # Those that are listed only tell how old the list is at least
     volumes.sort(key=lambda volume: not keys.isdisjoint(volume.keys))
-    subvolumes.measured(view, [volume.id for volume in volumes[:MAX_MEASURED]])
+    subvolumes.measured(view, [volume.id for volume in volumes[:MAX_SUBVOLUMES]])
     return subvolumes.current(view)
 
 
@@ -125,6 +123,8 @@ def _need(volume: Volume, images: RbdInventory, uses: Uses) -> str:
 def _doubt_of_use(volume: Volume, uses: Uses) -> str:
     if volume in uses.unknown:
         return f"Its clients are not known: {uses.unknown[volume]}"
+    if volume in uses.doubts:
+        return uses.doubts[volume]
     if volume.image and volume.image.locks:
         return f"{volume.image.locks[0].address} has it locked, and may only be paused"
     if volume.image and volume.image.migration:

@@ -14,6 +14,7 @@ from ...base.yielding import yielding
 from ..rbd.inventory import RbdInventory
 from ..rbd.owners import UUID, name_in_kubernetes, owner_of
 from ..rbd.reports import Image
+from . import patterns
 
 _LAST_UUID = re.compile(rf"({UUID})(?:-temp)?$")
 _CLUSTER_NAME = "csi.ceph.com/cluster/name"
@@ -33,13 +34,13 @@ class Volume:
     used: int | None
     created: int | str | None
     """It can be compared only with that of the same resource."""
+    why_not_covered: str
+    """Why even a complete list may lack it; empty if it fits one of the `patterns`."""
     image: Image | None = None
 
     @property
     def is_snapshot(self) -> bool:
-        if self.owner and self.owner.type in ("snapshot", "snapshot_content"):
-            return True
-        return self.image is not None and self.image.name.startswith("csi-snap-")
+        return self.image is not None and patterns.is_csi_snapshot(self.image)
 
     def key(self, prefix: str) -> str:
         return next((key for key in self.keys if key.startswith(prefix)), "").removeprefix(prefix)
@@ -52,6 +53,8 @@ def of_images(inventory: RbdInventory) -> Iterator[Volume]:
         if owner and owner.kind == "kubernetes":
             keys += [f"uuid:{uuid}" for uuid in _LAST_UUID.findall(image.name)]
             keys += [f"pv:{name}" for name in [name_in_kubernetes(image)] if name]
+        elif made_by_csi := patterns.PROXMOX_CSI_NAME.fullmatch(image.name):
+            keys.append(f"pv:{made_by_csi['pv']}")
         elif owner:
             keys.append(f"{'vm' if owner.kind == 'proxmox' else 'uuid'}:{owner.name}")
         place = f"the pool {inventory.pools[image.pool]}"
@@ -68,6 +71,7 @@ def of_images(inventory: RbdInventory) -> Iterator[Volume]:
             size=image.size,
             used=image.used,
             created=image.created or None,
+            why_not_covered=patterns.why_image_is_not_covered(image, owner.kind) if owner else "",
             image=image,
         )
 
@@ -95,4 +99,5 @@ def of_subvolumes(rows: Iterable[SubvolumeRow]) -> Iterator[Volume]:
             size=row.quota_bytes,
             used=row.used_bytes,
             created=row.created,
+            why_not_covered=patterns.why_subvolume_is_not_covered(row),
         )

@@ -20,13 +20,14 @@ _NAMES = re.compile(
     rf"|(?P<glance>{UUID})"
 )
 _TYPES = {"proxmox": "vm", "nova": "instance", "glance": "image"}
+_SCHEDULED = "calamari-|scheduled-"
 _OWN_SNAPSHOTS = {
     "cinder": re.compile(rf"snapshot-{UUID}|.*\.clone_snap|backup\..*"),
     "glance": re.compile("snap"),
     "nova": re.compile("snap|nova-resize|[0-9a-f]{32}"),
     "kubernetes": re.compile(rf".*{UUID}(?:-temp)?"),
     # Its users choose the names
-    "proxmox": re.compile("(?!calamari-|scheduled-).*"),
+    "proxmox": re.compile(f"(?!{_SCHEDULED}).*"),
 }
 _OWN_METADATA = "csi.", "rbd.csi.", ".rbd."
 _DELETE_ONLY_OWN_SNAPSHOTS = "kubernetes", "cinder", "nova", "glance"
@@ -71,6 +72,12 @@ def owner_of_snapshot(image: Image, snapshot: Snapshot) -> RbdOwner | None:
     """Return the image's owner if that has made the snapshot, or may have."""
     owner = owner_of(image)
     return owner if owner and _OWN_SNAPSHOTS[owner.kind].fullmatch(snapshot.name) else None
+
+
+def is_foreign_snapshot(image: Image, snapshot: Snapshot) -> bool:
+    """Return whether somebody other than the owner, Ceph or a schedule has made the snapshot."""
+    is_routine = snapshot.kind != "user" or re.match(_SCHEDULED, snapshot.name)
+    return not is_routine and owner_of_snapshot(image, snapshot) is None
 
 
 def is_owners_metadata(key: str) -> bool:
