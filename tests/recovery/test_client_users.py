@@ -4,11 +4,15 @@ from __future__ import annotations
 
 import pytest
 
-from cthulhu.recovery.client_users import lacking
+from cthulhu.recovery import client_users
 from cthulhu.storage.cephx.users import User, Users
 from cthulhu.storage.rbd.specs import Spec
 
 PLACES = [Spec("vms", "tenant")]
+
+
+def lacking(active, standby, places):
+    return client_users.lacking(client_users.clients_of(active, places), standby, places)
 
 
 def users(name="client.a", **caps):

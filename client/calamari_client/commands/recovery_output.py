@@ -24,6 +24,10 @@ def _ago(time: str | None, otherwise: str) -> str:
     return f"{age(time)} ago" if time else otherwise
 
 
+def _when(time: str) -> str:
+    return f"{age(time)} ago, at {time}"
+
+
 def _copy_age(time: str | None) -> str:
     """Return the age rounded up, because a copy must never look newer than it is."""
     if not time:
@@ -80,6 +84,8 @@ def print_steps(steps: list[Row]) -> None:
 
 def print_preview(preview: Row, server_url: ServerUrl = unknown_url) -> None:
     print(printable(f"Plan: {preview['headline']}"))
+    if lost_at := preview.get("contact_lost_at"):
+        print(printable(f"Contact with the other cluster was lost {_when(lost_at)}"))
     print_steps(preview["images"])
     for risk in preview["risks"]:
         print(printable(f"Risk {risk['code']}: {risk['detail']}"))
@@ -111,6 +117,7 @@ def _summary(plan: Row) -> Iterator[str]:
     every = plan["drill_every"]
     schedule = f"every {cell('interval', every)}" if every else "on demand"
     facts = {
+        **_takeover_facts(plan),
         "direction": _direction(plan) + normally,
         "namespaces": ", ".join(plan["namespaces"]),
         "excluded": ", ".join(plan["excluded"]),
@@ -123,6 +130,19 @@ def _summary(plan: Row) -> Iterator[str]:
         "last read": _ago(plan["read_at"], "never"),
     }
     yield from (f"  {label + ':':<20}{value}" for label, value in facts.items() if value)
+
+
+def _takeover_facts(plan: Row) -> dict[str, str]:
+    """Return what matters when a cluster is lost. A server of an earlier release has none of it."""
+    facts = {}
+    if lost := plan.get("lost_cluster"):
+        since = f", {_when(plan['contact_lost_at'])}" if plan["contact_lost_at"] else ""
+        facts["contact lost"] = cluster_names(plan)[lost] + since
+    if "takeover" in plan:
+        facts["takeover"] = verdict_text(plan["takeover"])
+    if plan.get("next_step"):
+        facts["next step"] = plan["next_step"]
+    return facts
 
 
 def _checks(plan: Row) -> Iterator[str]:

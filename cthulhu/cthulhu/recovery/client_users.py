@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from fnmatch import fnmatchcase
 
 from calamari_agent.protocol.cephx import protection_of, words_of
@@ -18,33 +18,45 @@ _OTHER_APPLICATION = re.compile(r"\btag\s+(?!rbd\b)")
 _SOME_OBJECTS = re.compile(r"\bobject_prefix[\s=]+(?!rbd_data)")
 
 
-def lacking(active: Users, standby: Users, places: Sequence[Spec]) -> dict[str, str]:
-    """Return for each user that the standby cluster lacks the command that adds it or its caps.
+Caps = Mapping[str, dict[str, str]]
+"""By entity."""
 
-    A new user gets another key there. The users of daemons and of Calamari are left out.
+
+def clients_of(users: Users, places: Sequence[Spec]) -> dict[str, dict[str, str]]:
+    """Return the caps of the users that reach the images, except for Ceph's and Calamari's."""
+    return {
+        user.entity: user.caps
+        for user in users.users
+        if not protection_of(user.entity, users.own)
+        if any(_grants_for(user.caps.get("osd", ""), place) for place in places)
+    }
+
+
+def lacking(clients: Caps, standby: Users, places: Sequence[Spec]) -> dict[str, str]:
+    """Return for each client that the standby cluster lacks the command that adds it or its caps.
+
+    A new user gets another key there.
     """
     found = {}
     others = {user.entity: user for user in standby.users}
-    for user in active.users:
-        if protection_of(user.entity, active.own):
-            continue
-        other = others.get(user.entity)
+    for entity, wanted in clients.items():
+        other = others.get(entity)
         present = other.caps.get("osd", "") if other else ""
         missing = [
             grant
             for place in places
             if not _grants_for(present, place)
-            for grant in _grants_for(user.caps.get("osd", ""), place)
+            for grant in _grants_for(wanted.get("osd", ""), place)
         ]
         if not missing:
             continue
         if other is None:
-            words = ["add", user.entity, *words_of(user.caps)]
+            words = ["add", entity, *words_of(wanted)]
         else:
             osd_cap = ", ".join(filter(None, [present, *dict.fromkeys(missing)]))
-            mon_cap = other.caps.get("mon") or user.caps.get("mon", "")
-            words = ["caps", user.entity, *words_of(other.caps | {"mon": mon_cap, "osd": osd_cap})]
-        found[user.entity] = shlex.join(["ceph", "auth", *words])
+            mon_cap = other.caps.get("mon") or wanted.get("mon", "")
+            words = ["caps", entity, *words_of(other.caps | {"mon": mon_cap, "osd": osd_cap})]
+        found[entity] = shlex.join(["ceph", "auth", *words])
     return found
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
@@ -36,10 +37,10 @@ from ..storage.rbd.specs import parse_namespace
 from ..work.claims import HeldByWork, Work
 from ..work.register import Source
 from ..work.table import Table
-from . import move_preview, rows, watched
+from . import move_preview, obstacles, outdated_images, rows, watched
 from .deploying import Deployer
 from .move_preview import Preview
-from .operation import AUTOMATIC, Operation
+from .operation import Operation
 from .plan import RecoveryPlan
 from .plan_loop import PlanLoop, Shared
 
@@ -68,6 +69,7 @@ class RecoveryKeeper:
             engine.work,
             Deployer(foreign),
             self._view_of,
+            self._last_contact_of,
             self._on_judged,
         )
         self._loops: dict[str, PlanLoop] = {}
@@ -97,6 +99,14 @@ class RecoveryKeeper:
             return self._engine.cluster_of(fsid).view
         except NotFound:
             return ClusterView(fsid, plan.cluster_names[fsid], SyncObjects(), self._servers)
+
+    def _last_contact_of(self, fsid: str) -> float:
+        """Return when the cluster last reported, even before a restart; 0 if that is not known."""
+        try:
+            age = self._engine.cluster_of(fsid).age
+        except NotFound:
+            return 0.0
+        return 0.0 if age is None else math.floor(time.time() - age)
 
     # What others read
 
@@ -223,17 +233,19 @@ class RecoveryKeeper:
         if to is not UNSET and to not in plan.fsids:
             names = " or ".join(plan.cluster_names.values())
             raise Invalid(f"Must be one of the plan's clusters: {names}", field="to")
-        reading = loop.read(
+        reading = loop.clusters.read_for_caller(
             PEER_TIMEOUT_SECONDS if kind is Kind.FAILOVER else mirror_copies.TIMEOUT
         )
         if to is UNSET:
-            answering = [fsid for fsid, site in reading.sites.items() if not site.error]
             to = plan.other(reading.active)
             if kind is Kind.FAILBACK:
                 to = reading.outdated or plan.fsid
-            if kind is Kind.FAILOVER and len(answering) == 1:
-                to = answering[0]
-        return move_preview.preview(kind, reading, to, specs)
+            # A standby whose PGs are inactive is not lost, and a failover to it has that risk
+            standby, active = reading.sites[to], reading.sites[plan.other(to)]
+            is_lost = standby.error and not obstacles.in_maps(plan, standby.view)
+            if kind is Kind.FAILOVER and is_lost and not active.error:
+                to = active.fsid
+        return move_preview.preview(kind, reading, to, specs, loop.clusters.lost_at(plan.other(to)))
 
     def move(self, loop: PlanLoop, kind: Kind, given: RecoveryMove, caller: Caller) -> Operation:
         """Begin a switch, a failover or a failback. Raises as `preview`, and Conflict with its risks."""
@@ -248,6 +260,7 @@ class RecoveryKeeper:
         operation.turns = preview.turns
         if kind is Kind.FAILOVER and (other := loop.open_operation):
             self._abandon(loop, other, f"A failover by {caller.user} has replaced it")
+        outdated_images.forget(loop.plan, preview.returning)
         return self._begin(loop, operation)
 
     def set_up(self, loop: PlanLoop, caller: Caller) -> Operation:
@@ -301,7 +314,7 @@ class RecoveryKeeper:
 
     def _require_no_operation(self, loop: PlanLoop) -> None:
         other = loop.open_operation
-        if other and other.user != AUTOMATIC:
+        if other and not other.is_automatic:
             raise HeldByWork(f"{other.as_work().name} has not ended: wait for it or cancel it")
 
     def _make_way(self, loop: PlanLoop) -> None:
@@ -344,7 +357,7 @@ class RecoveryKeeper:
         if old and old.state is new.state:
             return
         is_bad = new.has_failed
-        if new.user != AUTOMATIC or is_bad:
+        if not new.is_automatic or is_bad:
             what = f"is {new.state}. {new.summary}" if old else f"has begun ({new.user})"
             severity = Severity.ERROR if is_bad else Severity.INFO
             self._eventer.emit(severity, f"'{new.headline}' {what}", fsid=new.fsid)

@@ -18,10 +18,12 @@ from calamari_api.risks import (
     Risk,
 )
 
+from ..base.clock import optional_iso
 from ..errors import listed
 from ..storage.rbd.mirror_pairs import CLONE_FAULT, Pair, moment
 from ..storage.rbd.mirror_verdicts import judge_daemons
-from .move_steps import Action, Step, next_step
+from . import obstacles
+from .move_steps import Action, Step, next_step, returns_outdated, unread_step
 from .operation import Turn
 from .reading import PlanImage, Reading
 from .run import count_images, read_many
@@ -36,24 +38,36 @@ class Preview:
     to: str
     turns: list[Turn]
     risks: list[Risk]
+    returning: list[str]
+    """The global ids of the deleted images that would return with outdated content."""
+    lost_at: float
+    """When the cluster that the images leave last reported, if it has no contact; otherwise 0."""
 
     def row(self) -> RecoveryPreviewRow:
         images = [turn.row() for turn in self.turns]
         return RecoveryPreviewRow(
-            headline=self.headline, to=self.to, images=images, risks=self.risks
+            headline=self.headline,
+            to=self.to,
+            images=images,
+            risks=self.risks,
+            contact_lost_at=optional_iso(self.lost_at),
         )
 
 
-def preview(kind: Kind, reading: Reading, to: str, specs: Sequence[str]) -> Preview:
-    """Raises Invalid, and ClusterUnavailable if a cluster that it needs has not answered."""
+def preview(kind: Kind, reading: Reading, to: str, specs: Sequence[str], lost_at: float) -> Preview:
+    """Plan a move. Raises Invalid, and ClusterUnavailable without a cluster that it needs."""
+    reading = reading.with_last_known(to)
     target = reading.sites[to]
-    if target.error or kind is not Kind.FAILOVER:
+    # A target that has contact and does not answer is the risk `target_not_ready`
+    if not obstacles.of_site(reading.plan, target):
         target.require_read()
     if kind is not Kind.FAILOVER:
         reading.other(target).require_read(". If it is lost, use a failover")
     check = _Check(kind, reading, to, reading.select(specs))
     headline = f"{_VERBS[kind]} {count_images(len(check.moving))} of the plan {reading.plan.name}"
-    return Preview(f"{headline} to {target.name}", to, check.turns(), [*check.risks()])
+    returning = [image.global_id for image in check.returning]
+    risks = [*check.risks()]
+    return Preview(f"{headline} to {target.name}", to, check.turns(), risks, returning, lost_at)
 
 
 class _Check:
@@ -71,9 +85,14 @@ class _Check:
         self.moving = [
             image for image, step in self._steps if step.stage not in (Stage.DONE, Stage.SKIPPED)
         ]
+        self.returning = [image for image in chosen if returns_outdated(kind, reading, to, image)]
 
     def _first_step(self, image: PlanImage) -> Step:
-        step = next_step(self._kind, self._reading, self._target.fsid, image)
+        target = self._target
+        is_planned = image.global_id and not image.left_out
+        if is_planned and target.why_unread and target.fsid not in image.copies:
+            return unread_step(target.name)
+        step = next_step(self._kind, self._reading, target.fsid, image)
         if self._kind is Kind.SWITCH and step.stage is Stage.RESYNCING:
             # The clients are stopped, and would wait for hours
             return Step(Stage.SKIPPED, f"{self._target.name} has no complete copy of it yet")
@@ -103,6 +122,7 @@ class _Check:
 
     def risks(self) -> Iterator[Risk]:
         source, target = self._source.name, self._target.name
+        yield from obstacles.risks_of_target(self._reading.plan, self._target)
         skipped = [(image, step) for image, step in self._steps if step.stage is Stage.SKIPPED]
         behind = {image.spec: step.status for image, step in skipped if not image.left_out}
         if behind:
@@ -116,6 +136,8 @@ class _Check:
         newest = [pair.spec for pair in replaced if pair.is_promoted_last]
         what = f"{target} was promoted after {source}, so a failback replaces the newest writes to"
         yield from _risk(DISCARDS_NEWEST, what, newest)
+        what = f"These were deleted in {source}, and would return with their content from before the failover:"
+        yield from _risk(WRITES_LOST, what, [image.spec for image in self.returning])
         yield from self._of_daemons()
         if self._kind is Kind.SWITCH:
             yield from self._of_clients()
@@ -139,10 +161,11 @@ class _Check:
         what = f"Writes since {moment(since)}" if since else "Any number of writes"
         yield from _risk(WRITES_LOST, f"{what} may be lost in", [pair.spec for pair in pairs])
         alive = [pair.spec for pair in pairs if pair.other and pair.other.primary]
-        if not self._source.error:
-            what = (
-                f"{self._source.name} works, so a switch loses nothing. It would stay primary for"
-            )
+        source = self._source
+        if not source.error:
+            cause = obstacles.in_words(obstacles.of_site(self._reading.plan, source))
+            state = cause or f"{source.name} works, so a switch loses nothing"
+            what = f"{state}. {source.name} would stay primary for"
             yield from _risk(TWO_PRIMARIES, what, alive)
 
     def _of_daemons(self) -> Iterator[Risk]:

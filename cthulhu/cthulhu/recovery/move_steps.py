@@ -7,7 +7,9 @@ from typing import NamedTuple
 
 from calamari_api.resources.recovery_plan import Kind, Stage
 
-from ..storage.rbd.mirror_pairs import Pair, has_all_of, has_own_writes, is_following, is_whole
+from ..storage.rbd.mirror_copies import Copy
+from ..storage.rbd.mirror_pairs import Pair, has_own_writes, is_following, is_whole
+from .outdated_images import have_diverged, is_outdated_in
 from .reading import PlanImage, Reading
 
 
@@ -46,7 +48,28 @@ def next_step(kind: Kind, reading: Reading, to: str, image: PlanImage | None) ->
         return Step(Stage.RESYNCING, f"Waiting for its first copy in {target.name}")
     if _conflicts(kind, pair):
         return _of_conflict(kind, pair)
-    return _of_switch(pair, reading.other(target).name)
+    source_name = reading.other(target).name
+    if returns_outdated(kind, reading, to, image):
+        status = f"It was deleted in {source_name}, and returns with its content from before the failover"
+        return Step(Stage.DONE, status)
+    return _of_switch(pair, source_name)
+
+
+def unread_step(target: str) -> Step:
+    return Step(Stage.WAITING, f"Waiting until its copy in {target} can be read")
+
+
+def is_promotable(copy: Copy) -> bool:
+    """Return whether a failover would promote this side, which is not primary."""
+    return is_whole(copy) and not copy.resync_requested
+
+
+def returns_outdated(kind: Kind, reading: Reading, to: str, image: PlanImage) -> bool:
+    """Return whether only the side that a failover has left behind still has this image's writes."""
+    pair = reading.pair_in(to, image)
+    if kind is Kind.FAILOVER or pair is None or not pair.own.primary:
+        return False
+    return is_outdated_in(reading.plan, to, image) and not _conflicts(kind, pair)
 
 
 def _of_failover(pair: Pair | None, target: str) -> Step:
@@ -55,7 +78,7 @@ def _of_failover(pair: Pair | None, target: str) -> Step:
         if pair.peer and pair.peer.is_current and pair.other and pair.other.primary:
             status += f", and also in {pair.peer.name}. {pair.last_promotion}: it needs a failback"
         return Step(Stage.DONE, status)
-    if pair is None or not is_whole(pair.own) or pair.own.resync_requested:
+    if pair is None or not is_promotable(pair.own):
         return Step(Stage.SKIPPED, f"{target} has no complete copy of it")
     status = "Nothing is lost" if pair.is_proved_complete else pair.loss
     return Step(Stage.PROMOTING, status, Action.PROMOTE_TARGET)
@@ -66,9 +89,7 @@ def _conflicts(kind: Kind, pair: Pair) -> bool:
     own, other = pair.own, pair.other
     if kind is Kind.FAILOVER or other is None or own.resync_requested:
         return False
-    if not (has_own_writes(own) and has_own_writes(other)):
-        return False
-    return not has_all_of(own, other) and not has_all_of(other, own)
+    return have_diverged(own, other)
 
 
 def _of_conflict(kind: Kind, pair: Pair) -> Step:

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 
 from msgspec.structs import replace
 
+from calamari_agent.protocol.rbd_copy_content import kept_name
 from calamari_api.resources.recovery_plan import Kind, Stage
 from calamari_api.risks import (
     DISCARDS_NEWEST,
@@ -19,22 +20,47 @@ from calamari_api.risks import (
 
 from ..errors import Conflict, listed
 from ..requests.plan import Plan
+from ..requests.user_request import UserRequest
 from ..storage.rbd import mirror_gate, resync
 from ..storage.rbd.kinds import ImageChange
 from ..storage.rbd.mirror_copies import Copy
-from ..storage.rbd.mirror_pairs import is_demoted
+from ..storage.rbd.mirror_pairs import Pair, is_demoted, other_state_advice
 from ..storage.rbd.mirror_sites import Site
 from ..storage.rbd.mirror_verdicts import judge_daemons
 from ..storage.rbd.specs import Spec
 from ..storage.rbd.targets import Target
-from .move_steps import Action, next_step
-from .operation import Turn
+from . import obstacles
+from .move_steps import Action, next_step, unread_step
+from .obstacles import Obstacle
+from .operation import Operation, Turn
 from .pool_steps import schedule_command
 from .run import Run, change_many, count_images, read_many
 
 MAX_RESYNCS_PER_PASS = 8
 """Each needs a query of its own."""
+CLOCK_SKEW_SECONDS = 60
+"""The name of a kept snapshot has the time of the agent's host."""
 _AFTER_DEMOTION = Stage.DEMOTING, Stage.COPYING, Stage.PROMOTING
+
+
+def note_wait_for_request(
+    operation: Operation, request: UserRequest, blocking: Sequence[Obstacle]
+) -> None:
+    """Say in the status which request the operation waits for, and what holds that up."""
+    wait = f"Waiting for the request '{request.plan.headline}'"
+    if blocking:
+        wait += f", which may not end before this is repaired: {obstacles.in_words(blocking)}"
+    elif request.record.status:
+        wait += f": {request.record.status}"
+    operation.status = f"{_progress(operation)}. {wait}"
+    operation.needs_person = bool(blocking)
+
+
+def _progress(operation: Operation) -> str:
+    skipped = operation.count(Stage.SKIPPED)
+    total = count_images(len(operation.turns) - skipped)
+    rest = f", and skipped {skipped} more" if skipped else ""
+    return f"It has moved {operation.count(Stage.DONE)} of {total}{rest}"
 
 
 class Moving:
@@ -50,6 +76,7 @@ class Moving:
         operation = self._operation
         if why := self._why_not_read():
             operation.status = why
+            operation.needs_person = bool(self._blocking())
             return
         if operation.cancelled:
             self._undo()
@@ -58,10 +85,11 @@ class Moving:
         self._promote(self._target, due[Action.PROMOTE_TARGET])
         self._promote(self._source, due[Action.PROMOTE_SOURCE])
         self._schedule(due[Action.SCHEDULE])
-        if self._are_unused(self._target, due[Action.DEMOTE_TARGET]):
-            self._demote(self._target, due[Action.DEMOTE_TARGET])
-        for turn in due[Action.RESYNC][:MAX_RESYNCS_PER_PASS]:
-            self._resync(turn)
+        if self._may_demote():
+            if self._are_unused(self._target, due[Action.DEMOTE_TARGET]):
+                self._demote(self._target, due[Action.DEMOTE_TARGET])
+            for turn in due[Action.RESYNC][:MAX_RESYNCS_PER_PASS]:
+                self._resync(turn)
         self._note_missing_daemons()
         # The disks of one machine must not stay apart for as long as a resync takes
         are_ready = all(turn.stage in _AFTER_DEMOTION for turn in operation.open_turns)
@@ -75,8 +103,26 @@ class Moving:
             site = self._run.reading.sites[fsid]
             # A failover promotes what it can read
             if site.error or (site.why_unread and self._operation.kind is not Kind.FAILOVER):
-                return site.why_unread
+                cause = obstacles.in_words(obstacles.in_maps(self._run.reading.plan, site.view))
+                return f"Waiting until {site.name} can be read. {cause or site.why_unread}"
         return ""
+
+    def _blocking(self) -> list[Obstacle]:
+        """Return what blocks I/O in the clusters that the operation changes."""
+        reading = self._run.reading
+        views = [reading.sites[fsid].view for fsid in self._operation.changed_clusters]
+        return [obstacle for view in views for obstacle in obstacles.in_maps(reading.plan, view)]
+
+    def _may_demote(self) -> bool:
+        """Return whether the target is ready, or that risk is accepted. Otherwise note the wait."""
+        if self._operation.kind is Kind.FAILOVER:  # it demotes nothing
+            return False
+        plan = self._run.reading.plan
+        if not self._operation.override.remaining(obstacles.risks_of_target(plan, self._target)):
+            return True
+        cause = obstacles.in_words(obstacles.of_site(plan, self._target))
+        self._waits.append(f"Waiting until {self._target.name} can serve the images. {cause}")
+        return False
 
     def _derive_steps(self) -> dict[Action, list[Turn]]:
         """Bring each image's stage up to date, and return those for which a request is due."""
@@ -88,12 +134,23 @@ class Moving:
             if self._run.is_busy(turn):
                 continue
             if self._target.survey.unread and step.stage is Stage.SKIPPED:
-                turn.status = f"Its copy in {self._target.name} cannot be read"
+                turn.status = unread_step(self._target.name).status
                 continue
             turn.move(step.stage, step.status)
+            if operation.kind is Kind.FAILOVER and image:
+                self._note_loss(turn, reading.pair_in(operation.fsid, image))
             if step.action:
                 due[step.action].append(turn)
         return due
+
+    def _note_loss(self, turn: Turn, pair: Pair | None) -> None:
+        """Correct the loss that the preview has shown, and name a snapshot that keeps another state."""
+        if pair and turn.stage is Stage.PROMOTING and turn.lost_since:
+            turn.lost_since = min(turn.lost_since, pair.complete_until)
+        kept = pair.own.kept_snapshot if pair and turn.stage is Stage.DONE else ""
+        if kept >= kept_name(self._operation.created_at - CLOCK_SKEW_SECONDS):
+            turn.kept_as = f"{turn.spec}@{kept}"
+            turn.status += f", with an older state. {other_state_advice(turn.kept_as)}"
 
     def _copies(self, site: Site, turns: Sequence[Turn]) -> list[Copy]:
         return [site.copies[turn.global_id] for turn in turns]
@@ -113,12 +170,7 @@ class Moving:
             accepted = self._accepted(MIRRORED_CLONE, WRITES_LOST).accepted
             override = Override(accepted=(*accepted, TWO_PRIMARIES))
         copies = self._copies(site, turns)
-        other_site = self._run.reading.other(site)
-        entries = []
-        for copy in copies:
-            force = is_failover and not is_demoted(copy)
-            arguments = mirror_gate.promotion_arguments(site.pair(copy, other_site), force)
-            entries.append((copy, arguments))
+        entries = [(copy, {"force": is_failover and not is_demoted(copy)}) for copy in copies]
         images = {copy.global_id: copy.id for copy in copies}
         checked = mirror_gate.Checked(self._run.reading.plan.pools, images, override)
         plan = change_many(site, "promote", "Promoting", entries)
@@ -193,18 +245,18 @@ class Moving:
 
     def _sum_up(self) -> None:
         operation = self._operation
-        skipped = operation.count(Stage.SKIPPED)
-        done = operation.count(Stage.DONE)
-        sentences = [f"It has moved {done} of {count_images(len(operation.turns) - skipped)}"]
-        if skipped:
-            sentences[0] += f", and skipped {skipped} more"
         if not operation.open_turns:
-            operation.end(". ".join(sentences))
+            operation.end(_progress(operation))
             return
         first = min(operation.open_turns, key=lambda turn: [*Stage].index(turn.stage))
-        sentences += self._waits[:1] or [f"{first.spec}: {first.status}"]
-        operation.status = ". ".join(sentences)
-        operation.needs_person = bool(self._waits)
+        wait = f"{first.spec}: {first.status}"
+        blocking = self._blocking()
+        if self._waits:
+            wait = self._waits[0]
+        elif blocking:
+            wait += f". {obstacles.in_words(blocking)}"
+        operation.status = f"{_progress(operation)}. {wait}"
+        operation.needs_person = bool(self._waits or blocking)
 
     def _undo(self) -> None:
         """Promote in the source what the operation has left without a primary, and then end."""

@@ -23,7 +23,7 @@ from ..work.claims import IMAGE, Claim, Work
 from ..work.table import Stored
 
 AUTOMATIC = "calamari"
-"""The user of the operations that nobody has asked for."""
+"""The user of the operations that nobody has asked for. A person can have this name too."""
 FINAL_STAGES = Stage.DONE, Stage.DIFFERS, Stage.SKIPPED
 COPY_SECONDS = 6 * 3600.0
 """For this long, it is normal that rbd-mirror copies an image."""
@@ -88,6 +88,8 @@ class Operation(Stored, kw_only=True):
     kind: Kind
     headline: str
     user: str
+    is_automatic: bool | None = None
+    """Nobody has asked for it. Earlier releases did not store this, so it is derived on loading."""
     accepted: list[str] = []
     turns: list[Turn] = []
     status: str = ""
@@ -103,6 +105,10 @@ class Operation(Stored, kw_only=True):
     outcome: str = ""
     is_incomplete: bool = False
     """A set-up has ended, and a person has to do the rest."""
+
+    def __post_init__(self) -> None:
+        if self.is_automatic is None:
+            self.is_automatic = self.user == AUTOMATIC and self.kind not in MOVES
 
     @property
     def state(self) -> State:

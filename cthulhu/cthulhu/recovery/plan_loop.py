@@ -12,7 +12,7 @@ from uuid import uuid4
 import gevent
 from gevent.event import Event
 
-from calamari_api.resources.recovery_plan import Kind, ReadinessCheck
+from calamari_api.resources.recovery_plan import MOVES, Kind, ReadinessCheck
 
 from ..base.timers import scaled
 from ..cluster.view import ClusterView
@@ -23,11 +23,12 @@ from ..storage.rbd import mirror_copies, mirror_gate
 from ..storage.rbd.mirror_sites import PEER_TIMEOUT_SECONDS
 from ..work.register import Register
 from ..work.table import Table
-from . import drill, prerequisites, readiness, set_up, watched
+from . import drill, obstacles, outdated_images, prerequisites, readiness, set_up, watched
 from .deploying import Deployer
-from .moving import Moving
+from .moving import Moving, note_wait_for_request
 from .operation import AUTOMATIC, Operation
 from .plan import RecoveryPlan
+from .plan_clusters import PlanClusters
 from .readiness import Readiness
 from .reading import Reading
 from .run import Run, count_images
@@ -35,6 +36,8 @@ from .run import Run, count_images
 log = logging.getLogger(__name__)
 
 JUDGE_EVERY_SECONDS = scaled(30.0)
+LOOK_EVERY_SECONDS = scaled(3.0)
+"""A loss of contact or blocked I/O is judged so soon."""
 WATCH_EVERY_SECONDS = scaled(60.0)
 MIN_PAUSE_SECONDS = 0.5
 MAX_PAUSE_SECONDS = 10.0
@@ -56,12 +59,14 @@ class Shared:
     work: Register
     deployer: Deployer
     view_of: Callable[[RecoveryPlan, str], ClusterView]
+    last_contact_of: Callable[[str], float]
     on_judged: Callable[[RecoveryPlan], None]
 
 
 class PlanLoop:
     def __init__(self, plan: RecoveryPlan, shared: Shared) -> None:
         self.plan = plan
+        self.clusters = PlanClusters(plan, shared.view_of, shared.last_contact_of)
         self.readiness: Readiness | None = None
         self._prerequisites: list[ReadinessCheck] = []
         self._shared = shared
@@ -69,6 +74,8 @@ class PlanLoop:
         self._greenlets: list[gevent.Greenlet[..., None]] = []
         self._judged_at = self._changed_at = self._automatic_at = float("-inf")
         """Monotonic seconds."""
+        self._judged_state: object = None
+        """What `clusters.state_in_maps` returned at the last judgement."""
 
     def start(self) -> None:
         self._greenlets = [gevent.spawn(self._loop), gevent.spawn(self._watch_loop)]
@@ -113,6 +120,7 @@ class PlanLoop:
             kind=kind,
             headline=headline,
             user=user,
+            is_automatic=False,
         )
 
     def new_set_up(self, user: str) -> Operation:
@@ -138,7 +146,7 @@ class PlanLoop:
             raise
         ended = [found for found in self.operations if found.ended_at]
         # Automatic ones are frequent, and must not displace the record of a failover
-        ended.sort(key=lambda found: (found.user != AUTOMATIC, found.created_at))
+        ended.sort(key=lambda found: (not found.is_automatic, found.created_at))
         self._shared.operations.drop(ended[: max(0, len(ended) + 1 - KEPT_OPERATIONS)])
         self.wake()
 
@@ -170,9 +178,9 @@ class PlanLoop:
 
     # Reading
 
-    def read(self, timeout: float = mirror_copies.TIMEOUT) -> Reading:
-        views = [self._shared.view_of(self.plan, fsid) for fsid in self.plan.fsids]
-        return Reading.of(self.plan, views, timeout)
+    def read(self) -> Reading:
+        """Read both clusters for a call."""
+        return self.clusters.read_for_caller()
 
     def judge(self, reading: Reading) -> None:
         """Check the prerequisites, which needs further queries, and assess a reading."""
@@ -185,7 +193,11 @@ class PlanLoop:
     def _assess(self, reading: Reading) -> None:
         """Judge the images, and store what a failover would need of them."""
         plan = self.plan
-        self.readiness = readiness.assess(reading, self._prerequisites)
+        outdated_images.note(reading)
+        self.readiness = readiness.assess(
+            reading, self._prerequisites, self.open_operation, self.readiness
+        )
+        plan.lost_at = {fsid: self.clusters.lost_at(fsid) for fsid in self.clusters.lost}
         plan.active = reading.active
         plan.cluster_names = {fsid: site.name for fsid, site in reading.sites.items()}
         sites = reading.sites.values()
@@ -199,7 +211,7 @@ class PlanLoop:
 
     def watch(self) -> None:
         """Read the ages of the directories and zones."""
-        primary, secondary = (self._shared.view_of(self.plan, fsid) for fsid in self.plan.fsids)
+        primary, secondary = self.clusters.views
         self.plan.directory_copies = watched.read_directories(self.plan, primary, secondary)
         self.plan.zone_copies = watched.read_zones(self.plan, primary, secondary)
 
@@ -227,20 +239,23 @@ class PlanLoop:
     def _pass(self) -> float:
         """Return the seconds until the next pass."""
         operation = self.open_operation
-        is_due = time.monotonic() - self._judged_at >= JUDGE_EVERY_SECONDS
+        state = self.clusters.state_in_maps()
+        is_old = time.monotonic() - self._judged_at >= JUDGE_EVERY_SECONDS
+        is_due = is_old or state != self._judged_state
         may_advance = operation is not None and self._settle(operation)
         if operation:
             self.save(operation)
         if not (may_advance or is_due):
-            return MAX_PAUSE_SECONDS if operation else JUDGE_EVERY_SECONDS / 3
+            return MAX_PAUSE_SECONDS if operation else LOOK_EVERY_SECONDS
         is_failover = operation is not None and operation.kind is Kind.FAILOVER
-        reading = self.read(PEER_TIMEOUT_SECONDS if is_failover else mirror_copies.TIMEOUT)
+        reading = self.clusters.read(PEER_TIMEOUT_SECONDS if is_failover else mirror_copies.TIMEOUT)
         has_more = False
         if operation:
             _follow_renames(operation, reading)
         if operation and may_advance and operation.ended_at is None:
             has_more = self._advance(operation, reading)
         if is_due or (operation and operation.ended_at):
+            self._judged_state = state
             self.judge(reading)
         if operation is None:
             self._begin_automatic(reading)
@@ -271,7 +286,11 @@ class PlanLoop:
         # The end of a request wakes the loop. A resync takes too long to wait for it
         under_way = self._shared.requests.unfinished()
         own = [request for request in under_way if request.id in operation.requests]
-        return all(request.plan.kind == mirror_gate.RESYNC for request in own)
+        awaited = [request for request in own if request.plan.kind != mirror_gate.RESYNC]
+        if awaited and operation.kind in MOVES:
+            view = self._shared.view_of(self.plan, awaited[0].record.fsid or operation.fsid)
+            note_wait_for_request(operation, awaited[0], obstacles.in_maps(self.plan, view))
+        return not awaited
 
     def _note_failure(self, operation: Operation, why: str) -> None:
         if time.time() >= operation.retry_at:  # requests that fail together count once
@@ -318,14 +337,18 @@ class PlanLoop:
         may_repeat = time.monotonic() - self._automatic_at >= AUTOMATIC_EVERY_SECONDS
         if plan.mirrors_new_images and may_repeat and set_up.has_new_images(reading):
             self._automatic_at = time.monotonic()
-            self.begin(self.new_set_up(AUTOMATIC))
+            self._begin_unasked(self.new_set_up(AUTOMATIC))
         elif plan.drill_every and reading.mirrored and time.time() - last_drill >= plan.drill_every:
-            self.begin(self.new_drill(reading, AUTOMATIC, [], plan.drill_budget))
+            self._begin_unasked(self.new_drill(reading, AUTOMATIC, [], plan.drill_budget))
         elif may_repeat:
             for site, removal in drill.clean_up(reading):
                 self._automatic_at = time.monotonic()
                 with suppress(CalamariError):
                     self._shared.requests.submit(site.fsid, removal, Caller(user=AUTOMATIC))
+
+    def _begin_unasked(self, operation: Operation) -> None:
+        operation.is_automatic = True
+        self.begin(operation)
 
 
 def _follow_renames(operation: Operation, reading: Reading) -> None:

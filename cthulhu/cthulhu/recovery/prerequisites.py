@@ -11,16 +11,17 @@ from calamari_api.resources.recovery_plan import ReadinessCheck
 from calamari_api.verdict import Verdict
 
 from ..cluster.pg_reports import why_figures_are_missing
-from ..errors import CalamariError, listed
+from ..errors import CalamariError, ClusterUnavailable, listed
 from ..storage.cephfs.pools import Space, space
 from ..storage.cephx import users
 from ..storage.confirmation import rounded_size
 from ..storage.rbd.mirror_copies import NO_SCHEDULES, Listed
 from ..storage.rbd.mirror_pairs import duration, is_whole
+from ..storage.rbd.mirror_sites import Site, is_in_contact
 from ..storage.rbd.mirror_verdicts import judge_daemons
-from ..storage.rbd.targets import FULL
-from . import client_users
+from . import client_users, data_pools, obstacles
 from .deploying import Deployer, has_daemon
+from .plan import RecoveryPlan
 from .pool_steps import schedule_words
 from .pools import Half, halves_of, in_cluster
 from .reading import Reading
@@ -38,21 +39,34 @@ class Finding(NamedTuple):
 
 
 def checks(reading: Reading, deployer: Deployer) -> list[ReadinessCheck]:
-    """Return the checks `pools`, `peering`, `daemons`, `schedules`, `space` and `cephx_users`."""
-    halves = halves_of(reading)
+    """Return the checks `pools`, `peering`, `daemons`, `schedules`, `space` and `cephx_users`.
 
-    def of_halves(name: str, judge: Callable[[Half], Finding], if_well: str) -> ReadinessCheck:
-        return _check(name, [_guarded(judge, half) for half in halves], if_well)
+    If only one cluster answers, they judge that one. What they need then is noted in the plan.
+    """
+    data_pools.note(reading)
+    sites = [*reading.sites.values()]
+    judged = [site for site in sites if not site.error] or sites
+    fsids = {site.fsid for site in judged}
+    halves = [half for half in halves_of(reading) if half.site.fsid in fsids]
+    where = "both clusters" if len(judged) == 2 else judged[0].name
+    blocking = [found for site in sites for found in obstacles.in_maps(reading.plan, site.view)]
+    errors = [(found.cause, Finding(Verdict.error(found.sentence))) for found in blocking]
+    full = [finding for cause, finding in errors if cause in obstacles.OF_SPACE]
+    blocked = [finding for cause, finding in errors if cause not in obstacles.OF_SPACE]
 
+    def of_halves(judge: Callable[[Half], Finding]) -> list[Finding]:
+        return [_guarded(judge, half) for half in halves]
+
+    daemons = of_halves(lambda half: _of_daemons(half, deployer))
     return [
-        of_halves("pools", _of_pool, "Both clusters have the pools and namespaces"),
-        of_halves("peering", _of_peering, "The pools are peered in both directions"),
-        of_halves(
-            "daemons", lambda half: _of_daemons(half, deployer), "rbd-mirror runs in both clusters"
+        _check("pools", blocked + of_halves(_of_pool), f"The pools and namespaces are in {where}"),
+        _check("peering", of_halves(_of_peering), "The pools are peered in both directions"),
+        _check("daemons", daemons, f"rbd-mirror runs in {where}"),
+        _check(
+            "schedules", of_halves(_of_schedules), f"The schedules in {where} meet the target age"
         ),
-        of_halves("schedules", _of_schedules, "The schedules meet the target age"),
-        of_halves("space", _of_space, "There is space for the copies"),
-        _check("cephx_users", [_of_users(reading)], "Both clusters have the users of the pools"),
+        _check("space", full + of_halves(_of_space), f"There is space in {where}"),
+        _check("cephx_users", [_of_users(reading)], f"The users of the pools are in {where}"),
     ]
 
 
@@ -146,15 +160,14 @@ def _slow_images(half: Half) -> Iterator[tuple[str, tuple[int, str]]]:
 
 def _of_space(half: Half) -> Finding:
     site, reading = half.site, half.reading
-    if why := half.why_unread or half.other.why_unread:
-        return Finding(Verdict.unknown(why))
-    coming = _yet_to_copy(half)
+    if half.why_unread:
+        return Finding(Verdict.unknown(half.why_unread))
+    # Nothing arrives from a cluster that cannot be read
+    coming = [] if half.other.why_unread else _yet_to_copy(half)
     if site.fsid == reading.active and not coming:
         return Finding(Verdict.ok())
     pool = site.view.osd_map.pool_by_id[half.pool_id]
     subject = f"The pool {half.pool} of {site.name}"
-    if pool.flags & FULL:
-        return Finding(Verdict.error(f"{subject} is full, so no copy is updated"))
     if pool.flags & {"nearfull", "backfillfull"}:
         return Finding(Verdict.warning(f"{subject} is nearly full"))
     if why_missing := why_figures_are_missing(site.view, str(pool.id)):
@@ -187,21 +200,21 @@ def _yet_to_copy(half: Half) -> list[Listed]:
 
 
 def _of_users(reading: Reading) -> Finding:
+    """Compare the users of the cluster that would take over with the other's last known clients."""
+    plan = reading.plan
     active = reading.sites[reading.active]
     standby = reading.other(active)
-    found = []
-    for site in (active, standby):
-        if site.error:
-            return Finding(Verdict.unknown(site.why_unread))
-        cannot = f"The cephx users of {site.name} cannot be read"
-        try:
-            cached = users.recent(site.view, MAX_AGE_SECONDS)
-        except CalamariError as error:
-            return Finding(Verdict.unknown(f"{cannot}: {error.detail}"))
-        if cached.stale:
-            return Finding(Verdict.unknown(f"{cannot} now"))
-        found.append(cached.value)
-    lacking = client_users.lacking(found[0], found[1], reading.plan.places)
+    if not is_in_contact(standby.view):
+        active, standby = standby, active
+    try:
+        if is_in_contact(active.view):
+            _read_users(plan, active)
+        present = _read_users(plan, standby)
+    except ClusterUnavailable as error:
+        return Finding(Verdict.unknown(error.detail))
+    if active.fsid not in plan.client_caps:
+        return Finding(Verdict.unknown(f"The cephx users of {active.name} were never read"))
+    lacking = client_users.lacking(plan.client_caps[active.fsid], present, plan.places)
     if not lacking:
         return Finding(Verdict.ok())
     what = (
@@ -209,6 +222,22 @@ def _of_users(reading: Reading) -> Finding:
         f"{standby.name}. Add the users or caps there, and give their keys to the clients"
     )
     return Finding(Verdict.warning(what), [in_cluster(standby, line) for line in lacking.values()])
+
+
+def _read_users(plan: RecoveryPlan, site: Site) -> users.Users:
+    """Return the cluster's users, and note its clients in the plan. Raises ClusterUnavailable."""
+    cannot = f"The cephx users of {site.name} cannot be read"
+    if not is_in_contact(site.view):
+        raise ClusterUnavailable(f"{cannot}: There is no contact with it")
+    try:
+        cached = users.recent(site.view, MAX_AGE_SECONDS)
+    except CalamariError as error:
+        raise ClusterUnavailable(f"{cannot}: {error.detail}") from error
+    if cached.stale:
+        raise ClusterUnavailable(f"{cannot} now")
+    clients = client_users.clients_of(cached.value, plan.places)
+    plan.client_caps = plan.client_caps | {site.fsid: clients}
+    return cached.value
 
 
 def _schedule_words(half: Half, namespace: str) -> list[str]:

@@ -5,9 +5,12 @@ from __future__ import annotations
 import time
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
-from functools import cached_property
+from dataclasses import dataclass, field, replace
+from functools import cached_property, partial
 from typing import TypeVar
+
+import gevent
+import msgspec
 
 from calamari_agent.protocol.rbd import TEMPORARY
 
@@ -17,7 +20,7 @@ from ..errors import Invalid
 from ..storage.rbd import mirror_copies
 from ..storage.rbd.mirror_copies import Copy, Listed
 from ..storage.rbd.mirror_pairs import Pair, has_own_writes
-from ..storage.rbd.mirror_sites import Site, read_together
+from ..storage.rbd.mirror_sites import PEER_TIMEOUT_SECONDS, Site
 from ..storage.rbd.owners import owner_of, replicating_platform
 from ..storage.rbd.reports import Image
 from .plan import RecoveryPlan, Verified
@@ -50,15 +53,30 @@ class Reading:
     at: float
 
     @classmethod
-    def of(
-        cls,
-        plan: RecoveryPlan,
-        views: Sequence[ClusterView],
-        timeout: float = mirror_copies.TIMEOUT,
-    ) -> Reading:
+    def of(cls, plan: RecoveryPlan, timeouts: Mapping[ClusterView, float]) -> Reading:
+        """Read both clusters at once, each for at most its seconds."""
         began = time.time()
-        sites = read_together(views, plan.pools, timeout, with_others=True)
+        read = partial(Site.read, with_others=True)
+        readers = [
+            gevent.spawn(read, view, plan.pools, timeout) for view, timeout in timeouts.items()
+        ]
+        sites: list[Site] = [reader.get() for reader in readers]
+        expects_loss = min(timeouts.values()) <= PEER_TIMEOUT_SECONDS
+        if expects_loss or any(site.error for site in sites):
+            sites = [site.examined() for site in sites]
         return cls(plan, {site.fsid: site for site in sites}, began)
+
+    def with_last_known(self, fsid: str) -> Reading:
+        """Return the reading in which this cluster's unread images are as they were last seen."""
+        site = self.sites[fsid]
+        unread = tuple(site.survey.unread)
+        if not unread:
+            return self
+        known = mirror_copies.known(site.view).values()
+        images = {copy.key: copy for copy in known if copy.key.startswith(unread)}
+        images |= {copy.key: copy for copy in site.survey.images}
+        survey = msgspec.structs.replace(site.survey, images=[*images.values()])
+        return replace(self, sites={**self.sites, fsid: replace(site, survey=survey)})
 
     def other(self, site: Site) -> Site:
         return self.sites[self.plan.other(site.fsid)]
@@ -97,7 +115,10 @@ class Reading:
 
     def not_mirrored_specs(self, site: Site) -> list[str]:
         if site.error:
-            return self.plan.not_mirrored.get(site.fsid, [])
+            # Its mirroring may have been enabled since, which the other cluster shows
+            copied = {image.spec for image in self.mirrored.values()}
+            stored = self.plan.not_mirrored.get(site.fsid, [])
+            return [spec for spec in stored if spec not in copied]
         return sorted(map(site.spec_of, self.not_mirrored(site)))
 
     @cached_property
@@ -140,7 +161,7 @@ class Reading:
         other = self.plan.other(former)
         return other if counts[other] > counts[former] else former
 
-    @property
+    @cached_property
     def outdated(self) -> str:
         """Return the fsid of the cluster whose images a failover has left behind; empty if none."""
         for image in self.mirrored.values():

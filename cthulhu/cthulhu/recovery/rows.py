@@ -8,6 +8,7 @@ from typing import TypeVar
 from msgspec.structs import replace
 
 from calamari_api.resources.recovery_plan import (
+    NOT_READ,
     ReadinessCheck,
     RecoveryImageRow,
     RecoveryPlanRow,
@@ -17,22 +18,22 @@ from calamari_api.verdict import Verdict
 
 from ..base.clock import optional_iso
 from ..storage.rbd.mirror_sites import is_in_contact
+from . import next_step, takeover
 from .plan_loop import PlanLoop
 
-NOT_READ = "The clusters have not been read yet"
 T = TypeVar("T", ReadinessCheck, RecoveryImageRow, WatchedCopy)
 
 
 def verdict_of(loop: PlanLoop) -> Verdict:
     if loop.readiness is None:
-        return Verdict.unknown(NOT_READ)
+        return NOT_READ
     why = _why_outdated(loop)
     return loop.readiness.verdict.outdated(why) if why else loop.readiness.verdict
 
 
 def _why_outdated(loop: PlanLoop) -> str:
     if loop.readiness is None:
-        return NOT_READ
+        return NOT_READ.reason
     for site in loop.readiness.reading.sites.values():
         if not site.error and not is_in_contact(site.view):
             return f"There is no contact with {site.name}"
@@ -48,10 +49,34 @@ def images_of(loop: PlanLoop) -> list[RecoveryImageRow]:
     return _as_of_now(loop, loop.readiness.images if loop.readiness else [])
 
 
+def _lost_cluster(loop: PlanLoop) -> str | None:
+    lost = loop.clusters.lost
+    return loop.plan.active if loop.plan.active in lost else next(iter(lost), None)
+
+
+def _takeover(loop: PlanLoop, fsid: str) -> Verdict:
+    """Judge this cluster alone, so the loss of the other one does not outdate the verdict."""
+    readiness = loop.readiness
+    if readiness is None:
+        return NOT_READ
+    reading = readiness.reading
+    of_users = (check.verdict for check in readiness.checks if check.name == "cephx_users")
+    verdict = takeover.judge(
+        reading, reading.sites[fsid], readiness.holdings[fsid], next(of_users, Verdict.ok())
+    )
+    return verdict.outdated(readiness.why_outdated) if readiness.why_outdated else verdict
+
+
 def row_of(loop: PlanLoop) -> RecoveryPlanRow:
     plan, readiness = loop.plan, loop.readiness
     images = readiness.images if readiness else []
     operations = loop.stored_operations(1)
+    lost = _lost_cluster(loop)
+    takeover_by = plan.other(lost or plan.active)
+    can_take_over = _takeover(loop, takeover_by)
+    advice = (
+        next_step.advise(readiness, loop.operations, lost, can_take_over) if readiness else None
+    )
     return RecoveryPlanRow(
         id=plan.name,
         primary=plan.fsid,
@@ -76,4 +101,9 @@ def row_of(loop: PlanLoop) -> RecoveryPlanRow:
         last_drill=optional_iso(plan.drilled_at),
         operation=operations[0].row(with_images=False) if operations else None,
         read_at=optional_iso(readiness.reading.at if readiness else None),
+        takeover=can_take_over,
+        takeover_by=takeover_by,
+        lost_cluster=lost,
+        contact_lost_at=optional_iso(loop.clusters.lost_at(lost) if lost else None),
+        next_step=advice,
     )

@@ -21,7 +21,7 @@ from ..storage.rbd.mirror_pairs import CLONE_FAULT
 from ..storage.rbd.targets import require_writable
 from . import pool_steps
 from .deploying import Deployer, has_daemon
-from .operation import AUTOMATIC, Turn
+from .operation import Turn
 from .pools import Half, halves_of
 from .reading import Reading
 from .run import Run, change_many, count_images
@@ -49,14 +49,13 @@ def has_new_images(reading: Reading) -> bool:
 def advance(run: Run, deployer: Deployer) -> None:
     """Take the next step, and end the operation when none is left. Raises CalamariError."""
     operation = run.operation
-    is_automatic = operation.user == AUTOMATIC
     for site in run.reading.sites.values():
         if site.error:
             operation.status = site.why_unread
-            if is_automatic:  # it would hold up the drills, and the next one continues
+            if operation.is_automatic:  # it would hold up the drills, and the next one continues
                 operation.end(site.why_unread)
             return
-    if is_automatic:
+    if operation.is_automatic:
         if not _mirror_images(run):
             operation.end(_count(run))
         return
@@ -163,7 +162,7 @@ def _mirror_images(run: Run) -> bool:
     candidates = {candidate.spec: candidate for candidate in _candidates(run.reading)}
     known = {turn.spec for turn in operation.turns}
     for spec, candidate in sorted(candidates.items()):
-        if spec not in known and not (operation.user == AUTOMATIC and candidate.why_skipped):
+        if spec not in known and not (operation.is_automatic and candidate.why_skipped):
             operation.turns.append(Turn(spec=spec))
     mirrored = {image.spec: image for image in run.reading.mirrored.values()}
     due: dict[str, list[tuple[Turn, Candidate]]] = defaultdict(list)

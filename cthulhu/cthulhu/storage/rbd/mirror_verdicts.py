@@ -50,7 +50,9 @@ def judge(pair: Pair, own: Peering | None, other: Peering | None) -> Judgement:
         what = f"The copy is not updated: there is no contact with {peer.name}"
         return Judgement("peer_lost", Verdict.warning(what))
     if pair.other and not copy.primary and not pair.other.primary:
-        return Judgement("no_primary", Verdict.warning("It is primary in neither cluster"))
+        # A whole switch can lie between two readings
+        verdict = Verdict.error if pair.is_simultaneous else Verdict.warning
+        return Judgement("no_primary", verdict("It is primary in neither cluster"))
     if copy.problem in ("no_schedule", "no_peer"):
         return Judgement(copy.problem, copy.verdict)
     receiver = (peer.name if peer else "", other) if copy.primary else (pair.here, own)
