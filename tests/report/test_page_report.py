@@ -40,7 +40,7 @@ def test_a_pause_and_a_reservation_are_shown_and_printed_without_the_frame(ui, c
         report()["findings"][0]["title"],
     ):
         expect(card).to_contain_text(text, timeout=PATIENCE)
-    expect(ui.row("before it was connected")).to_be_visible()
+    expect(ui.page.get_by_text("min before it was connected")).to_be_visible()
     ui.page.emulate_media(media="print", color_scheme="dark")
     expect(ui.page.get_by_role("navigation")).to_have_count(0)
     expect(ui.button("Print")).to_be_hidden()
