@@ -85,6 +85,7 @@ def test_pagerduty_gets_its_key_and_headers_which_are_never_shown(ui: Ui) -> Non
         ui.field("Routing key").fill("R" * 32)
         ui.dialog.get_by_text("More settings").click()
         ui.field("Headers").fill("X-Team: Zk47")
+        ui.button("curl").click()
         equivalent = ui.dialog.get_by_role("region").filter(has_text="curl -X")
         expect(equivalent.first).to_contain_text('"routing_key":"…"')
         expect(equivalent.first).to_contain_text('"headers":"…"')

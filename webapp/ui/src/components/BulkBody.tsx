@@ -1,9 +1,10 @@
-import { Button, Group, Text, TextInput } from "@mantine/core";
+import { Text, TextInput } from "@mantine/core";
 import { useQueryClient } from "@tanstack/react-query";
-import { type FormEvent, useEffect, useRef, useState } from "react";
+import { type FormEvent, type ReactNode, useEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { RequestRow } from "@/api/types";
 import { objectsOf, type Seen } from "@/api/seen";
+import { DialogFooter } from "./DialogFooter";
 import { Equivalent } from "./Equivalent";
 import { problemText } from "./problemText";
 import { runChecks } from "./runChecks";
@@ -49,7 +50,7 @@ function useItemChecks(items: readonly BulkItem[]): Record<number, BulkCheck[]> 
 }
 
 /** One action on several objects. Each has its own checks, confirmation, API call and outcome. */
-export function BulkBody({ bulk, seen, lockedBy }: { bulk: Bulk; seen: Seen; lockedBy?: string }) {
+export function BulkBody({ bulk, seen, lock }: { bulk: Bulk; seen: Seen; lock?: ReactNode }) {
   const { t } = useTranslation();
   const client = useQueryClient();
   const checks = useItemChecks(bulk.items);
@@ -83,11 +84,22 @@ export function BulkBody({ bulk, seen, lockedBy }: { bulk: Bulk; seen: Seen; loc
   const complete = checked && actions.length > 0 && (!bulk.input || input.trim() !== "");
   const planned = phase === "asking" && complete && actions.length <= PLANNED ? actions : [];
   const warnings = useWarnings(planned, null).list;
-  const ready = !lockedBy && phase === "asking" && complete && (!bulk.final || count === String(actions.length));
+  const asksForCount = bulk.final && !lock && phase === "asking" && complete;
+
+  function obstacle(): ReactNode {
+    if (lock) return lock;
+    if (phase !== "asking") return null;
+    if (!checked) return t("obstacle.checking");
+    if (!rows.some(({ safe }) => safe)) return t("obstacle.allSkipped");
+    if (actions.length === 0) return t("obstacle.noneConfirmed");
+    if (!complete) return t("obstacle.empty", { field: bulk.input });
+    if (asksForCount && count !== String(actions.length)) return t(count ? "obstacle.mistyped" : "obstacle.untyped");
+    return null;
+  }
 
   async function submit(event: FormEvent) {
     event.preventDefault();
-    if (!ready) return;
+    if (phase !== "asking" || obstacle()) return;
     setPhase("sending");
     const report = (at: number, outcome: Outcome) => setOutcomes((known) => ({ ...known, [at]: outcome }));
     const requests = new Map<string, number>();
@@ -172,36 +184,31 @@ export function BulkBody({ bulk, seen, lockedBy }: { bulk: Bulk; seen: Seen; loc
         <Checks title={t("confirm.warnings")} testId="warnings" pending={false} list={warnings} />
       )}
       {planned.length > 0 && <Equivalent actions={planned} />}
-      {phase === "asking" && checked && actions.length < rows.length && (
-        <Text size="sm" role="status">
-          {t("bulk.some", { chosen: actions.length, total: rows.length })}
-        </Text>
-      )}
-      {bulk.final && !lockedBy && phase === "asking" && complete && (
-        <TextInput
-          label={t("bulk.typeCount", { number: actions.length })}
-          value={count}
-          onChange={(event) => setCount(event.currentTarget.value)}
-          autoComplete="off"
-          inputMode="numeric"
-        />
-      )}
-      <Group justify="flex-end" className={classes.buttons}>
-        <Button variant="default" onClick={closeSheet}>
-          {t(phase === "sent" ? "bulk.close" : "cancel")}
-        </Button>
-        {phase !== "sent" && (
-          <Button
-            type="submit"
-            color={bulk.danger ? "red" : undefined}
-            loading={phase === "sending"}
-            disabled={!ready}
-            aria-describedby={lockedBy}
-          >
-            {bulk.button}
-          </Button>
+      <DialogFooter
+        confirmation={
+          asksForCount
+            ? {
+                label: t("bulk.typeCount", { number: actions.length }),
+                value: count,
+                onChange: (event) => setCount(event.currentTarget.value),
+                inputMode: "numeric",
+              }
+            : undefined
+        }
+        obstacle={obstacle()}
+        cancel={{ label: t(phase === "sent" ? "bulk.close" : "cancel"), run: closeSheet }}
+        submit={
+          phase === "sent"
+            ? undefined
+            : { label: bulk.button, color: bulk.danger ? "red" : undefined, loading: phase === "sending" }
+        }
+      >
+        {phase === "asking" && checked && actions.length < rows.length && (
+          <Text size="sm" role="status">
+            {t("bulk.some", { chosen: actions.length, total: rows.length })}
+          </Text>
         )}
-      </Group>
+      </DialogFooter>
     </form>
   );
 }

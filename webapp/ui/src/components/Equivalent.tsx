@@ -1,4 +1,4 @@
-import { SegmentedControl, Text } from "@mantine/core";
+import { Button, Text } from "@mantine/core";
 import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { type Action, asCurl, asPython } from "@/api/action";
@@ -7,12 +7,14 @@ import { risksOf } from "@/api/problem";
 import { withoutSecrets } from "@/api/recorder";
 import { canAccept } from "@/api/risks";
 import { serverUrl } from "@/base";
+import { Icon } from "@/icons";
 import { CodeBlock } from "./CodeBlock";
 import classes from "./Equivalent.module.css";
 import { Hint } from "./Hint";
 import { problemText } from "./problemText";
 
-type Way = "cli" | "curl" | "python";
+const LANGUAGES = ["curl", "python"] as const;
+type Language = (typeof LANGUAGES)[number];
 
 interface Props {
   actions: Action[];
@@ -20,42 +22,56 @@ interface Props {
   ran?: readonly string[];
 }
 
-/** Actions as shell commands on a Ceph host, and as API calls. */
+/** Shows actions as shell commands on a Ceph host. The same as API calls is folded away. */
 export function Equivalent({ actions, ran }: Props) {
   const { t } = useTranslation();
   const asked = usePlanOf(ran ? [] : actions);
   const commands = ran ?? asked?.data?.commands;
-  const ways: Way[] = asked || ran?.length ? ["cli", "curl", "python"] : ["curl", "python"];
-  const [way, setWay] = useState<Way>("cli");
-  const shown = ways.includes(way) ? way : "curl";
+  const hasCommands = Boolean(asked || ran?.length);
+  const [unfolded, setUnfolded] = useState<Language | null>(null);
   const waitsForRisks = canAccept(actions) && risksOf(asked?.error).length > 0;
   const failure = waitsForRisks ? t("confirm.acceptFirst") : asked?.error ? problemText(asked.error, t) : null;
-  const origin = serverUrl();
-  const calls = actions.map(({ method, path, body }) => ({ method, path, body: withoutSecrets(body) }));
   return (
     <section aria-label={t("confirm.equivalent")}>
       <div className={classes.head}>
         <Text size="sm" fw={600}>
           {t("confirm.equivalent")}
         </Text>
-        <SegmentedControl
-          size="xs"
-          aria-label={t("confirm.equivalent")}
-          value={shown}
-          onChange={(value) => setWay(value as Way)}
-          data={ways.map((value) => ({ value, label: t(`confirm.${value}`) }))}
-        />
+        {LANGUAGES.map((language) => (
+          <Button
+            key={language}
+            size="compact-xs"
+            variant="default"
+            leftSection={<Icon name="rightward" size={10} />}
+            aria-expanded={language === unfolded}
+            onClick={() => setUnfolded(language === unfolded ? null : language)}
+          >
+            {t(`confirm.${language}`)}
+          </Button>
+        ))}
       </div>
-      {shown === "curl" && (
-        <CodeBlock text={calls.map((one) => asCurl(one, origin)).join("\n")} label={t("confirm.curl")} />
-      )}
-      {shown === "python" && <CodeBlock text={asPython(calls, origin)} label={t("confirm.python")} />}
-      {shown === "cli" &&
+      {hasCommands &&
         (commands?.length && !asked?.error ? (
           <CodeBlock text={commands.join("\n")} label={t("confirm.cli")} />
         ) : (
           <Hint role="status">{failure ?? t(commands ? "confirm.noCommand" : "loading")}</Hint>
         ))}
+      {unfolded && (
+        <div key={unfolded} ref={scrollIntoSight} className={classes.example}>
+          <CodeBlock text={exampleOf(actions, unfolded)} label={t(`confirm.${unfolded}`)} />
+        </div>
+      )}
     </section>
   );
+}
+
+function exampleOf(actions: readonly Action[], language: Language): string {
+  const origin = serverUrl();
+  const calls = actions.map(({ method, path, body }) => ({ method, path, body: withoutSecrets(body) }));
+  if (language === "python") return asPython(calls, origin);
+  return calls.map((call) => asCurl(call, origin)).join("\n");
+}
+
+function scrollIntoSight(example: HTMLElement | null): void {
+  example?.scrollIntoView({ block: "nearest" });
 }

@@ -1,5 +1,5 @@
 import { NativeSelect, Switch, Text, Textarea, TextInput } from "@mantine/core";
-import { type ComponentProps, type FormEvent, useId, useMemo, useState } from "react";
+import { type ComponentProps, type FormEvent, type ReactNode, useId, useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
 import { accepting } from "@/api/risks";
 import type { Seen } from "@/api/seen";
@@ -17,7 +17,7 @@ import { type FieldValue, type Form, type FormField, openSheet } from "./sheets"
 import { useSend } from "./useSend";
 
 /** A form's fields with their errors: validated here immediately, and by the server on submit. */
-export function FormBody({ form, seen, lockedBy }: { form: Form; seen: Seen; lockedBy?: string }) {
+export function FormBody({ form, seen, lock }: { form: Form; seen: Seen; lock?: ReactNode }) {
   const { t } = useTranslation();
   const [values, setValues] = useState(form.initial);
   const [faults, setFaults] = useState<Record<string, Fault>>({});
@@ -103,8 +103,9 @@ export function FormBody({ form, seen, lockedBy }: { form: Form; seen: Seen; loc
           send={send}
           actions={actions}
           acceptance={acceptance}
-          lockedBy={lockedBy}
-          ready={changed || !valid}
+          lock={lock}
+          isUnchanged={valid && !changed}
+          faultyLabels={fields.filter(({ name }) => message(name)).map(({ label }) => label)}
           fields={new Set(fields.map(({ name }) => name))}
         >
           {actions.length > 0 && <Equivalent actions={acceptance.actions} />}

@@ -1,5 +1,4 @@
 import { Button, Text } from "@mantine/core";
-import { useEffect, useRef } from "react";
 import { useTranslation } from "react-i18next";
 import type { Outdated } from "@/api/seen";
 import { idOf } from "@/api/shown";
@@ -19,8 +18,6 @@ interface Props {
 export function OutdatedNote({ outdated, fields, onAccept }: Props) {
   const { t } = useTranslation();
   const { object, changes, present } = outdated;
-  const note = useRef<HTMLDivElement>(null);
-  useEffect(() => void note.current?.scrollIntoView({ block: "center" }), []);
   const name = String(present?.row.name ?? present?.row.username ?? idOf(object));
 
   function linesOf(field: string, value: unknown): string[] {
@@ -33,7 +30,7 @@ export function OutdatedNote({ outdated, fields, onAccept }: Props) {
   }
 
   return (
-    <div ref={note} role="alert" className={classes.checks} data-tone="err" data-testid="outdated">
+    <div role="alert" className={classes.checks} data-tone="err" data-testid="outdated">
       <h3 className={classes.heading}>{t(present ? "outdated.title" : "outdated.gone", { name })}</h3>
       {changes.length > 0 && (
         <table className={classes.differences}>

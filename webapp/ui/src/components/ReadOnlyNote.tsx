@@ -6,12 +6,12 @@ import { closeSheet } from "./sheets";
 import { StateMark } from "./StateMark";
 
 /** Why a cluster cannot be changed, with a link to the command that adds the caps. */
-export function ReadOnlyNote({ fsid, where, id }: { fsid: string; where: "page" | "dialog"; id?: string }) {
+export function ReadOnlyNote({ fsid, where }: { fsid: string; where: "page" | "dialog" }) {
   const { t } = useTranslation();
   const reason = useCluster(fsid)?.read_only;
   if (!reason) return null;
   return (
-    <p className={classes.readOnly} role="note" id={id} data-testid="read-only">
+    <p className={classes.readOnly} role="note" data-testid="read-only">
       <StateMark tone="info" icon="lock" wrap>
         {t(`readOnly.${where}`, { reason })}
       </StateMark>

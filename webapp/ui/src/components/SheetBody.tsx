@@ -1,4 +1,5 @@
 import { Text } from "@mantine/core";
+import type { ReactNode } from "react";
 import { useTranslation } from "react-i18next";
 import type { Seen } from "@/api/seen";
 import { Equivalent } from "./Equivalent";
@@ -9,7 +10,7 @@ import type { Sheet } from "./sheets";
 import { useSend } from "./useSend";
 
 /** A confirmation dialog for an action. */
-export function SheetBody({ sheet, seen, lockedBy }: { sheet: Sheet; seen: Seen; lockedBy?: string }) {
+export function SheetBody({ sheet, seen, lock }: { sheet: Sheet; seen: Seen; lock?: ReactNode }) {
   const { i18n } = useTranslation();
   const { title, text, facts, headline } = sheet;
   const results = useChecks(sheet.checks);
@@ -40,8 +41,7 @@ export function SheetBody({ sheet, seen, lockedBy }: { sheet: Sheet; seen: Seen;
           send={send}
           actions={sheet.actions}
           acceptance={acceptance}
-          lockedBy={lockedBy}
-          ready
+          lock={lock}
         >
           <Equivalent actions={actions} />
         </SheetEnd>

@@ -1,4 +1,4 @@
-import { useId, useMemo } from "react";
+import { useMemo } from "react";
 import { Seen } from "@/api/seen";
 import { BulkBody } from "./BulkBody";
 import { Dialog } from "./Dialog";
@@ -12,17 +12,15 @@ export default function SheetDialog({ id, open, shown, opened }: Opened & { open
   // A form and its confirmation share it.
   const seen = useMemo(() => new Seen(shown), [shown]);
   const readOnly = useReadOnlyCluster(open);
-  const noteId = useId();
-  const lockedBy = readOnly && noteId;
+  const lock = readOnly && <ReadOnlyNote fsid={readOnly} where="dialog" />;
   return (
-    <Dialog opened={opened} onClose={closeSheet} title={open.title} returnTo={open.returnTo}>
-      {readOnly && <ReadOnlyNote fsid={readOnly} where="dialog" id={noteId} />}
+    <Dialog opened={opened} onClose={closeSheet} title={open.title} size={open.size} returnTo={open.returnTo}>
       {open.kind === "bulk" ? (
-        <BulkBody key={id} bulk={open} seen={seen} lockedBy={lockedBy} />
+        <BulkBody key={id} bulk={open} seen={seen} lock={lock} />
       ) : open.kind === "form" ? (
-        <FormBody key={id} form={open} seen={seen} lockedBy={lockedBy} />
+        <FormBody key={id} form={open} seen={seen} lock={lock} />
       ) : (
-        <SheetBody key={id} sheet={open} seen={seen} lockedBy={lockedBy} />
+        <SheetBody key={id} sheet={open} seen={seen} lock={lock} />
       )}
     </Dialog>
   );

@@ -1,4 +1,4 @@
-import { Alert, Button, Group, Text, TextInput } from "@mantine/core";
+import { Alert, Button, Text } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useId, useState } from "react";
@@ -7,6 +7,7 @@ import type { Action } from "@/api/action";
 import { usePlanOf } from "@/api/commands";
 import { impactOf } from "@/api/impact";
 import { ApiProblem, risksOf } from "@/api/problem";
+import { DialogFooter } from "./DialogFooter";
 import { NeedsNote } from "./NeedsNote";
 import { OutdatedNote } from "./OutdatedNote";
 import { isLacking, problemText } from "./problemText";
@@ -31,10 +32,12 @@ interface Props {
   actions: readonly Action[];
   /** Their risks, and which of them the operator has accepted. */
   acceptance: Acceptance;
-  /** Whether there is anything to send. */
-  ready: boolean;
-  /** The id of the note that says why nothing can be sent. */
-  lockedBy?: string;
+  /** The form still has the values of the present state, so there is nothing to send. */
+  isUnchanged?: boolean;
+  /** The note that says why nothing can be sent to this cluster. */
+  lock?: ReactNode;
+  /** Labels of the fields that show an error. They may be out of sight. */
+  faultyLabels?: readonly string[];
   /** Names of the fields that show their own errors. */
   fields?: ReadonlySet<string>;
   /** The equivalents. */
@@ -42,7 +45,8 @@ interface Props {
 }
 
 /** The lower half of sheets and forms: checks, safer ways, equivalents, the word to type, the buttons. */
-export function SheetEnd({ open, results, send, actions, acceptance, ready, lockedBy, fields, children }: Props) {
+export function SheetEnd(props: Props) {
+  const { open, results, send, actions, acceptance, isUnchanged, lock, faultyLabels = [], fields, children } = props;
   const { t } = useTranslation();
   const [typed, setTyped] = useState("");
   const impact = useImpact(open, actions);
@@ -51,29 +55,28 @@ export function SheetEnd({ open, results, send, actions, acceptance, ready, lock
   const list = [...results.list, ...impact.list];
   const { risks, accepted } = acceptance;
   const risky = isRisky(list) || risks.length > 0;
-  const demanded = !lockedBy && open.typed !== undefined && (open.always || risky);
+  const demanded = !lock && open.typed !== undefined && (open.always || risky);
   const warnings = useWarnings(acceptance.actions, send.error);
-  const confirmed = accepted.length === risks.length && (!demanded || typed === open.typed);
-  const may = ready && !pending && !warnings.pending && !send.outdated && confirmed;
-  const lacking = isLacking(send.error) ? send.error : null;
-  const forRisks = risks.length > 0 && risksOf(send.error).length > 0;
-  const shownAtField = !forRisks && Object.keys(send.error?.errors ?? {}).some((name) => fields?.has(name));
+  const checks = asked && !send.outdated && (
+    <Checks title={t(open.dryRun ? "confirm.changes" : "confirm.checks")} pending={pending} list={list} />
+  );
+
+  function obstacle(): ReactNode {
+    if (lock) return lock;
+    if (send.outdated) return t("obstacle.outdated");
+    if (isUnchanged) return t("obstacle.unchanged");
+    if (pending || warnings.pending) return t("obstacle.checking");
+    if (accepted.length < risks.length) return t("obstacle.risks", { count: risks.length - accepted.length });
+    if (demanded && typed !== open.typed) return t(typed ? "obstacle.mistyped" : "obstacle.untyped");
+    return null;
+  }
+
   return (
     <>
-      {send.outdated && (
-        <OutdatedNote
-          outdated={send.outdated}
-          fields={open.kind === "form" ? open.fields : undefined}
-          onAccept={send.accept}
-        />
-      )}
       {warnings.list.length > 0 && !send.outdated && (
         <Checks title={t("confirm.warnings")} testId="warnings" pending={false} list={warnings.list} />
       )}
-      {asked && !send.outdated && (
-        <Checks title={t(open.dryRun ? "confirm.changes" : "confirm.checks")} pending={pending} list={list} />
-      )}
-      {risks.length > 0 && !send.outdated && <Risks {...acceptance} />}
+      {!isRisky(list) && checks}
       {open.alternatives && open.alternatives.length > 0 && (risky || !asked) && (
         <section aria-label={t("confirm.alternatives")} className={classes.alternatives}>
           <h3 className={classes.heading}>{t("confirm.alternatives")}</h3>
@@ -88,16 +91,61 @@ export function SheetEnd({ open, results, send, actions, acceptance, ready, lock
         </section>
       )}
       {!send.outdated && children}
-      {demanded && !send.outdated && (
-        <TextInput
-          label={t("confirm.typeName", { name: open.typed })}
-          value={typed}
-          onChange={(event) => setTyped(event.currentTarget.value)}
-          autoComplete="off"
-          spellCheck={false}
-          data-autofocus
-        />
-      )}
+      <DialogFooter
+        confirmation={
+          demanded && !send.outdated
+            ? {
+                label: t("confirm.typeName", { name: open.typed }),
+                value: typed,
+                onChange: (event) => setTyped(event.currentTarget.value),
+                "data-autofocus": true,
+              }
+            : undefined
+        }
+        obstacle={obstacle()}
+        remark={faultyLabels.length > 0 && t("obstacle.fields", { fields: faultyLabels.join(", ") })}
+        cancel={{ label: open.keep ?? t("cancel"), run: closeSheet }}
+        submit={{
+          label: open.button,
+          color: open.danger || risky || isRisky(warnings.list) ? "red" : undefined,
+          loading: send.isPending,
+        }}
+      >
+        {send.outdated && (
+          <Scrollable>
+            <OutdatedNote
+              outdated={send.outdated}
+              fields={open.kind === "form" ? open.fields : undefined}
+              onAccept={send.accept}
+            />
+          </Scrollable>
+        )}
+        {checks && isRisky(list) && <Scrollable>{checks}</Scrollable>}
+        {risks.length > 0 && !send.outdated && <Risks {...acceptance} />}
+        <Refusal send={send} showsRisks={risks.length > 0} fields={fields} />
+      </DialogFooter>
+    </>
+  );
+}
+
+/** Lets a long note in the footer scroll by itself, also with the keyboard. */
+function Scrollable({ children }: { children: ReactNode }) {
+  return (
+    // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex
+    <div className={classes.scrollable} tabIndex={0}>
+      {children}
+    </div>
+  );
+}
+
+/** Says why the server has refused the call, unless a field says so. */
+function Refusal({ send, showsRisks, fields }: Pick<Props, "send" | "fields"> & { showsRisks: boolean }) {
+  const { t } = useTranslation();
+  const lacking = isLacking(send.error) ? send.error : null;
+  const forRisks = showsRisks && risksOf(send.error).length > 0;
+  const shownAtField = !forRisks && Object.keys(send.error?.errors ?? {}).some((name) => fields?.has(name));
+  return (
+    <>
       {lacking && <NeedsNote problem={lacking} />}
       {((send.error && !lacking) || send.accepted) && !shownAtField && (
         <Alert color="red" variant="light" role="alert">
@@ -107,20 +155,6 @@ export function SheetEnd({ open, results, send, actions, acceptance, ready, lock
           {send.accepted && <div>{t("confirm.accepted", send.accepted)}</div>}
         </Alert>
       )}
-      <Group justify="flex-end" className={classes.buttons}>
-        <Button variant="default" onClick={closeSheet}>
-          {open.keep ?? t("cancel")}
-        </Button>
-        <Button
-          type="submit"
-          color={open.danger || risky || isRisky(warnings.list) ? "red" : undefined}
-          loading={send.isPending}
-          disabled={!may || lockedBy !== undefined}
-          aria-describedby={lockedBy}
-        >
-          {open.button}
-        </Button>
-      </Group>
     </>
   );
 }

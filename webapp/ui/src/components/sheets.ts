@@ -36,6 +36,8 @@ interface Common {
   /** Replaces "Cancel" where that would be ambiguous. */
   keep?: string;
   danger?: boolean;
+  /** `xl` leaves room for a table. */
+  size?: "lg" | "xl";
   /** Run while the sheet is open; a failed check requires `typed` to be entered. */
   checks?: (signal: AbortSignal) => Promise<Check[]>;
   /** Fsid of the cluster whose data the actions move; the impact is shown with the checks. */
@@ -155,7 +157,7 @@ export interface BulkItem {
 export type BulkCheck = Check & { confirm?: string };
 
 /** The same action on several objects. The dialog stays open, and shows the outcome for each. */
-export interface Bulk extends Pick<Common, "title" | "text" | "button" | "danger" | "returnTo"> {
+export interface Bulk extends Pick<Common, "title" | "text" | "button" | "danger" | "size" | "returnTo"> {
   kind: "bulk";
   items: BulkItem[];
   /** The label of a text that all objects get, such as the name of their snapshots. */

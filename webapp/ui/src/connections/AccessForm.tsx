@@ -4,6 +4,7 @@ import { useTranslation } from "react-i18next";
 import { ApiProblem } from "@/api/problem";
 import { isRookExport } from "@/api/rookExport";
 import { Outdated } from "@/api/seen";
+import { DialogFooter } from "@/components/DialogFooter";
 import { Hint } from "@/components/Hint";
 import { problemText } from "@/components/problemText";
 import { refusalText } from "@/components/useSend";
@@ -24,6 +25,7 @@ interface Props {
   present?: ConnectionRow;
   button: string;
   send: (given: Given) => Promise<void>;
+  /** Given where the form is in a dialog. */
   onCancel?: () => void;
 }
 
@@ -93,9 +95,16 @@ export function AccessForm({ present, button, send, onCancel }: Props) {
       {fault?.field === name && fix}
     </div>
   );
+  const refusal = fault && !fault.field && (
+    <Alert color="red" variant="light" role="alert">
+      {said}
+      {fix}
+    </Alert>
+  );
+  const remark = t(busy ? "form.trying" : "form.stored");
   return (
     // With the default method, a submit that no script prevents would put the key into the address.
-    <form ref={form} method="post" onSubmit={(event) => void submit(event)} noValidate className={classes.fields}>
+    <form ref={form} method="post" onSubmit={(event) => void submit(event)} noValidate className="calamari-stack">
       <div>
         <SegmentedControl
           size="xs"
@@ -124,25 +133,27 @@ export function AccessForm({ present, button, send, onCancel }: Props) {
         <TextInput {...props("user")} defaultValue={present?.user} placeholder={DEFAULT_USER} />
         <TextInput {...props("name")} defaultValue={present?.name} />
       </div>
-      {fault && !fault.field && (
-        <Alert color="red" variant="light" role="alert">
-          {said}
-          {fix}
-        </Alert>
+      {onCancel ? (
+        <DialogFooter
+          remark={remark}
+          cancel={{ label: common("cancel"), run: onCancel }}
+          submit={{ label: button, loading: busy }}
+        >
+          {refusal}
+        </DialogFooter>
+      ) : (
+        <>
+          {refusal}
+          <Group justify="flex-end">
+            <Hint role="status" flex="1 1 14rem">
+              {remark}
+            </Hint>
+            <Button type="submit" loading={busy}>
+              {button}
+            </Button>
+          </Group>
+        </>
       )}
-      <Group justify="flex-end">
-        <Hint role="status" flex="1 1 14rem">
-          {t(busy ? "form.trying" : "form.stored")}
-        </Hint>
-        {onCancel && (
-          <Button variant="default" onClick={onCancel}>
-            {common("cancel")}
-          </Button>
-        )}
-        <Button type="submit" loading={busy}>
-          {button}
-        </Button>
-      </Group>
     </form>
   );
 }

@@ -53,7 +53,7 @@ export function KeyDialog({ fsid, user, onClose, returnTo, children }: Props) {
         {children}
         <Group justify="flex-end">
           {!shown && (
-            <Button variant="default" disabled={isPending} onClick={() => mutate(setShown)}>
+            <Button variant="default" loading={isPending} onClick={() => mutate(setShown)}>
               {t("key.show")}
             </Button>
           )}
