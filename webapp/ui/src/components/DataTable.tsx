@@ -27,6 +27,8 @@ export interface Column<T> extends SortableColumn<T> {
   cell: (row: T) => ReactNode;
   /** Numbers stand on the right. */
   end?: boolean;
+  /** It holds sentences, and gets most of the table's width. */
+  wide?: boolean;
   /** The title is for screen readers only. */
   titleHidden?: boolean;
   /** Left out where the screen is narrow. */
@@ -350,6 +352,7 @@ function Heading<T>({ column, order, sortable, onSort }: HeadingProps<T>) {
     <th
       scope="col"
       aria-sort={sortable ? (sorting ?? "none") : undefined}
+      data-wide={column.wide || undefined}
       data-end={column.end || undefined}
       data-optional={column.optional || undefined}
     >

@@ -1,4 +1,5 @@
 import { Alert } from "@mantine/core";
+import { lazy, Suspense } from "react";
 import { useTranslation } from "react-i18next";
 import { useIsConnected } from "@/api/clusters";
 import { PageLink } from "@/app/links";
@@ -6,6 +7,8 @@ import { useFormat } from "@/format/useFormat";
 import { useNow } from "@/format/useNow";
 import { Icon } from "@/icons";
 import { useLive } from "@/api/live";
+
+const PlansOfLostCluster = lazy(() => import("./PlansOfLostCluster"));
 
 /** Shown on every page of a cluster that is out of contact. `plain` leaves out the frame. */
 export function StaleBanner({ fsid, plain }: { fsid: string; plain?: boolean }) {
@@ -24,6 +27,9 @@ export function StaleBanner({ fsid, plain }: { fsid: string; plain?: boolean }) 
           {t("connection.show")}
         </PageLink>
       )}
+      <Suspense fallback={null}>
+        <PlansOfLostCluster fsid={fsid} />
+      </Suspense>
     </div>
   );
   if (plain) return text;

@@ -32,6 +32,14 @@ export function formatFull(time: string | number): string {
   return new Date(at.getTime() - at.getTimezoneOffset() * 60_000).toISOString().slice(0, 19).replace("T", " ");
 }
 
+/** Returns `2027-01-31 14:05:09 UTC+01:00`, for a time that stands beside the server's sentences, which use UTC. */
+export function formatZoned(time: string | number): string {
+  const minutes = -new Date(time).getTimezoneOffset();
+  if (minutes === 0) return `${formatFull(time)} UTC`;
+  const offset = new Date(Math.abs(minutes) * 60_000).toISOString().slice(11, 16);
+  return `${formatFull(time)} UTC${minutes > 0 ? "+" : "-"}${offset}`;
+}
+
 export function formatDay(time: string | number): string {
   return formatFull(time).slice(0, 10);
 }

@@ -1,6 +1,6 @@
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
-import { formatDay, formatDuration, formatFull, formatMoment, secondsSince } from "./age";
+import { formatDay, formatDuration, formatFull, formatMoment, formatZoned, secondsSince } from "./age";
 import { formatBytes, formatRate } from "./bytes";
 import { formatNumber, formatPercent } from "./numbers";
 
@@ -22,6 +22,7 @@ export function useFormat() {
       age: (time: string | number, now: number) => formatDuration(secondsSince(time, now), locale),
       moment: formatMoment,
       full: formatFull,
+      zoned: formatZoned,
       day: formatDay,
     }),
     [locale],

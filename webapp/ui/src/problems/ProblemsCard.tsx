@@ -3,6 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { queries } from "@/api/queries";
+import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
 import { LOOK } from "@/components/eventLook";
@@ -65,7 +66,7 @@ function useColumns(): Column<ProblemRow>[] {
 }
 
 function Problem({ row }: { row: ProblemRow }) {
-  const { t } = useTranslation("problems");
+  const { t } = useTranslation(["problems", "common"]);
   return (
     <div className={classes.text}>
       <AddressLink address={row.page}>{row.title}</AddressLink>
@@ -73,6 +74,11 @@ function Problem({ row }: { row: ProblemRow }) {
         <Hint key={line}>{line}</Hint>
       ))}
       <Group gap="0 1rem">
+        {row.recovery_plans.map((plan) => (
+          <PageLink key={plan} page="recovery" id={plan}>
+            {t("openPlan", { ns: "common", plan })}
+          </PageLink>
+        ))}
         {row.planned !== null && (
           <StateMark tone="info" wrap>
             {t("mark.planned", { work: row.planned })}

@@ -7,8 +7,8 @@ import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { type Column, DataTable, plainColumn } from "@/components/DataTable";
 import { Moment } from "@/components/Moment";
-import { OperationMark } from "./cells";
-import { clustersOf, type Context, type Operation, operationsQuery, type Plan, type Step } from "./data";
+import { NextStep, OperationMark } from "./cells";
+import { clustersOf, type Context, isInterrupted, type Operation, operationsQuery, type Plan, type Step } from "./data";
 import { cancelOperation, resumeOperation } from "./operationSheets";
 import { StepsTable } from "./StepsTable";
 
@@ -53,10 +53,11 @@ export function OpenOperationCard({ context, plan, operation }: Props & { operat
             <Text size="sm" role="status" className="calamari-break">
               {operation.status}
             </Text>
+            {!isInterrupted(plan, operation) && <NextStep plan={plan} />}
             {steps.length > 0 && (
               <>
                 <Progress value={(100 * finished.length) / steps.length} aria-label={t("progress")} />
-                <StepsTable steps={steps} caption={t("openSteps")} />
+                <StepsTable steps={steps} kind={operation.kind} caption={t("openSteps")} />
               </>
             )}
           </div>
@@ -88,7 +89,7 @@ export function OperationsTab({ context, plan }: Props) {
       </Card>
       {chosen && chosen.images.length > 0 && (
         <Card title={chosen.headline} summary={<Moment time={chosen.started_at} className="calamari-quiet" />}>
-          <StepsTable steps={chosen.images} caption={t("pastSteps")} />
+          <StepsTable steps={chosen.images} kind={chosen.kind} caption={t("pastSteps")} />
         </Card>
       )}
     </div>

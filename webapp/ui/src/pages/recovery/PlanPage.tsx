@@ -7,9 +7,10 @@ import { ObjectGate } from "@/components/ObjectGate";
 import { Page } from "@/components/Page";
 import { RowMenu } from "@/components/RowMenu";
 import { type Tab, TabbedView } from "@/components/TabbedView";
-import { Readiness } from "./cells";
-import { type Context, openOperationOf, type Plan, planQuery, useRecoveryContext } from "./data";
+import { ContactLoss, LostMark, Readiness } from "./cells";
+import { type Context, nameOf, openOperationOf, type Plan, planQuery, useRecoveryContext } from "./data";
 import { ImagesTab } from "./ImagesTab";
+import { LostSiteCard } from "./LostSite";
 import { OpenOperationCard, OperationsTab } from "./Operations";
 import { operationActions } from "./operationSheets";
 import { planActions } from "./planSheets";
@@ -22,13 +23,11 @@ export default function PlanPage() {
   const query = useQuery(planQuery(id));
   const isGone = isNotFound(query.error);
   const plan = isGone ? undefined : query.data?.data;
-  const verdict = plan && query.error ? { state: "unknown" as const, reason: query.error.message } : plan?.verdict;
   return (
     <Page
       page="recovery"
       object={id}
-      summary={verdict && <Readiness verdict={verdict} strong />}
-      lead={verdict && <span className="calamari-break">{verdict.reason || context.t("readyText")}</span>}
+      {...(plan && headOf(context, plan, query.error))}
       actions={plan && <Actions context={context} plan={plan} />}
     >
       <ObjectGate page="recovery" name={id} query={isGone ? { isPending: false, error: null } : query} found={plan}>
@@ -36,6 +35,21 @@ export default function PlanPage() {
       </ObjectGate>
     </Page>
   );
+}
+
+/** Returns what stands beside and below the title. `error` is that of the last attempt to read the plan. */
+function headOf({ t }: Context, plan: Plan, error: Error | null) {
+  if (plan.lost_cluster && !error) {
+    return {
+      summary: <LostMark plan={plan} lost={plan.lost_cluster} strong />,
+      lead: <ContactLoss cluster={nameOf(plan, plan.lost_cluster)} time={plan.contact_lost_at} />,
+    };
+  }
+  const verdict = error ? { state: "unknown" as const, reason: error.message } : plan.verdict;
+  return {
+    summary: <Readiness verdict={verdict} strong />,
+    lead: <span className="calamari-break">{verdict.reason || t("readyText")}</span>,
+  };
 }
 
 function Actions({ context, plan }: { context: Context; plan: Plan }) {
@@ -66,6 +80,7 @@ function Parts({ context, plan, query }: { context: Context; plan: Plan; query: 
   ];
   return (
     <div className="calamari-stack">
+      {!query.error && <LostSiteCard context={context} plan={plan} />}
       {operation && <OpenOperationCard context={context} plan={plan} operation={operation} />}
       <TabbedView label={plan.id} tabs={tabs} />
     </div>

@@ -1,7 +1,6 @@
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 import { action } from "@/api/action";
 import { keys } from "@/api/keys";
-import type { Verdict } from "@/api/types";
 import { PageLink } from "@/app/links";
 import { Ago } from "@/components/Ago";
 import { CardButton } from "@/components/buttons";
@@ -11,11 +10,11 @@ import { type Column, DataTable } from "@/components/DataTable";
 import { Facts } from "@/components/Facts";
 import { Hint } from "@/components/Hint";
 import { toasts } from "@/components/toasts";
-import { VerdictMark } from "@/components/VerdictMark";
 import { AgeAtMost, Direction, OperationMark, Reason } from "./cells";
 import type { Context, Plan } from "./data";
 import classes from "./Recovery.module.css";
 
+type Check = Plan["checks"][number];
 type WatchedCopy = Plan["zone_copies"][number];
 
 const URGENCY = { ok: 0, unknown: 1, warning: 2, error: 3 };
@@ -61,24 +60,44 @@ function CheckButton({ context: { t }, plan: { id } }: Props) {
 function Checks({ context: { t }, plan }: Props) {
   if (plan.checks.length === 0) return <Hint>{t("checks.none")}</Hint>;
   const checks = plan.checks.toSorted((left, right) => URGENCY[right.verdict.state] - URGENCY[left.verdict.state]);
-  // A lost cluster makes most checks unknown for the same long reason, which is shown once.
-  const isRepeated = (verdict: Verdict) =>
-    verdict.state === "unknown" && checks.find((check) => check.verdict.reason === verdict.reason)?.verdict !== verdict;
   return (
     <dl className={classes.checks}>
-      {checks.map(({ name, verdict, commands = [] }) => (
-        <div key={name} data-check={name}>
-          <dt>{t(`check.${name}`)}</dt>
-          <dd>
-            {isRepeated(verdict) ? <VerdictMark verdict={verdict} brief /> : <Reason verdict={verdict} />}
-            {commands.length > 0 && (
-              <CodeBlock text={commands.join("\n")} label={t("checks.commands", { check: t(`check.${name}`) })} wrap />
-            )}
-          </dd>
-        </div>
-      ))}
+      {groupRepeated(checks).map(([first, ...others]) => {
+        const { name, verdict, commands = [] } = first!;
+        return (
+          <div key={name} data-check={name}>
+            <dt>{t(`check.${name}`)}</dt>
+            <dd>
+              <Reason verdict={verdict} />
+              {others.length > 0 && (
+                <Hint>
+                  {t("checks.alsoUnknown", { checks: others.map((other) => t(`check.${other.name}`)).join(", ") })}
+                </Hint>
+              )}
+              {commands.length > 0 && (
+                <CodeBlock
+                  text={commands.join("\n")}
+                  label={t("checks.commands", { check: t(`check.${name}`) })}
+                  wrap
+                />
+              )}
+            </dd>
+          </div>
+        );
+      })}
     </dl>
   );
+}
+
+/** Groups the checks that are unknown for the same reason, as most are when a cluster is lost. */
+function groupRepeated(checks: readonly Check[]): Check[][] {
+  const groups = new Map<string, Check[]>();
+  for (const check of checks) {
+    const isOnlyUnknown = check.verdict.state === "unknown" && !check.commands?.length;
+    const key = isOnlyUnknown ? check.verdict.reason : check.name;
+    groups.set(key, [...(groups.get(key) ?? []), check]);
+  }
+  return [...groups.values()];
 }
 
 function StateCard({ context: { t, format }, plan }: Props) {

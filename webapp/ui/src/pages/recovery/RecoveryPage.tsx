@@ -1,5 +1,6 @@
 import { useQuery } from "@tanstack/react-query";
 import { Navigate } from "@tanstack/react-router";
+import { plansQuery } from "@/api/recoveryPlans";
 import { PageLink } from "@/app/links";
 import { pageHref } from "@/app/pages";
 import { text, useUrlState } from "@/app/urlState";
@@ -9,8 +10,8 @@ import { Card } from "@/components/Card";
 import { Cut } from "@/components/Cut";
 import { type Column, DataTable, numberColumn } from "@/components/DataTable";
 import { Page } from "@/components/Page";
-import { AgeAtMost, Direction, OperationMark, Readiness } from "./cells";
-import { type Context, nameOf, openOperationOf, type Plan, plansQuery, useRecoveryContext } from "./data";
+import { AgeAtMost, ContactLoss, Direction, LostMark, OperationMark, Readiness, Reason } from "./cells";
+import { type Context, nameOf, openOperationOf, type Plan, useRecoveryContext } from "./data";
 import { createPlan, planActions } from "./planSheets";
 import { page } from "./route";
 
@@ -100,8 +101,20 @@ function PlanState({ plan }: { plan: Plan }) {
   const operation = openOperationOf(plan);
   return (
     <div className="calamari-break">
-      <Readiness verdict={plan.verdict} />
-      <div className="calamari-quiet">{plan.verdict.reason}</div>
+      {plan.lost_cluster ? (
+        <>
+          <LostMark plan={plan} lost={plan.lost_cluster} />
+          <div className="calamari-quiet">
+            <ContactLoss cluster={nameOf(plan, plan.lost_cluster)} time={plan.contact_lost_at} />
+          </div>
+          <Reason verdict={plan.takeover} />
+        </>
+      ) : (
+        <>
+          <Readiness verdict={plan.verdict} />
+          <div className="calamari-quiet">{plan.verdict.reason}</div>
+        </>
+      )}
       {operation && (
         <div>
           <OperationMark operation={operation} /> {operation.headline}

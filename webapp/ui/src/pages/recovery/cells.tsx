@@ -1,3 +1,4 @@
+import { Text } from "@mantine/core";
 import { useTranslation } from "react-i18next";
 import type { Verdict } from "@/api/types";
 import { type Look, StateMark } from "@/components/StateMark";
@@ -45,11 +46,44 @@ export function Readiness({ verdict, strong }: { verdict: Verdict; strong?: bool
   );
 }
 
+/** Names the lost cluster. It stands for the plan's verdict, which is unknown without both clusters. */
+export function LostMark({ plan, lost, strong }: { plan: Plan; lost: string; strong?: boolean }) {
+  const { t } = useTranslation("recovery");
+  return (
+    <span data-verdict="unknown" title={plan.verdict.reason}>
+      <StateMark tone="err" icon="critical" strong={strong}>
+        {t("lost.mark", { cluster: nameOf(plan, lost) })}
+      </StateMark>
+    </span>
+  );
+}
+
+/** Says when the contact with a cluster was lost. */
+export function ContactLoss({ cluster, time }: { cluster: string; time: string | null }) {
+  const { t } = useTranslation("recovery");
+  const format = useFormat();
+  const now = useNow();
+  if (!time) return t("lost.atUnknownTime", { cluster });
+  return t("lost.at", { cluster, time: format.zoned(time), age: format.age(time, now) });
+}
+
+export function NextStep({ plan }: { plan: Plan }) {
+  const { t } = useTranslation("recovery");
+  if (!plan.next_step) return null;
+  return (
+    <Text className="calamari-break" data-testid="next-step">
+      <strong>{t("lost.nextStepLabel")}</strong> {plan.next_step}
+    </Text>
+  );
+}
+
 /** Shows a verdict's reason as a sentence. Its icon tells the state. */
-export function Reason({ verdict }: { verdict: Verdict }) {
+export function Reason({ verdict, strong }: { verdict: Verdict; strong?: boolean }) {
   return (
     <span className="calamari-break">
-      <VerdictMark verdict={verdict}>{verdict.reason || undefined}</VerdictMark>
+      <VerdictMark verdict={verdict} strong={strong}>
+        {verdict.reason || undefined}
+      </VerdictMark>
     </span>
   );
 }

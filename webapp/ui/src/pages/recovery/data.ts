@@ -5,6 +5,7 @@ import { useTranslation } from "react-i18next";
 import { keys } from "@/api/keys";
 import { queries } from "@/api/queries";
 import { read, type Row } from "@/api/read";
+import { PLAN_POLL_INTERVAL_MS } from "@/api/recoveryPlans";
 import type { components } from "@/api/schema";
 import { pageHref } from "@/app/pages";
 import { type Permission, useCan, useIsLimited } from "@/components/useCan";
@@ -19,24 +20,18 @@ export type Preview = components["schemas"]["RecoveryPreview"];
 export type Move = "switch" | "failover" | "failback";
 export type Context = ReturnType<typeof useRecoveryContext>;
 
-/** The stream says nothing when a verdict becomes unknown by its age alone. */
-const POLL_INTERVAL_MS = 60_000;
-
-export const plansQuery = () =>
-  read("/api/v2/recovery_plan", { key: [...keys.recovery(), "list"], every: POLL_INTERVAL_MS });
-
 export const planQuery = (id: string) =>
   read("/api/v2/recovery_plan/{id}", {
     params: { id },
     key: [...keys.recovery(), "plan", id],
-    every: POLL_INTERVAL_MS,
+    every: PLAN_POLL_INTERVAL_MS,
   });
 
 export const imagesQuery = (id: string) =>
   read("/api/v2/recovery_plan/{id}/images", {
     params: { id },
     key: [...keys.recovery(), "images", id],
-    every: POLL_INTERVAL_MS,
+    every: PLAN_POLL_INTERVAL_MS,
   });
 
 export const operationsQuery = (id: string) =>
@@ -74,6 +69,17 @@ export const otherThan = (plan: Plan, fsid: string) => (fsid === plan.primary ? 
 
 export const openOperationOf = ({ operation }: Plan) => (operation?.ended_at === null ? operation : undefined);
 
+/** Whether the loss of a cluster has become more urgent than this open operation. */
+export const isInterrupted = (plan: Plan, open: Operation) => plan.lost_cluster !== null && open.kind !== "failover";
+
+/** Returns the latest operation if that is a failover whose consequences the operator still has to deal with. */
+export function endedFailoverOf({ operation, lost_cluster: lost, next_step: nextStep }: Plan): Operation | undefined {
+  if (operation?.kind !== "failover" || operation.state !== "complete") return undefined;
+  // The cluster that took over may be the next to be lost.
+  if (operation.to === lost) return undefined;
+  return lost || nextStep ? operation : undefined;
+}
+
 /** Returns the cluster that a move goes to, unless the operator chooses the other. */
 export function defaultTarget(
   move: Move,
@@ -82,6 +88,7 @@ export function defaultTarget(
   clusters: readonly { id: string; stale: boolean }[],
 ): string {
   if (move === "failback") return plan.primary;
+  if (move === "failover" && plan.lost_cluster) return plan.takeover_by;
   const answering = clusters.filter(({ id, stale }) => !stale && clustersOf(plan).includes(id));
   if (move === "failover" && answering.length === 1) return answering[0]!.id;
   const standby = otherThan(plan, plan.active);

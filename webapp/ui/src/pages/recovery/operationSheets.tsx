@@ -6,6 +6,7 @@ import { applicable, type RowAction } from "@/components/RowMenu";
 import { type Check, type Focus, openForm, openSheet } from "@/components/sheets";
 import { writeBytes } from "@/format/bytes";
 import { Store, useStore } from "@/store";
+import { ContactLoss } from "./cells";
 import {
   clustersOf,
   type Context,
@@ -19,7 +20,7 @@ import {
   type Preview,
 } from "./data";
 import classes from "./Recovery.module.css";
-import { StepsTable } from "./StepsTable";
+import { PreviewTable } from "./StepsTable";
 
 const refresh = [keys.recovery(), keys.work()];
 
@@ -27,7 +28,8 @@ const refresh = [keys.recovery(), keys.work()];
 export function operationActions(context: Context, plan: Plan, images: readonly PlanImage[] = []): RowAction[] {
   const { t, may, can, clusters } = context;
   if (plan.namespaces.length === 0) return [];
-  const hasBoth = may("update", clustersOf(plan));
+  // All but a failover need both clusters.
+  const hasBoth = may("update", clustersOf(plan)) && !plan.lost_cluster;
   const move = (kind: Move) => (from: Focus) =>
     openMove(context, { plan, kind, images, to: defaultTarget(kind, plan, images, clusters), returnTo: from });
   return applicable([
@@ -114,6 +116,7 @@ function openMove(context: Context, move: WantedMove): void {
     title: count > 0 ? t(`${kind}.titleOfSome`, { ...names, count }) : t(`${kind}.title`, names),
     text: <MovePreview context={context} move={move} shown={shown} />,
     button: t(`${kind}.label`),
+    size: "xl",
     checks,
     danger: kind !== "switch",
     typed: plan.id,
@@ -131,14 +134,24 @@ function summaryOf({ t }: Context, { images, risks }: Preview, to: string): Chec
 }
 
 function MovePreview({ context, move, shown }: { context: Context; move: WantedMove; shown: Store<Preview | null> }) {
-  const { t, may } = context;
+  const { t, may, clusters } = context;
   const { plan, kind, to } = move;
   const preview = useStore(shown);
   const other = otherThan(plan, to);
+  const isOtherLost = other === plan.lost_cluster || clusters.some(({ id, stale }) => id === other && stale);
   return (
     <div className="calamari-stack">
-      <div>{t(`${kind}.text`, { from: nameOf(plan, other), to: nameOf(plan, to) })}</div>
-      {may("update", [other]) && (
+      <div>
+        {preview?.contact_lost_at && (
+          <div>
+            <strong>
+              <ContactLoss cluster={nameOf(plan, other)} time={preview.contact_lost_at} />
+            </strong>
+          </div>
+        )}
+        {t(`${kind}.text`, { from: nameOf(plan, other), to: nameOf(plan, to) })}
+      </div>
+      {!isOtherLost && may("update", [other]) && (
         <Button
           size="compact-sm"
           variant="default"
@@ -148,7 +161,7 @@ function MovePreview({ context, move, shown }: { context: Context; move: WantedM
           {t("move.reverse", { to: nameOf(plan, other) })}
         </Button>
       )}
-      {preview && <StepsTable steps={preview.images} caption={t("move.preview")} isPreview />}
+      {preview && <PreviewTable preview={preview} />}
     </div>
   );
 }
