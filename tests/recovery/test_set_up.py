@@ -288,7 +288,13 @@ def test_the_checkup_finds_a_mirrored_clone_and_copies_that_are_deleted_at_once(
     plan.server.wait_for(lambda: not findings(munich, "copies_deleted_at_once"), 150, 2)
 
 
-def test_no_check_is_ok_while_a_cluster_is_lost(plan):
+def test_no_check_vouches_for_a_cluster_that_is_lost(plan):
     plan.munich.lose()
+    plan.server.wait_for(lambda: plan.get()["lost_cluster"] == plan.munich.fsid, 120, 1)
     verdicts = plan.check()
-    assert {verdicts[name]["state"] for name in PREREQUISITES} == {"unknown"}, verdicts
+    assert {verdicts[name]["state"] for name in ("contact", "peering")} == {"unknown"}, verdicts
+    reasons = [
+        verdicts[name]["reason"] for name in PREREQUISITES if verdicts[name]["state"] == "ok"
+    ]
+    assert reasons
+    assert all("in berlin" in reason for reason in reasons), reasons
