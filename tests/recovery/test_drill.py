@@ -85,4 +85,18 @@ def test_a_resync_repairs_the_copy_and_drills_with_a_small_budget_cover_it_in_tu
         "It is equal from 0 MiB to 8 MiB",
         "It is equal from 8 MiB to 12 MiB",
     ]
+    assert "Drills have compared 94.8 % of 78 MiB" in rows[0]["status"]
+    assert rows[1]["status"].endswith("Drills have compared 100 % of 78 MiB")
     assert not [row for row in plan.get("/images") if "discarded" in row["id"]]
+
+
+def test_the_verdict_names_the_images_that_no_drill_has_compared(plan):
+    new = f"{POOL}/new"
+    mirrored_images(plan.berlin, plan.munich, [new])
+    changed = plan.server.admin.patch(f"recovery_plan/{plan.name}", {"excluded": [CLONE]})
+    assert changed.status_code == 200, changed
+    verdict = plan.check()["drill"]
+    assert verdict["state"] == "warning"
+    assert verdict["reason"].endswith(f"98.5 % of 71 MiB, and nothing of 1 image: {new}")
+    plan.run("drill", images=[new])
+    assert plan.check()["drill"]["state"] == "ok"

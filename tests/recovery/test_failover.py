@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import subprocess
 import time
 
 import pytest
@@ -11,6 +12,7 @@ from tests.fixtures.two_sites import POOL, peer, two_sites
 
 from .history import epoch
 from .plans import Plan
+from .site_loss import Client
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
 
@@ -76,7 +78,7 @@ def test_a_site_is_lost_in_the_middle_of_a_copy(new_path):
             site.ceph.ceph("osd", "pool", "create", "data", "1")
             site.rbd("pool", "init", "data")
         for spec in SPECS:
-            berlin.rbd("create", "--size=1M", "--data-pool=data", spec)
+            berlin.rbd("create", "--size=1M", "--data-pool=data", "--image-feature=layering", spec)
         once(berlin, "write", SPECS, 0)
         once(berlin, "mirror", SPECS)
         wait_for_copies(berlin, munich, SPECS)
@@ -91,6 +93,10 @@ def test_a_site_is_lost_in_the_middle_of_a_copy(new_path):
         berlin.server.wait_for(lambda: half_copied() == SPECS, 60, 1)
         berlin.lose()
         berlin.server.wait_for(lambda: plan.check()["contact"]["state"] != "ok", 120, 2)
+        # This stands for a build of rbd-mirror that writes into its incomplete snapshot
+        first_object = munich.rbd_json("info", SPECS[0])["block_name_prefix"] + "." + 16 * "0"
+        put = ["rados", "-c", str(munich.ceph.conf), "-p", "data", "put", first_object, "-"]
+        subprocess.run([*put, "--offset=1024"], input=b"2", check=True)
 
         assert plan.run("failover", 120, accept_risks=["writes_lost"])["state"] == "complete"
         assert set(once(munich, "is_primary", SPECS).values()) == {True}
@@ -100,3 +106,23 @@ def test_a_site_is_lost_in_the_middle_of_a_copy(new_path):
         berlin.ceph.ceph("osd", "pool", "set", "data", "min_size", "1")
         berlin.start_mirror()
         mirrored_images(berlin, munich, [f"{POOL}/later"])
+
+
+def test_the_checkup_warns_of_cephs_promotion_and_a_size_without_its_data_is_taken_back(new_path):
+    spec = SPECS[0]
+    with two_sites(new_path("sites")) as (berlin, munich), Client(munich) as client:
+        peer(berlin, munich)
+        mirrored_images(berlin, munich, [spec], 8 << 20)
+        once(berlin, "write", [spec], 12_000)
+        wait_for_copies(berlin, munich, [spec])
+        mirrored_images(berlin, munich, SPECS[1:2])  # a new copy makes the checkup look again
+        path = munich.path("finding?check=forced_promotion_loses_more")
+        (finding,) = munich.server.wait_for(lambda: munich.server.admin.rows(path), 150, 2)
+        assert "lack their last interval" in str(finding)
+        plan = Plan.create(berlin, munich)
+        wanted = berlin.checksum(spec)
+        berlin.lose()
+        # This stands for a loss between two steps of rbd-mirror, which are milliseconds apart
+        client("call_class", spec.removeprefix(f"{POOL}/"), ["set_size", 1 << 20])
+        assert plan.run("failover", accept_risks=["writes_lost"])["state"] == "complete"
+        assert munich.checksum(spec) == wanted

@@ -221,7 +221,7 @@ class RbdMirrorLoss(msgspec.Struct):
     copy_time: Time | None
     """The copy has all writes before this time; null: not known"""
     seconds: int | None
-    """The age of the copy. Newer writes are lost, and more if a copy was interrupted. null: not known"""
+    """The age of the copy. Newer writes are lost. null: not known"""
     message: str
 
 

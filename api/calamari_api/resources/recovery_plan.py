@@ -128,9 +128,10 @@ class RecoveryStepRow(msgspec.Struct, kw_only=True):
     stage: Annotated[str, one_of(*map(str, Stage))]
     status: str
     lost_since: Time | None = None
-    """A failover loses the writes since then, and more if a copy was interrupted. null: none, or see `status`"""
+    """A failover loses the writes since then. null: none, or see `status`"""
     kept_as: str | None = None
-    """The image that has what a failback has discarded"""
+    """The image that has what a failback has discarded, or the snapshot in which a failover has
+    kept an interrupted copy"""
 
 
 class RecoveryOperationRow(msgspec.Struct, kw_only=True):

@@ -229,6 +229,8 @@ class MirroredImages:
     copies: int
     """How many images are copies of another cluster's primaries."""
     gap: str = ""
+    snapshot_content: str = ""
+    """What the complete mirror snapshots of the copies hold. Empty: no copy is made by snapshots."""
 
 
 @dataclass(frozen=True)

@@ -26,7 +26,7 @@ from ..storage.cephx import sessions
 from ..storage.nfs import exposure
 from ..storage.nfs import inventory as nfs
 from ..storage.rbd import cache as image_cache
-from ..storage.rbd import mirror_copies
+from ..storage.rbd import mirror_content, mirror_copies
 from ..storage.rbd.cache import rbd_pools
 from ..storage.rbd.specs import Spec
 from ..storage.s3 import buckets
@@ -278,7 +278,9 @@ def _mirrored_images(view: ClusterView) -> facts.MirroredImages:
     if survey.unread:
         gap = "Some RBD images cannot be read: the key may lack the OSD caps to list them"
     copies = sum(not copy.primary for copy in survey.images)
-    return facts.MirroredImages(sorted(clones), copies, gap)
+    by_snapshots = [copy for copy in survey.images if copy.mode == "snapshot" and not copy.primary]
+    content = mirror_content.content_at_rest(view, pools, by_snapshots) if by_snapshots else ""
+    return facts.MirroredImages(sorted(clones), copies, gap, content)
 
 
 def _mirrored_roles(view: ClusterView) -> Hashable:

@@ -16,15 +16,16 @@ from calamari_api.resources.recovery_plan import Stage
 
 from ..errors import CalamariError, listed
 from ..requests.plan import Plan
+from ..storage.rbd.mirror_batches import Entry
 from ..storage.rbd.mirror_copies import Copy, DrillSnapshot
 from ..storage.rbd.mirror_pairs import has_own_writes, is_whole
 from ..storage.rbd.mirror_sites import Site
+from .drill_verdict import coverage, describe_difference
 from .operation import Turn
-from .plan import Verified
+from .plan import BLOCK, Verified
 from .reading import PlanImage, Reading
-from .run import Entry, Run, change_many, count_images, read_many
+from .run import Run, change_many, count_images, read_many
 
-BLOCK = 4 << 20
 STEP_BYTES = 512 << 20
 """One pass reads this much in each cluster."""
 AT_ONCE = 25
@@ -223,8 +224,9 @@ class Drilling:
         ]
         differs_at = sorted({*unseen, *turn.differs_at})[:KEPT_DIFFERENCES]
         next_offset = differs_at[0] if differs_at else turn.end
+        compared_to = max(turn.end, former.compared_bytes if former else 0)
         plan.verified[turn.global_id] = Verified(
-            image.image_ids, time.time(), next_offset, differs_at
+            image.image_ids, time.time(), next_offset, differs_at, compared_to
         )
         plan.drilled_at = time.time()
         if turn.differs_at:
@@ -247,7 +249,7 @@ class Drilling:
         operation.status = ". ".join(sentences)
         has_snapshots = bool(operation.requests) or any(clean_up(self._reading))
         if not operation.open_turns and not has_snapshots:
-            operation.end(operation.status)
+            operation.end(f"{operation.status}. {coverage(self._reading)}")
 
 
 def _has_data_of(copy: Copy, snapshot: DrillSnapshot) -> bool:
@@ -256,8 +258,3 @@ def _has_data_of(copy: Copy, snapshot: DrillSnapshot) -> bool:
         return True
     later = [mark for mark in copy.marks if mark.id > snapshot.id]
     return not has_own_writes(copy) and any(mark.is_complete for mark in later)
-
-
-def describe_difference(offsets: Sequence[int]) -> str:
-    blocks = listed([f"{offset >> 20} MiB" for offset in offsets], 5)
-    return f"The copy differs from the primary in the blocks of {BLOCK >> 20} MiB at {blocks}"

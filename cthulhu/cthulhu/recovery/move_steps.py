@@ -37,6 +37,8 @@ def next_step(kind: Kind, reading: Reading, to: str, image: PlanImage | None) ->
         return Step(Stage.SKIPPED, image.left_out)
     target = reading.sites[to]
     pair = reading.pair_in(to, image)
+    if pair and pair.own.primary and pair.own.is_read_only and not _conflicts(kind, pair):
+        return Step(Stage.PROMOTING, "Its promotion was interrupted", Action.PROMOTE_TARGET)
     if pair and pair.own.primary and pair.own.is_scheduled is False and not _conflicts(kind, pair):
         return Step(Stage.PROMOTING, "It will get a mirror snapshot schedule", Action.SCHEDULE)
     if kind is Kind.FAILOVER:

@@ -11,6 +11,9 @@ from calamari_api.resources.recovery_plan import WatchedCopy
 from ..storage.rbd.specs import Spec, parse_namespace
 from ..work.table import Stored
 
+BLOCK = 4 << 20
+"""A drill compares checksums of so many bytes."""
+
 
 class Verified(msgspec.Struct, frozen=True):
     """What drills have found for one image."""
@@ -22,6 +25,12 @@ class Verified(msgspec.Struct, frozen=True):
     """Where the next drill begins, if the image is larger than what was left of the budget."""
     differs_at: list[int] = []
     """The offsets of blocks."""
+    compared_to: int = 0
+    """Drills have compared all before this offset. Formats before 13 have only `next_offset`."""
+
+    @property
+    def compared_bytes(self) -> int:
+        return max(self.compared_to, self.next_offset)
 
 
 class RecoveryPlan(Stored, kw_only=True):

@@ -2,27 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import Any
 from uuid import uuid4
 
-from calamari_agent.protocol.rbd import CHANGE_MANY, READ_MANY
+from calamari_agent.protocol.rbd import CHANGE_MANY
 
-from ..cluster.command_output import typed
 from ..requests.caller import Caller
 from ..requests.collection import RequestCollection
 from ..requests.plan import Plan
+from ..storage.rbd import mirror_batches
 from ..storage.rbd.kinds import ImageChange
-from ..storage.rbd.mirror_copies import Listed
+from ..storage.rbd.mirror_batches import Entry
 from ..storage.rbd.mirror_sites import Site
 from .operation import Operation, Turn
 from .reading import Reading
 
 READ_TIMEOUT_SECONDS = 110.0
-
-Entry = tuple[Listed, Mapping[str, Any]]
-"""An image, with the arguments of the agent's action for it."""
 
 
 @dataclass
@@ -55,7 +51,7 @@ def change_many(site: Site, action: str, headline: str, entries: Sequence[Entry]
     return Plan(
         kind=ImageChange.name,
         headline=f"{headline} {count_images(len(entries))} in {site.name}",
-        commands=[(CHANGE_MANY, _arguments(site, action, entries))],
+        commands=[(CHANGE_MANY, mirror_batches.arguments(site.pools, action, entries))],
         note={"images": [image.id for image, _ in entries]},
         about=["rbd_image"],
     )
@@ -63,26 +59,8 @@ def change_many(site: Site, action: str, headline: str, entries: Sequence[Entry]
 
 def read_many(site: Site, action: str, entries: Sequence[Entry]) -> list[list[str] | None]:
     """Return the result for each image; None for one that cannot be read. Raises as `view.ask`."""
-    if not entries:
-        return []
-    command = READ_MANY, _arguments(site, action, entries)
-    answer = site.view.asker.ask([command], READ_TIMEOUT_SECONDS, resume=False)[0]
-    results = typed(answer, list[tuple[int, list[str] | str]])
-    return [result if isinstance(result, list) else None for _, result in results]
+    return mirror_batches.read(site.view, site.pools, action, entries, READ_TIMEOUT_SECONDS)
 
 
 def count_images(count: int) -> str:
     return "1 image" if count == 1 else f"{count} images"
-
-
-def reference(site: Site, image: Listed) -> dict[str, Any]:
-    """Return the image as the agent's commands name it."""
-    place = {"pool": site.pools[image.pool], "pool_id": image.pool, "namespace": image.namespace}
-    return {**place, "name": image.name, "id": image.id}
-
-
-def _arguments(site: Site, action: str, entries: Sequence[Entry]) -> dict[str, Any]:
-    return {
-        "action": action,
-        "images": [reference(site, image) | {**more} for image, more in entries],
-    }

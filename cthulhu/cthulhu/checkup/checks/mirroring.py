@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from calamari_agent.protocol.rbd_copy_content import EARLIER_DATA, NOT_KNOWN
 from calamari_api.scopes import Scope
 
 from ...rados.configuration.options import option_id
-from ..check import DOCS, ERROR, INFO, Fix, Found, check
+from ..check import DOCS, ERROR, INFO, WARNING, Fix, Found, check
 from ..facts import MirroredImages, Options
 
 DELETE_DELAY = "rbd_mirroring_delete_delay"
@@ -30,6 +31,29 @@ def mirrored_clone(images: MirroredImages) -> Iterator[Found]:
             f"{spec} is a clone, and is mirrored by snapshots",
             "Flatten the primary image, and then resync its copy.",
             spec,
+        )
+
+
+@check(
+    WARNING,
+    "Ceph's own forced promotion can lose one more interval",
+    "If the primary's site is lost in the middle of a copy, Ceph rolls the image back to its "
+    "complete mirror snapshot. Where that holds the copy before the last, writes are lost that "
+    "were reported as copied, and an image that was in its second copy is empty.",
+    f"{DOCS}rbd/rbd-mirroring/#image-promotion-and-demotion",
+    Scope.RBD,
+)
+def forced_promotion_loses_more(images: MirroredImages) -> Iterator[Found]:
+    evidence = {
+        EARLIER_DATA: "The mirror snapshots of this cluster's copies lack their last interval",
+        NOT_KNOWN: "It is not known whether the mirror snapshots of this cluster's copies have "
+        "their last interval",
+    }
+    if images.snapshot_content in evidence:
+        yield Found(
+            evidence[images.snapshot_content],
+            "Fail over with `calamari recovery failover` or `calamari rbd mirror promote --force`. "
+            "`rbd`, the Dashboard, ceph-csi and Cinder all use Ceph's own promotion.",
         )
 
 

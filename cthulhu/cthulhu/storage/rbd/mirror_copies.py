@@ -58,6 +58,9 @@ class Listed(msgspec.Struct, frozen=True, gc=False, kw_only=True):
     """A resync has kept it."""
     enabled_by_calamari: bool = False
     drill_snapshots: tuple[DrillSnapshot, ...] = ()
+    created: int = 0
+    kept_snapshot: str = ""
+    """The newest one in which a forced promotion has kept an interrupted copy."""
 
     @property
     def key(self) -> str:
@@ -70,12 +73,18 @@ class Copy(Listed, frozen=True, gc=False, kw_only=True):
     global_id: str
     mode: str
     primary: bool
+    is_read_only: bool = False
+    """A primary stays so if its promotion is killed before the last step."""
     interval: int | None = None
     is_scheduled: bool | None = None
     """None: not known, or it needs no schedule here."""
     has_peer: bool = True
     copy_time: int = 0
     """It has all writes before this time; 0: not known."""
+    earlier_copy_time: int = 0
+    """The `copy_time` that it had before the present one."""
+    last_complete_in: str = ""
+    """Of an interrupted copy that `mirror_content` has examined: which snapshot has the data."""
     replaying_at: int = 0
     """When rbd-mirror last reported, if it was copying then."""
     description: str = ""
@@ -265,10 +274,13 @@ def _after(old: Copy | None, new: Copy, began: float) -> Copy:
         old = None
     # A time in the future shows that the primary's clock is wrong
     copy_time = new.copy_time if new.copy_time <= now else 0
+    earlier = 0
     if old and not new.primary:
         copy_time = copy_time or old.copy_time
+        if copy_time >= old.copy_time:
+            earlier = old.copy_time if copy_time > old.copy_time else old.earlier_copy_time
     progress = new.replaying_at if new.mode == "journal" else copy_time
     since = progress or (old.since if old else now)
     role_seen_at = old.role_seen_at if old and old.role == new.role else time.time()
     times = {"since": since, "seen": now, "read_at": began, "role_seen_at": role_seen_at}
-    return replace(new, copy_time=copy_time, **times)
+    return replace(new, copy_time=copy_time, earlier_copy_time=earlier, **times)

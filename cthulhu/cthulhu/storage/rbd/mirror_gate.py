@@ -22,7 +22,7 @@ from ...requests import driver
 from ...requests.collection import RequestCollection
 from ...requests.kind import Done, Failed, Kind, Verdict, Waiting
 from ...requests.user_request import State, UserRequest
-from . import cache, mirror_copies
+from . import cache, mirror_content, mirror_copies
 from .kinds import ImageRunner
 from .mirror_copies import Copy, Known
 from .mirror_pairs import Pair, has_own_writes, is_demoted, is_whole
@@ -63,7 +63,7 @@ def pair_of(target: Target, expects_loss: bool = False) -> Pair:
         raise ClusterUnavailable(f"The state of mirroring cannot be read: {sites.own.error}")
     for copy in sites.own.copies.values():
         if copy.key == target.image.key:
-            return sites.pair(copy)
+            return sites.pair(*mirror_content.examined(target.view, sites.own.pools, [copy]))
     raise Conflict(f"The state of mirroring of {target.spec} cannot be read")
 
 

@@ -12,6 +12,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import takewhile
 
+from calamari_agent.protocol.rbd_copy_content import KEPT, NOT_KNOWN, NOWHERE
 from calamari_agent.protocol.rbd_history import Mark, Role
 from calamari_api.risks import DISCARDS_NEWEST, MIRRORED_CLONE, TWO_PRIMARIES, WRITES_LOST, Risk
 
@@ -102,6 +103,8 @@ class Pair:
             if has_all_of(other, own):
                 return own.marks[-1].time
             return next((mark.time for mark in _own_marks(other)), 0)
+        if own.last_complete_in in (NOT_KNOWN, NOWHERE):
+            return own.earlier_copy_time
         copied = last_complete(own)
         times = [own.copy_time]
         if copied and other and own.mode == "snapshot":
@@ -127,10 +130,17 @@ class Pair:
     @property
     def loss(self) -> str:
         since = self.complete_until
-        if not since:
-            return "The age of the copy is not known: any number of writes may be lost"
-        age = duration(math.ceil(time.time() - since))
-        return f"Writes since {moment(since)} may be lost (up to {age})"
+        text = "The age of the copy is not known: any number of writes may be lost"
+        if since:
+            age = duration(math.ceil(time.time() - since))
+            text = f"Writes since {moment(since)} may be lost (up to {age})"
+        if self.own.last_complete_in == NOT_KNOWN:
+            text += (
+                ". A copy was interrupted, and the one before it is not proved to be intact. If it "
+                "stays so, the image gets an older state, and keeps the other as a snapshot. "
+                + other_state_advice(f"{self.spec}@{KEPT}…")
+            )
+        return text
 
     def _why_not_proved(self) -> str:
         if self.own.resync_requested:
@@ -190,6 +200,14 @@ class Pair:
         return risks
 
 
+def other_state_advice(snapshot: str) -> str:
+    """Return how to get at the state that a forced promotion has kept in a snapshot."""
+    return (
+        f"{snapshot} has newer writes, and may be inconsistent: check a duplicate that `rbd copy` "
+        "makes of it, and then roll back to it or remove it"
+    )
+
+
 def has_own_writes(copy: Copy) -> bool:
     """Return whether it was primary, and has received nothing from the other side since."""
     return copy.primary or copy.role == Role.DEMOTED
@@ -211,10 +229,20 @@ def last_complete(copy: Copy) -> Mark | None:
     return next((mark for mark in usable if mark.is_complete), None)
 
 
+def is_interrupted(copy: Copy) -> bool:
+    """Return whether a forced promotion would have to roll it back to a complete copy."""
+    complete = last_complete(copy)
+    later = [mark for mark in copy.marks if complete and mark.id > complete.id]
+    return not all(mark.is_complete for mark in later)
+
+
 def is_whole(copy: Copy) -> bool:
-    """Return whether rbd-mirror has finished its first copy of the image."""
+    """Return whether it has a complete copy of the image, which a promotion can restore."""
+    if copy.last_complete_in == NOWHERE:
+        return False
     if copy.mode == "snapshot":
-        return last_complete(copy) is not None
+        # Once a forced promotion has begun, rbd-mirror removes the snapshots before the orphan
+        return last_complete(copy) is not None or copy.role == Role.ORPHAN
     return bool(copy.replaying_at) or is_demoted(copy) or copy.primary
 
 

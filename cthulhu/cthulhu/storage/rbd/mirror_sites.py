@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
+import dataclasses
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
 import gevent
+from msgspec.structs import replace
 
 from ...cluster.sync_objects import SyncType
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, ClusterUnavailable, NoReply
-from . import mirror_copies
+from . import mirror_content, mirror_copies
 from .mirror_copies import Copy, Known, Listed, Peering, Survey
 from .mirror_pairs import Pair, Side
 from .specs import Spec
@@ -81,6 +83,13 @@ class Site:
                 return cls(view, found, survey)
         images = [copy for copy in mirror_copies.known(view).values() if copy.pool in found]
         return cls(view, found, Survey(images, pools=view.state(Known).pools), error)
+
+    def examined(self) -> Site:
+        """Return it with what a forced promotion would restore of each interrupted copy."""
+        if self.error:
+            return self
+        images = mirror_content.examined(self.view, self.pools, self.survey.images)
+        return dataclasses.replace(self, survey=replace(self.survey, images=images))
 
     @property
     def name(self) -> str:

@@ -112,13 +112,13 @@ def disable(target: Target, arguments: RbdDisableMirroring) -> Plan | None:
 
 
 def promote(target: Target, arguments: RbdPromote) -> Plan | None:
-    if target.require_mirrored().primary:
+    if target.require_mirrored().primary and "non-primary" not in target.image.features:
         return None
     pair = mirror_gate.pair_of(target, mirror_gate.accepts_loss(arguments.override))
     if pair.own.primary:
-        return None
+        return _finish_promotion(target) if pair.own.is_read_only else None
     if not is_whole(pair.own) and pair.own.mode == "snapshot":
-        raise Conflict(f"{target.spec} cannot be promoted: its first copy has not finished")
+        raise Conflict(f"{target.spec} cannot be promoted: it has no complete copy")
     # The flag would stay, and delete the image after its next demotion
     if pair.own.resync_requested and not arguments.force:
         raise Conflict(f"A resync is replacing {target.spec}: wait for the new copy", field="force")
@@ -140,8 +140,13 @@ def promote(target: Target, arguments: RbdPromote) -> Plan | None:
     return _with_loss(plan, loss_in(pair), arguments.max_loss) if loses_writes else plan
 
 
+def _finish_promotion(target: Target) -> Plan:
+    headline = f"Finishing the interrupted promotion of image {target.spec}"
+    return target.plan(headline, [_forced_promotion(target)], unsafe=[])
+
+
 def _forced_promotion(target: Target) -> Command:
-    """Unlike `rbd`, the agent's command ends even if rbd-mirror waits for the lost cluster."""
+    """Return the agent's command. Unlike `rbd`, it restores the last complete copy, and always ends."""
     return CHANGE_MANY, {
         "action": "promote",
         "images": [target.reference | {"force": True}],

@@ -7,11 +7,13 @@ uses the programs and librados in its monitor's container: `enter` runs a progra
 
 from __future__ import annotations
 
+import inspect
 import os
 import sys
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
+from types import ModuleType
 
 from .. import admin_socket
 from ..connections import confine
@@ -19,6 +21,18 @@ from ..protocol.connections import CLIENT_PYTHON
 
 Argv = Sequence["str | Path"]
 CLIENTS = ("ceph", "rados", "radosgw-admin", "rbd")
+_WITH_PARTS = """
+import sys, types
+for name, package, text in {modules}:
+    for parent in (package.rpartition(".")[0], package):
+        sys.modules.setdefault(parent, types.ModuleType(parent)).__path__ = []
+    module = types.ModuleType(name)
+    module.__package__ = package
+    if name != "__main__":
+        sys.modules[name] = module
+        setattr(sys.modules[package], name.rpartition(".")[2], module)
+    exec(compile(text, name, "exec"), vars(module))
+"""
 
 
 @dataclass(frozen=True)
@@ -35,10 +49,17 @@ class Tools:
             return "python3"
         return os.environ.get(CLIENT_PYTHON) or of_host
 
-    def script(self, source: Path, *files: Path) -> list[str]:
-        """Return the command line that runs a Python file as one of Ceph's clients."""
+    def script(self, source: Path, *files: Path, parts: Sequence[ModuleType] = ()) -> list[str]:
+        """Return the command line that runs a Python file as one of Ceph's clients.
+
+        `parts` are the agent's modules that it imports, each after those that it needs.
+        """
         # A confined process cannot read the agent's files
-        argv = self.command([self.python(), "-I", "-S", "-c", source.read_text(), *files])
+        code = source.read_text()
+        if parts:
+            modules = [(it.__name__, it.__package__, inspect.getsource(it)) for it in parts]
+            code = _WITH_PARTS.format(modules=ascii([*modules, ("__main__", __name__, code)]))
+        argv = self.command([self.python(), "-I", "-S", "-c", code, *files])
         return confine.command(self.connection, argv) if self.connection else argv
 
     def command(self, args: Argv, writes: Path | None = None) -> list[str]:

@@ -14,11 +14,18 @@ import ctypes
 import errno
 import hashlib
 import json
+import struct
 import sys
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
-from ctypes import byref, c_bool, c_char_p, c_int64, c_size_t, c_uint32, c_uint64, c_void_p
-from typing import Any, Callable, Dict, List
+from ctypes import byref, c_bool, c_char_p, c_int, c_int64, c_size_t, c_uint32, c_uint64, c_void_p
+from typing import Any, Callable, Dict, Iterator, List
+
+from . import copy_rollback
+from .copy_content import Content, History
+from .image_header import INVALID_OBJECT_MAP, NON_PRIMARY, Header, header_object
+from .rados_pool import Pool, checked
 
 AT_ONCE = 32
 """Most of the time, an image waits for a monitor or for rbd-mirror."""
@@ -27,7 +34,9 @@ SNAPSHOT_MODE = 1
 STUCK_SECONDS = 12.0
 """A working rbd-mirror closes an image within one of the promotion's waits of five seconds."""
 BLOCKLIST_SECONDS = 3600
-READ_ONLY = "clients", "checksums"
+READ_ONLY = "clients", "checksums", "last_complete", "content_at_rest"
+_STARTED = time.monotonic()
+_IGNORE_PROGRESS = ctypes.CFUNCTYPE(c_int, c_uint64, c_uint64, c_void_p)(lambda *_: 0)
 
 Given = Dict[str, Any]
 
@@ -37,29 +46,21 @@ class _Watcher(ctypes.Structure):
 
 
 class _MirrorInfo(ctypes.Structure):
-    _fields_ = (("global_id", c_char_p), ("state", ctypes.c_int), ("primary", c_bool))
-
-
-def _checked(result: int) -> int:
-    if result < 0:
-        raise OSError(-result, "")
-    return result
+    _fields_ = (("global_id", c_char_p), ("state", c_int), ("primary", c_bool))
 
 
 class Actions:
     """Each public method is an action on one open image, and may be repeated."""
 
-    def __init__(
-        self, rbd: Any, image: c_void_p, own_instance: int, blocklist: Callable[[bytes], None]
-    ) -> None:
-        self._rbd = rbd
+    def __init__(self, connection: "Connection", pool: Pool, image: c_void_p) -> None:
+        self._connection = connection
+        self._rbd = connection.rbd
+        self._pool = pool
         self._image = image
-        self._own_instance = own_instance
-        self._blocklist = blocklist
 
     def clients(self, given: Given) -> List[str]:
         """Return the addresses of those that have it open, except for the `daemons`."""
-        ignored = {self._own_instance, *given["daemons"]}
+        ignored = {self._connection.instance, *given["daemons"]}
         watchers = [watcher for watcher in self._watchers() if watcher.instance not in ignored]
         return sorted({_without_type(watcher.address.decode()) for watcher in watchers})
 
@@ -71,19 +72,67 @@ class Actions:
             others = sorted(set(self.clients(given)) - set(given["accepted_clients"]))
             if others:
                 raise OSError(errno.EBUSY, "It is in use by " + ", ".join(others))
-        _checked(self._rbd.rbd_mirror_image_demote(self._image))
+        checked(self._rbd.rbd_mirror_image_demote(self._image))
 
     def promote(self, given: Given) -> None:
-        if self._is_primary():
-            return
-        has_ended = threading.Event()
-        watchdog = threading.Thread(target=self._release, args=(given["daemons"], has_ended))
-        watchdog.start()
-        try:
-            _checked(self._rbd.rbd_mirror_image_promote(self._image, c_bool(given["force"])))
-        finally:
-            has_ended.set()
-            watchdog.join()
+        """Promote it. With `force`, it gets the content of its last complete copy first."""
+        if not self._is_primary():
+            has_ended = threading.Event()
+            watchdog = threading.Thread(target=self._release, args=(given["daemons"], has_ended))
+            watchdog.start()
+            try:
+                if given["force"]:
+                    self._prepare_rollback(given)
+                checked(self._rbd.rbd_mirror_image_promote(self._image, c_bool(given["force"])))
+            finally:
+                has_ended.set()
+                watchdog.join()
+        header = self._header(given)
+        if header.features & NON_PRIMARY:  # a promotion was killed before its last step
+            call = "set_features", struct.pack("<QQ", 0, NON_PRIMARY)
+            self._pool.change(header_object(header.id), {}, {}, [call])
+            self._pool.notify(header_object(header.id))
+        if given["force"] and header.flags & INVALID_OBJECT_MAP:
+            # If this fails, the image is only slower
+            self._rbd.rbd_rebuild_object_map(self._image, _IGNORE_PROGRESS, None)
+
+    def _prepare_rollback(self, given: Given) -> None:
+        while True:
+            is_open = any(watcher.instance in given["daemons"] for watcher in self._watchers())
+            history = History(self._header(given))
+            if not copy_rollback.is_needed(history):
+                return
+            if is_open:  # rbd-mirror finishes its copy, or is blocklisted
+                time.sleep(0.5)
+                continue
+            try:
+                with self._data_pool(history.header, given) as data:
+                    copy_rollback.prepare(history, self._pool, data)
+            except OSError as error:
+                if error.errno != errno.ECANCELED:
+                    raise
+
+    def last_complete(self, given: Given) -> List[str]:
+        """Return which snapshot holds its last complete copy, within `seconds` for all images."""
+        return self._examine(given, Content.find_last_complete)
+
+    def content_at_rest(self, given: Given) -> List[str]:
+        """Return what its complete mirror snapshot holds, within `seconds` for all images."""
+        return self._examine(given, Content.find_at_rest)
+
+    def _examine(self, given: Given, find: Callable[[Content], str]) -> List[str]:
+        history = History(self._header(given))
+        with self._data_pool(history.header, given) as data:
+            return [find(Content(history, self._pool, data, _STARTED + given["seconds"]))]
+
+    def _header(self, given: Given) -> Header:
+        return Header(given["id"], self._pool.omap(header_object(given["id"])))
+
+    @contextlib.contextmanager
+    def _data_pool(self, header: Header, given: Given) -> Iterator[Pool]:
+        pool_id = given["pool_id"] if header.data_pool is None else header.data_pool
+        with contextlib.closing(self._connection.open_pool(pool_id, given["namespace"])) as pool:
+            yield pool
 
     def _release(self, daemons: List[int], has_ended: threading.Event) -> None:
         """Blocklist each of the `daemons` that keeps the image open, until the promotion has ended.
@@ -95,24 +144,24 @@ class Actions:
             with contextlib.suppress(OSError):  # the next round tries again
                 for watcher in self._watchers():
                     if watcher.instance in daemons:
-                        self._blocklist(watcher.address)
+                        self._connection.blocklist(watcher.address)
 
     def enable(self, given: Given) -> None:
         """Set the `metadata`, and mirror it by snapshots."""
         for key, value in given["metadata"].items():
-            _checked(self._rbd.rbd_metadata_set(self._image, key.encode(), value.encode()))
-        _checked(self._rbd.rbd_mirror_image_enable2(self._image, SNAPSHOT_MODE))
+            checked(self._rbd.rbd_metadata_set(self._image, key.encode(), value.encode()))
+        checked(self._rbd.rbd_mirror_image_enable2(self._image, SNAPSHOT_MODE))
 
     def snapshot(self, given: Given) -> None:
         """Remove the snapshots in `remove`, create those in `create`, and have that mirrored."""
         for name in given["remove"]:
             result = self._rbd.rbd_snap_remove(self._image, name.encode())
-            _checked(0 if result == -errno.ENOENT else result)
+            checked(0 if result == -errno.ENOENT else result)
         for name in given["create"]:
             result = self._rbd.rbd_snap_create(self._image, name.encode())
-            _checked(0 if result == -errno.EEXIST else result)
+            checked(0 if result == -errno.EEXIST else result)
         if given["by_snapshots"]:
-            _checked(self._rbd.rbd_mirror_image_create_snapshot(self._image, byref(c_uint64())))
+            checked(self._rbd.rbd_mirror_image_create_snapshot(self._image, byref(c_uint64())))
 
     def checksums(self, given: Given) -> List[str]:
         """Return a checksum for each `block` from `start` to `end`, of the opened snapshot."""
@@ -120,7 +169,7 @@ class Actions:
         found = []
         for offset in range(given["start"], given["end"], given["block"]):
             length = c_size_t(min(given["block"], given["end"] - offset))
-            count = _checked(self._rbd.rbd_read(self._image, c_uint64(offset), length, buffer))
+            count = checked(self._rbd.rbd_read(self._image, c_uint64(offset), length, buffer))
             found.append(hashlib.sha256(memoryview(buffer)[:count]).hexdigest()[:16])
         return found
 
@@ -131,13 +180,13 @@ class Actions:
             result = self._rbd.rbd_watchers_list(self._image, found, byref(count))
             if result != -errno.ERANGE:
                 break
-        _checked(result)
+        checked(result)
         return list(found[: count.value])
 
     def _is_primary(self) -> bool:
         info = _MirrorInfo()
         size = c_size_t(ctypes.sizeof(info))
-        _checked(self._rbd.rbd_mirror_image_get_info(self._image, byref(info), size))
+        checked(self._rbd.rbd_mirror_image_get_info(self._image, byref(info), size))
         return bool(info.primary)
 
 
@@ -149,17 +198,18 @@ def _without_type(address: str) -> str:
 class Connection:
     def __init__(self, job: Given) -> None:
         self._rados = rados = ctypes.CDLL("librados.so.2")
-        self._rbd = ctypes.CDLL("librbd.so.1")
-        self._rbd.rbd_read.restype = ctypes.c_ssize_t
+        self.rbd = ctypes.CDLL("librbd.so.1")
+        self.rbd.rbd_read.restype = ctypes.c_ssize_t
         rados.rados_get_instance_id.restype = c_uint64
         self._action = job["action"]
         self._handle = handle = c_void_p()
         names = job["cluster"].encode(), job["client"].encode()
-        _checked(rados.rados_create2(byref(handle), *names, c_uint64(0)))
-        _checked(rados.rados_conf_read_file(handle, job["conf"].encode()))
+        checked(rados.rados_create2(byref(handle), *names, c_uint64(0)))
+        checked(rados.rados_conf_read_file(handle, job["conf"].encode()))
         for name, value in job["options"].items():
-            _checked(rados.rados_conf_set(handle, name.encode(), value.encode()))
-        _checked(rados.rados_connect(handle))
+            checked(rados.rados_conf_set(handle, name.encode(), value.encode()))
+        checked(rados.rados_connect(handle))
+        self.instance: int = rados.rados_get_instance_id(handle)
 
     def run(self, given: Given) -> List[Any]:
         try:
@@ -168,28 +218,24 @@ class Connection:
             return [error.errno, error.strerror]
 
     def _with_image(self, given: Given) -> Any:
-        rados, rbd = self._rados, self._rbd
-        pool = c_void_p()
+        rbd = self.rbd
         image = c_void_p()
-        _checked(rados.rados_ioctx_create2(self._handle, c_int64(given["pool_id"]), byref(pool)))
-        try:
-            rados.rados_ioctx_set_namespace(pool, given["namespace"].encode())
+        with contextlib.closing(self.open_pool(given["pool_id"], given["namespace"])) as pool:
             is_read_only = self._action in READ_ONLY
             open_image = rbd.rbd_open_by_id_read_only if is_read_only else rbd.rbd_open_by_id
             snapshot = given["snapshot"].encode() if "snapshot" in given else None
-            _checked(open_image(pool, given["id"].encode(), byref(image), snapshot))
+            checked(open_image(pool.handle, given["id"].encode(), byref(image), snapshot))
             try:
-                own_instance = rados.rados_get_instance_id(self._handle)
-                actions = Actions(rbd, image, own_instance, self._blocklist)
-                return getattr(actions, self._action)(given)
+                return getattr(Actions(self, pool, image), self._action)(given)
             finally:
                 rbd.rbd_close(image)
-        finally:
-            rados.rados_ioctx_destroy(pool)
 
-    def _blocklist(self, address: bytes) -> None:
+    def open_pool(self, pool_id: int, namespace: str) -> Pool:
+        return Pool(self._rados, self._handle, pool_id, namespace)
+
+    def blocklist(self, address: bytes) -> None:
         seconds = c_uint32(BLOCKLIST_SECONDS)
-        _checked(self._rados.rados_blocklist_add(self._handle, address, seconds))
+        checked(self._rados.rados_blocklist_add(self._handle, address, seconds))
 
     def close(self) -> None:
         self._rados.rados_shutdown(self._handle)

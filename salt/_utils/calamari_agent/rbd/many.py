@@ -9,10 +9,11 @@ from typing import Any
 
 from .. import programs
 from ..connections import tell
-from ..containers import image_worker
+from ..containers import copy_content, copy_rollback, image_header, image_worker, rados_pool
 from ..managing import own_caps
 from ..mon_client import MonClient, connection_options
 from ..own_commands import Arguments
+from ..protocol import rbd_copy_content
 from ..protocol.problems import CommandError, error_text
 from . import caps, commands
 
@@ -22,6 +23,7 @@ CHANGE_LIMIT_SECONDS = 86400.0
 """A forced promotion rolls back what is half copied, which can take hours."""
 MAX_OUTPUT = 64 << 20
 NAMED_ERRORS = 3
+_WORKER_PARTS = rbd_copy_content, rados_pool, image_header, copy_content, copy_rollback
 
 
 def read(client: MonClient, arguments: Arguments) -> list[Any]:
@@ -85,13 +87,14 @@ def _with_daemons(client: MonClient, images: list[dict[str, Any]]) -> list[dict[
 
 def _in_worker(client: MonClient, job: Arguments, limit: float) -> list[Any]:
     files = client.conf.path, client.credentials.keyring
-    argv = client.tools.script(Path(image_worker.__file__), *files)
+    argv = client.tools.script(Path(image_worker.__file__), *files, parts=_WORKER_PARTS)
     given = json.dumps(job).encode()
     done = programs.run(argv, given, limit, dies_with_us=True, most=MAX_OUTPUT)
     try:
         results: list[Any] = json.loads(done["out"])
     except ValueError:
         code = done["status"] if 1 < done["status"] < 128 else errno.EIO
-        why = "librbd has not answered: " + done["err"].strip()[-300:]
+        cause = done["err"].strip()[-300:] or f"its program has ended with {done['status']}"
+        why = f"librbd has not answered: {cause}"
         raise CommandError(code, error_text(code, why)) from None
     return results

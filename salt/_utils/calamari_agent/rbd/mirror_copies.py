@@ -18,6 +18,7 @@ from ..objects import ReadObjects, reader_of
 from ..own_commands import Arguments, commands_of
 from ..protocol import rbd
 from ..protocol.problems import CommandError
+from ..protocol.rbd_copy_content import KEPT
 from ..protocol.rbd_history import Role
 from ..protocol.rbd_primary import REPLAYING
 from . import images, many, mirror_daemons, mirror_reports, mirror_schedules
@@ -126,6 +127,7 @@ def _history(entry: images.Entry, image: Row, journals: Mapping[str, Omap]) -> R
     return {
         "marks": marks,
         "primary": bool(marks) and marks[-1].role == Role.PRIMARY,
+        "is_read_only": "non-primary" in image["features"],
         "resync_requested": is_resync_requested(entry.header.omap),
     }
 
@@ -134,8 +136,11 @@ def _basics(entry: images.Entry, image: Row) -> Row:
     parent = image.get("parent")
     metadata = image.get("metadata", {})
     snapshots = [snapshot for snapshot in image.get("snapshots", ()) if "primary" not in snapshot]
+    kept = [snapshot["name"] for snapshot in snapshots if snapshot["name"].startswith(KEPT)]
     return {
         **entry.bare_row(),
+        "created": image.get("created", 0),
+        "kept_snapshot": max(kept, default=""),
         "size": image.get("size", 0),
         "used": image.get("used"),
         "error": image.get("error", ""),

@@ -69,7 +69,7 @@ def _mark_of_snapshot(data: Decoder) -> Mark | None:
     if role in (Role.PRIMARY, Role.DEMOTED):
         return Mark(role, number, data.time())
     if not origin:
-        return Mark(Role.ORPHAN, number, data.time())
+        return Mark(Role.ORPHAN, number, data.time(), None, is_complete)
     return Mark(role, number, data.time(), source, is_complete)
 
 

@@ -1,0 +1,90 @@
+"""Prepares a copy, so that Ceph's forced promotion restores its last complete state.
+
+It is part of `image_worker`. Ceph rolls back to the last complete mirror snapshot, if the newest one is
+incomplete. One atomic change of the header gives the right snapshot that place, and puts an
+incomplete orphan after it, at which rbd-mirror stops. The image stays read-only until Ceph's
+promotion has ended, so it can be interrupted and repeated at any step.
+"""
+
+# ruff: noqa: UP006, UP035
+
+import errno
+import struct
+import time
+import uuid
+from typing import List
+
+from ..protocol.rbd_copy_content import IN_INTERRUPTED, NOT_KNOWN, NOWHERE, kept_name
+from .copy_content import Content, History
+from .image_header import COPY, DEMOTED, Mirror, Snapshot, header_object, text
+from .rados_pool import HEAD, Pool
+
+_INCOMPLETE_ORPHAN = Mirror(COPY, False, b"", HEAD)
+
+
+def is_needed(history: History) -> bool:
+    """Return whether Ceph's promotion would give anything but the last complete copy."""
+    if history.interrupted:
+        return True
+    if len(history.finished_orphans) < len(history.later):
+        # After a promotion that was killed, Ceph would skip the rollback
+        return bool(history.finished_orphans)
+    return history.complete is not None and history.complete.size != history.header.size
+
+
+def prepare(history: History, pool: Pool, data: Pool) -> None:
+    """Change the header. rbd-mirror must not have the image open.
+
+    Raises OSError, with ECANCELED if the header has changed since it was read.
+    """
+    header, complete = history.header, history.complete
+    found = Content(history, pool, data, float("inf")).find_last_complete()
+    if complete is None or found == NOWHERE:
+        raise OSError(errno.EINVAL, "It has no complete copy")
+    changed: List[Snapshot] = []
+    calls = []
+    if len(history.finished_orphans) == len(history.later):
+        # rbd-mirror has set the size of its next copy, and has not begun that
+        calls.append(("set_size", struct.pack("<Q", complete.size)))
+    else:
+        changed = [it._replace(mirror=_INCOMPLETE_ORPHAN) for it in history.finished_orphans]
+    if history.interrupted:
+        changed.append(_settled(history.interrupted, complete, found))
+        for snapshot_id in _with_wrong_object_maps(history.interrupted, complete, found):
+            pool.remove(header.object_map(snapshot_id))
+        name = text(f".mirror.non_primary.calamari.{uuid.uuid4()}".encode())
+        orphan = name + struct.pack("<Q", data.new_snapshot_id()) + _INCOMPLETE_ORPHAN.encoded()
+        calls.append(("snapshot_add", orphan))
+    keys = [b"snap_seq", b"size", *(snapshot.key for snapshot in [complete, *history.later])]
+    expected = {key: header.omap[key] for key in keys}
+    entries = {snapshot.key: snapshot.encoded() for snapshot in changed}
+    pool.change(header_object(header.id), expected, entries, calls)
+    if history.interrupted and found != IN_INTERRUPTED:
+        index = 0
+        while pool.remove(header.state_object(history.interrupted.id, index)):
+            index += 1
+
+
+def _settled(interrupted: Snapshot, complete: Snapshot, found: str) -> Snapshot:
+    """Return what the incomplete snapshot becomes."""
+    assert interrupted.mirror
+    assert complete.mirror
+    if found == IN_INTERRUPTED:
+        # It has the data of the last complete copy, and was created with the size of the next
+        mirror = Mirror(COPY, True, complete.mirror.origin, complete.mirror.source)
+        return interrupted._replace(mirror=mirror, size=complete.size)
+    if found == NOT_KNOWN:
+        # Ceph removes old mirror snapshots after a promotion, but not those of users
+        name = kept_name(time.time()).encode()
+        size = max(interrupted.size, complete.size)
+        return interrupted._replace(mirror=None, name=name, size=size)
+    return interrupted._replace(mirror=_INCOMPLETE_ORPHAN)
+
+
+def _with_wrong_object_maps(interrupted: Snapshot, complete: Snapshot, found: str) -> List[int]:
+    """Return the snapshots whose object maps may lack objects. Without a map, Ceph looks at all."""
+    assert complete.mirror
+    if found == IN_INTERRUPTED:
+        return [] if interrupted.size == complete.size else [interrupted.id]
+    # What rbd-mirror copies for a user's snapshot is missing in the map of the mirror snapshot
+    return [] if complete.mirror.state == DEMOTED else [complete.id, interrupted.id]
