@@ -16,7 +16,7 @@ from typing import List
 
 from ..protocol.rbd_copy_content import IN_INTERRUPTED, NOT_KNOWN, NOWHERE, kept_name
 from .copy_content import Content, History
-from .image_header import COPY, DEMOTED, Mirror, Snapshot, header_object, text
+from .image_header import COPY, DEMOTED, Header, Mirror, Snapshot, header_object, text
 from .rados_pool import HEAD, Pool
 
 _INCOMPLETE_ORPHAN = Mirror(COPY, False, b"", HEAD)
@@ -49,7 +49,7 @@ def prepare(history: History, pool: Pool, data: Pool) -> None:
     else:
         changed = [it._replace(mirror=_INCOMPLETE_ORPHAN) for it in history.finished_orphans]
     if history.interrupted:
-        changed.append(_settled(history.interrupted, complete, found))
+        changed.append(_settled(header, history.interrupted, complete, found))
         for snapshot_id in _with_wrong_object_maps(history.interrupted, complete, found):
             pool.remove(header.object_map(snapshot_id))
         name = text(f".mirror.non_primary.calamari.{uuid.uuid4()}".encode())
@@ -65,7 +65,7 @@ def prepare(history: History, pool: Pool, data: Pool) -> None:
             index += 1
 
 
-def _settled(interrupted: Snapshot, complete: Snapshot, found: str) -> Snapshot:
+def _settled(header: Header, interrupted: Snapshot, complete: Snapshot, found: str) -> Snapshot:
     """Return what the incomplete snapshot becomes."""
     assert interrupted.mirror
     assert complete.mirror
@@ -76,15 +76,18 @@ def _settled(interrupted: Snapshot, complete: Snapshot, found: str) -> Snapshot:
     if found == NOT_KNOWN:
         # Ceph removes old mirror snapshots after a promotion, but not those of users
         name = kept_name(time.time()).encode()
-        size = max(interrupted.size, complete.size)
-        return interrupted._replace(mirror=None, name=name, size=size)
+        flags = interrupted.flags | header.invalid_map_flags
+        return interrupted._replace(mirror=None, name=name, flags=flags)
     return interrupted._replace(mirror=_INCOMPLETE_ORPHAN)
 
 
 def _with_wrong_object_maps(interrupted: Snapshot, complete: Snapshot, found: str) -> List[int]:
-    """Return the snapshots whose object maps may lack objects. Without a map, Ceph looks at all."""
+    """Return the snapshot to roll back to, if its object map may lack objects.
+
+    Without that map, Ceph rolls all objects back, and marks the image's own map as invalid.
+    """
     assert complete.mirror
     if found == IN_INTERRUPTED:
         return [] if interrupted.size == complete.size else [interrupted.id]
     # What rbd-mirror copies for a user's snapshot is missing in the map of the mirror snapshot
-    return [] if complete.mirror.state == DEMOTED else [complete.id, interrupted.id]
+    return [] if complete.mirror.state == DEMOTED else [complete.id]

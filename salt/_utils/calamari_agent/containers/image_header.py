@@ -14,10 +14,10 @@ from .rados_pool import HEAD, Omap
 
 PRIMARY, DEMOTED, COPY = 0, 1, 2
 """States of a mirror snapshot. The fourth is the copy of a demotion."""
-OBJECT_MAP, NON_PRIMARY = 1 << 3, 1 << 10
+OBJECT_MAP, FAST_DIFF, NON_PRIMARY = 1 << 3, 1 << 4, 1 << 10
 """Features."""
-INVALID_OBJECT_MAP = 1
-"""A flag."""
+INVALID_OBJECT_MAP, INVALID_FAST_DIFF = 1, 2
+"""Flags."""
 _USER, _MIRROR = 0, 3
 _SNAPSHOT_VERSION = 8
 
@@ -83,6 +83,12 @@ class Header:
 
     def _number(self, key: bytes) -> int:
         return int.from_bytes(self.omap.get(key, b""), "little")
+
+    @property
+    def invalid_map_flags(self) -> int:
+        """Return the flags with which librbd does not rely on an object map of this image."""
+        by_feature = {OBJECT_MAP: INVALID_OBJECT_MAP, FAST_DIFF: INVALID_FAST_DIFF}
+        return sum(flag for feature, flag in by_feature.items() if self.features & feature)
 
     def count_objects(self, size: int) -> int:
         """Return how many objects an image of this size can have."""
