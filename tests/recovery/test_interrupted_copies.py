@@ -66,6 +66,8 @@ def test_a_promotion_is_finished_that_was_killed_before_its_last_step(loss):
     row = loss.plan.run("failover", images=[image.spec], accept_risks=["writes_lost"])
     assert row["state"] == "complete"
     loss.munich("write", image.name, "it works")
+    # The snapshot of a killed promotion may be incomplete, so the peer needs another
+    assert len([it for it in loss.munich.mirror_snapshots(image.name) if it["state"] == 0]) == 2
 
 
 def test_a_promotion_by_rbd_that_was_killed_is_repeated_with_its_rollback(loss):

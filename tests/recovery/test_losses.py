@@ -21,8 +21,9 @@ FIRST_SEED = int(os.environ.get("CALAMARI_FIRST_SEED", "0"))
 TOGETHER = 5
 
 
-@pytest.mark.parametrize("first", range(FIRST_SEED, FIRST_SEED + 30, TOGETHER))
-def test_each_image_has_all_writes_from_before_the_announced_time(first, new_path):
+@pytest.mark.parametrize("offset", range(0, 30, TOGETHER))
+def test_each_image_has_all_writes_from_before_the_announced_time(offset, new_path):
+    first = FIRST_SEED + offset
     counts = Counter()
     with two_sites(new_path("sites")) as (berlin, munich):
         peer(berlin, munich)

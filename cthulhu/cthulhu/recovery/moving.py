@@ -20,6 +20,7 @@ from calamari_api.risks import (
 
 from ..errors import Conflict, listed
 from ..requests.plan import Plan
+from ..requests.user_request import State as RequestState
 from ..requests.user_request import UserRequest
 from ..storage.rbd import mirror_gate, resync
 from ..storage.rbd.kinds import ImageChange
@@ -249,7 +250,7 @@ class Moving:
             operation.end(_progress(operation))
             return
         first = min(operation.open_turns, key=lambda turn: [*Stage].index(turn.stage))
-        wait = f"{first.spec}: {first.status}"
+        wait = f"{first.spec}: {self._status_of(first)}"
         blocking = self._blocking()
         if self._waits:
             wait = self._waits[0]
@@ -257,6 +258,13 @@ class Moving:
             wait += f". {obstacles.in_words(blocking)}"
         operation.status = f"{_progress(operation)}. {wait}"
         operation.needs_person = bool(self._waits or blocking)
+
+    def _status_of(self, turn: Turn) -> str:
+        """Return the image's status, or that of its resync while this waits for rbd-mirror."""
+        for request in self._run.requests.unfinished():
+            if request.id == turn.request and request.state is RequestState.VERIFYING:
+                return request.record.status or turn.status
+        return turn.status
 
     def _undo(self) -> None:
         """Promote in the source what the operation has left without a primary, and then end."""

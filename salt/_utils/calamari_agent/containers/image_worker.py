@@ -88,13 +88,19 @@ class Actions:
                 has_ended.set()
                 watchdog.join()
         header = self._header(given)
-        if header.features & NON_PRIMARY:  # a promotion was killed before its last step
-            call = "set_features", struct.pack("<QQ", 0, NON_PRIMARY)
-            self._pool.change(header_object(header.id), {}, {}, [call])
-            self._pool.notify(header_object(header.id))
+        if header.features & NON_PRIMARY:
+            self._finish_killed_promotion(header)
         if given["force"] and header.flags & INVALID_OBJECT_MAP:
             # If this fails, the image is only slower
             self._rbd.rbd_rebuild_object_map(self._image, _IGNORE_PROGRESS, None)
+
+    def _finish_killed_promotion(self, header: Header) -> None:
+        call = "set_features", struct.pack("<QQ", 0, NON_PRIMARY)
+        self._pool.change(header_object(header.id), {}, {}, [call])
+        self._pool.notify(header_object(header.id))
+        # Its snapshot may be incomplete, for which the peer would wait until a new one replaces it.
+        # Ceph refuses a new one if there is no peer
+        self._rbd.rbd_mirror_image_create_snapshot(self._image, byref(c_uint64()))
 
     def _prepare_rollback(self, given: Given) -> None:
         while True:
