@@ -96,6 +96,7 @@ def test_marks_are_shown_and_texts_stay_text(ui: Ui) -> None:
         "silence": None,
         "incident": None,
         "page": "",
+        "recovery_plans": [],
     }
     marked = plain | {
         "id": "host",

@@ -364,6 +364,7 @@ def test_a_schedule_is_created_shortened_paused_and_deleted(ui: Ui, images: Imag
     image = made(images, "nightly")
     ui.open(f"images/{image}?tab=snapshots")
     ui.button("Create schedule").click(timeout=PATIENCE)
+    ui.button("curl").click()
     expect(ui.dialog).to_contain_text('"interval":86400', timeout=PATIENCE)
     ui.confirm("Create")
     shows(ui.card("Snapshots"), "scheduled-")

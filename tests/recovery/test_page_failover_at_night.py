@@ -145,3 +145,25 @@ def test_the_failover_needs_no_scrolling_and_names_the_next_step(
     picture("result")
     States.judge(ui.page, "failed over")
     assert all(once(plan.munich, "is_primary", SPECS).values())
+
+
+def test_the_snapshot_with_the_other_state_of_an_image_is_named(ui: Ui, plan: Plan) -> None:
+    """The reply is a mock, because these images were not lost in the middle of a copy."""
+    operations = plan.get("/operations")
+    failover = next(row for row in operations if row["kind"] == "failover")
+    failover["images"][0]["kept_as"] = f"{SPECS[0]}@other"
+    with ui.page.route("**/vms/operations", lambda route: route.fulfill(json=operations)):
+        ui.open("/recovery/vms", live=False)
+        seen(ui.page.get_by_text(f"Its other state is kept in the snapshot {SPECS[0]}@other."))
+
+
+def test_a_drill_that_still_runs_does_not_hide_the_failover(ui: Ui, plan: Plan) -> None:
+    """The reply is a mock of a plan whose active site was lost during a drill."""
+    row = plan.get()
+    drill = row["operation"] | {"kind": "drill", "to": None, "state": "running", "ended_at": None}
+    row |= {"active": plan.berlin.fsid, "operation": drill}
+    with ui.page.route("**/recovery_plan/vms", lambda route: route.fulfill(json=row)):
+        ui.open("/recovery/vms", live=False)
+        seen(ui.button("Fail over to munich"))
+        seen(ui.button("Cancel the operation"))
+        expect(ui.page.get_by_test_id("next-step")).to_have_count(1)
