@@ -53,7 +53,7 @@ def test_each_stage_of_a_loss_has_its_next_step(plan, capsys):
     assert (row["takeover_by"], row["lost_cluster"], row["next_step"]) == (SECOND, None, None)
     plan.site.monitor.is_lost = True
     row = plan.row()
-    assert (row["lost_cluster"], row["takeover"]["state"]) == (FSID, "ok")
+    assert (row["lost_cluster"], row["takeover_verdict"]["state"]) == (FSID, "ok")
     print_plan(row)
     shown = " ".join(capsys.readouterr().out.split())
     assert "contact lost: ceph, " in shown
@@ -64,7 +64,7 @@ def test_each_stage_of_a_loss_has_its_next_step(plan, capsys):
     plan.site.monitor.is_lost = False
     row = plan.row()
     assert row["next_step"].endswith("fail back to it")
-    assert (row["takeover_by"], row["takeover"]["state"]) == (FSID, "error")
+    assert (row["takeover_by"], row["takeover_verdict"]["state"]) == (FSID, "error")
     plan.site.second_site.is_lost = True
     assert "would not see their writes since the failover" in plan.row()["next_step"]
 
@@ -79,7 +79,7 @@ def test_the_loss_of_the_standby_asks_for_no_failover(plan):
 def test_no_takeover_is_ok_while_both_clusters_are_lost(plan):
     plan.site.monitor.is_lost = plan.site.second_site.is_lost = True
     row = plan.site.call("GET", "recovery_plan/dr")
-    assert (row["lost_cluster"], row["takeover"]["state"]) == (FSID, "unknown")
+    assert (row["lost_cluster"], row["takeover_verdict"]["state"]) == (FSID, "unknown")
 
 
 def test_the_last_known_verdict_is_the_one_that_was_shown(plan):

@@ -41,10 +41,14 @@ def plan(new_path):
 def wait_for_takeover(plan, state, words=""):
     def has_it():
         row = plan.get()
-        return row["takeover"]["state"] == state and words in row["takeover"]["reason"] and row
+        return (
+            row["takeover_verdict"]["state"] == state
+            and words in row["takeover_verdict"]["reason"]
+            and row
+        )
 
     row = plan.server.wait_for(has_it, 150, 1, why=f"takeover: {state} {words}")
-    print(row["takeover"], row["next_step"])
+    print(row["takeover_verdict"], row["next_step"])
     return row
 
 

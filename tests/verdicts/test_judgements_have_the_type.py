@@ -51,7 +51,7 @@ def test_each_judgement_of_the_schema_has_a_verdict_beside_it(schema: Schema) ->
 
 OF_TWO_CLUSTERS = {
     f"{row}.verdict" for row in ("RecoveryPlan", "ReadinessCheck", "RecoveryImage", "WatchedCopy")
-}
+} | {"RecoveryPlan.takeover_verdict"}
 """work/test_recovery_operations.py and recovery/test_watched.py read these after a loss."""
 
 

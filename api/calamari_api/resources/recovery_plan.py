@@ -207,7 +207,7 @@ class RecoveryPlanRow(msgspec.Struct, kw_only=True):
     """The latest, without its images: see `operations`"""
     read_at: Time | None
     """When both clusters were last read"""
-    takeover: Verdict = NOT_READ
+    takeover_verdict: Verdict = NOT_READ
     """Whether the cluster `takeover_by` could take over now, judged by that cluster alone. The
     reason is a whole sentence, also for `ok`"""
     takeover_by: str = ""

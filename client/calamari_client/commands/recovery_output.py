@@ -138,8 +138,8 @@ def _takeover_facts(plan: Row) -> dict[str, str]:
     if lost := plan.get("lost_cluster"):
         since = f", {_when(plan['contact_lost_at'])}" if plan["contact_lost_at"] else ""
         facts["contact lost"] = cluster_names(plan)[lost] + since
-    if "takeover" in plan:
-        facts["takeover"] = verdict_text(plan["takeover"])
+    if "takeover_verdict" in plan:
+        facts["takeover"] = verdict_text(plan["takeover_verdict"])
     if plan.get("next_step"):
         facts["next step"] = plan["next_step"]
     return facts

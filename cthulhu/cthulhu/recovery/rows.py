@@ -101,7 +101,7 @@ def row_of(loop: PlanLoop) -> RecoveryPlanRow:
         last_drill=optional_iso(plan.drilled_at),
         operation=operations[0].row(with_images=False) if operations else None,
         read_at=optional_iso(readiness.reading.at if readiness else None),
-        takeover=can_take_over,
+        takeover_verdict=can_take_over,
         takeover_by=takeover_by,
         lost_cluster=lost,
         contact_lost_at=optional_iso(loop.clusters.lost_at(lost) if lost else None),

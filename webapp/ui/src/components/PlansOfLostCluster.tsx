@@ -11,7 +11,7 @@ export default function PlansOfLostCluster({ fsid }: { fsid: string }) {
   const plans = useQuery({ ...plansQuery(), enabled: can("rbd", "read") }).data?.data ?? [];
   return plans
     .filter(({ primary, secondary }) => fsid === primary || fsid === secondary)
-    .map(({ id, takeover, lost_cluster: lost }) => (
+    .map(({ id, takeover_verdict: takeover, lost_cluster: lost }) => (
       <div key={id} className="calamari-break">
         <PageLink page="recovery" id={id} className="calamari-inlink">
           <strong>{t("openPlan", { plan: id })}</strong>

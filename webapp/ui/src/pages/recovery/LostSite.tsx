@@ -44,7 +44,7 @@ function Takeover({ context, plan }: Props) {
   return (
     <Card title={needsFailover ? t("lost.canTakeOver", { to }) : t("lost.isActive", { to })}>
       <div className={classes.lead}>
-        <Reason verdict={plan.takeover} strong />
+        <Reason verdict={plan.takeover_verdict} strong />
         <NextStep plan={plan} />
         {needsFailover && failover && (
           <Button color="red" onClick={(event) => failover.run(event.currentTarget)}>

@@ -107,7 +107,7 @@ function PlanState({ plan }: { plan: Plan }) {
           <div className="calamari-quiet">
             <ContactLoss cluster={nameOf(plan, plan.lost_cluster)} time={plan.contact_lost_at} />
           </div>
-          <Reason verdict={plan.takeover} />
+          <Reason verdict={plan.takeover_verdict} />
         </>
       ) : (
         <>
