@@ -108,6 +108,15 @@ def call_class(name, call):
         pool.execute(f"rbd_header.{image.id()}", "rbd", method, given)
 
 
+def write_unmapped_object(name, _):
+    """Create an object that no snapshot and no object map has."""
+    with rbd.Image(pool, name, read_only=True) as image, cluster.open_ioctx(pool.name) as data:
+        data.set_self_managed_snap_write([it["id"] for it in image.list_snaps()])
+        names = {f"{image.block_name_prefix()}.{at:016x}" for at in range(image.size() // MIB)}
+        absent = names - {found.key for found in data.list_objects()}
+        data.write(max(absent), b"from the interrupted copy")
+
+
 def log(name, _):
     return writers[name].acknowledged
 

@@ -20,7 +20,7 @@ IMAGES = {
     image.name: image
     for image in [
         Image("second-copy", 1),
-        Image("begun-by-rbd", 2),
+        Image("begun-by-rbd", 1),
         Image("demoted", 2, ends_demoted=True),
         Image("overwritten", 2, has_user_snapshot=True),
         Image("only-copy-overwritten", 1, has_user_snapshot=True),
@@ -61,13 +61,14 @@ def test_an_image_in_its_second_copy_gets_the_first(loss):
 def test_a_promotion_is_finished_that_was_killed_before_its_last_step(loss):
     """The test sets the feature again, because no kill is precise enough."""
     image = IMAGES["second-copy"]
+    last_snapshot = loss.munich.mirror_snapshots(image.name)[-1]
     loss.munich("call_class", image.name, ["set_features", NON_PRIMARY, NON_PRIMARY])
     assert loss.munich("content_if_writable", image.name) is None
     row = loss.plan.run("failover", images=[image.spec], accept_risks=["writes_lost"])
     assert row["state"] == "complete"
     loss.munich("write", image.name, "it works")
     # The snapshot of a killed promotion may be incomplete, so the peer needs another
-    assert len([it for it in loss.munich.mirror_snapshots(image.name) if it["state"] == 0]) == 2
+    assert loss.munich.mirror_snapshots(image.name)[-1] != last_snapshot
 
 
 def test_a_promotion_by_rbd_that_was_killed_is_repeated_with_its_rollback(loss):
@@ -79,6 +80,8 @@ def test_a_promotion_by_rbd_that_was_killed_is_repeated_with_its_rollback(loss):
             lambda: len(loss.munich.mirror_snapshots(image.name)) > count, 30, 0.01
         )
         rbd.kill()
+    # This stands for a kill between the rollbacks of the object map and of the objects
+    loss.munich("write_unmapped_object", image.name)
     loss.judge(image, epoch(promote(loss, image)["copy_time"]), {})
 
 

@@ -48,10 +48,13 @@ def prepare(history: History, pool: Pool, data: Pool) -> None:
         calls.append(("set_size", struct.pack("<Q", complete.size)))
     else:
         changed = [it._replace(mirror=_INCOMPLETE_ORPHAN) for it in history.finished_orphans]
+        restored = history.interrupted if found == IN_INTERRUPTED else complete
+        assert restored
+        if _must_roll_back_all(history, restored):
+            # Without this map Ceph skips no object, and marks the image's own map as invalid
+            pool.remove(header.object_map(restored.id))
     if history.interrupted:
         changed.append(_settled(header, history.interrupted, complete, found))
-        for snapshot_id in _with_wrong_object_maps(history.interrupted, complete, found):
-            pool.remove(header.object_map(snapshot_id))
         name = text(f".mirror.non_primary.calamari.{uuid.uuid4()}".encode())
         orphan = name + struct.pack("<Q", data.new_snapshot_id()) + _INCOMPLETE_ORPHAN.encoded()
         calls.append(("snapshot_add", orphan))
@@ -81,13 +84,14 @@ def _settled(header: Header, interrupted: Snapshot, complete: Snapshot, found: s
     return interrupted._replace(mirror=_INCOMPLETE_ORPHAN)
 
 
-def _with_wrong_object_maps(interrupted: Snapshot, complete: Snapshot, found: str) -> List[int]:
-    """Return the snapshot to roll back to, if its object map may lack objects.
-
-    Without that map, Ceph rolls all objects back, and marks the image's own map as invalid.
-    """
+def _must_roll_back_all(history: History, restored: Snapshot) -> bool:
+    """Return whether the object maps may lack objects, which Ceph's rollback would then skip."""
+    complete = history.complete
+    assert complete
     assert complete.mirror
-    if found == IN_INTERRUPTED:
-        return [] if interrupted.size == complete.size else [interrupted.id]
+    if history.finished_orphans:
+        return True  # a killed rollback may have replaced the image's map, and not yet its objects
+    if restored is history.interrupted:
+        return restored.size != complete.size
     # What rbd-mirror copies for a user's snapshot is missing in the map of the mirror snapshot
-    return [] if complete.mirror.state == DEMOTED else [complete.id]
+    return complete.mirror.state != DEMOTED
