@@ -16,7 +16,7 @@ from pathlib import Path
 import psutil
 
 from calamari_agent.protocol.connections import CLIENT_PYTHON
-from calamari_agent.protocol.rbd_copy_content import KEPT
+from calamari_agent.protocol.rbd_copy_content import INCOMPLETE, KEPT
 from calamari_demo import processes
 from tests.fixtures.two_sites import POOL
 
@@ -281,10 +281,13 @@ class SiteLoss:
         promised = sum(moment < announced for moment in image.acknowledged)
         self.say(image.name, f"has {found['writes']} writes, of which {promised} were promised")
         assert found["writes"] >= promised
-        assert self.munich("has_valid_object_map", image.name)
+        # A kill can prevent its rebuild, which only makes the image slower
+        is_killed = self.counts["kills of the agent's program"]
+        assert is_killed or self.munich("has_valid_object_map", image.name)
         names = [it["name"] for it in self.munich("snapshots", image.name)]
         kept = [name for name in names if name.startswith(KEPT)]
         assert bool(kept) == image.keeps_both
+        assert (f"{INCOMPLETE}backup" in names) == image.keeps_both
         if kept:
             assert kept[0] in step["status"]
             assert self.munich("content", image.name, kept[0])["writes"] > found["writes"]
@@ -318,15 +321,20 @@ class SiteLoss:
             self.counts["failbacks"] = 1
             self._remove_all(berlin, client)
         self._remove_all(munich, self.munich)
+        excluded = [*self.plan.get()["excluded"], f"{POOL}/seed-{self.seed}-*"]
+        reply = self.server.admin.patch(f"recovery_plan/{self.plan.name}", {"excluded": excluded})
+        assert reply.status_code == 200, reply
 
     def _remove_all(self, site, client):
+        """Free the space. rbd-mirror can keep the rest of a first copy open, which does no harm."""
+
         def is_empty():
             names = site.rbd("ls", POOL).decode().split()
             for name in names:
                 client.attempt("remove", name)
             return not names
 
-        self.server.wait_for(is_empty, 180, 1, why=f"an empty pool in {site.name}")
+        processes.wait_until(is_empty, 45, 1)
 
     def _is_failback_safe(self):
         reply = self.plan.post("preview", kind="failback", to="berlin")

@@ -67,6 +67,7 @@ def test_a_promotion_is_finished_that_was_killed_before_its_last_step(loss):
     row = loss.plan.run("failover", images=[image.spec], accept_risks=["writes_lost"])
     assert row["state"] == "complete"
     loss.munich("write", image.name, "it works")
+    assert loss.plan.start("failover", images=[image.spec])["id"] == row["id"]
     # The snapshot of a killed promotion may be incomplete, so the peer needs another
     assert loss.munich.mirror_snapshots(image.name)[-1] != last_snapshot
 
@@ -97,6 +98,8 @@ def test_both_states_are_kept_if_the_last_copy_may_be_overwritten(loss):
     listed = [it["name"] for it in loss.munich("snapshots", image.name)]
     (kept,) = (name for name in listed if name.startswith(KEPT))
     loss.judge(image, epoch(announced["copy_time"]), {"status": kept})
+    assert "backup" not in listed
+    assert f"{image.spec}@{kept} has newer writes" in loss.plan.post("check").json()["next_step"]
     loss.plan.munich.rbd("copy", f"{image.spec}@{kept}", f"{POOL}/duplicate")
     loss.plan.munich.rbd("snap", "rollback", f"{image.spec}@{kept}")
     loss.plan.munich.rbd("snap", "rm", f"{image.spec}@{kept}")

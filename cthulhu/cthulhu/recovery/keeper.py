@@ -16,6 +16,7 @@ from calamari_api.resources.recovery_plan import (
     RecoveryMove,
     RecoveryPlanCreate,
     RecoveryPlanUpdate,
+    State,
 )
 from calamari_api.verdict import STATES
 
@@ -256,6 +257,8 @@ class RecoveryKeeper:
         operation = loop.new_operation(kind, preview.headline, caller.user, preview.to)
         self._require_rights(operation, caller)
         require_accepted(given.override, preview.risks, field="accept_risks")
+        if earlier := _finished_failover(loop, operation, preview):
+            return earlier
         operation.accepted = given.accept_risks
         operation.turns = preview.turns
         if kind is Kind.FAILOVER and (other := loop.open_operation):
@@ -366,6 +369,15 @@ class RecoveryKeeper:
         for fsid in fsids:
             with suppress(NotFound):
                 self._engine.cluster_of(fsid).view.announce(["recovery_plan", "work"])
+
+
+def _finished_failover(loop: PlanLoop, repeated: Operation, preview: Preview) -> Operation | None:
+    """Return the last operation if it is this failover, and has left nothing to do."""
+    last = loop.operations[-1] if loop.operations else None
+    if last is None or last.state is not State.COMPLETE or last.fsid != repeated.fsid:
+        return None
+    is_done = all(turn.is_over for turn in preview.turns)
+    return last if is_done and last.kind is repeated.kind is Kind.FAILOVER else None
 
 
 def _require_clusters(caller: Caller, fsids: Sequence[str]) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
+from calamari_agent.protocol.rbd_copy_content import NOT_KNOWN
 from calamari_api.resources.recovery_plan import Kind, RecoveryPreviewRow, Stage
 from calamari_api.risks import (
     DAMAGED_COPY,
@@ -159,6 +160,11 @@ class _Check:
         pairs = [pair for pair in self._pairs(Action.PROMOTE_TARGET) if not pair.is_proved_complete]
         since = min((pair.complete_until for pair in pairs), default=0)
         what = f"Writes since {moment(since)}" if since else "Any number of writes"
+        if doubtful := [pair.spec for pair in pairs if pair.own.last_complete_in == NOT_KNOWN]:
+            what = (
+                f"The last copy of {listed(doubtful, NAMED)} may be overwritten, so an older one "
+                f"is promoted, and the newer data is kept as a snapshot. {what}"
+            )
         yield from _risk(WRITES_LOST, f"{what} may be lost in", [pair.spec for pair in pairs])
         alive = [pair.spec for pair in pairs if pair.other and pair.other.primary]
         source = self._source

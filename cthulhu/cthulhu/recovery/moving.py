@@ -148,10 +148,14 @@ class Moving:
         """Correct the loss that the preview has shown, and name a snapshot that keeps another state."""
         if pair and turn.stage is Stage.PROMOTING and turn.lost_since:
             turn.lost_since = min(turn.lost_since, pair.complete_until)
-        kept = pair.own.kept_snapshot if pair and turn.stage is Stage.DONE else ""
+        if pair is None or turn.stage is not Stage.DONE:
+            return
+        kept = pair.own.kept_snapshot
         if kept >= kept_name(self._operation.created_at - CLOCK_SKEW_SECONDS):
             turn.kept_as = f"{turn.spec}@{kept}"
             turn.status += f", with an older state. {other_state_advice(turn.kept_as)}"
+        if names := pair.own.incomplete_snapshots:
+            turn.status += f". These snapshots were not copied completely: {listed(names, 5)}"
 
     def _copies(self, site: Site, turns: Sequence[Turn]) -> list[Copy]:
         return [site.copies[turn.global_id] for turn in turns]

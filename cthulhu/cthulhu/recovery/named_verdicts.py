@@ -14,5 +14,6 @@ def worst_of(verdicts: Sequence[tuple[str, Verdict]], if_well: str = "") -> Verd
         return Verdict.ok(if_well)
     worst = Verdict.worst((verdict for _, verdict in troubled), "")
     name = next(name for name, verdict in troubled if verdict is worst)
-    more = f" (and {len(troubled) - 1} more)" if troubled[1:] else ""
+    others = sum(verdict.state == worst.state for _, verdict in troubled) - 1
+    more = f" (and {others} more)" if others else ""
     return Verdict(worst.state, f"{name}{more}: {worst.reason}")

@@ -8,6 +8,7 @@ from calamari_api.resources.recovery_plan import MOVES, Kind, Stage, State
 from calamari_api.verdict import Verdict
 
 from ..errors import listed
+from ..storage.rbd.mirror_pairs import other_state_advice
 from ..storage.rbd.mirror_sites import Site, is_in_contact
 from . import obstacles
 from .operation import Operation
@@ -64,8 +65,13 @@ def _after_loss(readiness: Readiness, lost: Site, move: Operation | None) -> str
         rest = ""
         if holdings.copies:
             rest = f"Fail over {listed(holdings.copies, NAMED)} too. "
+        if kept := _kept_snapshots(readiness, survivor):
+            rest += f"{other_state_advice(kept[0])}. "
+        if kept[1:]:
+            rest += f"Do the same with {listed(kept[1:], NAMED)}. "
+        start = "Then start" if kept else "Start"
         return (
-            f"{rest}Start the clients in {survivor.name}, and keep those of {lost.name} stopped. "
+            f"{rest}{start} the clients in {survivor.name}, and keep those of {lost.name} stopped. "
             f"When {lost.name} is back, fail back"
         )
     if holdings.copies:
@@ -79,6 +85,17 @@ def _after_loss(readiness: Readiness, lost: Site, move: Operation | None) -> str
             "are not copied meanwhile"
         )
     return f"Bring {lost.name} back, because {survivor.name} has no copy to promote"
+
+
+def _kept_snapshots(readiness: Readiness, site: Site) -> list[str]:
+    """Return the snapshots in which a failover has kept the other state of a primary."""
+    images = readiness.reading.mirrored.values()
+    sides = [(image.spec, image.copies.get(site.fsid)) for image in images]
+    return sorted(
+        f"{spec}@{copy.kept_snapshot}"
+        for spec, copy in sides
+        if copy and copy.primary and copy.kept_snapshot
+    )
 
 
 def _with_contact(readiness: Readiness, move: Operation | None, takeover: Verdict) -> str | None:

@@ -76,6 +76,9 @@ def risks_of_target(plan: RecoveryPlan, target: Site) -> list[Risk]:
     found = of_site(plan, target)
     if not found:
         return []
-    detail = f"{in_words(found)}. Until that ends, clients could not rely on the images there"
+    detail = (
+        f"{in_words(found)}. If you accept this, the images may be primary in neither cluster, "
+        "so that no client can write until that ends"
+    )
     about = [f"{obstacle.cause} {obstacle.pool}".strip() for obstacle in found]
     return [Risk.of(TARGET_NOT_READY, detail, about)]

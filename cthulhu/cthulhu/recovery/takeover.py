@@ -33,7 +33,7 @@ class Holdings:
     outdated: list[str]
     """Those that a failover to the other cluster has left behind."""
     complete_until: int
-    """The copies have all writes before this time; 0: it is not known for each."""
+    """The copies have all writes before this time; 0: it is not known, or may still change."""
 
     @classmethod
     def of(cls, reading: Reading, site: Site) -> Holdings:
@@ -54,7 +54,9 @@ class Holdings:
                 lacking.append(image.spec)
         mirrored = reading.mirrored.values()
         outdated = [it.spec for it in mirrored if is_outdated_in(reading.plan, site.fsid, it)]
-        return cls(primaries, copies, lacking, damaged, sorted(outdated), min(times, default=0))
+        # Only a reading after the loss shows whether a copy was interrupted
+        complete_until = min(times, default=0) if reading.other(site).error else 0
+        return cls(primaries, copies, lacking, damaged, sorted(outdated), complete_until)
 
 
 def judge(reading: Reading, site: Site, holdings: Holdings, of_users: Verdict) -> Verdict:

@@ -11,7 +11,9 @@ from ..recovery.run import count_images
 
 def loss_of(failover: Operation) -> str:
     """Return the loss as the failover has recorded it for its images."""
-    times = [turn.lost_since for turn in failover.turns if turn.stage is not Stage.SKIPPED]
+    # An image without a request was primary already
+    promoted = [turn for turn in failover.turns if turn.lost_since or turn.request]
+    times = [turn.lost_since for turn in promoted if turn.stage is not Stage.SKIPPED]
     known = [time for time in times if time]
     sentences = []
     if known:

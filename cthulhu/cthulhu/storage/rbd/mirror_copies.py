@@ -61,6 +61,8 @@ class Listed(msgspec.Struct, frozen=True, gc=False, kw_only=True):
     created: int = 0
     kept_snapshot: str = ""
     """The newest one in which a forced promotion has kept an interrupted copy."""
+    incomplete_snapshots: tuple[str, ...] = ()
+    """Those of users whose copy a forced promotion has found interrupted."""
 
     @property
     def key(self) -> str:

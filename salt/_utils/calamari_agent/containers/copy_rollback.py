@@ -14,7 +14,7 @@ import time
 import uuid
 from typing import List
 
-from ..protocol.rbd_copy_content import IN_INTERRUPTED, NOT_KNOWN, NOWHERE, kept_name
+from ..protocol.rbd_copy_content import IN_INTERRUPTED, INCOMPLETE, NOT_KNOWN, NOWHERE, kept_name
 from .copy_content import Content, History
 from .image_header import COPY, DEMOTED, Header, Mirror, Snapshot, header_object, text
 from .rados_pool import HEAD, Pool
@@ -24,7 +24,7 @@ _INCOMPLETE_ORPHAN = Mirror(COPY, False, b"", HEAD)
 
 def is_needed(history: History) -> bool:
     """Return whether Ceph's promotion would give anything but the last complete copy."""
-    if history.interrupted:
+    if history.interrupted or _misleading_snapshots(history):
         return True
     if len(history.finished_orphans) < len(history.later):
         # After a promotion that was killed, Ceph would skip the rollback
@@ -41,13 +41,14 @@ def prepare(history: History, pool: Pool, data: Pool) -> None:
     found = Content(history, pool, data, float("inf")).find_last_complete()
     if complete is None or found == NOWHERE:
         raise OSError(errno.EINVAL, "It has no complete copy")
-    changed: List[Snapshot] = []
+    misleading = _misleading_snapshots(history)
+    changed = [it._replace(name=INCOMPLETE.encode() + it.name) for it in misleading]
     calls = []
     if len(history.finished_orphans) == len(history.later):
         # rbd-mirror has set the size of its next copy, and has not begun that
         calls.append(("set_size", struct.pack("<Q", complete.size)))
     else:
-        changed = [it._replace(mirror=_INCOMPLETE_ORPHAN) for it in history.finished_orphans]
+        changed += [it._replace(mirror=_INCOMPLETE_ORPHAN) for it in history.finished_orphans]
         restored = history.interrupted if found == IN_INTERRUPTED else complete
         assert restored
         if _must_roll_back_all(history, restored):
@@ -58,7 +59,11 @@ def prepare(history: History, pool: Pool, data: Pool) -> None:
         name = text(f".mirror.non_primary.calamari.{uuid.uuid4()}".encode())
         orphan = name + struct.pack("<Q", data.new_snapshot_id()) + _INCOMPLETE_ORPHAN.encoded()
         calls.append(("snapshot_add", orphan))
-    keys = [b"snap_seq", b"size", *(snapshot.key for snapshot in [complete, *history.later])]
+    keys = [
+        b"snap_seq",
+        b"size",
+        *(snapshot.key for snapshot in [complete, *history.later, *misleading]),
+    ]
     expected = {key: header.omap[key] for key in keys}
     entries = {snapshot.key: snapshot.encoded() for snapshot in changed}
     pool.change(header_object(header.id), expected, entries, calls)
@@ -66,6 +71,18 @@ def prepare(history: History, pool: Pool, data: Pool) -> None:
         index = 0
         while pool.remove(header.state_object(history.interrupted.id, index)):
             index += 1
+
+
+def _misleading_snapshots(history: History) -> List[Snapshot]:
+    """Return the users' snapshots that rbd-mirror has created, and may not have filled."""
+    if history.complete is None:
+        return []
+    # Calamari removes a drill's snapshots, and names the others after their content
+    return [
+        it
+        for it in history.user_snapshots
+        if it.is_of_user and not it.name.startswith(b"calamari-")
+    ]
 
 
 def _settled(header: Header, interrupted: Snapshot, complete: Snapshot, found: str) -> Snapshot:

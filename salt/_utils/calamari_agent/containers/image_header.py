@@ -54,6 +54,7 @@ class Snapshot(NamedTuple):
     mirror: Optional[Mirror]
     rest: bytes
     """Its time, and what follows that."""
+    is_of_user: bool = False
 
     @property
     def key(self) -> bytes:
@@ -153,8 +154,9 @@ def _snapshot(raw: bytes) -> Snapshot:
     protection = data.number(1)
     flags = data.number(8)
     namespace = data.versioned(1)
-    mirror = _mirror(namespace) if namespace.number(4) == _MIRROR else None
-    return Snapshot(number, name, size, protection, flags, mirror, data.rest)
+    kind = namespace.number(4)
+    mirror = _mirror(namespace) if kind == _MIRROR else None
+    return Snapshot(number, name, size, protection, flags, mirror, data.rest, kind == _USER)
 
 
 def _mirror(data: _Reader) -> Mirror:

@@ -8,6 +8,8 @@ OWN_DATA, EARLIER_DATA = "own", "earlier"
 """What the complete mirror snapshot holds while nothing is being copied, unless it is NOT_KNOWN."""
 KEPT = "calamari-interrupted-"
 """The name of a snapshot that keeps an interrupted copy begins with this."""
+INCOMPLETE = "calamari-incomplete-"
+"""A forced promotion puts this before the name of a user's snapshot that was being copied."""
 
 
 def kept_name(seconds: float) -> str:

@@ -18,7 +18,7 @@ from ..objects import ReadObjects, reader_of
 from ..own_commands import Arguments, commands_of
 from ..protocol import rbd
 from ..protocol.problems import CommandError
-from ..protocol.rbd_copy_content import KEPT
+from ..protocol.rbd_copy_content import INCOMPLETE, KEPT
 from ..protocol.rbd_history import Role
 from ..protocol.rbd_primary import REPLAYING
 from . import images, many, mirror_daemons, mirror_reports, mirror_schedules
@@ -136,11 +136,12 @@ def _basics(entry: images.Entry, image: Row) -> Row:
     parent = image.get("parent")
     metadata = image.get("metadata", {})
     snapshots = [snapshot for snapshot in image.get("snapshots", ()) if "primary" not in snapshot]
-    kept = [snapshot["name"] for snapshot in snapshots if snapshot["name"].startswith(KEPT)]
+    names = [snapshot["name"] for snapshot in snapshots]
     return {
         **entry.bare_row(),
         "created": image.get("created", 0),
-        "kept_snapshot": max(kept, default=""),
+        "kept_snapshot": max((name for name in names if name.startswith(KEPT)), default=""),
+        "incomplete_snapshots": [name for name in names if name.startswith(INCOMPLETE)],
         "size": image.get("size", 0),
         "used": image.get("used"),
         "error": image.get("error", ""),
