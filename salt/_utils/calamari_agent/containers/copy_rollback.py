@@ -42,7 +42,7 @@ def prepare(history: History, pool: Pool, data: Pool) -> None:
     if complete is None or found == NOWHERE:
         raise OSError(errno.EINVAL, "It has no complete copy")
     misleading = _misleading_snapshots(history)
-    changed = [it._replace(name=INCOMPLETE.encode() + it.name) for it in misleading]
+    changed = [_renamed(header, it) for it in misleading]
     calls = []
     if len(history.finished_orphans) == len(history.later):
         # rbd-mirror has set the size of its next copy, and has not begun that
@@ -83,6 +83,13 @@ def _misleading_snapshots(history: History) -> List[Snapshot]:
         for it in history.user_snapshots
         if it.is_of_user and not it.name.startswith(b"calamari-")
     ]
+
+
+def _renamed(header: Header, snapshot: Snapshot) -> Snapshot:
+    name = INCOMPLETE.encode() + snapshot.name
+    if any(other.name == name for other in header.snapshots):  # an earlier failover has left it
+        name += b"-%d" % snapshot.id
+    return snapshot._replace(name=name)
 
 
 def _settled(header: Header, interrupted: Snapshot, complete: Snapshot, found: str) -> Snapshot:
