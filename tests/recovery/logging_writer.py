@@ -117,6 +117,13 @@ def write_unmapped_object(name, _):
         data.write(max(absent), b"from the interrupted copy")
 
 
+def write_into_last_snapshot(name, data_pool):
+    """Write the record 2 so that only the image's last snapshot and its head have it."""
+    with rbd.Image(pool, name, read_only=True) as image, cluster.open_ioctx(data_pool) as data:
+        data.set_self_managed_snap_write(sorted(it["id"] for it in image.list_snaps())[:-1])
+        data.write(f"{image.block_name_prefix()}.{0:016x}", b"2", 1024)
+
+
 def log(name, _):
     return writers[name].acknowledged
 

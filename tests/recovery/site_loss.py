@@ -231,6 +231,7 @@ class SiteLoss:
         for image in self.images:
             if image in self.promoted:
                 step = next(step for step in row["images"] if step["id"] == image.spec)
+                assert epoch(step["lost_since"]) == announced[image.spec]
                 self.judge(image, announced[image.spec], step)
             elif self.munich.mirror_snapshots(image.name):
                 assert self.munich("content_if_writable", image.name) is None

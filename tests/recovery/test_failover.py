@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import subprocess
 import time
 
 import pytest
@@ -94,9 +93,8 @@ def test_a_site_is_lost_in_the_middle_of_a_copy(new_path):
         berlin.lose()
         berlin.server.wait_for(lambda: plan.check()["contact"]["state"] != "ok", 120, 2)
         # This stands for a build of rbd-mirror that writes into its incomplete snapshot
-        first_object = munich.rbd_json("info", SPECS[0])["block_name_prefix"] + "." + 16 * "0"
-        put = ["rados", "-c", str(munich.ceph.conf), "-p", "data", "put", first_object, "-"]
-        subprocess.run([*put, "--offset=1024"], input=b"2", check=True)
+        with Client(munich) as client:
+            client("write_into_last_snapshot", SPECS[0].removeprefix(f"{POOL}/"), "data")
 
         assert plan.run("failover", 120, accept_risks=["writes_lost"])["state"] == "complete"
         assert set(once(munich, "is_primary", SPECS).values()) == {True}

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from msgspec.structs import replace
 
-from calamari_agent.protocol.rbd_copy_content import kept_name
+from calamari_agent.protocol.rbd_copy_content import NOT_KNOWN, kept_name
 from calamari_api.resources.recovery_plan import Kind, Stage
 from calamari_api.risks import (
     DISCARDS_NEWEST,
@@ -146,7 +146,7 @@ class Moving:
 
     def _note_loss(self, turn: Turn, pair: Pair | None) -> None:
         """Correct the loss that the preview has shown, and name a snapshot that keeps another state."""
-        if pair and turn.stage is Stage.PROMOTING and turn.lost_since:
+        if pair and pair.own.last_complete_in == NOT_KNOWN:
             turn.lost_since = min(turn.lost_since, pair.complete_until)
         if pair is None or turn.stage is not Stage.DONE:
             return

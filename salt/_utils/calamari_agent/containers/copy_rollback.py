@@ -12,7 +12,7 @@ import errno
 import struct
 import time
 import uuid
-from typing import List
+from typing import List, Tuple
 
 from ..protocol.rbd_copy_content import IN_INTERRUPTED, INCOMPLETE, NOT_KNOWN, NOWHERE, kept_name
 from .copy_content import Content, History
@@ -28,12 +28,12 @@ def is_needed(history: History) -> bool:
         return True
     if len(history.finished_orphans) < len(history.later):
         # After a promotion that was killed, Ceph would skip the rollback
-        return bool(history.finished_orphans)
+        return bool(history.finished_orphans or history.user_snapshots)
     return history.complete is not None and history.complete.size != history.header.size
 
 
 def prepare(history: History, pool: Pool, data: Pool) -> None:
-    """Change the header. rbd-mirror must not have the image open.
+    """Take the next step, while `is_needed`. rbd-mirror must not have the image open.
 
     Raises OSError, with ECANCELED if the header has changed since it was read.
     """
@@ -42,9 +42,13 @@ def prepare(history: History, pool: Pool, data: Pool) -> None:
     if complete is None or found == NOWHERE:
         raise OSError(errno.EINVAL, "It has no complete copy")
     misleading = _misleading_snapshots(history)
+    is_at_rest = len(history.finished_orphans) == len(history.later)
+    if history.user_snapshots and not (history.interrupted or misleading or is_at_rest):
+        _roll_back_ourselves(history, complete, pool, data)
+        return
     changed = [_renamed(header, it) for it in misleading]
     calls = []
-    if len(history.finished_orphans) == len(history.later):
+    if is_at_rest:
         # rbd-mirror has set the size of its next copy, and has not begun that
         calls.append(("set_size", struct.pack("<Q", complete.size)))
     else:
@@ -59,18 +63,37 @@ def prepare(history: History, pool: Pool, data: Pool) -> None:
         name = text(f".mirror.non_primary.calamari.{uuid.uuid4()}".encode())
         orphan = name + struct.pack("<Q", data.new_snapshot_id()) + _INCOMPLETE_ORPHAN.encoded()
         calls.append(("snapshot_add", orphan))
-    keys = [
-        b"snap_seq",
-        b"size",
-        *(snapshot.key for snapshot in [complete, *history.later, *misleading]),
-    ]
-    expected = {key: header.omap[key] for key in keys}
-    entries = {snapshot.key: snapshot.encoded() for snapshot in changed}
-    pool.change(header_object(header.id), expected, entries, calls)
+    _change_header(history, pool, changed, calls)
     if history.interrupted and found != IN_INTERRUPTED:
         index = 0
         while pool.remove(header.state_object(history.interrupted.id, index)):
             index += 1
+
+
+def _roll_back_ourselves(history: History, complete: Snapshot, pool: Pool, data: Pool) -> None:
+    """Roll back past users' snapshots, because the promotion of librbd 16 crashes on one."""
+    header = history.header
+    count = header.count_objects(max(header.size, complete.size))
+    all_snapshots = [snapshot.id for snapshot in header.snapshots]
+    data.roll_back(map(header.data_object, range(count)), complete.id, all_snapshots)
+    flags = header.invalid_map_flags
+    calls = [
+        ("set_size", struct.pack("<Q", complete.size)),
+        ("set_flags", struct.pack("<QQQ", flags, flags, HEAD)),
+    ]
+    # Ceph does not roll back if the orphans are complete
+    finished = _INCOMPLETE_ORPHAN._replace(is_complete=True)
+    _change_header(history, pool, [it._replace(mirror=finished) for it in history.later], calls)
+
+
+def _change_header(
+    history: History, pool: Pool, changed: List[Snapshot], calls: List[Tuple[str, bytes]]
+) -> None:
+    header = history.header
+    keys = [b"snap_seq", b"size", *(snapshot.key for snapshot in [*history.later, *changed])]
+    expected = {key: header.omap[key] for key in keys}
+    entries = {snapshot.key: snapshot.encoded() for snapshot in changed}
+    pool.change(header_object(header.id), expected, entries, calls)
 
 
 def _misleading_snapshots(history: History) -> List[Snapshot]:

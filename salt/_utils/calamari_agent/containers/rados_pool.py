@@ -5,7 +5,7 @@
 import ctypes
 import errno
 from ctypes import byref, c_char_p, c_int, c_int64, c_size_t, c_ubyte, c_uint64, c_void_p
-from typing import Any, Dict, NamedTuple, Optional, Sequence, Tuple
+from typing import Any, Dict, Iterable, NamedTuple, Optional, Sequence, Tuple
 
 HEAD = (1 << 64) - 2
 """The id that Ceph uses for "no snapshot"."""
@@ -131,6 +131,17 @@ class Pool:
         timeout = c_uint64(_NOTIFY_MILLISECONDS)
         result = self._rados.rados_notify2(self.handle, name.encode(), b"", 0, timeout, None, None)
         checked(0 if result == -errno.ETIMEDOUT else result)
+
+    def roll_back(self, names: Iterable[str], snapshot: int, all_snapshots: Sequence[int]) -> None:
+        """Give the objects their content of a snapshot. The other snapshots keep theirs."""
+        rados = self._rados
+        newest_first = (c_uint64 * len(all_snapshots))(*sorted(all_snapshots, reverse=True))
+        context = c_uint64(newest_first[0]), newest_first, len(all_snapshots)
+        checked(rados.rados_ioctx_selfmanaged_snap_set_write_ctx(self.handle, *context))
+        for name in names:
+            arguments = name.encode(), c_uint64(snapshot)
+            result = rados.rados_ioctx_selfmanaged_snap_rollback(self.handle, *arguments)
+            checked(0 if result == -errno.ENOENT else result)
 
     def new_snapshot_id(self) -> int:
         number = c_uint64()
