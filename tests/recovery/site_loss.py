@@ -288,7 +288,9 @@ class SiteLoss:
         names = [it["name"] for it in self.munich("snapshots", image.name)]
         kept = [name for name in names if name.startswith(KEPT)]
         assert bool(kept) == image.keeps_both
-        assert (f"{INCOMPLETE}backup" in names) == image.keeps_both
+        is_up_to_date = image.last_complete == max(image.states)
+        assert ("backup" in names) == (image.has_user_snapshot and is_up_to_date)
+        assert f"{INCOMPLETE}backup" in names or not image.keeps_both
         if kept:
             assert kept[0] in step["status"]
             assert self.munich("content", image.name, kept[0])["writes"] > found["writes"]
