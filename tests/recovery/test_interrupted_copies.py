@@ -19,9 +19,9 @@ pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
 IMAGES = {
     image.name: image
     for image in [
-        Image("second-copy", 1),
+        Image("second-copy", 1, new_mib=10),
         Image("begun-by-rbd", 1),
-        Image("demoted", 2, ends_demoted=True),
+        Image("demoted", 2, new_mib=40, ends_demoted=True),
         Image("overwritten", 2, has_user_snapshot=True),
         Image("only-copy-overwritten", 1, has_user_snapshot=True),
     ]

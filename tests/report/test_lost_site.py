@@ -101,7 +101,7 @@ def test_a_failover_is_shown_with_its_loss_and_apart_from_maintenance(scripted):
             Turn(spec="a/1", stage=Stage.DONE, lost_since=start + 120),
             Turn(spec="a/2", stage=Stage.DONE, lost_since=start + 60),
             Turn(spec="a/3", stage=Stage.DONE, request="its promotion"),
-                Turn(spec="a/5", stage=Stage.DONE),
+            Turn(spec="a/5", stage=Stage.DONE),
             Turn(spec="a/4", stage=Stage.SKIPPED, lost_since=start),
         ],
     )
