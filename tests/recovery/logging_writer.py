@@ -17,6 +17,7 @@ import rbd
 MIB = 1 << 20
 JOURNAL_AT = 5 * MIB
 """Each write is followed by its number in this object, so that an image tells which writes it has."""
+UNWRITTEN_AT = 3 * MIB
 
 
 class Writer(threading.Thread):
@@ -48,7 +49,7 @@ class Writer(threading.Thread):
         self.acknowledged.append(time.time())
 
     def objects(self):
-        return [start for start in range(0, self.image.size(), MIB) if start != JOURNAL_AT]
+        return sorted({*range(0, self.image.size(), MIB)} - {JOURNAL_AT, UNWRITTEN_AT})
 
 
 def create(name, given):
@@ -112,9 +113,8 @@ def write_unmapped_object(name, _):
     """Create an object that no snapshot and no object map has."""
     with rbd.Image(pool, name, read_only=True) as image, cluster.open_ioctx(pool.name) as data:
         data.set_self_managed_snap_write([it["id"] for it in image.list_snaps()])
-        names = {f"{image.block_name_prefix()}.{at:016x}" for at in range(image.size() // MIB)}
-        absent = names - {found.key for found in data.list_objects()}
-        data.write(max(absent), b"from the interrupted copy")
+        unwritten = f"{image.block_name_prefix()}.{UNWRITTEN_AT // MIB:016x}"
+        data.write(unwritten, b"from the interrupted copy")
 
 
 def write_into_last_snapshot(name, data_pool):
