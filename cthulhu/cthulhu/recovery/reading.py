@@ -6,10 +6,9 @@ import time
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import cached_property, partial
+from functools import cached_property
 from typing import TypeVar
 
-import gevent
 import msgspec
 
 from calamari_agent.protocol.rbd import TEMPORARY
@@ -20,7 +19,7 @@ from ..errors import Invalid
 from ..storage.rbd import mirror_copies
 from ..storage.rbd.mirror_copies import Copy, Listed
 from ..storage.rbd.mirror_pairs import Pair, has_own_writes
-from ..storage.rbd.mirror_sites import PEER_TIMEOUT_SECONDS, Site
+from ..storage.rbd.mirror_sites import PEER_TIMEOUT_SECONDS, Site, read_together
 from ..storage.rbd.owners import owner_of, replicating_platform
 from ..storage.rbd.reports import Image
 from .plan import RecoveryPlan, Verified
@@ -56,11 +55,7 @@ class Reading:
     def of(cls, plan: RecoveryPlan, timeouts: Mapping[ClusterView, float]) -> Reading:
         """Read both clusters at once, each for at most its seconds."""
         began = time.time()
-        read = partial(Site.read, with_others=True)
-        readers = [
-            gevent.spawn(read, view, plan.pools, timeout) for view, timeout in timeouts.items()
-        ]
-        sites: list[Site] = [reader.get() for reader in readers]
+        sites = read_together(timeouts, plan.pools, with_others=True)
         expects_loss = min(timeouts.values()) <= PEER_TIMEOUT_SECONDS
         if expects_loss or any(site.error for site in sites):
             sites = [site.examined() for site in sites]

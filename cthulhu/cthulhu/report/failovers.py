@@ -19,7 +19,7 @@ def loss_of(failover: Operation) -> str:
     if known:
         since = f"{from_epoch(min(known)):%Y-%m-%d %H:%M:%S} UTC"
         sentences.append(f"Writes since {since} may be lost in {count_images(len(known))}")
-    # An image has no time if its copy was complete, but also if nothing was known about it
+    # A missing time can mean a complete copy or an unknown loss, and the record does not say which
     if len(known) < len(times):
         sentences.append(f"The loss in {count_images(len(times) - len(known))} is not known")
     return ". ".join(sentences) or "No image was promoted"

@@ -86,7 +86,7 @@ class Tallies:
         try:
             if rows:
                 self._store.run(table.save_parts, PART, rows)
-        except Exception:
+        except Exception:  # the next save must write these too
             self._unsaved |= unsaved
             raise
 

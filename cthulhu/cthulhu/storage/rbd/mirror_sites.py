@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
@@ -135,9 +135,13 @@ class Site:
 
 
 def read_together(
-    views: Sequence[ClusterView], pools: Sequence[str], timeout: float, with_others: bool = False
+    timeouts: Mapping[ClusterView, float], pools: Sequence[str], with_others: bool = False
 ) -> list[Site]:
-    readers = [gevent.spawn(Site.read, view, pools, timeout, with_others) for view in views]
+    """Read the clusters at once, each for at most its seconds."""
+    readers = [
+        gevent.spawn(Site.read, view, pools, timeout, with_others)
+        for view, timeout in timeouts.items()
+    ]
     return [reader.get() for reader in readers]
 
 
@@ -153,7 +157,7 @@ class Sites:
         """Read all of them. With `expects_loss`, the other clusters get less time to answer."""
         own = gevent.spawn(Site.read, view, pools, mirror_copies.TIMEOUT)
         timeout = PEER_TIMEOUT_SECONDS if expects_loss else mirror_copies.TIMEOUT
-        others = read_together(neighbours_of(view), pools, timeout)
+        others = read_together(dict.fromkeys(neighbours_of(view), timeout), pools)
         return cls(own.get(), others)
 
     def pair(self, own: Copy) -> Pair:
