@@ -140,6 +140,7 @@ ALWAYS_NEW = frozenset(
         "info",
         "management_server",
         "management_server/{id}",
+        "problem",
         "report",
         *(f"{CLUSTER}/{name}" for name in ("capacity", "failure_domain", "failure_domain/{id}")),
         f"{CLUSTER}/health_history",
