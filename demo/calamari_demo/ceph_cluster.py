@@ -154,8 +154,14 @@ class CephCluster:
         command("osd pool application enable", pool=name, app=application)
 
     def _write_conf(self) -> None:
+        """Replace ceph.conf atomically, because a starting daemon exits if it reads it empty."""
+        new = self.conf.with_name(f".ceph.conf.{uuid.uuid4().hex}")
+        new.write_text(self._conf_text())
+        new.replace(self.conf)
+
+    def _conf_text(self) -> str:
         placement = {daemon: self.host_of(daemon) for daemon in self.daemons()}
-        self.conf.write_text(cluster_conf(self.spec, self.fsid, self.directory, placement))
+        return cluster_conf(self.spec, self.fsid, self.directory, placement)
 
     def start(self, timeout: float = 120) -> None:
         """Start the daemons that are down and wait for health. PortTaken, DemoError."""
@@ -239,7 +245,7 @@ class CephCluster:
             running = {name for name in names if processes.pid_of(self.directory, name)}
             # A monitor that the user has removed from the cluster exits
             if not (self.is_created and running):
-                self._require_running(names)
+                self.require_running(names)
             try:
                 status = self.command("quorum_status")
             except CommandFailed as error:
@@ -253,7 +259,7 @@ class CephCluster:
         if reason := wait_while_progressing(missing, 45, 0.1, cpu_meter(self.directory, names)):
             raise DemoError(f"The monitors have no quorum: {reason}")
 
-    def _require_running(self, daemons: Sequence[str]) -> None:
+    def require_running(self, daemons: Sequence[str]) -> None:
         """Raise DemoError with the last log lines when one of `daemons` has exited."""
         for daemon in daemons:
             if processes.pid_of(self.directory, daemon) is None:

@@ -137,4 +137,5 @@ def _wait(ceph: CephCluster, daemons: list[str], is_ready: Callable[[], bool]) -
         return None if is_ready() else f"{', '.join(daemons)} did not become ready"
 
     if why := wait_while_progressing(missing, 90, 0.3, cpu_meter(ceph.directory, daemons)):
+        ceph.require_running(daemons)
         raise DemoError(why)

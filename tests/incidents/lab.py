@@ -73,11 +73,10 @@ class _Spec(ClusterSpec):
 
 
 class _Cluster(CephCluster):
-    def _write_conf(self) -> None:
-        """With Ceph's own heartbeats, which `ceph config set` can then change."""
-        super()._write_conf()
-        lines = self.conf.read_text().splitlines(keepends=True)
-        self.conf.write_text("".join(it for it in lines if not it.startswith("osd_heartbeat_")))
+    def _conf_text(self) -> str:
+        """Keep Ceph's own heartbeats, which `ceph config set` can then change."""
+        lines = super()._conf_text().splitlines(keepends=True)
+        return "".join(it for it in lines if not it.startswith("osd_heartbeat_"))
 
 
 class _Salt(SaltCluster):
