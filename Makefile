@@ -1,6 +1,6 @@
 # `make` lists the targets.
 # Variables: VAR (directory), PORT (web), CEPH_PORT, SALT_PORT, CARBON_PORT, ARGS (passed on),
-# WORKERS (of `make test`: each has its own cluster and server),
+# WORKERS (of the tests: each has its own cluster and server),
 # CALAMARI_BASE_PYTHON (the interpreter for `make serve`, `make wheel` and `make test-fast`).
 SHELL := /bin/bash
 PYTHON := .venv/bin/python
@@ -12,8 +12,7 @@ CARBON_PORT ?= 12003
 WORKERS ?= 3
 IN_PARALLEL = -n $(WORKERS) --dist loadfile --no-loadscope-reorder
 PYTEST = $(PYTHON) -m pytest $(IN_PARALLEL) --second-try
-# Some tests run make themselves, and must not inherit the runner's ARGS
-RUNNER = exec env -u MAKEFLAGS -u ARGS $(PYTHON) -m tests.suites
+TIERS = exec $(PYTHON) -m tests.tiers
 DEMO = $(PYTHON) -m calamari_demo
 OPTIONS = --dir $(VAR) --port $(PORT) --ceph-port $(CEPH_PORT) --salt-port $(SALT_PORT) --carbon-port $(CARBON_PORT) $(ARGS)
 
@@ -21,7 +20,7 @@ OPTIONS = --dir $(VAR) --port $(PORT) --ceph-port $(CEPH_PORT) --salt-port $(SAL
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help install run start stop status test test-fast test-long bench lint format lock clean
+.PHONY: help install run start stop status test test-fast bench lint format lock clean
 
 help:
 	@echo "make serve      install what is missing, run a server for your own clusters until Ctrl-C (ARGS=--help)"
@@ -30,25 +29,20 @@ help:
 	@echo "make hosts      simulated hosts on which Calamari deploys a real cluster, until Ctrl-C"
 	@echo "make sim        300 simulated hosts with mock clusters, and a Calamari server, until Ctrl-C"
 	@echo "make test-fast  only the quick tests that need no daemons, for any user on any Linux"
-	@echo "make check      lint, the quick tests, and the smoke tests of what has changed (SINCE=commit)"
 	@echo "make test       install what is missing, lint, the quick and thorough tests, and all smoke tests"
-	@echo "make test-suite NAME=rbd  the tests of these suites whose inputs have changed"
-	@echo "make test-due   rotating tests for 45 minutes, oldest result first"
-	@echo "make release-check  make test, and the blocking tests whose inputs have changed"
-	@echo "make test-status  the last result of each suite; make test-times: the most costly tests"
-	@echo "make test-cause ARGS=--help  record why a test has failed"
-	@echo "make test-long  all blocking and rotating tests (hours)"
+	@echo "make test-suite NAME=rbd  all tests of these features, also on Ceph 18 and 20"
+	@echo "make test-due   a share of the rotating tests, about 45 minutes"
 	@echo "make test-soak  the same crashes and takeovers many times over (hours)"
+	@echo "make release-check  make test and the blocking tests, and the summary of a release"
+	@echo "make version NAME=2.1.0  set the version"
 	@echo "make release-set NAME=2.1.0  record a release's interfaces and data for the compatibility tests"
-	@echo "make test-newer-ceph  the smoke tests against Ceph 18 and 20"
-	@echo "make test-guests  the packages on Debian 12 and 13, in guests with LVM and encryption (DEBIANS=trixie: one)"
-	@echo "make test-image  the container image with podman on Ceph 16, 18 and 20, and its manifests"
 	@echo "make wheel      build/*.whl: the server with the web UI and Graphite, and the client alone"
 	@echo "make archive    build/calamari-*.tar.xz: the server with Python and Ceph 20's client, for any Linux"
 	@echo "make packages   build/*.deb: server and agent for Debian 12 and 13"
 	@echo "make image      the whole server as the container image localhost/calamari (ENGINE=docker, BASE=, IMAGE=)"
 	@echo "make bench      run the benchmarks, write bench/results/"
-	@echo "make docs       generate docs/reference from the schema and a live run"
+	@echo "make generate   write the client's operations and docs/reference from the schema, for any user"
+	@echo "make docs       the same, with the examples of a live run"
 	@echo "make lint       ruff, mypy, import-linter"
 	@echo "make format     ruff format"
 	@echo "make lock       upgrade and audit requirements/*.txt"
@@ -92,55 +86,32 @@ sim: install
 # tests/README.md describes the targets for tests. The linters run while the daemons start.
 # In a new clone, one process compiles the tests first, because each worker would compile them all.
 COLLECTED = .venv/.stamp-collected
-test check: install-test
+test: install-test
 	@nice tools/lint.sh & \
 	  [ -e $(COLLECTED) ] || { $(PYTHON) -m pytest --collect-only -qq >/dev/null; touch $(COLLECTED); }; \
-	  $(PYTEST) --report=build/tests/$@.jsonl $(SELECTION) $(ARGS); tests=$$?; \
+	  $(PYTEST) $(ARGS); tests=$$?; \
 	  wait $$! || { echo "Linting failed: make lint"; exit 1; }; exit $$tests
 
-.PHONY: check release-check test-due test-suite test-status test-times test-cause test-soak
-SINCE ?= $(shell git merge-base HEAD '@{upstream}' 2>/dev/null || git merge-base HEAD main 2>/dev/null || echo HEAD)
-check: SELECTION = --changed-since=$(SINCE)
-
 test-fast: install-test-fast
-	@$(PYTHON) -m pytest -n auto --dist worksteal -m "not slow and not thorough and not long" --report=build/tests/$@.jsonl $(ARGS)
+	@$(PYTHON) -m pytest -n auto --dist worksteal -m "not slow and not thorough and not long" $(ARGS)
 
-release-check: install-test
-	@$(RUNNER) release-check $(ARGS)
+.PHONY: test-suite test-due test-soak release-check
+test-suite: install-test
+	@set -f; $(TIERS) suite $(or $(NAME),$(error Name a feature: make test-suite NAME=rbd)) --workers $(WORKERS) $(ARGS)
 
 test-due: install-test
-	@$(RUNNER) run --tier rotating --minutes 45 $(ARGS)
-
-test-suite: install-test
-	@$(RUNNER) run $(or $(NAME),$(error Name a suite: make test-suite NAME=rbd)) $(ARGS)
-
-# The status 5 of pytest means that ARGS has selected no test. That is an error only if no run has one.
-LONG = (blocking or rotating)
-test-long: install-test
-	@result=5; \
-	long() { $(PYTHON) -m pytest "$$@" $(ON_DEBIANS) $(ARGS); case $$? in 0) result=0;; 5) ;; *) exit 1;; esac; }; \
-	for ceph in installed $(subst trixie,ceph18,$(subst forky,ceph20,$(SUITES))); do \
-	  long --ceph=$$ceph -m '$(LONG) and not alone' $(IN_PARALLEL); \
-	  long --ceph=$$ceph -m '$(LONG) and alone'; \
-	done; exit $$result
-
-test-status test-times test-cause: install-test-fast
-	@$(RUNNER) $(@:test-%=%) $(NAME) $(ARGS)
+	@set -f; $(TIERS) due $(NAME) --workers $(WORKERS) $(ARGS)
 
 test-soak: install-test
 	@$(PYTHON) -m pytest -m soak $(ARGS)
 
-# The hosts of the shared rack take Ceph from the machine's packages
-SUITES ?= trixie forky
-.PHONY: test-newer-ceph
-test-newer-ceph: install-test
-	@for suite in $(SUITES); do \
-	  tools/newer-ceph.sh $$suite /var/cache/calamari/$$suite && PATH=/var/cache/calamari/$$suite/bin:$$PATH \
-	  $(PYTEST) -m smoke --ignore-glob='*/test_rack_*' $(ARGS) || exit; \
-	done
+release-check: install-test
+	@tools/lint.sh || { echo "Linting failed: make lint"; exit 1; }
+	@set -f; $(TIERS) release-check $(NAME) --candidate $(or $(CANDIDATE),HEAD) --workers $(WORKERS) $(ARGS)
+
+include tests/tiers/earlier-targets.mk
 
 DEBIANS ?= bookworm trixie
-ON_DEBIANS = -k 'test_ $(foreach other,$(filter-out $(DEBIANS),bookworm trixie),and not $(other))'
 .PHONY: packages
 packages: install
 	@tools/debian/packages.sh build $(DEBIANS)
@@ -153,15 +124,6 @@ image:
 	@BUILDAH_FORMAT=docker $(ENGINE) build --file conf/container/Containerfile --tag $(IMAGE) \
 	  $(if $(BASE),--build-arg BASE=$(BASE)) $(ARGS) .
 
-.PHONY: test-image
-test-image: install-test
-	@$(PYTHON) -m pytest -m long tests/container $(ARGS)
-
-.PHONY: test-guests
-test-guests: install-test
-	@$(PYTHON) -m pytest -m long $$(grep -l tests.fixtures.guests tests/*/test_*.py) tests/cephadm/test_cephadm.py \
-	  $(ON_DEBIANS) $(ARGS)
-
 .PHONY: wheel
 wheel:
 	@tools/install.sh wheel
@@ -172,6 +134,13 @@ wheel:
 archive:
 	@tools/install.sh serve
 	@$(PYTHON) -m tools.archive build $(ARGS)
+
+.PHONY: generate version
+generate: install-test-fast
+	@$(PYTHON) -m tools.generate $(ARGS)
+
+version: install-test-fast
+	@$(PYTHON) -m tools.set_version $(or $(NAME),$(error Name the version: make version NAME=2.1.0))
 
 # Starts the tests' stack, and rewrites the pages that differ from the API
 .PHONY: docs

@@ -31,10 +31,10 @@ if Path(sys.prefix, "bin/node").exists():  # the machine has none that is new en
 
 pytest_plugins = [
     "tests.fixtures.optional",  # before anything imports Ceph's bindings
-    "tests.suites.selection",
-    "tests.suites.scheduling",
-    "tests.suites.measuring",
-    "tests.suites.skips",
+    "tests.tiers.marks",
+    "tests.tiers.scheduling",
+    "tests.tiers.skips",
+    "tests.tiers.recording",
     "tests.fixtures.ceph",
     "tests.fixtures.salt",
     "tests.fixtures.stack",
@@ -142,12 +142,13 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> Iterat
 
     A line for each stands at the end, too: of a long run that is all that some machines keep.
     """
+    from tests.tiers.skips import reason_of  # pytest has to import its plugins first
+
     first_tries = terminalreporter.stats.get("rerun", [])
     for report in first_tries:
         terminalreporter.section(f"failed at first: {report.nodeid}")
         terminalreporter.write_line(report.longreprtext)
     yield
     for report in first_tries:
-        raised = getattr(report.longrepr, "reprcrash", None)
-        why = " ".join((raised.message if raised else report.longreprtext[-300:]).split())
-        terminalreporter.write_line(f"FIRST TRY {report.nodeid} ({report.when}) - {why[:300]}")
+        why = reason_of(report)
+        terminalreporter.write_line(f"FIRST TRY {report.nodeid} ({report.when}) - {why}")

@@ -12,7 +12,8 @@ from django.urls import URLResolver, get_resolver
 from hypothesis import Phase, find, settings
 from hypothesis.strategies import from_regex
 
-from tests.fixtures.web.routes import _split, example
+from tests.fixtures.web.routes import example
+from tools.api_reference.routes import split
 from tests.fixtures.web.two_clusters import OURS
 
 VERBS = ("get", "post", "put", "patch", "delete")
@@ -49,7 +50,7 @@ class Operation:
 def operations() -> list[Operation]:
     found = []
     for pattern, view in _patterns(get_resolver(), ""):
-        pieces = list(_split(pattern))
+        pieces = list(split(pattern))
         template = "/" + "".join(f"{{{name}}}" if name else _text(piece) for name, piece in pieces)
         kind = getattr(view, "view_class", None) or getattr(view, "cls", None)
         verbs = getattr(view, "actions", None) or [it for it in VERBS if hasattr(kind, it)] or VERBS

@@ -14,7 +14,7 @@ import urllib3
 from tests.fixtures.changes import put_back
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20")]
 
 
 @pytest.fixture
@@ -29,6 +29,7 @@ def rows(calamari: Calamari, query: str) -> list[dict[str, Any]]:
     return list(reply.json()["results"])
 
 
+@pytest.mark.smoke
 def test_a_change_is_shown_with_what_became_of_it(calamari: Calamari) -> None:
     path = calamari.cluster_path("osd_config")
     try:

@@ -124,6 +124,8 @@ def test_an_endpoint_that_serves_limited_callers_has_a_limit_in_cthulhu() -> Non
 
 @pytest.mark.parametrize("caller", ["member", "root_token"])
 @pytest.mark.slow
+@pytest.mark.smoke(cases="member")
+@pytest.mark.blocking
 def test_nothing_of_the_other_cluster_is_read_or_changed(
     two: TwoClusters, caller: str, request: pytest.FixtureRequest
 ) -> None:
@@ -169,6 +171,7 @@ def test_nothing_of_the_other_cluster_is_read_or_changed(
 
 
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_the_own_cluster_reads_as_for_everybody(two: TwoClusters, member: Client) -> None:
     two.fill()
     ours, wrong, read = two.ids[OURS], [], 0

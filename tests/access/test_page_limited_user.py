@@ -12,7 +12,11 @@ from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE, session_of
 from tests.fixtures.ui.kit import Ui
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("no_limited_user_left")]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.rotating("ceph20"),
+    pytest.mark.usefixtures("no_limited_user_left"),
+]
 
 ROLE, NAME, PASSWORD = "ui limited", "ui-limited", "a-quiet-harbour-9"
 GONE = "00000000-0000-4000-8000-000000000000"

@@ -9,7 +9,7 @@ from calamari_demo.server import ADMIN
 from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE, sign_in, violations
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def test_a_wrong_password_is_reported_and_nothing_is_opened(

@@ -52,6 +52,8 @@ def may(role: Role | None, route: ApiRoute, method: str) -> bool:
 
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role or "anonymous")
 @pytest.mark.slow
+@pytest.mark.smoke(cases="readonly")
+@pytest.mark.blocking
 def test_a_role_may_do_exactly_what_the_contract_says(
     role: Role | None, db: None, cthulhu: FakeCthulhu
 ) -> None:
@@ -73,6 +75,7 @@ def test_a_role_may_do_exactly_what_the_contract_says(
 
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role or "anonymous")
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_a_method_that_a_route_has_not_is_405_for_whoever_may_ask(
     role: Role | None, db: None, cthulhu: FakeCthulhu
 ) -> None:

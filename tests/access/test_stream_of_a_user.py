@@ -12,7 +12,7 @@ from calamari_demo.api_client import ApiClient
 from tests.fixtures.listening import opened
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20")]
 
 PASSWORD = "a-long-enough-one"
 NAME = "listener"

@@ -12,7 +12,7 @@ import pytest
 from calamari_demo.ceph_cluster import CephCluster
 from tests.fixtures.agent import LoadAgent
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.smoke, pytest.mark.rotating("ceph20")]
 
 
 def pools(ceph: CephCluster) -> list[str]:

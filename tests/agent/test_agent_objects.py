@@ -11,7 +11,7 @@ import pytest
 from calamari_demo.ceph_cluster import CephCluster
 from tests.fixtures.agent import LoadAgent
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 SYNC_TYPES = [
     "osd_map", "mds_map", "mon_map", "mon_status", "quorum_status", "pg_summary", "health", "config",

@@ -16,7 +16,7 @@ from calamari_demo.ceph_cluster import CephCluster
 from tests.fixtures.agent import LoadAgent
 from tests.fixtures.pasting import paste
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def told(agent: ModuleType) -> dict[str, dict[str, str]]:

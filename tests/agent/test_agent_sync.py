@@ -15,7 +15,7 @@ from calamari_demo import processes
 from calamari_demo.ceph_cluster import CephCluster
 from tests.fixtures.agent import REPOSITORY
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def test_a_synced_minion_has_the_module_its_package_and_the_engine(

@@ -16,7 +16,7 @@ from calamari_demo.salt_master import fingerprint
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def bootstrapped(calamari: Calamari, root: Path, name: str) -> None:

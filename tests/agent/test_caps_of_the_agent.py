@@ -17,7 +17,7 @@ from tests.fixtures.agent import REPOSITORY, LoadAgent
 from tests.fixtures.cephx import user_in_ceph
 from tests.fixtures.pasting import paste
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(600)]
 
 USER = "client.profiled"
 READING = ["report", "maps", "pgs", "log", "preview"]

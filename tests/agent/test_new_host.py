@@ -17,10 +17,8 @@ from calamari_demo.salt_conf import SALT_FILES
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.stack import Calamari
 
-pytestmark = [
-    pytest.mark.slow,
-    pytest.mark.timeout(600),
-]  # pip builds Salt for it
+# pip builds Salt for it, which takes long
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(600)]
 
 NAME = "fresh.calamari.demo"
 AGENT = ("_modules", "_utils", "_engines")

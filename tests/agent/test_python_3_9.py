@@ -26,7 +26,7 @@ from tests.fixtures.stack import Calamari, make_server
 
 from .python39 import LIBRARIES, minion_python
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(600)]
 
 DIAMOND = REPOSITORY / "salt/calamari/diamond/files"
 IMPORT_ALL = """

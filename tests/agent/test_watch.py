@@ -15,7 +15,7 @@ import pytest
 from calamari_demo.ceph_cluster import CephCluster
 from tests.fixtures.agent import GatewayClient, payloads
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 # What the contract asks for is a second on the bus; the measured value is in the benchmarks.
 SOON = 1.0

@@ -16,7 +16,7 @@ from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.processes import send, wait_until
 from tests.fixtures.agent import LoadAgent
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 Sent = list[tuple[str, dict[str, Any]]]
 Watch = Callable[..., Any]

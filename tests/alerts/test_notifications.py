@@ -12,7 +12,7 @@ from tests.fixtures.changes import wait_until_it_knows_enough
 from tests.fixtures.receivers import MailServer, WebServer, listening
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 HOOK = "/hooks/Tq81zz"
 
@@ -45,6 +45,7 @@ def target(calamari: Calamari) -> Iterator[Any]:
         calamari.admin.delete(f"notification_target/{identifier}")
 
 
+@pytest.mark.smoke
 def test_an_osd_that_goes_down_is_told_once_to_each_also_when_cthulhu_is_killed(
     calamari: Calamari, target: Any, mail: MailServer, web: WebServer
 ) -> None:

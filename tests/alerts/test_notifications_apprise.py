@@ -25,7 +25,7 @@ from cthulhu.monitoring.notifications.problem import Problem
 from cthulhu.persistence.notifications import Target
 from tests.fixtures.receivers import listening
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 ONLY_THE_MOCK = """
 import sys

@@ -13,7 +13,7 @@ from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE
 from tests.fixtures.ui.kit import States, Ui
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 NAME = "ui-chat"
 

@@ -98,6 +98,9 @@ def check(reply: Any) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.smoke(cases="*/pool*-values")
+@pytest.mark.blocking(cases="*-values")
+@pytest.mark.rotating
 @pytest.mark.parametrize("kind", ["values", "malformed"])
 @pytest.mark.parametrize(("method", "url", "template"), WRITES)
 def test_no_body_makes_a_write_fail_inside(

@@ -9,7 +9,7 @@ import pytest
 from tests.fixtures.changes import put_back
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.smoke, pytest.mark.rotating("ceph20")]
 
 
 def weights(calamari: Calamari) -> dict[int, float]:

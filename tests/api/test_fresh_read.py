@@ -17,7 +17,7 @@ from tests.fixtures.s3 import S3
 from tests.fixtures.stack import Calamari
 from tests.fixtures.subvolumes import MIB, Subvolumes, refusal
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20"), pytest.mark.timeout(400)]
 
 DETAILS = "X-Calamari-Details"
 RULES = {"Rules": [{"ID": "old", "Status": "Enabled", "Prefix": "", "Expiration": {"Days": 9}}]}

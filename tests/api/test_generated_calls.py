@@ -15,7 +15,7 @@ from .generated_backend import Backend, backend
 
 __all__ = ["backend"]
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(4 * 3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(4 * 3600)]
 
 CASES = int(os.environ.get("CALAMARI_LONG_CASES", "2000"))
 PASSWORD = "correct horse 7 battery"

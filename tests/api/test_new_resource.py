@@ -49,6 +49,7 @@ def tree(tmp_path: Path) -> Path:
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 def test_the_tutorials_two_files_pass_the_tests_of_schema_roles_and_bad_input(tree: Path) -> None:
     (tree / "only_new.py").write_text(ONLY_NEW)
     names = (

@@ -12,7 +12,7 @@ from tests.fixtures.subvolumes import MIB, Subvolumes
 from tests.fixtures.ui.browser import PATIENCE
 from tests.fixtures.ui.kit import Ui
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(400)]
 
 
 def test_the_button_reads_what_the_list_lacks(ui: Ui, calamari: Calamari, cephfs: str) -> None:

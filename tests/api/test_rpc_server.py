@@ -319,6 +319,7 @@ def map_is_stored(cthulhu: CthulhuProcess, epoch: int) -> bool:
 
 
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_a_restart_serves_the_last_maps_as_stale_with_their_age(database: Path) -> None:
     with cthulhu_process(database.parent / "b", database) as cthulhu:
         epoch = show(cthulhu)
@@ -342,6 +343,7 @@ def test_a_restart_serves_the_last_maps_as_stale_with_their_age(database: Path) 
 
 
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_a_change_is_taken_as_soon_as_a_restarted_cthulhu_answers(database: Path) -> None:
     with cthulhu_process(database.parent / "d", database) as cthulhu:
         epoch = show(cthulhu)

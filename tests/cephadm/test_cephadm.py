@@ -18,7 +18,7 @@ from tests.fixtures.systemd.cephadm import MARKS, cephadm_host, cephadm_shell
 from tests.fixtures.systemd.guest import Guest
 from tests.fixtures.systemd.server import Server
 
-pytestmark = MARKS
+pytestmark = [*MARKS, pytest.mark.blocking]
 
 
 def manual(words: str) -> str:

@@ -18,7 +18,7 @@ from tests.fixtures.systemd.guest import Guest
 
 from .by_key import Cluster, in_network_of
 
-pytestmark = MARKS
+pytestmark = [*MARKS, pytest.mark.rotating]
 
 
 class TwoHosts(Cluster):

@@ -25,7 +25,7 @@ from tests.fixtures.systemd.guest import Guest
 
 from .by_key import Cluster, in_network_of
 
-pytestmark = MARKS
+pytestmark = [*MARKS, pytest.mark.rotating]
 
 LONGEST_DELAY_SECONDS = 120
 DOWNTIME_SECONDS = 45

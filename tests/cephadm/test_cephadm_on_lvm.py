@@ -17,7 +17,7 @@ from tests.fixtures.systemd.guest import Guest
 
 from .by_key import Cluster, in_network_of
 
-pytestmark = MARKS
+pytestmark = [*MARKS, pytest.mark.rotating]
 FIRST_DISK, SECOND_DISK, THIRD_DISK = "/dev/ubdb", "/dev/ubdc", "/dev/ubdd"
 
 

@@ -11,7 +11,7 @@ from tests.fixtures.systemd.cephadm import MARKS, cephadm_and_spare_host, cephad
 
 from .by_key import Cluster, in_network_of
 
-pytestmark = MARKS
+pytestmark = [*MARKS, pytest.mark.rotating]
 CERTIFICATE = (
     "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=s3 -days 900 -keyout - 2>/dev/null"
 )

@@ -15,7 +15,7 @@ from calamari_demo import ports, processes
 from calamari_demo.rack.prerequisites import unmet_prerequisite
 from tests.fixtures.containers import Contained
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 
 @pytest.fixture(scope="module")
@@ -41,6 +41,7 @@ def host(cluster, tmp_path, monkeypatch):
     )
 
 
+@pytest.mark.smoke
 def test_the_cluster_its_daemons_and_their_version_are_found(cluster, host):
     server, clusters = api.get_heartbeats(host)
     assert server["problems"] == []
@@ -48,6 +49,7 @@ def test_the_cluster_its_daemons_and_their_version_are_found(cluster, host):
     assert clusters[cluster.fsid]["name"] == "ceph"
 
 
+@pytest.mark.smoke
 def test_a_pool_is_made_and_a_refusal_has_cephs_words(cluster, host):
     commands = [
         ["osd pool create", {"pool": "fotos-ü", "pg_num": 1}],

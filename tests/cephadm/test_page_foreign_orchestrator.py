@@ -12,7 +12,7 @@ from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE, cut_off
 from tests.fixtures.ui.kit import States, Ui
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 SEEN = {"why_no_commands": "", "request": None, "checked_at": "2026-01-01T00:00:00+00:00"}
 WAITS = {"why": "", "waiting_since": None}

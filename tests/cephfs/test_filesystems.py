@@ -23,7 +23,12 @@ from tests.fixtures.changes import carried_out, ceph_pools, create_pool
 from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.blocking("ceph20"),
+    pytest.mark.rotating("ceph18"),
+    pytest.mark.timeout(400),
+]
 
 
 @pytest.fixture

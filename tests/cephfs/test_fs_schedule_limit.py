@@ -11,7 +11,7 @@ import pytest
 from tests.fixtures.cephfs import agent_with_mds_cap, mounted, schedule_module, wait_until_served
 from tests.fixtures.changes import carried_out
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20"), pytest.mark.timeout(400)]
 
 LIMIT = {"who": "mds", "name": "mds_max_snaps_per_dir"}
 

@@ -21,7 +21,7 @@ from tests.fixtures.changes import carried_out
 from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(500)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20"), pytest.mark.timeout(500)]
 DAILY = {"every": 1, "unit": "days"}
 
 
@@ -177,7 +177,7 @@ def test_bad_input_is_refused(calamari: Calamari, mount: Path, body: Any, field:
 
 def test_a_successor_of_a_file_system_inherits_no_schedule(calamari: Calamari, mount: Path) -> None:
     if ceph_release() == 18:
-        pytest.skip("its manager keeps the database of a deleted file system open")
+        pytest.xfail("its manager keeps the database of a deleted file system open")
     admin, systems = calamari.admin, calamari.cluster_path("filesystem")
     for with_schedule in (False, True, False):
         calamari.wait_for(lambda: calamari.cluster.command("fs dump")["standbys"], 60, 0.5)

@@ -22,7 +22,7 @@ from tests.fixtures.freezing import SALT_IN_TIME, host_of, kill_minion
 from tests.fixtures.seeds import seeded
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(900)]
 NEW = {"name": "brief", "standby_count_wanted": 0}
 
 

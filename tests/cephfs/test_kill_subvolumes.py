@@ -16,7 +16,7 @@ from tests.fixtures.seeds import seeded
 from tests.fixtures.stack import Calamari
 from tests.fixtures.subvolumes import MIB, Subvolumes
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(900)]
 
 
 @pytest.fixture

@@ -18,7 +18,7 @@ from tests.fixtures.erasure import erasure as erasure
 from tests.fixtures.one_field import changes_only
 from tests.fixtures.release import ceph_release
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20"), pytest.mark.timeout(400)]
 
 GIB = 2**30
 POOL = {

@@ -14,7 +14,7 @@ from tests.fixtures.subvolumes import MIB, Subvolumes
 from tests.fixtures.ui.browser import PATIENCE
 from tests.fixtures.ui.kit import States, Ui
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(400)]
 
 
 @pytest.fixture

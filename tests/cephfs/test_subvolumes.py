@@ -19,7 +19,12 @@ from tests.fixtures.secret_search import SecretSearch
 from tests.fixtures.stack import Calamari
 from tests.fixtures.subvolumes import MIB, Subvolumes, refusal
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.blocking("ceph20"),
+    pytest.mark.rotating("ceph18"),
+    pytest.mark.timeout(400),
+]
 
 
 @pytest.fixture
@@ -40,6 +45,7 @@ def failure(it: Subvolumes, reply: Any) -> str:
     return str(row["error_message"])
 
 
+@pytest.mark.smoke
 def test_a_subvolume_is_created_resized_shared_and_deleted(it: Subvolumes) -> None:
     it.done(it.create(quota_bytes=8 * MIB, mode="750", uid=1000))
     assert refusal(it.create(quota_bytes=MIB)) == (409, "conflict", "name")

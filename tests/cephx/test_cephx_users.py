@@ -20,7 +20,12 @@ from tests.fixtures.release import ceph_release
 from tests.fixtures.secret_search import SecretSearch
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.blocking("ceph20"),
+    pytest.mark.rotating("ceph18"),
+    pytest.mark.timeout(400),
+]
 
 
 def path_of(calamari: Calamari, name: str, command: str = "") -> str:
@@ -38,6 +43,7 @@ def refusal(reply: Any) -> tuple[int, str]:
     return reply.status_code, reply.json().get("code")
 
 
+@pytest.mark.smoke
 def test_a_user_is_created_used_changed_rotated_and_deleted_and_no_key_is_stored(
     calamari: Calamari, cephx_user: str, secret_search: SecretSearch, tmp_path: Path
 ) -> None:

@@ -6,7 +6,7 @@ from tests.fixtures.cephx import connected, user_in_ceph, words_of
 from tests.fixtures.changes import carried_out
 from tests.fixtures.one_field import changes_only
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20")]
 
 CAPS = {
     "mon": 'allow r network 127.0.0.0/8, allow command "osd blocklist"',

@@ -15,7 +15,7 @@ from tests.fixtures.secret_search import SecretSearch
 from tests.fixtures.seeds import seeded
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(900)]
 
 
 def replaced_keys(calamari: Calamari) -> int:

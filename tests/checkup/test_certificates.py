@@ -45,6 +45,7 @@ def expiring(path, end):
 
 
 @pytest.mark.slow
+@pytest.mark.rotating("ceph20")
 def test_a_read_only_key_reads_it_from_a_real_gateway(bare, ceph, radosgw, tmp_path):
     end, gateway = datetime.now(UTC) + timedelta(3), Gateway(ceph, 1)
     pem = expiring(tmp_path / "gateway.pem", end)

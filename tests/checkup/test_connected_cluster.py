@@ -22,7 +22,7 @@ from tests.checkup.test_scrubs_and_disks import ata
 from tests.fixtures.connected import connected
 from tests.fixtures.release import ceph_release
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(600)]
 
 A_MINUTE = 60
 """Ceph does not log `config set`. The agent finds it by a reading each minute, at a heartbeat."""
@@ -181,6 +181,7 @@ def test_deep_scrubs_that_are_long_overdue_are_found(site):
     assert "100% is long overdue" in finding["evidence"]
 
 
+@pytest.mark.rotating
 def test_smart_data_is_read_from_the_manager(site):
     """No test may read a real disk, so a client reports one, and its readings are made up. Only the
     manager of Ceph 16 keeps them where a test can write them."""

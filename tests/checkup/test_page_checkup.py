@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.kit import States, Ui
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 FLAG = "flag_left_on:noout.osd.1"
 

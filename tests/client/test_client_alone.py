@@ -14,7 +14,7 @@ from calamari_demo.rack.initial_cluster import LAB
 from calamari_demo.salt_conf import REPOSITORY
 from tests.fixtures.rack import own_rack
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(900)]
 
 
 @pytest.fixture(scope="module")

@@ -9,7 +9,7 @@ import yaml
 
 from tests.fixtures.rack import own_rack
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(900)]
 
 SERVICES = """\
 service_type: host

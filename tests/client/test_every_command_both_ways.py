@@ -385,6 +385,7 @@ def normal(call):
 
 
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_both_programs_send_and_print_the_same(cthulhu, act_as, typed, monkeypatch, tmp_path):
     config = tmp_path / "calamari.conf"
     config.write_text(

@@ -16,7 +16,7 @@ import pytest
 from calamari_client import Client, Conflict
 from calamari_client.main import main
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 @pytest.fixture
@@ -91,6 +91,7 @@ def test_a_change_outlasts_a_killed_server(calamari, remote, pool_name, victim):
     assert len(list(Client().rows("request", headline__contains=pool_name))) == 1
 
 
+@pytest.mark.smoke
 def test_the_daily_commands_show_and_change_a_real_cluster(calamari, capsys, monkeypatch, tmp_path):
     """In this process, to be quick."""
 

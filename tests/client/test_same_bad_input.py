@@ -57,6 +57,7 @@ def server(two, act_as, monkeypatch, tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_rest_the_client_and_calamari_ctl_refuse_alike(server):
     client, ctl, count = RestTransport(), Calls(Namespace(), server.manager.config)._over_rpc, 0
     for resource, name, operation in operations():

@@ -12,7 +12,7 @@ import pytest
 from tests.fixtures.changes import accepted, ceph_osd, wait_until_it_knows_enough
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(300)]
 
 IN_TIME = 120.0
 

@@ -9,7 +9,7 @@ import pytest
 from tests.fixtures.changes import carried_out, ceph_json
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def get(calamari: Calamari, path: str) -> Any:

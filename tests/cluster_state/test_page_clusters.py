@@ -9,7 +9,7 @@ from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE
 from tests.fixtures.ui.kit import PROBLEM, States, Ui
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def test_a_cluster_is_shown_with_what_it_is_and_how_old_that_is(ui: Ui, calamari: Calamari) -> None:

@@ -17,7 +17,7 @@ from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE, violations
 from tests.fixtures.ui.kit import DONE, States, Ui
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(300)]
 
 STRANGERS = ("first.calamari.demo", "second.calamari.demo", "third.calamari.demo")
 

@@ -9,7 +9,12 @@ import pytest
 from tests.fixtures.changes import ceph_json, wait_until_it_knows_enough
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(240)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.smoke,
+    pytest.mark.rotating("ceph20"),
+    pytest.mark.timeout(240),
+]
 
 
 @pytest.fixture

@@ -13,7 +13,7 @@ from calamari_demo.ceph_cluster import CephCluster
 from tests.fixtures.agent import LoadAgent
 from tests.fixtures.service.rpc_calls import Service
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 MAPS = ("mon_map", "mon_status", "quorum_status", "osd_map", "health")
 Report = Callable[[], str]

@@ -11,7 +11,7 @@ from calamari_demo import processes
 from tests.fixtures.ceph import MGR
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def test_new_pgs_are_shown_soon_after_the_manager_has_paused(calamari: Calamari, pool_name: str):

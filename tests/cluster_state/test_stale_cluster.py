@@ -10,7 +10,7 @@ import pytest
 from tests.fixtures.changes import wait_until_it_knows_enough
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(240)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(240)]
 
 
 @pytest.fixture

@@ -11,7 +11,7 @@ import pytest
 from tests.fixtures.changes import ceph_json, create_pool, wait_until_it_knows_enough
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 POOL_KEYS = {
     "name", "num_objects", "num_object_clones", "num_object_copies",

@@ -17,7 +17,7 @@ from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE, chip
 from tests.fixtures.ui.kit import DONE, Ui
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(420)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(420)]
 
 # Contact is lost after 15 s of silence here; daemons and minions take their time to come back.
 LOST = 90_000

@@ -17,7 +17,7 @@ from tests.fixtures.changes import carried_out, wait_until_it_knows_enough
 from tests.fixtures.second import second_cluster
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(240)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(240)]
 
 
 @pytest.fixture(scope="module")

@@ -14,7 +14,7 @@ from tests.fixtures.changes import carried_out, ceph_json, create_pool
 from tests.fixtures.connected import access_to, connected
 from tests.fixtures.secret_search import SecretSearch
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.rotating("ceph18")]
 
 
 @pytest.fixture(scope="module")
@@ -38,6 +38,7 @@ def make_writable(site):
         site.wait_for(lambda: own(site)["profile"] == "manage", why="the new caps are noticed")
 
 
+@pytest.mark.smoke
 def test_hosts_and_daemons_come_from_cephs_metadata(site):
     rows = site.admin.get(site.cluster_path("server")).json()
     assert {(row["fqdn"], row["managed"]) for row in rows} == {
@@ -50,6 +51,7 @@ def test_hosts_and_daemons_come_from_cephs_metadata(site):
     ]
 
 
+@pytest.mark.smoke
 def test_health_pgs_options_and_the_log_are_read(site):
     get = lambda rest: site.admin.get(site.cluster_path(rest)).json()  # noqa: E731
     assert get("health")["status"].startswith("HEALTH_")
@@ -86,6 +88,7 @@ def test_a_read_only_key_refuses_changes_until_its_caps_are_extended(site, pool_
     carried_out(site, site.admin.delete(site.cluster_path(f"pool/{pool['id']}")))
 
 
+@pytest.mark.smoke
 def test_the_key_is_in_no_reply_and_in_no_file_but_its_private_keyring(site):
     keyring = site.server.directory / "run/connections" / site.fsid / "keyring"
     key = parse(keyring.read_text())["client.conn-read_only"]["key"]

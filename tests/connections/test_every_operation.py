@@ -22,7 +22,12 @@ from calamari_demo.api_client import ApiClient
 from .calls import NO_OBJECTS, OF_HOSTS, SPEC, Arguments, Call, calls_of
 from .furnished import FILESYSTEM, Furnished, furnished
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.rotating("ceph20"),
+    pytest.mark.alone,
+    pytest.mark.timeout(1800),
+]
 
 WORKS, CAP, AGENT, ABSENT = "works", "needs a cap", "needs an agent", "has no object"
 NO_ORCHESTRATOR = "needs an orchestrator"

@@ -14,7 +14,7 @@ from cthulhu.connections.files import write_access
 from cthulhu.connections.inputs import Access
 from tests.fixtures.connected import access_to
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 NEW_TYPE = "AgBAAAAAAAAAACAA" + "A" * 43 + "="
 
 

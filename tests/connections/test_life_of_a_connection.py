@@ -21,7 +21,7 @@ from cthulhu.base.clock import iso, now
 from tests.fixtures.changes import carried_out
 from tests.fixtures.connected import access_to, connected
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(400)]
 
 
 @pytest.fixture(scope="module")
@@ -178,6 +178,7 @@ def test_agents_that_come_later_join_the_same_cluster(bare, other, new_path):
             site.admin.delete(f"server/{host.fqdn}")
 
 
+@pytest.mark.blocking
 def test_an_image_cannot_make_the_server_read_a_file_of_its_own(bare, other):
     private = bare.server.directory / "state" / "private"
     private.write_bytes(b"x" * 4096)

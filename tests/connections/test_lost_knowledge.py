@@ -23,7 +23,7 @@ from tests.fixtures.connected import access_to, connected
 from tests.fixtures.ui.browser import PATIENCE, sign_in, violations
 from tests.fixtures.ui.kit import Ui
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(600)]
 
 
 @pytest.fixture(scope="module")

@@ -13,7 +13,12 @@ from .calls import calls_of
 from .furnished import furnished
 from .test_every_operation import Sweep
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.rotating("ceph20"),
+    pytest.mark.alone,
+    pytest.mark.timeout(1800),
+]
 
 OLD = {"PATH": "/usr/sbin:/usr/bin"}
 

@@ -20,7 +20,7 @@ from tests.fixtures.connected import Bare, access_to, connected
 from tests.fixtures.ui.browser import PATIENCE, concern, cut_off, osds_tile, sign_in
 from tests.fixtures.ui.kit import DONE, States, Ui
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(600)]
 
 PASSWORD = "a-lantern-over-the-quay-7"
 WRONG_KEY = "AQBAAAAAAAAAABAA" + "A" * 22 + "=="

@@ -14,7 +14,7 @@ from tests.fixtures.ui.browser import PATIENCE, osds_tile, sign_in
 
 from .rook_exports import OTHER_SECRETS, USER, as_json, as_shell
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(600)]
 
 HEALTH_CHECKER_CAPS = {
     "mon": "allow r, allow command quorum_status, allow command version",

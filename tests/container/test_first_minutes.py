@@ -12,7 +12,7 @@ from tests.fixtures.systemd.guest import Guest
 from .running import MON_HOST, Container, cluster_beside
 from .shipped import commands
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(1200)]
 
 
 @pytest.mark.parametrize("release", [16, 18, 20])

@@ -20,7 +20,7 @@ from .podman import IMAGE
 from .running import MON_HOST, Browser, Cluster, Container, cluster_beside
 from .shipped import commands, rook_object
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(1200)]
 
 PAGE = "docs/container-image.md"
 PROGRAMS = ("salt-master", "salt-gateway", "carbon", "cthulhu", "web", "minion", "nginx")

@@ -18,7 +18,7 @@ from tests.fixtures.kubernetes import Kubectl, api_server, installed
 from .podman import IMAGE
 from .shipped import SHIPPED, rook_object
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(900)]
 
 NAMESPACE = {
     "apiVersion": "v1",

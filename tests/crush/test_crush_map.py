@@ -12,7 +12,7 @@ from tests.fixtures.changes import ceph_json
 from tests.fixtures.crush import PATIENCE, carried_out, ceph_rules, put_back, weights
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 RULE = """\
 rule by-hand {

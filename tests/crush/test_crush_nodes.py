@@ -19,7 +19,7 @@ from tests.fixtures.crush import (
 )
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 @pytest.fixture(autouse=True)
@@ -32,6 +32,7 @@ def items(calamari: Calamari, name: str) -> list[int]:
     return [item["id"] for item in ceph_buckets(calamari)[name]["items"]]
 
 
+@pytest.mark.smoke
 def test_a_bucket_lives_and_dies(calamari: Calamari) -> None:
     before = weights(calamari)
     host = node(calamari, "node1")

@@ -13,7 +13,7 @@ from tests.fixtures.crush import PATIENCE, carried_out, ceph_rules, put_back, we
 from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 OPCODES = {
     "set_choose_local_tries": 10,
@@ -138,10 +138,11 @@ def test_a_rule_may_be_named_by_what_it_is_for(calamari: Calamari) -> None:
     assert (reply.status_code, reply.json()["field"]) == (400, "device_class")
 
 
+@pytest.mark.rotating
 def test_a_rule_that_never_comes_to_an_end_fails_in_the_monitors_words(calamari: Calamari) -> None:
     """They try a rule for 5 s; that this time was over is no doubt about what they have done."""
     if ceph_release() > 16:
-        pytest.skip("newer monitors take this rule")
+        pytest.xfail("newer monitors take this rule")
     endless = {"op": "set_choose_tries", "num": 2**31 - 1}
     steps = [endless, TAKE, {"op": "choose_firstn", "num": 9, "type": "osd"}, EMIT]
     body = {"name": "endless", "type": "replicated", "steps": steps}

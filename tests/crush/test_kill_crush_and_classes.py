@@ -24,7 +24,7 @@ from tests.fixtures.freezing import (
 from tests.fixtures.stack import Calamari
 from tests.requests.test_kill_in_each_state import wait_for_phase
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(300)]
 
 
 @pytest.fixture

@@ -25,6 +25,7 @@ def model() -> Model:
     return made
 
 
+@pytest.mark.rotating
 @pytest.mark.parametrize(
     "seeds", [range(20), pytest.param(range(20, 100), marks=pytest.mark.slow)], ids=str
 )

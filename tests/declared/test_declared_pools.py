@@ -7,7 +7,7 @@ import pytest
 from tests.fixtures.cephx import user_in_ceph
 from tests.fixtures.declared import PATH
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def pool_in_ceph(calamari, name):
@@ -19,6 +19,7 @@ def headlines(plan):
     return [step["headline"] for step in plan["plan"]]
 
 
+@pytest.mark.smoke
 def test_they_are_created_once_changed_and_never_deleted(calamari, pool_name, cephx_user, declared):
     pool = {"name": pool_name, "application": "rbd", "pg_num": 1, "quota": "1G"}
     user = {"name": cephx_user, "template": "rbd", "pool": pool_name}

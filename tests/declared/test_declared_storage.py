@@ -12,7 +12,12 @@ from tests.fixtures import nfs
 from tests.fixtures.cephx import agent_managing_users, user_in_ceph
 from tests.fixtures.declared import PATH
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.blocking("ceph20"),
+    pytest.mark.rotating("ceph18"),
+    pytest.mark.timeout(900),
+]
 
 POLICY = {
     "Version": "2012-10-17",

@@ -11,7 +11,7 @@ from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE
 from tests.fixtures.ui.kit import States, Ui
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 REEF = {"version": "18.2.7", "newer": True, "offered": False, "missing_on": ["node2"], "why": ""}
 OFFERED = {"running": ["16.2.15"], "available": [], "versions": [REEF], "hosts": []}

@@ -6,9 +6,10 @@ import pytest
 
 from tests.fixtures.deployed import Deployed, tutorial
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 
+@pytest.mark.smoke
 def test_it_is_ready_and_each_step_of_its_plan_is_done(deployed: Deployed) -> None:
     deployed.wait_until_ready()
     assert all(step["done"] for step in deployed.declared()["plan"])

@@ -14,7 +14,7 @@ import pytest
 
 from tests.fixtures.deployed import Deployed, tutorial
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking]
 
 CUT_OFF = "name: lab\nhosts: [n1, n2, n3, n4]\n"
 

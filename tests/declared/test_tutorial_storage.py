@@ -14,7 +14,7 @@ from calamari_demo.salt_conf import REPOSITORY
 from tests.fixtures.deployed import Deployed
 from tests.fixtures.rack import own_rack
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(900)]
 
 ENTERS = re.compile("calamari_demo|mktemp")
 """The lines that the test stands for."""

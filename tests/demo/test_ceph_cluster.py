@@ -18,7 +18,7 @@ from calamari_demo.errors import CommandFailed, DemoError, PortTaken
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.sandbox import BAND
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def test_the_cluster_is_healthy_and_has_two_pools_with_applications(ceph: CephCluster) -> None:

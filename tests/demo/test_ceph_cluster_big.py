@@ -9,7 +9,7 @@ from calamari_demo.big_cluster import create_big_cluster
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.sandbox import BAND
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 
 def test_thousands_of_osds_are_up_beside_real_ones_that_serve_all_placement_groups(

@@ -23,7 +23,7 @@ from calamari_demo.api_client import ApiClient
 from tests.fixtures.ceph import CARBON_OFFSET, SALT_OFFSET, WEB_OFFSET
 from tests.fixtures.sandbox import BAND
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(900)]
 
 
 @dataclass(frozen=True)
@@ -85,6 +85,7 @@ def running(demo: Demo) -> Demo:
     return demo
 
 
+@pytest.mark.smoke
 def test_start_prints_the_address_and_a_login_that_works(running: Demo) -> None:
     announced = re.search(r"Calamari is ready: (http\S+)/  (\S+) / (\S+)", running.log())
     assert announced
@@ -196,6 +197,7 @@ def test_an_unknown_daemon_is_an_error_that_names_the_known_ones(running: Demo) 
     assert "There is no daemon osd.77; there are mon.a" in refused.stderr
 
 
+@pytest.mark.smoke
 def test_stop_leaves_no_process_and_no_description(running: Demo) -> None:
     assert running("stop").returncode == 0
     assert running.processes() == []

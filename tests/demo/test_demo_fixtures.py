@@ -8,7 +8,7 @@ import pytest
 
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def test_the_stack_shows_the_cluster_of_the_ceph_fixture(calamari: Calamari) -> None:

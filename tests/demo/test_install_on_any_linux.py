@@ -153,6 +153,7 @@ def test_the_demo_says_that_it_needs_debian(machine):
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 def test_without_a_network_the_real_pip_fails_with_a_pointer_to_the_archive(machine):
     with socket.socket() as not_listening:
         not_listening.bind(("127.0.0.1", 0))

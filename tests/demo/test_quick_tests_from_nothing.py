@@ -7,7 +7,7 @@ import pytest
 from calamari_demo import processes
 from tests.packages.fresh_debian import WITHOUT_DISKS, fresh_debian
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(2400)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(2400)]
 
 WITH_TERMINALS = """
 mkdir /dev/pts

@@ -19,7 +19,7 @@ from calamari_demo.rack.host import RESTART_MINION
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.sandbox import opened
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 KNOCK = """
 import socket, sys

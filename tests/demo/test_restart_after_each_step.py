@@ -21,7 +21,7 @@ from tests.fixtures.sandbox import BAND
 
 from .test_demo import Demo
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(1200)]
 
 
 @pytest.fixture

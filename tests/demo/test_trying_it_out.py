@@ -17,7 +17,7 @@ from calamari_demo.api_client import ApiClient
 from calamari_demo.rack import unmet_prerequisite
 from tests.fixtures.sandbox import BAND
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(900)]
 
 
 def typed(*words):

@@ -21,7 +21,12 @@ from . import traps
 
 __all__ = ["host", "network", "server", "suite"]
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.blocking(cases="*bookworm*"),
+    pytest.mark.rotating("ceph18", cases="*trixie*"),
+    pytest.mark.timeout(1800),
+]
 
 FSID = "0f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69"
 BY_HAND, ITS_DB, DATA, FAST, SPARE = range(9, 14)

@@ -16,7 +16,12 @@ from . import traps
 
 __all__ = ["host", "network", "server", "suite"]
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(7200)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.rotating("ceph18", cases="*trixie*"),
+    pytest.mark.rotating(cases="*bookworm*"),
+    pytest.mark.timeout(7200),
+]
 
 ADOPTED = "0a0a0a0a-0000-4000-8000-000000000000"
 BY_HAND, ITS_DB, EMPTY, LATER = range(9, 13)

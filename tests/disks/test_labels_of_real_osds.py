@@ -13,7 +13,7 @@ from tests.fixtures.release import ceph_release
 
 from .test_disk_labels import FSID, OSD
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.smoke, pytest.mark.blocking("ceph20")]
 
 
 @pytest.fixture

@@ -14,7 +14,12 @@ from tests.fixtures.guests.site import host, network, server, suite
 
 __all__ = ["host", "network", "server", "suite"]
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(7200)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.rotating("ceph18", cases="*trixie*"),
+    pytest.mark.rotating(cases="*bookworm*"),
+    pytest.mark.timeout(7200),
+]
 
 PLAIN, ENCRYPTED, SHARING, NEIGHBOUR, DB, WAL, HALVED = range(1, 8)
 NEW = 13

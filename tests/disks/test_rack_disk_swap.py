@@ -6,7 +6,12 @@ import pytest
 
 from tests.fixtures.deployed import Deployed
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.blocking,
+    pytest.mark.rotating("ceph20"),
+    pytest.mark.timeout(900),
+]
 
 
 @pytest.mark.parametrize("paced", [False, True], ids=["at once", "paced"])

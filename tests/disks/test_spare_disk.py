@@ -8,7 +8,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.deployed import declare
 from tests.fixtures.rack import own_rack
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(900)]
 
 
 def test_the_spare_becomes_the_replaced_osd_and_the_zapped_disk_stays_empty(

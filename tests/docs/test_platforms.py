@@ -1,32 +1,27 @@
-"""docs/platforms.md calls only that tested which `make test-status` shows as passed."""
+"""docs/platforms.md calls only that tested which has passed in the last release's summary."""
 
 from __future__ import annotations
 
 import re
-from pathlib import Path
 
-from tests.suites import declarations
-from tests.suites.results import Results
+from tests.tiers import summary
+from tests.tiers.git import SUMMARY, TREE
+from tests.tiers.results import PASSED
+from tests.tiers.units import INSTALLED, SMOKE
 
-ROOT = Path(__file__).resolve().parents[2]
-CITED = re.compile(r"`(\w+)/(test_\w+\.py)`(?: \((ceph\d+)\))?")
-
-
-def has_passed(suite: declarations.Suite, file: str, ceph: str) -> bool:
-    units = [unit for unit in suite.units() if (unit.file, unit.ceph) == (file, ceph)]
-    assert units, f"{suite.name} does not run {file} on {ceph}"
-    results = [Results(ROOT).of(unit) for unit in units]
-    return all(result and not result.failing for result in results)
+CITED = re.compile(r"`(\w+/test_\w+\.py)`(?: \((ceph\d+)\))?")
 
 
 def test_each_tested_platform_names_tests_that_have_passed() -> None:
-    suites = declarations.load(ROOT)
-    rows = (ROOT / "docs/platforms.md").read_text().splitlines()
-    assert any("| tested" in row for row in rows)
-    for row in rows:
-        verdicts = [
-            has_passed(suites[name], file, ceph or declarations.INSTALLED)
-            for name, file, ceph in CITED.findall(row)
-        ]
-        if "| tested" in row:
-            assert set(verdicts) == {True}, f"Call it unconfirmed until its tests pass: {row}"
+    passed = {
+        (row.file, row.ceph)
+        for row in summary.read(TREE / SUMMARY)
+        if row.tier != SMOKE and row.result.startswith(PASSED)
+    }
+    lines = (TREE / "docs/platforms.md").read_text().splitlines()
+    tested = [line for line in lines if "| tested" in line]
+    assert tested
+    for line in tested:
+        cited = {(f"tests/{file}", ceph or INSTALLED) for file, ceph in CITED.findall(line)}
+        assert cited, f"Name its tests: {line}"
+        assert cited <= passed, f"Call it unconfirmed until a release has run its tests: {line}"

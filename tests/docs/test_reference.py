@@ -12,7 +12,6 @@ from pathlib import Path
 
 import pytest
 
-from tests.docs.roles import roles, scope_table
 from tests.fixtures.cephx import agent_managing_users
 from tests.fixtures.changes import wait_until_it_knows_enough
 from tests.fixtures.release import ceph_release
@@ -20,9 +19,10 @@ from tests.fixtures.stack import Calamari
 from tools import reference_tables
 from tools.api_reference import pages
 from tools.api_reference.live import Explorer
+from tools.api_reference.roles import roles, scope_table
 from tools.api_reference.schema import Document
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking]
 
 REFERENCE = Path(__file__).resolve().parents[2] / "docs" / "reference"
 WRITE = os.environ.get("CALAMARI_WRITE_REFERENCE") == "1"

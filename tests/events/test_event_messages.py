@@ -12,7 +12,7 @@ import pytest
 from tests.fixtures.changes import ceph_pools, wait_until_it_knows_enough
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(240)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(240)]
 
 Events = Callable[[], list[tuple[str, str]]]
 

@@ -12,7 +12,7 @@ import pytest
 from tests.fixtures.listening import heard
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def entries(calamari: Calamari, query: str = "") -> list[dict[str, Any]]:
@@ -22,6 +22,7 @@ def entries(calamari: Calamari, query: str = "") -> list[dict[str, Any]]:
     return rows
 
 
+@pytest.mark.smoke
 def test_a_line_of_the_log_is_shown_as_text_and_as_a_row(calamari: Calamari) -> None:
     words = f"calamari was here {uuid.uuid4()}"
     with heard(calamari, "log") as messages:

@@ -12,7 +12,7 @@ from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE
 from tests.fixtures.ui.kit import DONE, States, Ui
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def rows(ui: Ui, text: str) -> Locator:

@@ -21,7 +21,7 @@ from tests.fixtures.ui.browser import admin_session
 from tests.fixtures.ui.kit import States, Ui
 from tests.problems.night import bodies, small_cluster, target
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(600)]
 
 SLOW = 150_000
 SCREEN = {"width": 1440, "height": 900}

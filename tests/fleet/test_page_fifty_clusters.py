@@ -27,7 +27,12 @@ from tests.fixtures.stack import SETTINGS, Stack
 from tests.fixtures.ui.browser import admin_session
 from tests.fixtures.ui.kit import States, Ui
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.rotating("ceph20"),
+    pytest.mark.alone,
+    pytest.mark.timeout(600),
+]
 
 SITES = {"prod": "berlin", "backup": "paris", "lab": "berlin"}
 SLOW = 40_000

@@ -6,7 +6,7 @@ import platform
 
 import pytest
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.smoke]
 
 
 def test_the_row_has_the_version_and_the_size_that_ceph_reports(calamari):

@@ -11,7 +11,7 @@ import pytest
 from tests.fixtures.changes import carried_out, ceph_json, wait_until_it_knows_enough
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(120)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(120)]
 
 CRASH = "2026-11-21T17:20:22.230570Z_6f1d2a9e-5c5b-4d0e-9a55-0c7a3f1d2b4c"
 REPORT = {

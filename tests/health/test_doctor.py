@@ -15,7 +15,7 @@ import yaml
 from calamari_demo.cluster_spec import Host
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 ORDER = [
     "key", "contact", "module", "ceph_conf", "rados_binding", "keyring", "monitors",

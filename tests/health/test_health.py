@@ -11,7 +11,7 @@ from tests.fixtures.changes import carried_out
 from tests.fixtures.mutes import mutes
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 @pytest.fixture(scope="module")
@@ -69,6 +69,7 @@ def test_the_history_keeps_each_appearance_of_a_check(calamari: Calamari) -> Non
     assert alone.json()["code"] == "OSDMAP_FLAGS"
 
 
+@pytest.mark.smoke
 def test_a_check_tells_what_it_is_about_since_when_and_what_to_do(
     calamari: Calamari, noout: str
 ) -> None:
@@ -92,6 +93,7 @@ def test_an_osd_is_named_by_its_check(calamari: Calamari, noout: str) -> None:
     assert {"kind": "osd", "id": "1"} in check(calamari, "OSD_FLAGS")["objects"]
 
 
+@pytest.mark.smoke
 def test_a_mute_is_there_with_its_reason_when_its_request_is_complete(
     calamari: Calamari, noout: str
 ) -> None:

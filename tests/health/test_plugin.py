@@ -16,7 +16,7 @@ from calamari_demo.server import CalamariServer
 from tests.fixtures.ceph import WEB_OFFSET
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 EXAMPLES = Path(__file__).resolve().parents[2] / "conf" / "plugins"
 

@@ -8,7 +8,7 @@ import pytest
 
 from tests.fixtures.connected import bare_server, connected, osd_held_down
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(400)]
 
 SUSPECT = "flag:noup"
 
@@ -46,6 +46,7 @@ def saved(site, path):
     return row, parts
 
 
+@pytest.mark.smoke
 def test_the_incident_names_the_flag_and_who_changed_what_and_survives_a_crash(site, path):
     site.kill("cthulhu")
     site.start("cthulhu")

@@ -13,7 +13,12 @@ from .faults.hard import planned_reboot
 from .lab import OSDS
 from .recording import Recording
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(2700)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.rotating("ceph20"),
+    pytest.mark.alone,
+    pytest.mark.timeout(2700),
+]
 
 
 @pytest.mark.parametrize("minutes", [6, pytest.param(30, marks=pytest.mark.soak)])

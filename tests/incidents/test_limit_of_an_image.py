@@ -9,7 +9,12 @@ import pytest
 from .faults.hard import noisy_image
 from .recording import open_incident
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.rotating("ceph20"),
+    pytest.mark.alone,
+    pytest.mark.timeout(1200),
+]
 
 
 def test_the_limit_helps(lab, server):

@@ -15,7 +15,7 @@ from tests.fixtures.connected import bare_server, connected
 from tests.fixtures.ui.browser import admin_session
 from tests.fixtures.ui.kit import States, Ui
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(900)]
 
 OPTION = "osd_debug_inject_dispatch_delay_probability"
 DURATION = "osd_debug_inject_dispatch_delay_duration"

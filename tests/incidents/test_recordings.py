@@ -59,6 +59,7 @@ def test_the_fault_is_first_and_alone_on_strong_evidence_except_for_the_known_er
 
 @pytest.mark.parametrize("name", FAULTS)
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_innocent_changes_leave_the_first_suspect_as_it_is(name):
     plain, changed = Recording.load(name), Recording.load(name)
     add_innocent_changes(changed)
@@ -69,6 +70,7 @@ def test_innocent_changes_leave_the_first_suspect_as_it_is(name):
 
 @pytest.mark.parametrize("name", sorted({*FAULTS} - MISSED - LOST_AFTER_THE_REPAIR))
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_the_conclusion_outlasts_the_repair(name):
     recording = Recording.load(name)
     found = score(recording, shown(recording, after_repair=True))
@@ -87,6 +89,7 @@ def as_with_a_read_only_key(recording: Recording) -> Recording:
 
 @pytest.mark.parametrize("name", FAULTS)
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_without_what_agents_collect_it_says_less_and_nothing_wrong_on_strong_evidence(name):
     recording = as_with_a_read_only_key(Recording.load(name))
     assert not score(recording, shown(recording)).wrongly_strong

@@ -14,7 +14,12 @@ from .faults.seeded import KINDS
 from .replay import score
 from .trial import LEARNING, seeded, trial
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(7200)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.rotating("ceph20"),
+    pytest.mark.alone,
+    pytest.mark.timeout(7200),
+]
 
 WITH_A_KEY = (
     kinds.slow_disk,

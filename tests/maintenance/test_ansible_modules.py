@@ -6,7 +6,7 @@ import pytest
 
 from tests.fixtures.playbooks import Ansible, environment_for
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(400)]
 
 
 @pytest.fixture
@@ -35,6 +35,7 @@ def test_check_mode_reserves_no_host(calamari, reader):
     assert calamari.admin.rows(path) == before
 
 
+@pytest.mark.smoke(cases="plain")
 @pytest.mark.parametrize("changes", [[1], [1, 0]], ids=["plain", "repeated"])
 def test_a_host_is_reserved_and_released_once(calamari, writer, changes):
     ceph = calamari.cluster

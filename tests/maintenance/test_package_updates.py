@@ -10,7 +10,7 @@ from tests.fixtures.made_up_packages import AptRepository, DnfRepository, Packag
 from tests.fixtures.systemd.agent_calls import PRELUDE, Agent
 from tests.fixtures.systemd.guest import guest
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking, pytest.mark.timeout(1200)]
 
 IMAGE_PACKAGES = ("systemd-sysv", "dbus", "iproute2", "python3", "dnf", "rpm", "createrepo-c")
 UPDATE = "api.call(settings, 'update_packages', {}, None, None)"

@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from tests.fixtures.ui.browser import PATIENCE
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 HALTED = {
     "id": "1",
     "state": "halted",

@@ -26,7 +26,7 @@ from tests.movement.filled import Filled
 
 from .writing_client import INACTIVE
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(1200)]
 HOSTS = [f"node{number}" for number in range(1, 5)]
 REBOOT = """
 import pathlib, sys, time
@@ -109,6 +109,7 @@ def until(site, name, words):
         print(text())
 
 
+@pytest.mark.blocking("ceph20")
 def test_the_playbook_reboots_every_host(site, cluster, tmp_path):
     task = {"ansible.builtin.command": {"argv": reboot_of(cluster, "{{ inventory_hostname }}")}}
     # Ansible's own search can find a shim of pyenv that does not run
@@ -120,6 +121,7 @@ def test_the_playbook_reboots_every_host(site, cluster, tmp_path):
         assert ansible.playbook("calamari.ceph.patch", "-i", ",".join(HOSTS), "-e", variables) == 12
 
 
+@pytest.mark.blocking("ceph20")
 def test_a_command_that_ends_before_the_reboot_lets_no_other_host_go(site, cluster):
     argv = [sys.executable, "-m", "calamari_client", "host", "with", "node4"]
     argv += ["--", "sh", "-c", '[ "$0 $1" = "-- --json" ] && exit 255', "--", "--json"]

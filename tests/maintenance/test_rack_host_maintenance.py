@@ -6,7 +6,7 @@ import pytest
 
 from tests.fixtures.deployed import Deployed
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 
 def states(deployed: Deployed, host: str) -> set[str]:
@@ -18,6 +18,7 @@ def rest(deployed: Deployed, host: str) -> None:
     deployed.until(lambda: deployed.admin.post(f"host/{host}/enter_maintenance").status_code == 200)
 
 
+@pytest.mark.blocking
 def test_its_daemons_stop_and_start_again(deployed: Deployed) -> None:
     before = {row["id"] for row in deployed.get("daemon") if row["host"] == "n4"}
     rest(deployed, "n4")

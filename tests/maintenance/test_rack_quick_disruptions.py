@@ -9,7 +9,7 @@ from tests.fixtures.deployed import Deployed
 from .bursts import run_bursts
 from .writing_client import POOL
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking]
 
 
 def test_a_burst_through_all_entry_points_leaves_every_pg_active(orch: Deployed) -> None:

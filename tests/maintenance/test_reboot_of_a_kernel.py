@@ -28,7 +28,7 @@ from tests.fixtures.playbooks import Ansible
 from tests.fixtures.systemd.guest import guest
 from tests.fixtures.systemd.server import PASSWORD, URL, Server
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking, pytest.mark.timeout(3600)]
 
 DOCUMENT = """\
 name: lab

@@ -42,6 +42,7 @@ touch /run/reboot-required
 """
 
 
+@pytest.mark.blocking("ceph20")
 def test_each_host_is_updated_and_reboots_once_although_cthulhu_is_killed(new_path: NewPath):
     with own_rack(new_path("own"), hosts=5, disks=1) as managed:
         _, *names = hosts = managed.rack.hosts  # the client runs on the first
@@ -77,6 +78,7 @@ def test_each_host_is_updated_and_reboots_once_although_cthulhu_is_killed(new_pa
             assert listed.split() == ["of-ceph", "1", "of-other", "2"]
 
 
+@pytest.mark.rotating
 def test_the_playbooks_update_holds_ceph_back_too(new_path: NewPath):
     """Ansible runs on the host itself, which it cannot reboot."""
     tasks = COLLECTIONS / "ansible_collections/calamari/ceph/playbooks/tasks/apt.yml"

@@ -13,7 +13,7 @@ from tests.fixtures.rack import own_rack
 from .bursts import is_clean
 from .writing_client import writing
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking, pytest.mark.timeout(3600)]
 
 
 def restart_all(lab: Deployed, limit: int) -> float:

@@ -104,6 +104,7 @@ def test_a_round_waits_until_the_last_one_is_up_even_if_no_pg_needs_it():
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 @pytest.mark.parametrize(("domain", "count", "osds"), [("rack", 100, 20), ("host", 500, 3)])
 @pytest.mark.timeout(1200)
 def test_five_hundred_hosts_take_as_many_rounds_as_they_have_failure_domains(domain, count, osds):

@@ -13,7 +13,7 @@ from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE, violations
 from tests.fixtures.ui.kit import DONE, Ui
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(400)]
 
 
 @pytest.fixture

@@ -15,7 +15,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.systemd.guest import guest
 from tests.fixtures.systemd.server import Server
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(3600)]
 
 FSID = "7b1c3a52-8f0e-4d57-9d0a-6a3f4be1c0de"
 OSD = "/var/lib/ceph/osd/ceph-0"

@@ -19,7 +19,7 @@ from calamari_demo.salt_conf import REPOSITORY
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.seeds import rounds
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(900)]
 
 FSID = "0f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69"
 OSD = "1f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a6"

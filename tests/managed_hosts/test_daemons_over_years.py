@@ -12,7 +12,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.systemd.agent_calls import FSID, Agent
 from tests.fixtures.systemd.guest import guest
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(1800)]
 
 UUID = "1f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a60"
 OSD = f"calamari-{FSID}-osd.0.service"

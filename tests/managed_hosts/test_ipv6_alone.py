@@ -10,7 +10,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.systemd.guest import guest
 from tests.fixtures.systemd.server import Server
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(3600)]
 
 ADDRESS = "fd5e:ca1a:89::1"
 DOCUMENT = """\

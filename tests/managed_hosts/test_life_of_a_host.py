@@ -16,7 +16,12 @@ from tests.fixtures.guests.site import network, server, suite
 
 __all__ = ["network", "server", "suite"]
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(7200)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.rotating("ceph18", cases="*trixie*"),
+    pytest.mark.rotating(cases="*bookworm*"),
+    pytest.mark.timeout(7200),
+]
 
 DOCUMENT = """\
 name: lab

@@ -14,7 +14,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.systemd.agent_calls import Agent
 from tests.fixtures.systemd.guest import guest
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(1800)]
 
 UUID = "1f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a60"
 DIRECTORY = "/var/lib/ceph/osd/ceph-0"

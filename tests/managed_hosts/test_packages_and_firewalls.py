@@ -10,7 +10,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.systemd.agent_calls import FSID, Agent, offer
 from tests.fixtures.systemd.guest import guest
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(3600)]
 
 EXPORTER = {"type": "node-exporter", "id": "a", "service": "node-exporter"}
 ENABLED = "find /etc/systemd/system -type l | sort"

@@ -17,7 +17,12 @@ from tests.fixtures.guests.site import host, network, server, suite
 
 __all__ = ["host", "network", "server", "suite"]
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.blocking(cases="*bookworm*"),
+    pytest.mark.rotating("ceph18", cases="*trixie*"),
+    pytest.mark.timeout(1800),
+]
 
 FSID = "0f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69"
 RAW, ENCRYPTED = (f"{digit}f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a60" for digit in "12")

@@ -16,7 +16,7 @@ from tests.fixtures.interrupted_changes import (
 )
 from tests.fixtures.seeds import rounds
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 
 @pytest.fixture(scope="module", autouse=True)

@@ -13,7 +13,7 @@ from tests.fixtures.systemd.guest import Guest, guest
 from tests.fixtures.systemd.server import Server
 
 # Each wait has its own limit
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking, pytest.mark.timeout(3600)]
 
 SERVICES = (
     "salt-master",

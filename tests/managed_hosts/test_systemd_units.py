@@ -31,6 +31,7 @@ def test_words_reach_the_program_as_they_are() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 @pytest.mark.skipif(shutil.which("systemd-analyze") is None, reason="no systemd here")
 def test_systemd_has_nothing_to_say_about_it(tmp_path: Path) -> None:
     path = tmp_path / f"{NAME}.service"

@@ -23,7 +23,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.connected import Bare, connected
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 OBJECTS = {"cluster": None, "pool": "1", "osd": "0", "mon": "a"}
 NEED_TELL = {

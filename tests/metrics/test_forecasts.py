@@ -23,7 +23,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.sandbox import BAND
 from tests.fixtures.service.world import as_osd_map
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(1800)]
 
 OBJECTS, OBJECT = 16_000, 1024
 """Enough of them that placement groups are of one size."""

@@ -21,7 +21,7 @@ from tests.fixtures.ceph import NewPath
 
 from .carbons import Carbons
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 SERIES = [f"servers.node{number}_demo.loadavg.01" for number in range(60)]
 EVIL = f"aliasSub(alias({SERIES[0]},'{'a' * 40}!'),'(a|a)*$','x')"

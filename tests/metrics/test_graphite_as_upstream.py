@@ -124,6 +124,7 @@ def theirs(
 
 @pytest.mark.parametrize("what", QUERIES)
 @pytest.mark.slow
+@pytest.mark.rotating
 def test_our_answers_are_graphite_web_s(
     reader: Client, graphite: EngineSettings, theirs: dict[str, tuple[int, str, bytes]], what: str
 ) -> None:

@@ -154,6 +154,7 @@ def test_a_function_that_is_not_there_is_404(reader: Client, graphite: EngineSet
 
 
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_an_endless_computation_is_ended_and_others_go_on(
     reader: Client, graphite: EngineSettings
 ) -> None:
@@ -166,6 +167,7 @@ def test_an_endless_computation_is_ended_and_others_go_on(
 
 
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_a_computation_that_takes_all_memory_is_refused_and_others_go_on(
     reader: Client, graphite: EngineSettings
 ) -> None:

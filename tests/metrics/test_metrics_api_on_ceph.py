@@ -16,7 +16,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.prometheus_text import Samples, parse
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 WITHIN = 120
 """Seconds after the start of the collectors in which every graph must have points."""
@@ -68,6 +68,7 @@ def data_of(calamari: Calamari, graph: str, found: str | None, span: int = 300) 
     return data
 
 
+@pytest.mark.smoke
 def test_every_graph_of_the_catalogue_has_points_within_two_minutes(collected: Calamari) -> None:
     catalogue = collected.admin.get(collected.cluster_path("metrics")).json()
     assert catalogue["interval"] == METRICS_INTERVAL
@@ -184,6 +185,7 @@ def test_objects_that_there_are_not_are_404(collected: Calamari) -> None:
     assert get("server/nobody.example.com/metrics").status_code == 404
 
 
+@pytest.mark.smoke
 def test_prometheus_reads_the_cluster_s_figures_with_a_token(collected: Calamari) -> None:
     made = collected.admin.post("auth/token", _credentials(collected) | {"read_only": True})
     token = made.json()["token"]

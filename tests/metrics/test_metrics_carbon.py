@@ -22,7 +22,7 @@ from tests.fixtures.ceph import NewPath
 
 from .carbons import Carbons
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 OSD = "ceph.cluster.f.osd.1.osd.op_r"
 

@@ -20,7 +20,7 @@ from tests.fixtures.ceph import NewPath
 
 from .metrics_store import MetricsStore
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 INTERVAL = 4
 POOL = "rbd"

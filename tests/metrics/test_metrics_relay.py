@@ -15,7 +15,7 @@ from tests.fixtures.ceph import NewPath
 
 from .carbons import Carbons
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 SERIES = [f"ceph.cluster.f.osd.{number}.osd.op_r" for number in range(60)]
 INTERVAL = 60

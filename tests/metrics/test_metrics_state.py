@@ -16,7 +16,7 @@ import yaml
 from calamari_demo.processes import run
 from calamari_demo.salt_cluster import SaltCluster
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 class OperatorOnHost:

@@ -21,7 +21,7 @@ from tests.fixtures.whisper_files import is_created
 
 from .carbons import listening_ports
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 RSS = "calamari.cthulhu.rss_bytes"
 

@@ -16,7 +16,7 @@ from tests.fixtures.packages import offer
 from tests.fixtures.rack import Managed, own_rack
 from tests.fixtures.ui.browser import ARGUMENTS, CHROMIUM
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(1800)]
 
 PACKAGES = (
     "ceph-mgr-dashboard",
@@ -68,12 +68,14 @@ def install(deployed: Deployed, host: str, package: str) -> None:
     )
 
 
+@pytest.mark.rotating("ceph20")
 def test_a_new_volume_gets_its_metadata_servers(deployed: Deployed) -> None:
     deployed.says("fs volume create work")
     deployed.until(lambda: deployed.get("service/mds.work")["running"] == 2)
     deployed.until(lambda: "up:active" in deployed.says("fs get work"))
 
 
+@pytest.mark.rotating("ceph20")
 def test_a_new_nfs_cluster_gets_its_packages_and_its_gateway(deployed: Deployed) -> None:
     deployed.enable("nfs")
     deployed.says("nfs cluster create share n2")

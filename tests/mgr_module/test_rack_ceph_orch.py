@@ -6,7 +6,7 @@ import pytest
 
 from tests.fixtures.deployed import Deployed
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("installed", "ceph20")]
 
 OK_TO_STOP = ("ceph", "orch", "host", "ok-to-stop", "n4")
 
@@ -17,6 +17,7 @@ def hosts(orch: Deployed) -> dict[str, dict]:
     return {row["hostname"]: row for row in orch.ceph("orch", "host", "ls")}
 
 
+@pytest.mark.smoke
 def test_the_lists_tell_what_is_there(orch: Deployed) -> None:
     assert "Backend: calamari\nAvailable: Yes" in orch.says("orch status")
     assert {name: row["addr"] for name, row in hosts(orch).items()} == {

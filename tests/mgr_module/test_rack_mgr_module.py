@@ -15,7 +15,7 @@ import urllib3
 from calamari_demo import processes
 from tests.fixtures.deployed import Deployed
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("installed", "ceph20")]
 
 TIMED = """
 import json, sys, time, rados

@@ -11,7 +11,7 @@ import pytest
 from tests.fixtures.mirrored_images import mirrored_images, once, wait_for_copies
 from tests.fixtures.two_sites import POOL, peer, two_sites
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(900)]
 
 
 @pytest.fixture(scope="module")

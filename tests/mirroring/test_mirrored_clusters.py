@@ -16,7 +16,7 @@ from tests.fixtures.secret_search import SecretSearch
 
 from .disaster import Site, lose_the_primary
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(1800)]
 
 SMALL = {
     "mon": {"count": 1},

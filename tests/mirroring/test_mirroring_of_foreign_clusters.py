@@ -15,7 +15,7 @@ from tests.fixtures.second import second_cluster
 
 from .disaster import PATIENCE, Site, lose_the_primary
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(1200)]
 
 RULE = "A copy is a minute late"
 

@@ -12,7 +12,7 @@ from tests.fixtures.ui.browser import PATIENCE
 from tests.fixtures.ui.kit import Ui
 from tests.rbd.test_page_images import changed_replies, checks, shows, type_name
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def test_a_schedule_is_added_and_a_copy_shows_its_age(ui: Ui, images: Images) -> None:

@@ -6,7 +6,7 @@ import pytest
 
 from tests.fixtures.images import refused
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20")]
 
 SCHEDULE = "mirror", "snapshot", "schedule"
 
@@ -35,6 +35,7 @@ def wait_until_shown(images, spec, interval, problem):
     )
 
 
+@pytest.mark.smoke
 def test_enabling_adds_a_schedule_and_no_copy_is_claimed(images):
     spec = images.create("plain")
     images.done(enable(images, spec))

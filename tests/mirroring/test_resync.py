@@ -16,7 +16,7 @@ from .test_mirroring_of_foreign_clusters import first as first
 from .test_mirroring_of_foreign_clusters import restart_daemon as restart_daemon
 from .test_mirroring_of_foreign_clusters import sites as sites
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1500)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(1500)]
 
 
 def mirrored(calamari, sites, name):

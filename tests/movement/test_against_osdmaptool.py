@@ -151,6 +151,7 @@ def compare(directory, numbers, seed=SEED):
 
 @pytest.mark.parametrize("first", range(0, 100, 20))
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_a_hundred_clusters(tmp_path, first):
     compare(tmp_path, range(first, first + 20))
 
@@ -168,6 +169,7 @@ def test_a_loss_can_change_a_take_that_only_fills_what_an_earlier_one_has_left(t
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize("first", range(100, 2000, 100))
 def test_the_rest_of_two_thousand_clusters(tmp_path, first):

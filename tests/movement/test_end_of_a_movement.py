@@ -10,7 +10,7 @@ from .cases import Map, Pool
 from .following import call, cancel_last, completed, start, until
 from .small import WEIGHT
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(900)]
 DRAIN = {"kind": "change", "drain": ["osd.7"], "backfills_per_osd": 1}
 
 
@@ -30,6 +30,7 @@ def cancelled(site, movement) -> dict:
     return row
 
 
+@pytest.mark.blocking("ceph20")
 def test_a_drain_fails_if_ceph_keeps_a_replica_on_the_osd(small_site, small_cluster):
     """CRUSH finds four places for five replicas, so Ceph uses the drained OSD's copy as the fifth."""
     site, cluster = small_site, small_cluster
@@ -43,6 +44,7 @@ def test_a_drain_fails_if_ceph_keeps_a_replica_on_the_osd(small_site, small_clus
     assert (7 in cluster.holders(), cluster.is_safe_to_destroy([7])) == (True, False)
 
 
+@pytest.mark.blocking("ceph20")
 def test_a_drain_fails_if_ceph_does_not_call_the_osd_safe_to_destroy(small_site, small_cluster):
     """While any PG is undersized, Ceph draws no conclusion about an OSD that is down."""
     site, cluster = small_site, small_cluster
@@ -73,6 +75,7 @@ def test_an_accepted_risk_covers_only_the_pools_that_were_shown(small_site, smal
     cancel_last(site)
 
 
+@pytest.mark.blocking("ceph20")
 def test_a_drain_ends_with_cephs_word_although_its_balancer_is_disabled(site, small_cluster):
     disable = {"module": "balancer", "yes_i_really_mean_it": True}
     small_cluster.command.text("mgr module force disable", **disable)

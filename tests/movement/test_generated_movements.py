@@ -14,7 +14,7 @@ from .cases import HOSTS, OSDS, Case, case
 from .following import ENDS, call, cancel_last, start, until
 from .small import WEIGHT, Small
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(1200)]
 BACKFILLFULL = 90
 
 
@@ -174,6 +174,7 @@ def carry_out(site, cluster: Small, made: Case) -> str:
     return f"{row['stage']}{'' if is_disturbed else ' before the fault'}: {row['status']}"
 
 
+@pytest.mark.blocking("ceph20", cases="seed00 seed01 seed16")
 @pytest.mark.parametrize("seed", range(40), ids="seed{:02}".format)
 def test_a_movement_is_refused_or_confirmed_or_stops_for_a_true_reason(
     small_site, small_cluster, seed

@@ -10,7 +10,7 @@ from playwright.sync_api import expect
 from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.kit import States, Ui
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 CALCULATED = 90_000
 """Milliseconds."""
@@ -30,6 +30,7 @@ def movable(calamari: Calamari, pool_name: str):
     command("osd crush reweight", name="osd.0", weight=weight + 1e-6)
 
 
+@pytest.mark.smoke
 def test_a_new_weight_waits_for_its_window_and_is_then_carried_out(
     ui: Ui, calamari: Calamari, movable
 ) -> None:

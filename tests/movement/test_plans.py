@@ -114,6 +114,8 @@ def add_foreign_upmap(cluster):
 
 @pytest.mark.parametrize("seed", rounds(60, 2))
 @pytest.mark.slow
+@pytest.mark.smoke(cases="round0")
+@pytest.mark.blocking
 def test_balancing_gives_what_its_plan_says_and_keeps_the_upmaps_of_others(tmp_path, seed):
     chance = seeded(seed)
     cluster = generate(tmp_path, chance)
@@ -127,6 +129,7 @@ def test_balancing_gives_what_its_plan_says_and_keeps_the_upmaps_of_others(tmp_p
 
 
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_a_step_of_the_slider_gives_its_gain_within_its_bytes(tmp_path):
     cluster = generate(tmp_path, seeded("slider"), rules=[0, 4])
     steps = cluster.ask(Survey()).capacity.balancing
@@ -139,6 +142,7 @@ def test_a_step_of_the_slider_gives_its_gain_within_its_bytes(tmp_path):
 
 @pytest.mark.parametrize("seed", rounds(60, 2))
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_one_host_is_added_and_another_drained(tmp_path, seed):
     chance = seeded(seed)
     cluster = generate(tmp_path, chance, fullest=0.6)
@@ -216,6 +220,7 @@ def test_nothing_is_released_while_an_osd_is_down_or_beyond_the_throttle(tmp_pat
 
 
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_disks_that_do_not_exist_yet_add_usable_and_safe_capacity(tmp_path):
     cluster = generate(tmp_path, seeded("what if"), rules=[0, 4], pgs=256)
     before = cluster.ask(Survey()).capacity

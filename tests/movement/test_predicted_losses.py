@@ -8,7 +8,7 @@ import pytest
 
 from .cases import Map, Pool
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(600)]
 IN_BOTH_SITES = "take default; choose firstn 0 type datacenter; choose firstn 2 type osd"
 
 

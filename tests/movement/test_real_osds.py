@@ -16,7 +16,12 @@ from tests.fixtures.seeds import seeded
 from .filled import SPARE, filled
 from .following import busiest, call, completed, until
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1500)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.blocking("ceph20"),
+    pytest.mark.rotating("ceph18"),
+    pytest.mark.timeout(1500),
+]
 
 
 @pytest.fixture(scope="module")

@@ -9,7 +9,7 @@ import pytest
 from .cases import Map, Pool
 from .following import busiest, call, completed, until
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(900)]
 
 
 def test_a_replacement_stays_out_until_it_is_pinned_and_a_surplus_osd_is_named(

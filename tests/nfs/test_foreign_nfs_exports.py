@@ -23,7 +23,12 @@ from tests.fixtures.release import ceph_release
 
 from .foreign_exports import CUSTOM, NAMED, ONE_RULE, OPEN, ForeignExport
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.blocking("ceph20"),
+    pytest.mark.rotating("ceph18"),
+    pytest.mark.timeout(600),
+]
 
 WAYS = ("rest", "command", "spec")
 SHAPES = {"one": ONE_RULE, "open": OPEN, "custom": CUSTOM}

@@ -20,7 +20,7 @@ from tests.fixtures.secret_search import SecretSearch
 from tests.fixtures.stack import Calamari
 from tests.fixtures.storage import s3_client
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20"), pytest.mark.timeout(600)]
 
 OTHERS = ["192.0.2.0/24", "198.51.100.7", "2001:db8::/64", "2001:db8:1::5"]
 PATIENCE = 120
@@ -80,6 +80,7 @@ def until_read(calamari: Calamari, server: nfs.Ganesha, path: str, text: str | N
     calamari.wait_for(lambda: server.read(path) == text, 60, interval=0.5, why=f"{path}: {text}")
 
 
+@pytest.mark.smoke
 def test_only_the_named_clients_get_the_access_that_is_set(
     calamari: Calamari, server: nfs.Ganesha
 ) -> None:
@@ -87,7 +88,7 @@ def test_only_the_named_clients_get_the_access_that_is_set(
     assert (row["clients"], row["path"]) == ([*OTHERS, "127.0.0.1"], "/")
     assert row["mount"] == "mount -t nfs -o nfsvers=4.1 GATEWAY:/files /mnt"
     if ceph_release() >= 20:
-        pytest.skip("Exports of Ceph 20 have cmount_path, which this machine's Ganesha lacks")
+        pytest.xfail("Exports of Ceph 20 have cmount_path, which this machine's Ganesha lacks")
     calamari.wait_for(lambda: server.write("/files/a", "hello"), PATIENCE, interval=1)
     assert server.read("/files/a") == "hello"
 

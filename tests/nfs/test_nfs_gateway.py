@@ -14,7 +14,11 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.deployed import Deployed, declare
 from tests.fixtures.rack import own_rack
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.rotating("installed", "ceph20"),
+    pytest.mark.timeout(1200),
+]
 
 PORT = 2050
 SERVICES = [

@@ -8,7 +8,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.systemd.agent_calls import FSID, Agent, offer
 from tests.fixtures.systemd.guest import guest
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(3600)]
 
 FIRST = "[global]\nfsid = 2f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a69\nmon_host = 127.0.0.1:1\n"
 UUID = "1f9a4f0e-5a1c-4f64-8b0e-1f2d3c4b5a60"

@@ -11,7 +11,7 @@ from tests.agent.test_agent_objects import no_containers
 from tests.fixtures.agent import LoadAgent
 from tests.fixtures.nfs import CLUSTER, nfs_pool
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20"), pytest.mark.timeout(600)]
 
 
 def test_the_clients_of_an_export_are_a_named_argument(

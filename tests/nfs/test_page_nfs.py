@@ -17,7 +17,7 @@ from tests.fixtures.ui.kit import States, Ui
 
 from .foreign_exports import CUSTOM, NAMED, ONE_RULE, ForeignExport
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(600)]
 
 
 def test_an_unmanaged_cluster_without_a_gateway_says_who_deploys_one(ui: Ui) -> None:

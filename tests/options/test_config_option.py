@@ -11,7 +11,7 @@ import pytest
 from tests.fixtures.changes import carried_out
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 OPTION = "osd_recovery_sleep"
 
@@ -40,6 +40,7 @@ def rows(calamari: Calamari, query: str = "") -> list[dict[str, Any]]:
     return found
 
 
+@pytest.mark.smoke
 def test_an_option_is_set_changed_and_removed(calamari: Calamari) -> None:
     path = calamari.cluster_path("config_option")
     body = {"who": "osd/class:ssd", "name": OPTION, "value": "0.25"}
@@ -129,6 +130,7 @@ def test_a_daemon_says_what_it_uses_and_where_it_has_it_from(calamari: Calamari)
     assert reply.status_code == 400
 
 
+@pytest.mark.smoke
 def test_a_secret_is_never_shown(calamari: Calamari) -> None:
     body = {"who": "client.rgw", "name": "rgw_ldap_secret", "value": "/etc/very-private"}
     reply = calamari.admin.post(calamari.cluster_path("config_option"), body)

@@ -14,7 +14,7 @@ from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE, violations
 from tests.fixtures.ui.kit import DONE, States, Ui
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 OPTION = "osd_max_scrubs"
 NO_PAGE: dict[str, Any] = {"count": 0, "next": None, "previous": None, "results": []}

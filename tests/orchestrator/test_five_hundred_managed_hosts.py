@@ -19,7 +19,7 @@ from tests.fixtures.deployed import SERVICES
 from tests.fixtures.sandbox import BAND
 from tests.fixtures.stack import Stack
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(1800)]
 
 
 @pytest.fixture(scope="module")

@@ -11,7 +11,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.deployed import Deployed, declare
 from tests.fixtures.rack import own_rack
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(3600)]
 PATIENCE = 900
 ON_N1 = {"placement": {"hosts": ["n1"]}, "data_devices": {"all": True}}
 ON_N2 = {

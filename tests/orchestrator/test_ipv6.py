@@ -11,7 +11,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.deployed import Deployed
 from tests.fixtures.rack import own_rack
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(3600)]
 
 PREFIX = "fd5e:ca1a:88::"
 ON_N2 = {"hosts": ["n2"]}

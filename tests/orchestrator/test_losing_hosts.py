@@ -11,7 +11,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.deployed import Deployed, declare
 from tests.fixtures.rack import Managed, own_rack
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(3600)]
 
 
 @pytest.fixture(scope="module")

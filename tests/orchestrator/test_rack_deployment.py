@@ -6,7 +6,7 @@ import pytest
 
 from tests.fixtures.deployed import SERVICES, Deployed
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("installed", "ceph20")]
 
 WRITE_A_FILE = """
 import cephfs
@@ -38,6 +38,7 @@ print(call("GET", "/bucket/object").decode())
 """
 
 
+@pytest.mark.smoke
 def test_ceph_itself_sees_what_was_wanted(deployed: Deployed) -> None:
     deployed.until(lambda: deployed.ceph("status")["health"]["status"] == "HEALTH_OK")
     quorum = deployed.ceph("quorum_status")
@@ -47,6 +48,7 @@ def test_ceph_itself_sees_what_was_wanted(deployed: Deployed) -> None:
     assert all(len(tree[host]["children"]) == 1 for host in deployed.hosts)
 
 
+@pytest.mark.blocking
 def test_a_file_is_written_to_cephfs(deployed: Deployed) -> None:
     if not deployed.ceph("fs", "ls"):
         host = deployed.hosts["n1"]
@@ -60,6 +62,7 @@ def test_a_file_is_written_to_cephfs(deployed: Deployed) -> None:
     assert done.stdout.strip() == "from a user"
 
 
+@pytest.mark.blocking
 def test_an_object_is_put_into_the_gateway(deployed: Deployed) -> None:
     (gateway,) = [row for row in deployed.get("daemon") if row["type"] == "rgw"]
     user = ("--uid=u", "--display-name=u", "--access-key=key", "--secret-key=secret")
@@ -71,6 +74,7 @@ def test_an_object_is_put_into_the_gateway(deployed: Deployed) -> None:
     assert done.stdout.strip() == "from a user"
 
 
+@pytest.mark.smoke
 def test_the_same_once_more_changes_nothing(deployed: Deployed) -> None:
     deployed.wait_until_settled()
     before = deployed.headlines()
@@ -103,6 +107,7 @@ def test_a_standby_takes_over_from_a_manager_that_is_stopped(deployed: Deployed)
     assert after not in ("", before)
 
 
+@pytest.mark.smoke
 def test_what_would_stop_the_cluster_is_refused(deployed: Deployed) -> None:
     reply = deployed.admin.delete("host/n1")
     assert reply.status_code == 409

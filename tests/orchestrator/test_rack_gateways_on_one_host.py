@@ -6,7 +6,7 @@ import pytest
 
 from tests.fixtures.deployed import Deployed
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 GET = "import sys, urllib.request as it; print(it.urlopen(sys.argv[1], timeout=30).read().decode())"
 

@@ -11,7 +11,7 @@ from tests.fixtures.deployed import Deployed
 from tests.fixtures.ui.browser import PATIENCE, admin_session, chromium, violations
 from tests.fixtures.ui.kit import Ui
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 LONG = 200_000
 

@@ -10,7 +10,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.deployed import declare
 from tests.fixtures.rack import Managed, own_rack
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(3600)]
 
 
 @pytest.fixture(scope="module")

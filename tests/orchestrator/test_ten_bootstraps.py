@@ -14,7 +14,7 @@ from tests.fixtures.orchestrator.declared import declared_model, shape
 from tests.fixtures.rack import Managed, own_rack
 from tests.fixtures.seeds import rounds
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(3600)]
 
 
 @pytest.fixture(scope="module")

@@ -9,7 +9,7 @@ from tests.fixtures.stack import Calamari
 from .conftest import Ids
 from .urls import BOGUS, MAY_BE_UNAVAILABLE, V1, V2, names_in
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.smoke, pytest.mark.blocking("ceph18", "ceph20")]
 
 URLS = [f"/api/v2/{url}" for url in V2] + [f"/api/v1/{url}" for url in V1]
 

@@ -7,7 +7,7 @@ import pytest
 from tests.fixtures.changes import carried_out, create_pool, wait_until_it_knows_enough
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(240)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(240)]
 
 
 def test_a_pg_num_that_is_so_already_changes_nothing(calamari: Calamari, pool_name: str) -> None:

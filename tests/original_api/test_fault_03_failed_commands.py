@@ -10,7 +10,7 @@ import pytest
 from tests.fixtures.changes import accepted, carried_out, wait_until_it_knows_enough
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(240)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(240)]
 
 AGENT = "client.calamari"
 

@@ -46,6 +46,7 @@ def test_a_command_without_contact_is_refused_as_unavailable(
 
 
 @pytest.mark.slow
+@pytest.mark.blocking("ceph20")
 def test_radosgw_admin_is_run_or_said_to_be_missing(calamari: Calamari) -> None:
     reply = calamari.admin.post(
         calamari.cluster_path("cli"), {"command": ["radosgw-admin", "--version"]}

@@ -11,7 +11,7 @@ from tests.fixtures.crush import carried_out, ceph_rules, put_back
 from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20")]
 
 STEPS = [
     {"op": "set_choose_tries", "num": 100},

@@ -9,7 +9,7 @@ import pytest
 from calamari_demo.api_client import ApiClient
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20")]
 
 PASSWORD = "correct horse 7 battery"
 

@@ -10,7 +10,7 @@ import pytest
 
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20")]
 
 LOOPBACK = {"127.0.0.1", "::1"}
 

@@ -6,7 +6,7 @@ import pytest
 
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20")]
 
 
 def test_events_are_there_and_say_that_the_server_started(calamari: Calamari) -> None:

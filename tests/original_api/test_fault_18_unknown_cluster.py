@@ -12,7 +12,7 @@ from tests.fixtures.stack import Calamari
 
 from .urls import V1, V2
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20")]
 
 UNKNOWN = "00000000-0000-0000-0000-000000000000"
 IDS = {

@@ -7,7 +7,7 @@ import pytest
 from tests.fixtures.changes import wait_until_it_knows_enough
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(120)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(120)]
 
 
 def test_osds_of_an_unknown_pool_are_not_found(calamari: Calamari) -> None:

@@ -10,7 +10,7 @@ from tests.fixtures.stack import Calamari
 
 from .conftest import Ids
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.smoke, pytest.mark.blocking("ceph18", "ceph20")]
 
 NUMBER = (int, float)
 TEXT_OR_NULL = (str, type(None))

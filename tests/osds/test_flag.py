@@ -18,7 +18,7 @@ from tests.fixtures.changes import (
 )
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(240)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(240)]
 
 
 @pytest.fixture(autouse=True)
@@ -53,6 +53,7 @@ def messages(calamari: Calamari) -> list[str]:
     return [event["message"] for event in reply.json()["results"]]
 
 
+@pytest.mark.smoke
 def test_a_flag_is_set_with_a_reason_and_unset(calamari: Calamari) -> None:
     body = {"flag": "noout", "reason": "new switch in rack 3"}
     done = carried_out(calamari, post(calamari, **body))

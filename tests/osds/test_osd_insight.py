@@ -7,7 +7,7 @@ import pytest
 from tests.fixtures.changes import ceph_json
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def test_an_osd_tells_its_counters_though_our_key_may_not_ask_it(calamari: Calamari) -> None:

@@ -12,7 +12,7 @@ import pytest
 from tests.fixtures.changes import carried_out, ceph_json, ceph_osd, wait_until_it_knows_enough
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(600)]
 
 
 @contextmanager

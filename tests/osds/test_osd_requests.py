@@ -10,7 +10,7 @@ import pytest
 from tests.fixtures.changes import carried_out, ceph_json, ceph_osd, wait_until_it_knows_enough
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20")]
 
 
 @pytest.fixture(autouse=True)
@@ -34,6 +34,7 @@ def change(calamari: Calamari, **attributes: Any) -> dict[str, Any]:
     return row
 
 
+@pytest.mark.smoke
 def test_an_osd_is_marked_out_and_in_again(calamari: Calamari) -> None:
     assert change(calamari, **{"in": False})["in"] is False
     assert ceph_osd(calamari, 0)["in"] == 0

@@ -13,7 +13,7 @@ from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE, violations
 from tests.fixtures.ui.kit import DONE, PROBLEM, States, Ui
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 DISK: dict[str, Any] = {
     "id": "ST4000NM0035_ZC1A2B3C",

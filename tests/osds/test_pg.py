@@ -10,7 +10,7 @@ import pytest
 from tests.fixtures.changes import carried_out, ceph_json, create_pool, wait_until_it_knows_enough
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 @pytest.fixture(autouse=True)
@@ -58,6 +58,7 @@ def test_the_lists_are_those_of_the_ceph_tool(calamari: Calamari, pool_name: str
     assert len(get(calamari, f"pool/{pool}/pg")) == 20
 
 
+@pytest.mark.smoke
 def test_a_list_says_how_old_it_is(calamari: Calamari) -> None:
     reply = calamari.admin.get(calamari.cluster_path("pg?limit=1"))
     assert 0 <= float(reply.headers["X-Calamari-Age"]) < 90

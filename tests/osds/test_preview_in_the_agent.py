@@ -95,6 +95,7 @@ def test_what_an_osd_that_is_marked_out_held_goes_to_others(encoded: bytes) -> N
 
 @needs_tools
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_several_osds_are_weighed_at_once(encoded: bytes) -> None:
     half = gains(told(encoded, weights=[[5, 0.5], [6, 0.5]]))
     none = gains(told(encoded, weights=[[5, 0.0], [6, 0.0]]))
@@ -104,6 +105,7 @@ def test_several_osds_are_weighed_at_once(encoded: bytes) -> None:
 
 @needs_tools
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_when_all_hosts_go_but_two_there_are_two_copies_and_then_too_few(encoded: bytes) -> None:
     def without(first: int) -> dict[str, Any]:
         osds = range(first, 12)
@@ -121,6 +123,7 @@ def test_when_all_hosts_go_but_two_there_are_two_copies_and_then_too_few(encoded
 
 @needs_tools
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_when_they_are_out_but_there_a_copy_without_another_place_stays(encoded: bytes) -> None:
     answer = told(encoded, weights=[[osd, 0.0] for osd in range(4, 12)])
     assert 0 < answer["staying"] <= GROUPS
@@ -139,6 +142,7 @@ def test_when_they_are_out_but_there_a_copy_without_another_place_stays(encoded:
     ids=lambda changes: next(iter(changes)),
 )
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_changes_of_the_crush_map_move_groups(encoded: bytes, changes: dict[str, Any]) -> None:
     (pool,) = told(encoded, **changes)["pools"]
     assert 0 < pool["remapped"] < GROUPS
@@ -147,6 +151,7 @@ def test_changes_of_the_crush_map_move_groups(encoded: bytes, changes: dict[str,
 
 @needs_tools
 @pytest.mark.slow
+@pytest.mark.blocking
 def test_another_device_class_moves_what_lies_by_class(encoded: bytes, tmp_path: Path) -> None:
     assert told(encoded, classes=[[5, "nvme"]])["pools"] == []  # this pool takes any OSD
     text = "\n".join(osd_map.crush_text(SHAPE)) + "\n"

@@ -15,7 +15,7 @@ from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE
 from tests.fixtures.ui.kit import DONE, Ui
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(900)]
 
 # Until OSDs have agreed that another one is down, or have copied what it held.
 RECOVERED = 180_000

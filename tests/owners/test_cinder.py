@@ -14,7 +14,7 @@ from tests.fixtures.images import MIB
 
 from .cinder import OTHER_PROJECT, running_cinder
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 GIB = 1 << 30
 RESOURCES = {

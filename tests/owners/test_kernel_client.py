@@ -18,7 +18,7 @@ from tests.fixtures.guests.network import Network
 
 from .test_risks import risks_of
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(1800)]
 
 USER = "kernel"
 PLAIN = ("layering",)

@@ -17,7 +17,7 @@ from tests.fixtures.subvolumes import Subvolumes
 from .lists import persistent_volume, uid
 from .test_risks import risks_of, set_omap
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(1200)]
 
 GROUP = "snapshot.storage.k8s.io"
 FORMS = {

@@ -14,7 +14,7 @@ from tests.fixtures.subvolumes import Subvolumes
 
 from .lists import kubectl, persistent_volume, uid
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(400)]
 
 
 def name_of(key: str) -> str:

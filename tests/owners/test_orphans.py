@@ -9,7 +9,7 @@ import pytest
 
 from .lists import kubectl, persistent_volume, uid
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20")]
 
 
 def states(command_line, file, *more):

@@ -14,7 +14,7 @@ from tests.fixtures.ui.kit import DONE, States, Ui
 
 from .lists import kubectl, persistent_volume, uid
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def made(images: Images, name: str, *more: str) -> str:

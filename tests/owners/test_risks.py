@@ -11,7 +11,7 @@ from tests.fixtures.images import MIB
 
 from .lists import uid
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20")]
 
 STRICT = {"Prefer": "handling=strict"}
 
@@ -41,6 +41,7 @@ def set_omap(images, name, values):
         ioctx.operate_write_op(operation, name)
 
 
+@pytest.mark.smoke
 def test_people_are_asked_and_scripts_are_warned_until_the_cluster_is_protected(images):
     spec = images.create(f"volume-{uid(images.pool, 1)}")
     admin, path = images.calamari.admin, images.path("rbd_image", spec)

@@ -28,7 +28,7 @@ from . import first_steps
 from .default_ceph import default_ceph
 from .ldap_settings import section_for
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(2400)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking, pytest.mark.timeout(2400)]
 
 RELEASE_2_3_0 = "25da0c36"
 HOME = "/home/ann/.local/share/calamari"

@@ -10,7 +10,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.systemd.guest import guest
 from tests.fixtures.systemd.server import INSTALL
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 RUNNING = ("systemctl", "list-units", "--no-legend", "--state=running", "ceph*", "rbd*")
 

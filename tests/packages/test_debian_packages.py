@@ -22,6 +22,8 @@ CEPH_20 = Path("/var/cache/calamari/forky")
 INSTALL = "apt-get -y install --no-install-recommends"
 
 
+@pytest.mark.rotating("ceph18", cases="*trixie*")
+@pytest.mark.rotating(cases="*bookworm*")
 @pytest.mark.parametrize("suite", ["bookworm", "trixie"])
 def test_they_serve_keep_their_data_and_leave_nothing(suite, new_path):
     run([REPOSITORY / "tools/newer-ceph.sh", "forky", CEPH_20], timeout=1800)

@@ -14,7 +14,7 @@ from .default_ceph import default_ceph
 from .fresh_debian import fresh_debian
 from .ldap_settings import section_for
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(2400)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking, pytest.mark.timeout(2400)]
 
 HOME = "/home/ann/.local/share/calamari"
 

@@ -8,7 +8,7 @@ from tests.fixtures.served import served
 
 from .fresh_debian import fresh_debian
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(2400)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(2400)]
 
 PACKAGES = "git ca-certificates python3-rados ceph-common ceph-base"
 TOOLS = {"make": "make python3-venv", "pipx": "pipx gcc libc6-dev python3-dev"}

@@ -11,7 +11,7 @@ from calamari_demo.salt_conf import REPOSITORY
 
 from .debian import HOST, SERVER, debian
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(3600)]
 
 
 def test_the_services_come_back_with_their_data_and_the_agent_follows(new_path):

@@ -17,12 +17,13 @@ from tests.fixtures.guests.server import install
 from tests.fixtures.guests.site import KEPT, network
 from tests.fixtures.guests.small_site import SERVICES, Site, master_command, site, troubled
 from tests.fixtures.systemd.server import PASSWORD
-from tests.suites.declarations import LAST_RELEASE
+from tests.tiers.git import TREE, last_release
 
 __all__ = ["network"]
 
 pytestmark = [
     pytest.mark.slow,
+    pytest.mark.blocking,
     pytest.mark.timeout(3600),
     pytest.mark.skipif(bool(KEPT), reason="it needs a server of the last release"),
 ]
@@ -39,7 +40,7 @@ def suite() -> str:
 
 @pytest.fixture(scope="module")
 def lab(suite: str, network: Network) -> Iterator[Site]:
-    with site(network, suite, debs.of_release(LAST_RELEASE, suite)) as made:
+    with site(network, suite, debs.of_release(last_release(TREE), suite)) as made:
         yield made
 
 

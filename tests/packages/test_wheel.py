@@ -14,7 +14,7 @@ from calamari_demo.salt_conf import REPOSITORY
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.sandbox import BAND
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(1800)]
 
 
 def test_the_demonstration_runs_with_its_pages_and_graphs(

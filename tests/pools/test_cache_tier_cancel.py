@@ -15,7 +15,7 @@ from .test_cache_tiers import cache_name, rados
 
 __all__ = ["cache_name"]
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(300)]
 
 OBJECTS = 20
 

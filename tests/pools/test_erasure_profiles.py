@@ -15,7 +15,7 @@ from tests.fixtures.changes import (
 )
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(300)]
 
 
 @pytest.fixture(autouse=True)

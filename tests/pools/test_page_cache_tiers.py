@@ -14,7 +14,7 @@ from .test_cache_tiers import cache_name
 
 __all__ = ["cache_name"]
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def test_a_cache_tier_is_added_changed_and_removed_in_the_order_that_loses_nothing(

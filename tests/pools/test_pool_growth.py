@@ -16,7 +16,7 @@ from tests.fixtures.changes import (
 from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(420)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(420)]
 
 
 @pytest.fixture(autouse=True)

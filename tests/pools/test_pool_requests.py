@@ -15,7 +15,7 @@ from tests.fixtures.changes import (
 )
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20")]
 
 
 @pytest.fixture(autouse=True)
@@ -37,6 +37,7 @@ def test_a_get_right_after_completion_agrees_every_time(calamari: Calamari) -> N
     assert not [name for name in ceph_pools(calamari) if name.startswith("coherent-")]
 
 
+@pytest.mark.smoke
 def test_a_pool_is_created_with_what_was_asked_for(calamari: Calamari, pool_name: str) -> None:
     pool = create_pool(
         calamari, pool_name, size=2, min_size=2, quota_max_objects=100, quota_max_bytes=1 << 30

@@ -7,7 +7,7 @@ import pytest
 from tests.fixtures.changes import carried_out, ceph_pools, create_pool, wait_until_it_knows_enough
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(300)]
 
 
 def names(calamari: Calamari, pool_name: str) -> list[str]:

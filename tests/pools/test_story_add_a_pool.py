@@ -12,7 +12,7 @@ from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE, wait_for_focus
 from tests.fixtures.ui.kit import DONE, Ui
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(600)]
 
 # Placement groups are made, or split, one after the other.
 GROWN = 120_000

@@ -12,7 +12,7 @@ from tests.fixtures.receivers import WebServer, listening
 
 from .night import alertmanager, small_cluster, subjects, target
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(2400)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(2400)]
 
 FLAPPING_SECONDS = 600
 DOWN_AND_UP_SECONDS = (25, 15), (10, 45), (40, 90), (15, 20)

@@ -21,7 +21,7 @@ from tests.fixtures.receivers import WebServer, listening
 
 from .night import bodies, target
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(3600)]
 
 
 @contextmanager

@@ -19,6 +19,7 @@ from .night import bodies, target
 
 pytestmark = [
     pytest.mark.slow,
+    pytest.mark.rotating("ceph20"),
     pytest.mark.timeout(1200),
     pytest.mark.skipif(os.geteuid() != 0, reason="mounting a tmpfs needs root"),
 ]

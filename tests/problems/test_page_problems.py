@@ -15,7 +15,7 @@ from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE, cut_off
 from tests.fixtures.ui.kit import States, Ui
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 TAB = "/clusters?tab=problems"
 MARKUP = "<b>new</b> & $t(title) {{disks}}"

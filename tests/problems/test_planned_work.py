@@ -15,7 +15,7 @@ from tests.maintenance.test_patching_by_key import HOSTS, REBOOT, cluster  # noq
 
 from .night import bodies, subjects, target
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(1800)]
 
 LONG_REBOOT = REBOOT.replace("time.sleep(3)", "time.sleep(35)")
 

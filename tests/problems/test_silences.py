@@ -9,7 +9,7 @@ from tests.fixtures.connected import osd_held_down
 
 from .night import alertmanager, target
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.smoke]
 
 
 def test_a_silenced_outage_is_listed_and_sent_only_afterwards(calamari, command_line, new_path):

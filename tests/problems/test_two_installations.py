@@ -12,7 +12,7 @@ from cthulhu.monitoring.notifications import alertmanager as sender
 from .installation import Installation, problem
 from .night import alertmanager
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 
 def wait_for(condition, seconds=20):

@@ -21,7 +21,7 @@ from tests.fixtures.receivers import WebServer, listening
 
 from .night import bodies, is_in_contact, small_cluster, subjects, target
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(1800)]
 
 SCALE = 0.25
 LIMIT_SECONDS = 180 * SCALE + 20

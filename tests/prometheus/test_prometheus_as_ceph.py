@@ -17,7 +17,7 @@ from tests.fixtures.prometheus_text import parse
 
 from .prometheus import read
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 OUR_OWN = {name for name, _ in (*OF_CLUSTER.values(), *OF_POOL.values())} - {"ceph_pool_objects"}
 OUR_OWN |= {"ceph_cluster_info", "ceph_state_age_seconds", "ceph_state_stale", "ceph_pgs_stale"}

@@ -18,7 +18,7 @@ from tests.fixtures.stack import Calamari
 
 from .prometheus import SUITES, Prometheus, job, prometheus
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 Servers = dict[int, Prometheus]
 

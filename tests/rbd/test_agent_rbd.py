@@ -24,7 +24,7 @@ from calamari_agent.rbd import caps
 from tests.fixtures.images import MIB
 from tests.fixtures.pasting import paste
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 class Agent:

@@ -18,7 +18,7 @@ from calamari_demo.server import METRICS_INTERVAL
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20")]
 
 WRITTEN, READ = "rbd/load/disk 1.磁盘,50%", "rbd/load-read"
 WRITTEN_ID = WRITTEN.replace("%", "%25")

@@ -18,7 +18,7 @@ from tests.fixtures.freezing import job_of
 from tests.fixtures.images import MIB
 from tests.fixtures.seeds import rounds
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(1800)]
 
 SLOW = "--object-size=4K"
 """So that an operation on all objects takes a while."""

@@ -11,7 +11,7 @@ from tests.fixtures.ui.kit import Ui
 
 from .test_page_images import info, made, shows
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def test_the_page_of_a_groups_member_says_why_it_cannot_be_deleted(ui: Ui, images: Images) -> None:

@@ -16,7 +16,7 @@ from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE, session_of, violations
 from tests.fixtures.ui.kit import DONE, PROBLEM, States, Ui
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def made(images: Images, name: str, *more: str) -> str:

@@ -7,7 +7,7 @@ import pytest
 from calamari_agent.rbd import caps
 from tests.fixtures.deployed import Deployed
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 WITHOUT_OSD = "auth caps client.calamari mon 'allow rw' mgr 'allow rw'"
 

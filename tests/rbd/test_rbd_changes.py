@@ -10,7 +10,7 @@ import rbd
 
 from tests.fixtures.images import MIB, refused
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.rotating("ceph18")]
 
 
 def test_an_image_is_created_changed_and_renamed(images):
@@ -66,6 +66,7 @@ def test_a_snapshot_is_cloned_copied_and_rolled_back_to(images):
     assert images.get("rbd_image", source)["snapshots"] == 0
 
 
+@pytest.mark.smoke
 def test_deleting_goes_through_the_trash(images):
     parent = images.create("parent")
     images.write("parent", b"data")

@@ -9,7 +9,7 @@ import pytest
 
 from tests.fixtures.images import MIB
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 @pytest.fixture

@@ -7,7 +7,7 @@ import pytest
 from tests.fixtures.images import MIB
 from tests.fixtures.one_field import changes_only
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20")]
 
 WRITABLE = "name", "size", "features", "qos", "metadata"
 DATA = b"inherited"

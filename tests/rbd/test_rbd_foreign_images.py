@@ -18,7 +18,7 @@ from tests.requests.test_preview_commands import told
 
 from .test_agent_rbd import Agent
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.rotating("ceph18")]
 
 
 def restricted(images, spec, code, resource="rbd_image"):
@@ -106,7 +106,7 @@ def test_a_member_of_a_group_shows_it_and_is_not_deleted(images, load_agent):
 
 def test_a_member_that_rbd_has_moved_to_the_trash_keeps_its_snapshots(images):
     if int(images.rbd("--version").split()[2].split(".")[0]) > 18:
-        pytest.skip("This release lets no member into the trash")
+        pytest.xfail("This release lets no member into the trash")
     group, spec = f"{images.pool}/logs", images.create("trashed-member")
     trashed = trash_id(images, spec)
     images.rbd("snap", "create", f"{spec}@mine")

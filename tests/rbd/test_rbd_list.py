@@ -12,7 +12,7 @@ import rbd
 
 from tests.fixtures.images import MIB
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20")]
 
 UUID = "0b9c7a1e-6a55-4e0f-9d5e-3f1c2b7d8e90"
 

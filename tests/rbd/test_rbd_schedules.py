@@ -8,7 +8,7 @@ import pytest
 
 from tests.fixtures.images import refused
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.rotating("ceph18")]
 
 
 def test_a_schedule_prunes_only_its_own_and_goes_on_after_a_failing_image(images):

@@ -8,7 +8,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 import rados
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.rotating("ceph18")]
 
 PVC = "csi-vol-0b9c7a1e-6a55-4e0f-9d5e-3f1c2b7d8e90"
 
@@ -63,7 +63,7 @@ def test_a_volume_gets_snapshots_only_on_request(images, schedule):
 
 def test_the_manager_purges_a_deleted_volume_once_its_snapshots_have_expired(images, schedule):
     if images.ceph.command("mon dump")["min_mon_release"] == 18:
-        pytest.skip("With Python 3.13, its manager crashes when librbd reports progress")
+        pytest.xfail("With Python 3.13, its manager crashes when librbd reports progress")
     volume = images.create(PVC)
     image_id = images.rbd("info", volume, "--format=json")["id"]
     with images.ioctx() as ioctx, rados.WriteOpCtx() as write:  # older than its snapshot

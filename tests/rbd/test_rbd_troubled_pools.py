@@ -9,7 +9,7 @@ import pytest
 from tests.fixtures.freezing import frozen, is_osd
 from tests.fixtures.images import MIB, refused
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20")]
 
 
 def test_a_full_pool_takes_no_new_image_but_its_trash_can_be_purged(calamari, images):

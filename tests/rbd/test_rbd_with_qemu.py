@@ -8,7 +8,7 @@ import pytest
 
 from tests.fixtures.images import MIB
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20")]
 
 
 def test_a_rollback_brings_data_back_and_a_read_only_key_cannot_write(

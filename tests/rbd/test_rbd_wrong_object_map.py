@@ -6,7 +6,7 @@ import pytest
 
 from tests.fixtures.images import MIB
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.rotating("ceph18")]
 
 DATA = b"a" * MIB
 

@@ -8,7 +8,7 @@ from calamari_demo.ceph_bootstrap import AGENT, AGENT_CAPS
 from tests.fixtures.cephx import words_of
 from tests.fixtures.pasting import paste
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 WARNING = "lacks the OSD caps to list images"
 

@@ -14,7 +14,7 @@ from tests.fixtures.two_sites import POOL, peer, two_sites
 
 from .plans import Plan
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(1200)]
 
 HEALTHY = [f"{POOL}/disk-{number}" for number in range(50)]
 ALTERED, BASE, CLONE = (f"{POOL}/{name}" for name in ("altered", "base", "clone"))

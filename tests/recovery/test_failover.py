@@ -13,7 +13,7 @@ from .history import epoch
 from .plans import Plan
 from .site_loss import Client
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(1200)]
 
 SPECS = [f"{POOL}/disk-{number}" for number in range(5)]
 UNMIRRORED = f"{POOL}/forgotten"

@@ -9,7 +9,7 @@ from tests.fixtures.two_sites import POOL, two_sites
 
 from .plans import Plan
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.slow, pytest.mark.smoke, pytest.mark.timeout(400)]
 
 SPECS = [f"{POOL}/disk"]
 

@@ -18,7 +18,7 @@ from tests.fixtures.two_sites import peer, two_sites
 
 from .history import History, specs_of
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(2400)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(2400)]
 
 FIRST_SEED = int(os.environ.get("CALAMARI_FIRST_SEED", "0"))
 TOGETHER = 5
@@ -34,6 +34,7 @@ def in_all(histories, alive, action):
             run.result()
 
 
+@pytest.mark.blocking("ceph20", cases="0")
 @pytest.mark.parametrize("first", range(FIRST_SEED, FIRST_SEED + 20, TOGETHER))
 def test_no_write_is_lost_without_a_risk_that_covers_it(first, new_path):
     seeds, chance = range(first, first + TOGETHER), random.Random(first)

@@ -14,7 +14,7 @@ from .history import epoch
 from .plans import Plan
 from .site_loss import Client, Image, SiteLoss
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(900)]
 
 IMAGES = {
     image.name: image

@@ -15,12 +15,13 @@ from tests.fixtures.two_sites import peer, two_sites
 from .plans import Plan
 from .site_loss import SiteLoss
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(3600)]
 
 FIRST_SEED = int(os.environ.get("CALAMARI_FIRST_SEED", "0"))
 TOGETHER = 5
 
 
+@pytest.mark.rotating("ceph18", cases="0 5")
 @pytest.mark.parametrize("offset", range(0, 30, TOGETHER))
 def test_each_image_has_all_writes_from_before_the_announced_time(offset, new_path):
     first = FIRST_SEED + offset

@@ -21,7 +21,7 @@ from tests.fixtures.ui.sight import LAPTOP, dialog_faults, out_of_sight
 
 from .plans import Plan
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(1200)]
 
 SPECS = [f"{POOL}/vm-10{number}-disk-0" for number in range(9)]
 OPERATION_MS = 300_000

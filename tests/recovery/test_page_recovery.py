@@ -19,7 +19,7 @@ from tests.fixtures.ui.kit import States, Ui
 
 from .plans import Plan
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(1200)]
 
 SPECS = [f"{POOL}/disk-{number}" for number in range(3)]
 OPERATION_MS = 300_000

@@ -21,7 +21,7 @@ from tests.fixtures.two_sites import POOL, two_sites
 from .plans import Plan
 from .tokens import add_token
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1500)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(1500)]
 
 NAMESPACES = [POOL, f"{POOL}/tenant"]
 SPECS = [f"{POOL}/disk", f"{POOL}/tenant/disk"]

@@ -11,7 +11,7 @@ from tests.fixtures.secret_search import SecretSearch
 
 from .tokens import add_token
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(1800)]
 
 SMALL = {
     "mon": {"count": 1},

@@ -12,7 +12,12 @@ from tests.fixtures.two_sites import POOL, peer, two_sites
 
 from .plans import Plan
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1500)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.blocking("ceph20"),
+    pytest.mark.rotating("ceph18"),
+    pytest.mark.timeout(1500),
+]
 
 NAMESPACES = [POOL, f"{POOL}/tenant"]
 SPECS = [f"{namespace}/disk-{number}" for namespace in NAMESPACES for number in range(25)]

@@ -13,7 +13,7 @@ from tests.fixtures.two_sites import POOL, peer, two_sites
 from .history import epoch
 from .plans import Plan
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(900)]
 
 DATA_POOL = "data"
 SPECS = [f"{POOL}/disk-{number}" for number in range(3)]

@@ -14,7 +14,7 @@ from .file_mirror import SOURCE, TARGET, file_mirror, in_filesystem
 from .plans import Plan
 from .second_zone import second_zone
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1500)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(1500)]
 
 RULE = "Recovery plan is not ready"
 DIRECTORY = f"{SOURCE}:/projects"

@@ -17,7 +17,7 @@ from .released import releases_with
 from .used_accounts import ISSUER_PORT, Providers, providers
 from .used_server import done
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking]
 
 CASES = [(it, name) for it in releases_with("sign-on.txt") for name in ("sqlite", "postgresql")]
 

@@ -26,7 +26,7 @@ from .replies import lost
 from .used_server import done
 from .used_sites import ALERTMANAGER, FORMER_WEIGHT, IMAGES, SECRETS, problems_in
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking]
 
 
 @pytest.fixture(scope="module", params=cases("connected"))

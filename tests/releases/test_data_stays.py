@@ -25,6 +25,12 @@ from .opened_data import Opened, cases, running
 from .released import each_release_with, json_of, require_nothing_lost, uncorrected
 from .replies import lost
 
+pytestmark = [
+    pytest.mark.smoke(cases="c1b455f-sqlite"),
+    pytest.mark.blocking,
+    pytest.mark.rotating(cases="*-moved"),
+]
+
 
 @pytest.fixture(scope="module", params=cases("data"))
 def opened(request: pytest.FixtureRequest, new_path: NewPath, port_band: int) -> Iterator[Opened]:

@@ -22,6 +22,12 @@ from .opened_data import Opened, cases, running
 from .released import REPOSITORY, json_of, require_nothing_lost
 from .replies import lost
 
+pytestmark = [
+    pytest.mark.smoke(cases="9941781-sqlite"),
+    pytest.mark.blocking,
+    pytest.mark.rotating(cases="*-moved"),
+]
+
 REFUSAL = {"error": True, "error_status": "Not now", "error_code": 16, "results": [], "host": None}
 """So that each step is tried once, and then leaves its host to the next one."""
 HARMLESS = {"report", "install", "configure", "put_module", "enable_module"}

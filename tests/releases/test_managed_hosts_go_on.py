@@ -17,7 +17,7 @@ from .released import json_of, releases_with, require_nothing_lost
 from .report_losses import lost_of_report
 from .restored_host import HOME, record_of, supervised, under_systemd
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking, pytest.mark.timeout(1800)]
 
 PLACES = (HOME, "/var/lib/ceph", "/etc/systemd/system")
 
@@ -45,6 +45,7 @@ def daemons(report: dict[str, Any], member: str = "state") -> dict[str, Any]:
     return {f"{row['type']}.{row['id']}": row[member] for row in report["daemons"]}
 
 
+@pytest.mark.rotating(cases="*-supervised")
 def test_its_daemons_are_reported_stopped_started_and_removed(
     release: Path, kept: Any, agent: HostAgent
 ) -> None:

@@ -26,7 +26,7 @@ from .database_text import rows_of
 from .released import each_release_with
 from .used_storage import IMAGE, MIB, NFS_CLUSTER, storage_daemons
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking, pytest.mark.timeout(1200)]
 
 OF_STORAGE = re.compile(r'"(fs new|calamari (cephx|rbd|cephfs|subvolume|nfs|s3) )')
 SUBVOLUME = ("shared", "design", "--group_name", "teams")

@@ -16,7 +16,7 @@ from .opened_data import running
 from .released import each_release_with
 from .used_standby import standby_settings
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking]
 
 
 class MasterWithoutKeys(ScriptedGateway):

@@ -10,7 +10,7 @@ from playwright.sync_api import expect
 from cthulhu.report.months import Month
 from tests.fixtures.ui.browser import PATIENCE
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def test_a_pause_and_a_reservation_are_shown_and_printed_without_the_frame(ui, calamari):

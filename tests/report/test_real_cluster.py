@@ -15,9 +15,10 @@ import pytest
 from cthulhu.report.months import Month
 from tests.fixtures.receivers import MailServer, listening
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
+@pytest.mark.smoke
 def test_observed_time_is_available_and_the_time_before_is_not(calamari, command_line):
     calamari.wait_for(lambda: json.loads(command_line("report", "--json"))[0]["available_seconds"])
     [row] = csv.DictReader(io.StringIO(command_line("report", "-o", "csv")))

@@ -14,7 +14,7 @@ import pytest
 from calamari_demo import processes
 from tests.problems.night import small_cluster
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(900)]
 
 TOLERANCE_SECONDS = 30
 HEARTBEAT_SECONDS = 7

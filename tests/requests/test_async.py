@@ -14,7 +14,7 @@ from tests.fixtures.changes import accepted, carried_out, create_pool, wait_unti
 from tests.fixtures.listening import heard
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(400)]
 
 MARK = "calamari-async"
 

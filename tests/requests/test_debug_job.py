@@ -7,7 +7,7 @@ import pytest
 from tests.fixtures.changes import accepted, carried_out
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def test_a_self_test_is_complete_when_it_returns(calamari: Calamari) -> None:

@@ -13,7 +13,7 @@ import pytest
 from tests.fixtures.freezing import Stopwatch, asked, done, frozen, is_minion, is_osd, pools_of
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(180)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(180)]
 
 
 @pytest.fixture(autouse=True)
@@ -66,6 +66,7 @@ def holding(calamari: Calamari, phase: str) -> AbstractContextManager[None]:
     return nullcontext()
 
 
+@pytest.mark.smoke(cases="submitted")
 @pytest.mark.parametrize(
     "phase",
     ["submitted", "new", "unknown", "verifying"],

@@ -22,7 +22,7 @@ from .test_kill_in_each_state import _as_it_was, assert_created_once, post_pool,
 
 __all__ = ["_as_it_was"]
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(240)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(240)]
 
 
 def test_a_request_survives_a_kill_of_the_gateway(calamari: Calamari, pool_name: str) -> None:

@@ -28,7 +28,7 @@ from tests.pools.test_cache_tiers import cache_name
 
 __all__ = ["cache_name"]
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(420)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(420)]
 
 STORAGE = {
     "cephfs",

@@ -9,7 +9,7 @@ import pytest
 from tests.fixtures.changes import create_pool
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def told(calamari: Calamari, method: str, path: str, body: Any = None) -> list[str]:

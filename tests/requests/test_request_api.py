@@ -10,7 +10,7 @@ import pytest
 from tests.fixtures.changes import accepted, carried_out, ceph_pools, wait_until_it_knows_enough
 from tests.fixtures.stack import Calamari
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 @pytest.fixture(autouse=True)

@@ -13,7 +13,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.crowd import SETTINGS, Crowd, wait_for
 from tests.fixtures.sandbox import BAND
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(1200)]
 
 IN_TIME = 300.0
 MOST_JOBS = 5

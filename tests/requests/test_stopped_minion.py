@@ -14,7 +14,7 @@ from tests.fixtures.changes import accepted, carried_out, ceph_osd, wait_until_i
 from tests.fixtures.freezing import frozen, host_of
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(300)]
 
 
 @pytest.fixture(autouse=True)

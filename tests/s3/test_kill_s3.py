@@ -12,7 +12,7 @@ from tests.fixtures.freezing import SALT_IN_TIME, completes_despite_kill
 from tests.fixtures.s3 import S3
 from tests.fixtures.seeds import seeded
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(900)]
 
 
 @pytest.mark.parametrize("victim", ["agent", "cthulhu"])

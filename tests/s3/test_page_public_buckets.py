@@ -9,7 +9,7 @@ from tests.fixtures.s3 import S3, foreign_user
 from tests.fixtures.ui.browser import PATIENCE
 from tests.fixtures.ui.kit import Ui
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(600)]
 
 
 def test_a_public_bucket_is_marked_and_its_page_has_the_acl_and_cors(s3: S3, ui: Ui) -> None:

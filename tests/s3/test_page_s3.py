@@ -18,7 +18,7 @@ from tests.fixtures.storage import s3_client
 from tests.fixtures.ui.browser import PATIENCE
 from tests.fixtures.ui.kit import States, Ui
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(600)]
 
 NO_ROWS = {"count": 0, "next": None, "previous": None, "results": []}
 ODD = "acme$zoë o'neil"

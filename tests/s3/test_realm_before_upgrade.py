@@ -14,7 +14,7 @@ from tests.fixtures.agent import LoadAgent
 
 from .realm import realm
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(900)]
 
 
 def test_it_has_a_risk_until_the_advised_option_is_set(

@@ -6,7 +6,12 @@ import pytest
 
 from tests.fixtures.s3 import S3, refusal
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.smoke,
+    pytest.mark.rotating("ceph18", "ceph20"),
+    pytest.mark.timeout(400),
+]
 
 
 def test_a_new_key_fills_a_new_bucket_which_is_deleted_only_with_a_confirmation(s3: S3) -> None:

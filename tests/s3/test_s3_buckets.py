@@ -11,7 +11,12 @@ from tests.fixtures.agent import LoadAgent
 from tests.fixtures.changes import accepted
 from tests.fixtures.s3 import S3, error_of, refusal
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.blocking("ceph20"),
+    pytest.mark.rotating("ceph18"),
+    pytest.mark.timeout(600),
+]
 
 BUCKET = "bucket"
 TAGS = [{"Key": "b", "Value": "<ü>"}, {"Key": "a", "Value": "1"}]

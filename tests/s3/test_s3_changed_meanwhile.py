@@ -13,7 +13,7 @@ from tests.fixtures.s3 import S3, foreign_user
 from .test_s3_buckets import RULES
 from .test_s3_public_buckets import policy
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20"), pytest.mark.timeout(600)]
 
 
 def test_a_step_can_be_repeated_but_overwrites_nobody(s3: S3, load_agent: LoadAgent) -> None:

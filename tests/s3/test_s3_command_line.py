@@ -9,7 +9,7 @@ import pytest
 
 from tests.fixtures.s3 import S3
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(600)]
 
 
 def test_a_user_and_its_bucket_are_created_changed_and_deleted(

@@ -16,7 +16,7 @@ from tests.fixtures.one_field import changes_only
 from tests.fixtures.release import ceph_release
 from tests.fixtures.s3 import S3, foreign_user, refusal, restrictions
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20"), pytest.mark.timeout(600)]
 
 TAGS = [{"Key": "a", "Value": "1"}, {"Key": "b", "Value": "2"}]
 RULE = {"ID": "plain", "Status": "Enabled", "Filter": {"Prefix": "a/"}, "Expiration": {"Days": 90}}
@@ -232,7 +232,7 @@ def test_a_bucket_without_an_index_is_shown_and_never_taken_for_empty(s3: S3) ->
 
 def test_what_an_account_decides_is_refused_for_its_user_and_bucket(s3: S3) -> None:
     if ceph_release() < 19:
-        pytest.skip("Accounts came with Ceph 19")
+        pytest.xfail("Accounts came with Ceph 19")
     account = json.loads(s3.gateway.admin("account", "create", "--account-name=acme"))["id"]
     client = foreign_user(s3.gateway, "root", f"--account-id={account}", "--account-root")
     client.create_bucket(Bucket="acme")

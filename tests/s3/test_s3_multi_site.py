@@ -15,7 +15,7 @@ from tests.fixtures.storage import s3_client
 
 from .realm import follow_advice, realm
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20"), pytest.mark.timeout(600)]
 
 
 @pytest.fixture(scope="module", autouse=True)

@@ -13,7 +13,12 @@ from calamari_demo.storage import Gateway
 from tests.fixtures.declared import DeclaredStorage
 from tests.fixtures.s3 import S3, foreign_user, refusal
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.blocking("ceph20"),
+    pytest.mark.rotating("ceph18"),
+    pytest.mark.timeout(600),
+]
 
 BLOCKS = ("BlockPublicAcls", "IgnorePublicAcls", "BlockPublicPolicy", "RestrictPublicBuckets")
 

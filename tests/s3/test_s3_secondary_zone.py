@@ -11,7 +11,7 @@ from tests.fixtures.stack import Calamari
 
 from .realm import follow_advice, realm
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20"), pytest.mark.timeout(600)]
 
 
 def test_everything_is_shown_and_changes_are_referred_to_the_master_zone(

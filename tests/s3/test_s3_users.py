@@ -22,7 +22,7 @@ from tests.fixtures.release import ceph_release
 from tests.fixtures.s3 import S3, error_of, refusal
 from tests.fixtures.secret_search import SecretSearch
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20"), pytest.mark.timeout(600)]
 
 USER = "s3_user"
 

@@ -15,7 +15,7 @@ from .test_confirmations_send_if_match import Terminal, script
 from .test_confirmations_send_if_match import program as program
 from .test_confirmations_send_if_match import token as token
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(600)]
 
 SHRINK = {"size": MIB, "allow_shrink": True}
 

@@ -17,7 +17,7 @@ from calamari_client import BadSettings, Client, PreconditionFailed
 from calamari_demo.server import ADMIN
 from tests.fixtures.images import MIB
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(600)]
 
 
 class Terminal:

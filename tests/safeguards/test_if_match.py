@@ -19,7 +19,7 @@ from tests.fixtures.images import Images
 from tests.fixtures.s3 import S3
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(600)]
 
 
 def seen(calamari: Calamari, path: str) -> dict[str, str]:

@@ -32,7 +32,7 @@ from tests.health.test_crash import CRASH, REPORT
 
 from .test_if_match import export, remove_pool, seen
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1500)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(1500)]
 
 
 @pytest.fixture(scope="module")

@@ -11,7 +11,7 @@ from tests.fixtures.changes import carried_out, create_pool
 from tests.fixtures.subvolumes import Subvolumes
 from tests.fixtures.ui.browser import PATIENCE
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(400)]
 
 
 def test_a_pool_names_the_image_that_its_deletion_damages(ui, calamari, images, pool_name):

@@ -10,7 +10,12 @@ from tests.fixtures import load
 from tests.fixtures.changes import carried_out, ceph_pools, pool_named
 from tests.fixtures.erasure import erasure as erasure
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.blocking("ceph20"),
+    pytest.mark.rotating("ceph18"),
+    pytest.mark.timeout(400),
+]
 
 
 def made_by_ceph(calamari, name, application="rbd", **more):
@@ -41,6 +46,7 @@ def clone(images, parent, child):
     images.rbd("clone", "--rbd-default-clone-format=2", f"{parent}@s", child)
 
 
+@pytest.mark.smoke
 def test_a_clone_in_another_pool_and_an_open_image_keep_a_pool(calamari, images, pool_name):
     api, url = calamari.admin, made_by_ceph(calamari, pool_name)
     number, base, child = int(url.rpartition("/")[2]), f"{pool_name}/base", f"{images.pool}/vm"

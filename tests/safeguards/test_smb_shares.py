@@ -14,7 +14,7 @@ from tests.fixtures.manager import restart_by, switch_module
 from tests.fixtures.release import ceph_release
 from tests.fixtures.subvolumes import Subvolumes
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(600)]
 
 POOL = ".smb"
 

@@ -14,7 +14,7 @@ from tests.fixtures.changes import carried_out, pool_named
 from tests.fixtures.storage import fuse_mount
 from tests.fixtures.subvolumes import Subvolumes
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(400)]
 
 
 @pytest.fixture(scope="module", autouse=True)

@@ -20,9 +20,10 @@ from calamari_demo.salt_master import fingerprint
 from tests.fixtures.agent import GatewayClient, GatewayProcess, new_jid
 from tests.fixtures.ceph import NewPath
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
+@pytest.mark.smoke
 def test_the_socket_is_private(gateway: GatewayProcess) -> None:
     assert stat.S_IMODE(gateway.socket.stat().st_mode) == 0o600
 
@@ -36,6 +37,7 @@ def test_the_master_is_up_and_its_version_known(gateway_client: GatewayClient) -
     assert gateway_client.wait_event("master", lambda state: state["up"])
 
 
+@pytest.mark.smoke
 def test_a_job_under_our_own_id_returns_on_the_bus_and_is_in_the_job_cache(
     ceph: CephCluster, gateway_client: GatewayClient
 ) -> None:
@@ -67,6 +69,7 @@ def test_an_error_on_the_minion_is_told_in_words(
     assert "no cluster object 'nonsense'" in data["return"]
 
 
+@pytest.mark.smoke
 @pytest.mark.parametrize(
     "function", ["cmd.run", "ceph._settings", "ceph.nonsense", "state.apply", "test.echo", ""]
 )

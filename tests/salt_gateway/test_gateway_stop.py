@@ -8,7 +8,7 @@ import pytest
 
 from calamari_demo.processes import run
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 # A signal from outside would hardly ever meet one particular iteration of the event loop.
 STOP_IN_EACH_ITERATION = """

@@ -24,7 +24,7 @@ from calamari_sim.minion import Master, Minion, common_options, create_key
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.sandbox import BAND
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 PATIENCE = 120
 

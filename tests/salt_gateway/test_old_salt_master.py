@@ -10,7 +10,7 @@ import pytest
 from calamari_demo import ports, processes
 from tests.fixtures.agent import GatewayProcess
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(1200)]
 
 
 def test_it_is_not_called_connected_and_the_cure_is_named(new_path, tmp_path):

@@ -15,7 +15,7 @@ from tests.fixtures.changes import accepted, carried_out, wait_until_it_knows_en
 from tests.fixtures.listening import heard
 from tests.fixtures.receivers import MailServer, WebServer, listening
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(600)]
 
 PASSWORD = "a long enough pass phrase"
 TOKEN, KEYS = "rgw_keystone_admin_token", "rgw_crypt_s3_kms_encryption_keys"
@@ -68,6 +68,7 @@ def showing(client, paths, mark):
     }
 
 
+@pytest.mark.smoke
 def test_a_password_reaches_ceph_and_only_those_who_may_see_it(calamari, mark):
     made = post(calamari, "config_option", who="global", name=KEYS, value=mark)
     request = carried_out(calamari, made)
@@ -95,6 +96,7 @@ def test_a_secret_in_the_metadata_of_an_image_is_not_shown_with_its_command(cala
     assert showing(calamari.admin, [*paths, path, "audit?limit=10"], mark) == {}
 
 
+@pytest.mark.smoke
 def test_each_command_of_this_ceph_that_takes_a_password_by_position_is_known(calamari):
     """Generated from Ceph's signatures, so that a new release's commands are covered."""
     lines = []

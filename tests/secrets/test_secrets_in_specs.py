@@ -6,7 +6,7 @@ from tests.fixtures.deployed import Deployed
 from tests.fixtures.rack import own_rack
 from tests.fixtures.secret_search import SecretSearch
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(900)]
 
 OPTION, MARK = "rgw_keystone_admin_password", "MkOfASpec"
 CONFIG = {"global": {OPTION: MARK}, "mon": {"mon_data_avail_warn": 2}}

@@ -15,7 +15,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.private_postgres import PrivatePostgres
 from tests.fixtures.stack import Stack
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking, pytest.mark.timeout(600)]
 
 
 @pytest.fixture(params=["sqlite", "postgresql"])

@@ -14,7 +14,7 @@ from calamari_demo.server import CalamariServer
 from tests.fixtures.ceph import WEB_OFFSET
 from tests.fixtures.private_postgres import PrivatePostgres
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking]
 
 TABLES = "SELECT count(*) FROM pg_tables WHERE schemaname = 'public'"
 EVENT = "INSERT INTO cthulhu_event (\"when\", severity, message, fsid) VALUES ('2026-01-01', 5, '', '{}')"

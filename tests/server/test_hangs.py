@@ -22,7 +22,7 @@ from calamari_demo.server import CalamariServer
 from tests.fixtures.agent import GatewayClient, new_jid
 from tests.fixtures.ceph import NewPath
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 TIMEOUT = 6.0
 HANGS = Path(__file__).parent / "hangs"

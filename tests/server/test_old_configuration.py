@@ -11,7 +11,7 @@ from calamari_demo.salt_cluster import SaltCluster
 from calamari_demo.server import CalamariServer
 from tests.fixtures.ceph import NewPath
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 OLD = {
     "cthulhu": {

@@ -17,7 +17,7 @@ from cthulhu.rpc.client import RpcClient
 from tests.fixtures.ceph import WEB_OFFSET
 from tests.fixtures.private_postgres import PrivatePostgres
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 FORMER_HOLDER = """
 import sys, django

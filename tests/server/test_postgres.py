@@ -24,7 +24,7 @@ from tests.fixtures.changes import (
 from tests.fixtures.private_postgres import PrivatePostgres
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(240)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(240)]
 
 
 @pytest.fixture(scope="module")

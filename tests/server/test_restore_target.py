@@ -18,7 +18,7 @@ import pytest
 
 from tests.fixtures.private_postgres import PrivatePostgres
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking, pytest.mark.timeout(600)]
 
 
 class Installation:

@@ -36,6 +36,8 @@ def refusal(*words):
 
 
 @pytest.mark.slow
+@pytest.mark.smoke
+@pytest.mark.rotating("ceph20")
 def test_it_starts_replaces_a_process_that_dies_and_leaves_nothing_running(new_path, port):
     place = new_path("serve")
     home = place / "my data"
@@ -60,6 +62,7 @@ def test_it_starts_replaces_a_process_that_dies_and_leaves_nothing_running(new_p
 
 
 @pytest.mark.slow
+@pytest.mark.rotating("ceph20")
 def test_a_connection_outlasts_kills_of_all_processes_and_a_restore(new_path, port, ceph):
     place = new_path("serve")
 
@@ -102,6 +105,7 @@ def test_a_connection_outlasts_kills_of_all_processes_and_a_restore(new_path, po
 
 
 @pytest.mark.slow
+@pytest.mark.rotating("ceph20")
 def test_another_address_gets_https(new_path):
     (place := new_path("serve")).mkdir()
     switch = Switch(place)
@@ -147,6 +151,7 @@ def test_what_cannot_work_is_refused_with_its_cause(tmp_path, port):
 
 
 @pytest.mark.slow
+@pytest.mark.rotating("ceph20")
 def test_a_full_disk_is_named_by_backup_and_restore(new_path, port):
     place = new_path("serve")
     with served(place, [CALAMARI, "serve", f"--dir={place}/a", f"--port={port}"]) as server:

@@ -52,6 +52,7 @@ def test_children_do_not_inherit_the_socket(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.rotating
 def test_a_process_that_hardly_gets_a_cpu_does_not_count_as_hung(tmp_path: Path) -> None:
     pinned = f"import os; os.sched_setaffinity(0, [{min(os.sched_getaffinity(0))}])\n"
     work = """

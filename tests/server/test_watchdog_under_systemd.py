@@ -11,7 +11,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.systemd.guest import Guest, guest
 from tests.fixtures.systemd.server import Server
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(3600)]
 
 UNITS = ("salt-gateway", "cthulhu")
 

@@ -8,7 +8,7 @@ from tests.fixtures.crowd import Crowd
 
 from .troubles import endured
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 
 def test_failures_in_three_clusters_at_once_make_exactly_the_right_events(crowd: Crowd) -> None:

@@ -6,7 +6,7 @@ import pytest
 
 from tests.fixtures.crowd import Crowd
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating]
 
 
 def test_every_admitted_host_is_a_managed_server_in_good_order(crowd: Crowd) -> None:

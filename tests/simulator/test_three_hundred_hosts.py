@@ -18,7 +18,12 @@ from tests.fixtures.sandbox import BAND
 
 from .troubles import endured
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(2 * START_TIMEOUT)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.rotating,
+    pytest.mark.alone,
+    pytest.mark.timeout(2 * START_TIMEOUT),
+]
 
 IDLE_SECONDS = 20
 MOST_OF_A_CORE = 25.0

@@ -23,7 +23,7 @@ from .real_provider import RealProvider
 from .site import Site
 from .slapd import BASE, MANAGER_PASSWORD, READERS, Slapd
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("web_in_process")]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.usefixtures("web_in_process")]
 Said = Callable[..., str]
 
 

@@ -13,7 +13,7 @@ from .scripted_provider import ScriptedProvider
 from .site import ME, Site, role_of
 from .slapd import AD, ADMINS, BASE, READERS, Slapd
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("web_in_process")]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking, pytest.mark.usefixtures("web_in_process")]
 
 
 def logins(site: Site, session: Any) -> list[Any]:

@@ -9,7 +9,7 @@ from calamari_rest.models import AuditRecord
 from .site import Site, role_of
 from .slapd import AD, ADMINS, BASE, READERS, Slapd
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("web_in_process")]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.usefixtures("web_in_process")]
 
 
 def test_a_name_is_searched_as_typed(site: Site, slapd: Slapd) -> None:

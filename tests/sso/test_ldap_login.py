@@ -19,7 +19,7 @@ from .daemon import make_certificate
 from .site import JSON, ME, Site, role_of
 from .slapd import AD, ADMINS, BASE, OPERATORS, PASSWORD, READERS, Slapd
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("web_in_process")]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking, pytest.mark.usefixtures("web_in_process")]
 
 
 @pytest.fixture(autouse=True)

@@ -21,7 +21,7 @@ from .real_provider import ADMINS, RealProvider
 from .scripted_provider import ScriptedProvider
 from .site import ME, Site, refusal_of, role_of
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("web_in_process")]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking, pytest.mark.usefixtures("web_in_process")]
 
 
 @pytest.fixture

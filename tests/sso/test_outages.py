@@ -19,7 +19,7 @@ from .real_provider import RealProvider
 from .site import ME, role_of, web_server
 from .slapd import PASSWORD, READERS, Slapd
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("web_in_process")]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.usefixtures("web_in_process")]
 SHORT = {"recheck_seconds": "0.5", "grace_seconds": "8", "timeout_seconds": "2"}
 
 

@@ -18,7 +18,7 @@ from .real_provider import RealProvider
 from .site import ME
 from .slapd import ADMINS, PASSWORD, Slapd
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("web_in_process")]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.usefixtures("web_in_process")]
 
 
 @pytest.fixture(scope="module")
@@ -42,6 +42,7 @@ def through_provider(page: Page, subject: str) -> None:
     page.get_by_role("button", name="Continue").click()
 
 
+@pytest.mark.smoke
 def test_a_user_of_oidc_makes_a_token_and_loses_it_with_the_account(
     visitor: Page, sso_web: CalamariServer, real_provider: RealProvider
 ) -> None:
@@ -69,6 +70,7 @@ def test_a_user_without_a_role_is_told_so(visitor: Page, real_provider: RealProv
     assert violations(visitor) == []
 
 
+@pytest.mark.smoke
 def test_a_user_of_ldap_sees_where_accounts_come_from(visitor: Page, slapd: Slapd) -> None:
     (name, _), ui = slapd.person(ADMINS), Ui(visitor, "")
     visitor.goto("/administration?tab=users")

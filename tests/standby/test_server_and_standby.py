@@ -25,6 +25,7 @@ __all__ = ["network"]
 
 pytestmark = [
     pytest.mark.slow,
+    pytest.mark.rotating,
     pytest.mark.timeout(3600),
     pytest.mark.skipif(bool(KEPT), reason="it changes the server's addresses"),
 ]

@@ -20,7 +20,7 @@ from tests.fixtures.whisper_files import is_created
 from .takeovers import cluster_with_standby, executed_weights, orch_works
 from .two_servers import VIRTUAL
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(600)]
 
 
 @pytest.fixture(scope="module")

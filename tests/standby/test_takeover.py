@@ -12,6 +12,7 @@ from .two_servers import two_servers
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
 
+@pytest.mark.smoke
 def test_the_standby_takes_over_the_address_the_session_and_the_hosts(new_path):
     with two_servers(new_path("standby"), hosts=1) as servers:
         servers.add_standby()
@@ -29,6 +30,7 @@ def test_the_standby_takes_over_the_address_the_session_and_the_hosts(new_path):
         managed.wait_for(has_reported, 120, 0.5)
 
 
+@pytest.mark.blocking
 def test_no_accepted_request_is_lost_or_executed_twice(new_path):
     with cluster_with_standby(new_path("standby")) as (servers, lab):
         print(fail_during_changes(servers, lab, "frozen", seed=0))

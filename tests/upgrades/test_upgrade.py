@@ -10,6 +10,7 @@ import random
 import re
 import subprocess
 from collections.abc import Callable, Iterator
+from functools import wraps
 
 import pytest
 
@@ -20,7 +21,7 @@ from tests.fixtures.rack import Managed, own_rack
 from tests.mgr_module import test_rack_ceph_orch as test_ceph_orch
 from tests.mgr_module import test_rack_mgr_module as test_mgr_module
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking, pytest.mark.timeout(3600)]
 
 
 @pytest.fixture(scope="module")
@@ -192,7 +193,17 @@ def test_the_managers_of_18_list_versions(deployed: Deployed) -> None:
     assert json.loads(deployed.says("orch upgrade ls --show-all-versions"))["versions"] == [NEWER]
 
 
+def _repetition(test):
+    """Return a copy of the test that is no smoke test, because here it needs the upgrade."""
+
+    @wraps(test)
+    def repeated(**fixtures):
+        test(**fixtures)
+
+    repeated.pytestmark = [mark for mark in getattr(test, "pytestmark", []) if mark.name != "smoke"]
+    return repeated
+
+
 for _tests in (test_ceph_orch, test_mgr_module):
-    globals().update(
-        {f"{name}_on_18": test for name, test in vars(_tests).items() if name.startswith("test_")}
-    )
+    for _name in [name for name in vars(_tests) if name.startswith("test_")]:
+        globals()[f"{_name}_on_18"] = _repetition(getattr(_tests, _name))

@@ -26,7 +26,7 @@ from tests.fixtures.rack import Managed, own_rack
 
 from .test_upgrade import FORCE, PACKAGES, WRITE, upgrade
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.slow, pytest.mark.blocking, pytest.mark.timeout(3600)]
 
 OLD, NEW = "18.2.7", "20.2.4"
 NAMES = ["n1", "n2", "n3"]

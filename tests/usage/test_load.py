@@ -21,7 +21,7 @@ from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
 from tests.fixtures.storage import fuse_mount
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20"), pytest.mark.timeout(600)]
 
 WAIT = 150
 

@@ -15,7 +15,7 @@ from tests.fixtures.storage import fuse_mount
 from tests.fixtures.ui.browser import PATIENCE
 from tests.fixtures.ui.kit import States, Ui
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(600)]
 
 MEASURED = 120_000
 """Milliseconds."""

@@ -11,7 +11,7 @@ from tests.fixtures import load, nfs
 from tests.fixtures.changes import carried_out, pool_named
 from tests.fixtures.stack import Calamari
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20"), pytest.mark.timeout(600)]
 
 MIB = 2**20
 FIELDS = ("kind", "name", "role", "count", "used_bytes", "state")
@@ -41,6 +41,7 @@ def expect(calamari: Calamari, pool: str, *wanted: tuple[Any, ...]) -> list[Any]
     return parts
 
 
+@pytest.mark.smoke
 def test_an_image_lives_in_its_pool_and_its_data_pool(calamari: Calamari) -> None:
     with load.image(calamari, "rbd/split", "--data-pool=data"):
         (part,) = expect(calamari, "data", ("rbd_image", "rbd", "data", 1, 4 * MIB, "known"))

@@ -20,7 +20,7 @@ from tests.fixtures.changes import carried_out
 from tests.fixtures.stack import Calamari
 from tests.fixtures.storage import fuse_mount
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20"), pytest.mark.timeout(900)]
 
 MIB = 2**20
 DAY = 86400

@@ -20,7 +20,12 @@ from . import losses
 from .pages import Shown, addresses_with_verdicts, shown_at
 from .routes import Reply, Routes
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.rotating("ceph20"),
+    pytest.mark.alone,
+    pytest.mark.timeout(1800),
+]
 
 OF_MAPS = {"AlertEvaluation.verdict", "Check.verdict", "Connection.verdict", "ClusterSpec.verdict"}
 OF_STORAGE = {"UsedBy.verdict", "Quota.verdict"}

@@ -11,7 +11,7 @@ from playwright.sync_api import Browser, BrowserContext, Page, expect
 from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE, open_overview, show_details, violations
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 # As high as the overview on a phone: all that is on it is in sight, and loaded.
 PHONE: Any = {"width": 390, "height": 4500}

@@ -29,7 +29,7 @@ from tests.sso.real_provider import RealProvider
 
 from .nginx import Nginx
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(600)]
 
 FEW_HEADERS = {"Host $http_host": "Host $host", "proxy_set_header X-Forwarded-Proto $scheme;": ""}
 LAYOUTS: dict[str, tuple[str, dict[str, str]]] = {

@@ -18,7 +18,7 @@ from tests.fixtures.ceph import NewPath
 from tests.fixtures.stack import make_server
 from tests.fixtures.ui.browser import PATIENCE, card, chip, osds_tile, sign_in, violations
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(240)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(240)]
 
 
 @pytest.fixture

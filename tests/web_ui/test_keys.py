@@ -10,7 +10,7 @@ from playwright.sync_api import expect
 from tests.fixtures.ui.browser import PATIENCE, wait_for_focus
 from tests.fixtures.ui.kit import Ui
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def go_to_pools_at_once(ui: Ui) -> None:

@@ -20,7 +20,7 @@ from tests.fixtures.ui.kit import DONE, Ui
 
 from . import showcase
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(600)]
 
 PROJECTS = "shared/_nogroup/projects"
 OBJECT_PAGES = (

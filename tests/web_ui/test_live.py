@@ -11,7 +11,7 @@ from playwright.sync_api import Browser, Page, expect
 from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE, chip, open_overview, osds_tile, show_details
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 # The aim is one second; the machine of the tests is shared with a cluster and other tests.
 ON_SCREEN_WITHIN = 2.5

@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from tests.fixtures.ui.kit import Ui
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 def test_the_entries_fit_the_window_and_unused_services_are_folded(ui: Ui) -> None:

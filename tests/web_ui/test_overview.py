@@ -25,7 +25,7 @@ from tests.fixtures.ui.browser import (
 )
 from tests.fixtures.ui.kit import DONE, States, Ui
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
 @pytest.fixture
@@ -41,6 +41,7 @@ def tile(page: Page, title: str) -> Locator:
     return page.get_by_role("group", name=title, exact=True)
 
 
+@pytest.mark.smoke
 def test_the_overview_answers_its_questions_with_the_real_cluster(
     overview: Page, calamari: Calamari
 ) -> None:

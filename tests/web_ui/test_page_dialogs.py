@@ -15,7 +15,7 @@ from tests.fixtures.ui.browser import PATIENCE, violations
 from tests.fixtures.ui.kit import PROBLEM, Held, Ui
 from tests.fixtures.ui.sight import LAPTOP, dialog_faults, out_of_sight
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(300)]
 
 PREVIEW = "**/api/v2/cluster/*/preview"
 DRY_RUN = "**/api/v2/preview/commands"

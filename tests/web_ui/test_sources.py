@@ -8,7 +8,7 @@ import pytest
 
 from tests.fixtures.ui.browser import UI
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.smoke]
 
 
 @pytest.mark.parametrize("script", ["test", "lint", "formatted", "typecheck"])

@@ -30,7 +30,7 @@ from tests.s3.test_page_s3 import client_of_dialog
 
 from .test_lists import type_the_sentence
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18"), pytest.mark.timeout(400)]
 
 MIB = 2**20
 HOME = "shared/_nogroup/home"

@@ -11,7 +11,7 @@ from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE, sign_in, violations, wait_for_focus
 from tests.fixtures.ui.kit import Ui
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(300)]
 
 NAME = "newcomer"
 PASSWORD = "a-lantern-over-the-quay-7"

@@ -12,7 +12,7 @@ from playwright.sync_api import Browser, Page, expect
 from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import DIST, PATIENCE, UI, open_overview
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking]
 
 KB = 1024
 
@@ -60,6 +60,7 @@ def test_the_overview_loads_at_most_250_kilobytes(
     context.close()
 
 
+@pytest.mark.smoke
 def test_no_page_weighs_more_than_it_may() -> None:
     """Each page's own chunk and all that it needs, compressed (scripts/weights.mjs has the limits)."""
     run = subprocess.run(

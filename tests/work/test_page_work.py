@@ -11,7 +11,7 @@ from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import PATIENCE, cut_off, session_of, violations
 from tests.fixtures.ui.kit import DONE, Held, Ui
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(400)]
 
 POOL = "ui-work"
 

@@ -16,7 +16,7 @@ from .real_ceph import real_ceph, say
 from .real_history import History
 from .real_operator import Operator
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(900)]
 SEEDS = range(30)
 
 
@@ -60,6 +60,7 @@ def histories():
         assert counts["stops of 2 hosts"] >= len(ran) // 10
 
 
+@pytest.mark.blocking("ceph20", cases="0 1 2")
 @pytest.mark.parametrize("seed", SEEDS)
 def test_the_hosts_that_are_called_safe_can_stop(stack, cluster, seed, histories, tmp_path):
     history = History(stack, cluster, seed, tmp_path / "backup")

@@ -88,6 +88,7 @@ def test_only_hosts_that_need_it_are_rebooted_if_that_is_asked_for(site, update)
     assert site.ceph.boots == {"n4": 1}
 
 
+@pytest.mark.blocking
 @pytest.mark.parametrize(
     "seed", [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, 30))]
 )

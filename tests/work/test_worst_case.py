@@ -15,7 +15,7 @@ from cthulhu.cluster.osd_map import OsdMap
 from tests.movement.any_cluster import IN_THE_MANUAL, NONE, generate
 from tests.movement.judge import Case
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.blocking]
 
 
 @pytest.mark.parametrize("family", IN_THE_MANUAL)

@@ -1,1 +1,0 @@
-"""Selects, runs and records the suites: tests/README.md."""

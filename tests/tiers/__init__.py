@@ -1,0 +1,1 @@
+"""Selects tests by their tier, and records their results: tests/README.md."""

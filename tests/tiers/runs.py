@@ -1,0 +1,116 @@
+"""Starts pytest once for each tier and Ceph, because a process has one Ceph on its PATH."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+import tempfile
+import time
+from collections import defaultdict
+from collections.abc import Sequence
+from pathlib import Path
+
+import msgspec
+
+from . import summary
+from .git import SUMMARY, UsageError, git
+from .results import FAILED, Results
+from .units import SMOKE, TIERS, Unit
+
+PYTEST = (sys.executable, "-m", "pytest")
+# pytest ends its daemons if this process is killed. A background job would inherit an ignored SIGINT.
+ENDS_WITH_PARENT = ("setpriv", "--pdeathsig=INT", "env", "--default-signal=INT")
+SECONDS_OF_A_NEW_FILE = 600
+
+
+class Runs:
+    def __init__(self, tree: Path, workers: int) -> None:
+        self._tree = tree
+        self._workers = workers
+        self._results = Results(tree)
+        self._released_seconds = {
+            (row.file, row.tier, row.ceph): int(row.seconds)
+            for row in summary.read(tree / SUMMARY)
+            if row.seconds
+        }
+
+    def collect(self) -> list[Unit]:
+        """Return the units of all files. Raise UsageError if the collection fails."""
+        with tempfile.NamedTemporaryFile() as listing:
+            command = [*PYTEST, "--collect-only", "-qqq", "-m", "", f"--list-units={listing.name}"]
+            done = subprocess.run(
+                command, cwd=self._tree, env=_environment(), capture_output=True, text=True
+            )
+            if done.returncode:
+                raise UsageError(f"{done.stdout}{done.stderr}The tests cannot be collected.")
+            return msgspec.json.decode(listing.read(), type=list[Unit])
+
+    def seconds(self, unit: Unit) -> int:
+        """Estimate how long the unit takes, from its last run here or in the last release."""
+        if result := self._results.read(unit):
+            return result.seconds
+        return self._released_seconds.get((unit.file, unit.tier, unit.ceph), SECONDS_OF_A_NEW_FILE)
+
+    def estimate(self, units: Sequence[Unit]) -> float:
+        """Estimate the seconds that `run` takes."""
+        total = 0.0
+        for group in _groups(units):
+            seconds = [self.seconds(unit) for unit in group]
+            total += max(*seconds, sum(seconds) / self._workers)
+        return total
+
+    def run(self, units: Sequence[Unit], second_try: bool) -> list[Unit]:
+        """Run the units, and return those that have not come to an end."""
+        began = time.time()
+        for group in _groups(units):
+            longest_first = sorted(group, key=self.seconds, reverse=True)
+            self._pytest(longest_first, second_try)
+        results = {unit: self._results.read(unit) for unit in units}
+        ended = {unit for unit, result in results.items() if result and result.ended_at >= began}
+        for unit in units:
+            if second_try and unit in ended and results[unit].outcome == FAILED:
+                print(f"{unit} has failed, and gets a second try with nothing beside it.")
+                self._pytest([unit], second_try=False)
+        return [unit for unit in units if unit not in ended]
+
+    def _pytest(self, units: Sequence[Unit], second_try: bool) -> None:
+        tier = units[0].tier
+        ceph = units[0].ceph
+        options = ["-q", "--record", f"--tier={tier}", f"--ceph={ceph}"]
+        workers = min(self._workers, len(units))
+        if workers > 1:
+            options += [f"-n{workers}", "--dist=loadfile", "--no-loadscope-reorder"]
+        environment = _environment()
+        if tier == SMOKE:
+            environment["CALAMARI_SEED"] = "0"
+            options += ["--second-try"] if second_try else []
+        else:
+            commit = git(self._tree, "rev-parse", "HEAD")
+            environment.setdefault("CALAMARI_SEED", str(int(commit[:6], 16)))
+        minutes = self.estimate(units) / 60
+        print(f"==> {tier}, {ceph}: {len(units)} files, about {minutes:.0f} minutes", flush=True)
+        command = [*ENDS_WITH_PARENT, *PYTEST, *options, *(unit.file for unit in units)]
+        # In a session of its own, Ctrl-C reaches pytest once, when this process has ended
+        process = subprocess.Popen(
+            command,
+            cwd=self._tree,
+            env=environment,
+            stdin=subprocess.DEVNULL,
+            start_new_session=True,
+        )
+        process.wait()
+
+
+def _groups(units: Sequence[Unit]) -> list[list[Unit]]:
+    """Return the units that can share a process, in the order of the tiers."""
+    groups = defaultdict(list)
+    for unit in units:
+        groups[TIERS.index(unit.tier), unit.ceph, unit.file if unit.alone else ""].append(unit)
+    return [groups[key] for key in sorted(groups)]
+
+
+def _environment() -> dict[str, str]:
+    """Leave out what could deselect tests, or reach the tests that run make themselves."""
+    unwanted = ("PYTEST_ADDOPTS", "MAKEFLAGS", "ARGS", "NAME", "CANDIDATE")
+    return {name: value for name, value in os.environ.items() if name not in unwanted}
