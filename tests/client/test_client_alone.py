@@ -52,6 +52,7 @@ def test_it_needs_one_library_and_shows_its_help_at_once(laptop):
     assert min(times) < 0.3
 
 
+@pytest.mark.rotating("ceph20")
 def test_it_plans_and_applies_the_tutorials_document(laptop, new_path):
     with own_rack(new_path("own")) as managed:
         laptop(f"calamari login {managed.url} --username admin", stdin=managed.server.password())

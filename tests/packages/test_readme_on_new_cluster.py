@@ -26,6 +26,7 @@ def cluster(new_path):
         yield created
 
 
+@pytest.mark.rotating(cases="trixie")
 @pytest.mark.parametrize("suite", ["bookworm", "trixie"])
 def test_the_commands_lead_to_the_overview_and_to_changes(suite, cluster, new_path, tmp_path, port):
     install, clone, serve = commands("README.md", "make -C calamari serve")

@@ -23,7 +23,8 @@ def test_a_few_histories(site):
 
 
 @pytest.mark.slow
-@pytest.mark.blocking
+@pytest.mark.rotating
+@pytest.mark.blocking(cases="*0")
 @pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + 2000))
 def test_many_histories(site, record_property):
     history = History(site)
