@@ -1,4 +1,4 @@
-"""The operations of the REST API, as `make docs` generates them from the server's declarations.
+"""The operations of the REST API, as `make generate` writes them from the server's declarations.
 
 A resource has `help` and `operations`. `key` is the field that holds an object's id, `named_by` the
 one that people know it by if the id is a number, and `columns` are those of its list.

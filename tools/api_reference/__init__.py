@@ -1,7 +1,7 @@
 """Generates docs/reference, one page per resource, from the OpenAPI schema and a live run.
 
-`make docs` writes it. The generator starts nothing: tests/docs/test_reference.py passes it a client
-of the running stack, and fails if the committed pages differ.
+`make generate` writes the pages, and keeps their examples. `make docs` also takes new examples: it
+runs tests/docs/test_reference.py, which passes the generator a client of the running stack.
 """
 
 from __future__ import annotations

@@ -8,7 +8,7 @@ from rest_framework.permissions import AllowAny
 
 from calamari_rest.grants import all_permissions, scopes
 from calamari_rest.scopes import dump_grants
-from tests.fixtures.web.routes import api_routes
+from tools.api_reference.routes import routes
 from tools.api_reference.schema import PREFIX
 
 READING = ("GET", "HEAD", "OPTIONS")
@@ -24,7 +24,7 @@ OWN_RULES: Mapping[tuple[str, str], str] = {
 def roles() -> dict[tuple[str, str], str]:
     """Method and path below /api/v2/ to `no login`, `any`, `write` or `superuser`."""
     found: dict[tuple[str, str], str] = {}
-    for route in api_routes():
+    for route in routes():
         path = route.template.removeprefix(PREFIX)
         for method in route.methods:
             if AllowAny in route.view.permission_classes:
