@@ -1,4 +1,4 @@
-"""A new resource is two files: all that the API's tests ask of it follows from them."""
+"""A new resource is two files: the generated ones, and what the tests ask, follow from them."""
 
 from __future__ import annotations
 
@@ -10,13 +10,17 @@ from pathlib import Path
 
 import pytest
 
+from tools.api_reference import pages
+
 from .test_resource_tutorial import files
 
 pytestmark = [pytest.mark.thorough, pytest.mark.usefixtures("web_in_process")]
 
 ROOT = Path(__file__).resolve().parents[2]
 HALVES = ("api/calamari_api/resources", "cthulhu/cthulhu/resources")
-COPIED = ("api", "cthulhu", "rest-api", "tests", "setup.cfg")
+COPIED = ("api", "client", "cthulhu", "docs", "rest-api", "tests", "tools", "setup.cfg")
+PACKAGE_ROOTS = (".", "api", "client", "cthulhu", "rest-api")
+OPERATIONS = "client/calamari_client/operations.json"
 
 ONLY_NEW = """
 def pytest_collection_modifyitems(items):
@@ -68,3 +72,39 @@ def test_the_tutorials_two_files_pass_the_tests_of_schema_roles_and_bad_input(tr
     )
     assert run.returncode == 0, run.stdout[-4000:] + run.stderr[-1000:]
     assert " passed" in run.stdout
+
+
+def generated_files(tree: Path) -> dict[str, str]:
+    paths = [tree / OPERATIONS, *(tree / "docs/reference").iterdir()]
+    return {path.name: path.read_text() for path in paths}
+
+
+def generate(tree: Path) -> dict[str, str]:
+    """Run the recipe of `make generate` in the tree, and return the generated files by name."""
+    environment = {
+        "PYTHONPATH": os.pathsep.join(str(tree / root) for root in PACKAGE_ROOTS),
+        "PATH": "/nonexistent",
+        "CALAMARI_CONFIG": "/nonexistent",
+    }
+    command = [sys.executable, "-m", "tools.generate"]
+    subprocess.run(command, cwd=tree, env=environment, check=True)
+    return generated_files(tree)
+
+
+def test_make_generate_adds_and_removes_a_resource_without_any_program_of_ceph(tree: Path) -> None:
+    for binding in ("rados", "rbd", "ldap"):
+        (tree / f"{binding}.py").write_text("raise ModuleNotFoundError(__name__)")
+    before = generated_files(tree)
+
+    after = generate(tree)
+    changed = {name for name in after if after[name] != before.get(name)}
+    assert changed == {"operations.json", "commands.md", "README.md", "pg_plain.md"}
+    assert '"path": "pg_plain/{id}/command/scrub"' in after["operations.json"]
+    assert "| `pg-plain scrub " in after["commands.md"]
+    assert "[pg_plain](pg_plain.md)" in after["README.md"]
+    assert "/pg_plain/{id}/command/scrub`" in after["pg_plain.md"]
+    assert not any(pages.examples_in(after["pg_plain.md"]))
+
+    for half in HALVES:
+        (tree / half / "pg_plain.py").unlink()
+    assert generate(tree) == before

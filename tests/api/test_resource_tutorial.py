@@ -12,6 +12,7 @@ from typing import Any
 
 import pytest
 
+from calamari_api.catalogue import declarations
 from calamari_rest.faces import ResourceFace, face_of
 from calamari_rest.rows import described
 from cthulhu.cluster.sync_objects import SyncType
@@ -55,6 +56,8 @@ def both_files(request, monkeypatch) -> Iterator[tuple[ClusterResource, Resource
         exec(files()[1], backend)
         yield backend["RESOURCE"], face_of(api.RESOURCE)
         return
+    if "pg_plain" in declarations():
+        pytest.skip("The page's example is in this source tree, so its name is taken")
     endpoint = (OUTSIDE / "rest_resources/pg_plain.py").read_text()
     assert set(endpoint.splitlines()) == set(files()[2].splitlines())
     yield tuple(

@@ -47,9 +47,11 @@ def test_the_table_has_the_routes_of_the_api():
         for method in methods
     }
     plain = {route.replace("cluster/{fsid}/", ""): route for route in routes}
-    assert ours <= plain.keys()
+    advice = "operations.json should be written again: make generate"
+    assert ours <= plain.keys(), advice
     missing = [plain[route] for route in plain.keys() - ours]
-    assert [it for it in missing if not re.fullmatch("|".join(WITHOUT_A_COMMAND), it)] == []
+    unexpected = [it for it in missing if not re.fullmatch("|".join(WITHOUT_A_COMMAND), it)]
+    assert unexpected == [], advice
 
 
 def test_every_operation_has_a_command_that_takes_every_field():

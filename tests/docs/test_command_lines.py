@@ -1,6 +1,6 @@
 """The client's table of operations, and the page of commands, say what the source code has.
 
-With CALAMARI_WRITE_REFERENCE=1 (`make docs`) they are written again.
+`make generate` writes them again, and so do these tests with CALAMARI_WRITE_REFERENCE=1.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ ROOT = Path(__file__).resolve().parents[2]
 def require_current(path: Path, text: str) -> None:
     if os.environ.get("CALAMARI_WRITE_REFERENCE") == "1":
         path.write_text(text)
-    assert path.read_text() == text, f"{path.name} should be written again: make docs"
+    assert path.read_text() == text, f"{path.name} should be written again: make generate"
 
 
 def test_the_clients_table_has_the_declared_operations() -> None:

@@ -1,7 +1,7 @@
 """docs/reference says what the API is: its pages are written again from the live stack, and compared.
 
-A resource that has no page yet gets one. With CALAMARI_WRITE_REFERENCE=1 (`make docs`) the pages
-that differ are replaced, too.
+A page may have no examples yet, as `make generate` writes it for a new resource. With
+CALAMARI_WRITE_REFERENCE=1 (`make docs`) it gets them, and the pages that differ are replaced.
 """
 
 from __future__ import annotations
@@ -16,8 +16,7 @@ from tests.fixtures.cephx import agent_managing_users
 from tests.fixtures.changes import wait_until_it_knows_enough
 from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
-from tools import reference_tables
-from tools.api_reference import pages
+from tools.api_reference import offline, pages
 from tools.api_reference.live import Explorer
 from tools.api_reference.roles import roles, scope_table
 from tools.api_reference.schema import Document
@@ -26,8 +25,6 @@ pytestmark = [pytest.mark.slow, pytest.mark.blocking]
 
 REFERENCE = Path(__file__).resolve().parents[2] / "docs" / "reference"
 WRITE = os.environ.get("CALAMARI_WRITE_REFERENCE") == "1"
-OTHER_PAGES = (*reference_tables.PAGES, "commands.md")
-"""They have generators and tests of their own."""
 ATTEMPTS = 1 if WRITE else 2
 """Something may happen in the cluster just while its pages are made."""
 
@@ -35,8 +32,7 @@ ATTEMPTS = 1 if WRITE else 2
 def test_the_reference_says_what_the_api_is(calamari: Calamari) -> None:
     if ceph_release() != 16:
         pytest.skip("the reference shows the replies of Ceph 16")
-    paths = [path for path in REFERENCE.glob("*.md") if path.name not in OTHER_PAGES]
-    committed = {path.name: path.read_text() for path in paths}
+    committed = offline.read_pages(REFERENCE)
     for token in calamari.admin.get("auth/token").json():
         calamari.admin.delete(f"auth/token/{token['id']}")  # of other tests
     for _attempt in range(ATTEMPTS):
@@ -44,14 +40,16 @@ def test_the_reference_says_what_the_api_is(calamari: Calamari) -> None:
         wait_until_it_knows_enough(calamari)
         with agent_managing_users(calamari.cluster):
             made = written(calamari)
-        if made.keys() - committed.keys():
-            for name in {pages.INDEX, *(made.keys() - committed.keys())}:
-                (REFERENCE / name).write_text(made[name])
-                committed[name] = made[name]
+        if not WRITE:
+            made |= {
+                name: pages.without_examples(text)
+                for name, text in made.items()
+                if not any(pages.examples_in(committed.get(name, "")))
+            }
         stale = sorted(
             name
             for name in committed.keys() | made.keys()
-            if not pages.same(committed.get(name, ""), made.get(name, ""))
+            if is_stale(committed.get(name, ""), made.get(name, ""))
         )
         if not stale:
             return
@@ -65,6 +63,12 @@ def test_the_reference_says_what_the_api_is(calamari: Calamari) -> None:
             (REFERENCE / name).write_text(made[name])
         else:
             (REFERENCE / name).unlink()
+
+
+def is_stale(committed: str, made: str) -> bool:
+    """Return whether the page says something else, or is to get its first examples."""
+    gets_examples = any(pages.examples_in(made)) and not any(pages.examples_in(committed))
+    return gets_examples or not pages.same(committed, made)
 
 
 def written(calamari: Calamari) -> dict[str, str]:

@@ -1,6 +1,6 @@
 """The pages of settings and of error codes say what the source code has.
 
-With CALAMARI_WRITE_REFERENCE=1 (`make docs`) they are written again.
+`make generate` writes them again, and so do these tests with CALAMARI_WRITE_REFERENCE=1.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ def generated(name: str, text: str) -> str:
     path = ROOT / "docs" / "reference" / name
     if os.environ.get("CALAMARI_WRITE_REFERENCE") == "1":
         path.write_text(text)
-    assert path.read_text() == text, f"{name} should be written again: make docs"
+    assert path.read_text() == text, f"{name} should be written again: make generate"
     return text
 
 

@@ -37,7 +37,7 @@ def roles() -> dict[tuple[str, str], str]:
             if path.endswith("/{command}"):
                 commands = route.view.endpoint.declaration.commands
                 found |= {(method, path.replace("{command}", name)): role for name in commands}
-    return found | OWN_RULES
+    return {**found, **OWN_RULES}
 
 
 def scope_table() -> dict[str, tuple[list[str], list[str]]]:
