@@ -26,9 +26,7 @@ from . import (
     graphite_render,
     host_cost,
     idle_host,
-    long_run,
     many_hosts,
-    many_viewers,
     mgr_module,
     old_server,
     orphans,
@@ -82,9 +80,7 @@ STANDALONE: dict[str, Callable[[], Report]] = {
     "idle_host": idle_host.run,
     "graphite_render": graphite_render.run,
     "small_server": small_server.run,
-    "many_viewers": many_viewers.run,
     "old_server": old_server.run,
-    "long_run": long_run.run,
 }
 
 
@@ -120,8 +116,9 @@ def _run(benchmark: Callable[[], Report]) -> bool:
 def main() -> int:
     known = {*SMALL, *UNTOUCHED, *BIG, *STORAGE, *STANDALONE}
     names = set(sys.argv[1:]) or known
-    if names - known:
-        print(f"Unknown: {', '.join(sorted(names - known))}. There are: {', '.join(sorted(known))}")
+    if unknown := names - known:
+        print(f"Unknown benchmark: {', '.join(sorted(unknown))}", file=sys.stderr)
+        print(f"The benchmarks are: {', '.join(sorted(known))}", file=sys.stderr)
         return 2
     met = []
     big = partial(create_big_cluster, timeout=400, with_metadata=True, say=print)

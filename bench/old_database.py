@@ -1,4 +1,4 @@
-"""A program that fills or measures the database of `CALAMARI_CONFIG`, for `old_server`.
+"""A program that fills, prunes and measures the database of `CALAMARI_CONFIG`, for `old_server`.
 
 It is a process of its own, because Django can be set up for only one server.
 """
@@ -10,8 +10,8 @@ import os
 import sys
 
 import django
-import msgspec
 from django.apps import apps
+from django.conf import settings
 from django.db import connection
 
 _BYTES = {
@@ -22,12 +22,27 @@ _BYTES = {
 LISTED_FROM_ROWS = 100
 
 
-def fill(age: str, clusters: str) -> None:
-    """Write the past of a `new` or an `old` server for these clusters, which are JSON."""
+def fill(clusters: int) -> None:
+    """Write the past of this many busy clusters."""
     from . import old_history
     from .old_payloads import Cluster
 
-    old_history.write(msgspec.json.decode(clusters, type=list[Cluster]), is_old=age == "old")
+    old_history.write([Cluster.numbered(number) for number in range(clusters)])
+
+
+def prune() -> None:
+    """Delete what has expired, as cthulhu and a web worker do."""
+    from calamari_rest.audit import rotate
+    from calamari_rest.sessions import SessionStore
+    from cthulhu.manager import Manager
+    from cthulhu.resource import discover
+
+    config = settings.CONFIG
+    manager = Manager(config, discover(()))
+    manager.retention.prune()
+    manager.store.close()
+    SessionStore.clear_expired()
+    rotate(config.audit_retention_days, config.audit_max_rows)
 
 
 def print_sizes() -> None:
@@ -48,7 +63,6 @@ def print_sizes() -> None:
 if __name__ == "__main__":
     os.environ["DJANGO_SETTINGS_MODULE"] = "calamari_web.settings"
     django.setup()
-    if sys.argv[1] == "sizes":
-        print_sizes()
-    else:
-        fill(*sys.argv[1:])
+    fill(int(sys.argv[1]))
+    prune()
+    print_sizes()

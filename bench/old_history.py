@@ -31,20 +31,19 @@ from .old_payloads import DAY, Cluster, recorded
 
 TWO_YEARS = 730
 BACKLOG_DAYS = 30
-"""Beyond a table's retention, for the server to prune. Older rows would only take time to write."""
+"""Beyond a table's retention, to be pruned. Older rows would only take time to write."""
 INCIDENTS, LOGINS = 2, 2
 """Of one cluster and day. It also has one reservation a day."""
 
 Day = Callable[[Cluster, datetime], Iterable[models.Model]]
-DAYS: dict[Day, tuple[int, int]] = {
-    day_of.events: (2, 365 + BACKLOG_DAYS),
-    day_of.health_checks: (10, 365 + BACKLOG_DAYS),
-    day_of.calls: (1, 365 + BACKLOG_DAYS),
-    day_of.requests: (7, 30 + BACKLOG_DAYS),
-    day_of.map_changes: (1, 30 + BACKLOG_DAYS),
+DAYS: dict[Day, int] = {
+    day_of.events: 365 + BACKLOG_DAYS,
+    day_of.health_checks: 365 + BACKLOG_DAYS,
+    day_of.calls: 365 + BACKLOG_DAYS,
+    day_of.requests: 30 + BACKLOG_DAYS,
+    day_of.map_changes: 30 + BACKLOG_DAYS,
 }
-"""The days of a new server, which fill a page of 200 rows, and those of an old one."""
-DAYS_OF_INCIDENTS = 5, 90 + BACKLOG_DAYS
+DAYS_OF_INCIDENTS = 90 + BACKLOG_DAYS
 
 _DAYS_LATER = {
     "sqlite": 'date("{0}", %(days)s || \' days\') || substr("{0}", 11)',
@@ -52,17 +51,16 @@ _DAYS_LATER = {
 }
 
 
-def write(clusters: Sequence[Cluster], is_old: bool) -> None:
+def write(clusters: Sequence[Cluster]) -> None:
     end = now() - timedelta(minutes=5)
     with transaction.atomic():
         for day, days in DAYS.items():
-            first = end - (days[is_old] - 1) * DAY
-            _repeat([record for it in clusters for record in day(it, first)], days[is_old])
-        _write_incidents(clusters, end, DAYS_OF_INCIDENTS[is_old])
-        days = TWO_YEARS if is_old else 1
-        _write_reports(clusters, end, days)
-        WorkRecord.objects.bulk_create(_reservations(clusters, end, min(days, KEPT_RESERVATIONS)))
-        Session.objects.bulk_create(_sessions(end, days, LOGINS * len(clusters)))
+            first = end - (days - 1) * DAY
+            _repeat([record for it in clusters for record in day(it, first)], days)
+        _write_incidents(clusters, end, DAYS_OF_INCIDENTS)
+        _write_reports(clusters, end, TWO_YEARS)
+        WorkRecord.objects.bulk_create(_reservations(clusters, end, KEPT_RESERVATIONS))
+        Session.objects.bulk_create(_sessions(end, TWO_YEARS, LOGINS * len(clusters)))
 
 
 def _repeat(records: list[models.Model], days: int) -> None:
@@ -117,10 +115,8 @@ def _write_reports(clusters: Sequence[Cluster], end: datetime, days: int) -> Non
         for it in clusters
     ]
     reports.save_parts(tally.PART, tallies)
-    # At its first start, cthulhu copies the incidents that it still has
-    of_incidents = _starts(end - 90 * DAY, max(0, days - 90), INCIDENTS)
     records = [
-        *_activities(clusters, INCIDENT, INCIDENT, of_incidents),
+        *_activities(clusters, INCIDENT, INCIDENT, _starts(end, days, INCIDENTS)),
         *_activities(clusters, MAINTENANCE, "host_reservation", _starts(end, days, 1)),
     ]
     ReportActivityRecord.objects.bulk_create(records, batch_size=500)

@@ -48,6 +48,13 @@ class Cluster:
     fqdns: list[str]
     osds: int
 
+    @classmethod
+    def numbered(cls, number: int) -> Cluster:
+        """Return a cluster of 3 hosts and 12 OSDs."""
+        name = f"cluster{number}"
+        fqdns = [f"host-{3 * number + host:03}.{name}.sim" for host in range(3)]
+        return cls(str(uuid.uuid5(uuid.NAMESPACE_DNS, name)), name, fqdns, osds=12)
+
 
 @cache
 def recorded(model: type[models.Model]) -> list[dict[str, Any]]:

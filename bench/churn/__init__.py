@@ -1,1 +1,0 @@
-"""The parts of `long_run`: what comes and goes, the clients, and what is measured meanwhile."""
