@@ -13,8 +13,8 @@ from hypothesis import Phase, find, settings
 from hypothesis.strategies import from_regex
 
 from tests.fixtures.web.routes import example
-from tools.api_reference.routes import split
 from tests.fixtures.web.two_clusters import OURS
+from tools.api_reference.routes import split
 
 VERBS = ("get", "post", "put", "patch", "delete")
 
