@@ -1,4 +1,4 @@
-"""Fixtures for every test; tests/README.md says how to use those that run real daemons."""
+"""Fixtures for every test; tests/fixtures/README.md says how to use those that run real daemons."""
 
 from __future__ import annotations
 
@@ -34,6 +34,7 @@ pytest_plugins = [
     "tests.tiers.marks",
     "tests.tiers.scheduling",
     "tests.tiers.skips",
+    "tests.tiers.second_try",
     "tests.tiers.recording",
     "tests.fixtures.ceph",
     "tests.fixtures.salt",
@@ -122,33 +123,3 @@ def pytest_collection() -> Iterator[None]:
         gc.freeze()
         gc.set_threshold(ALLOCATIONS_PER_GARBAGE_COLLECTION)
         gc.enable()
-
-
-def pytest_addoption(parser: pytest.Parser) -> None:
-    text = "repeat a slow test that fails, and report its first failure without failing the run"
-    parser.addoption("--second-try", action="store_true", help=text)
-
-
-def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    if config.getoption("second_try"):
-        for item in items:
-            if item.get_closest_marker("slow"):
-                item.add_marker(pytest.mark.flaky(reruns=1))
-
-
-@pytest.hookimpl(wrapper=True, tryfirst=True)
-def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> Iterator[None]:
-    """A first try that failed is told as fully as a failure: it is a fault to be found.
-
-    A line for each stands at the end, too: of a long run that is all that some machines keep.
-    """
-    from tests.tiers.skips import reason_of  # pytest has to import its plugins first
-
-    first_tries = terminalreporter.stats.get("rerun", [])
-    for report in first_tries:
-        terminalreporter.section(f"failed at first: {report.nodeid}")
-        terminalreporter.write_line(report.longreprtext)
-    yield
-    for report in first_tries:
-        why = reason_of(report)
-        terminalreporter.write_line(f"FIRST TRY {report.nodeid} ({report.when}) - {why}")

@@ -67,7 +67,7 @@ class Recorder:
         if not report.passed and not is_expected_failure:
             name = report.nodeid.partition("::")[2]
             progress.problems.setdefault(report.outcome, f"{name}: {reason_of(report)}")
-        if report.when == "teardown":
+        if report.when == "teardown" and report.outcome != "rerun":
             progress.waiting.discard(report.nodeid)
         if report.failed or report.outcome == "rerun":
             self._save_output(file, report)

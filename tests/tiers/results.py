@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Collection
 from pathlib import Path
 
 import msgspec
 
+from .git import last_release
+from .summary import Row
 from .units import Unit
 
 PASSED = "passed"
 FAILED = "failed"
 SKIPPED = "skipped"
+MISSING = "missing"
 
 
 class Result(msgspec.Struct, kw_only=True):
@@ -26,10 +30,19 @@ class Result(msgspec.Struct, kw_only=True):
     earlier_failure: str = ""
     """The same of an earlier try on this commit."""
 
+    @property
+    def text(self) -> str:
+        if self.outcome == PASSED and self.earlier_failure:
+            return f"{PASSED} after a failure"
+        return self.outcome
+
 
 class Results:
+    """A result counts if it is of one of the given `commits`, or else if it is since the last release."""
+
     def __init__(self, tree: Path) -> None:
-        self.directory = Path(os.environ.get("CALAMARI_RESULTS") or tree / "build/tests/results")
+        self.directory = tree / (os.environ.get("CALAMARI_RESULTS") or "build/tests/results")
+        self._last_release = last_release(tree)
 
     def path(self, unit: Unit, suffix: str = ".json") -> Path:
         return self.directory / unit.tier / unit.ceph / Path(unit.file).with_suffix(suffix)
@@ -47,3 +60,31 @@ class Results:
         new = self.path(unit, f".{os.getpid()}")
         new.write_bytes(msgspec.json.encode(result))
         new.replace(path)
+
+    def has_passed(self, unit: Unit, commits: Collection[str] | None = None) -> bool:
+        result = self._counting(unit, commits)
+        return result is not None and result.outcome == PASSED
+
+    def row(self, unit: Unit, commits: Collection[str] | None = None) -> Row:
+        result = self._counting(unit, commits)
+        if result is None:
+            return Row(unit.file, unit.tier, unit.ceph, MISSING)
+        return Row(unit.file, unit.tier, unit.ceph, result.text, result.commit, str(result.seconds))
+
+    def print_problem(self, unit: Unit, commits: Collection[str] | None = None) -> None:
+        """Print why the unit has not passed at its first try, if that is so."""
+        result = self._counting(unit, commits)
+        if result is None or result.text == PASSED:
+            return
+        print(f"{result.text}: {unit} on {result.commit}, with CALAMARI_SEED={result.seed}")
+        print(f"    {result.problem or result.earlier_failure}")
+        if result.outcome != SKIPPED:
+            print(f"    {self.path(unit, '.log')}")
+
+    def _counting(self, unit: Unit, commits: Collection[str] | None) -> Result | None:
+        result = self.read(unit)
+        if result is None:
+            return None
+        if commits is None:
+            return result if result.last_release == self._last_release else None
+        return result if result.commit in commits else None

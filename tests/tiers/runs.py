@@ -3,20 +3,22 @@
 from __future__ import annotations
 
 import os
+import signal
 import subprocess
 import sys
 import tempfile
 import time
 from collections import defaultdict
 from collections.abc import Sequence
+from functools import cached_property
 from pathlib import Path
 
 import msgspec
 
 from . import summary
 from .git import SUMMARY, UsageError, git
-from .results import FAILED, Results
-from .units import SMOKE, TIERS, Unit
+from .results import FAILED, PASSED, Results
+from .units import INSTALLED, SMOKE, TIERS, Unit
 
 PYTEST = (sys.executable, "-m", "pytest")
 # pytest ends its daemons if this process is killed. A background job would inherit an ignored SIGINT.
@@ -25,32 +27,40 @@ SECONDS_OF_A_NEW_FILE = 600
 
 
 class Runs:
-    def __init__(self, tree: Path, workers: int) -> None:
-        self._tree = tree
+    def __init__(self, tree: Path, workers: int, second_try: bool) -> None:
+        self.tree = tree
+        self.results = Results(tree)
         self._workers = workers
-        self._results = Results(tree)
+        self._second_try = second_try
         self._released_seconds = {
             (row.file, row.tier, row.ceph): int(row.seconds)
             for row in summary.read(tree / SUMMARY)
             if row.seconds
         }
 
-    def collect(self) -> list[Unit]:
+    @cached_property
+    def units(self) -> list[Unit]:
         """Return the units of all files. Raise UsageError if the collection fails."""
         with tempfile.NamedTemporaryFile() as listing:
             command = [*PYTEST, "--collect-only", "-qqq", "-m", "", f"--list-units={listing.name}"]
             done = subprocess.run(
-                command, cwd=self._tree, env=_environment(), capture_output=True, text=True
+                command, cwd=self.tree, env=_environment(), capture_output=True, text=True
             )
             if done.returncode:
                 raise UsageError(f"{done.stdout}{done.stderr}The tests cannot be collected.")
-            return msgspec.json.decode(listing.read(), type=list[Unit])
+            units = msgspec.json.decode(listing.read(), type=list[Unit])
+        # A file that is skipped as a whole has no tests, and must not be forgotten
+        files = {str(path.relative_to(self.tree)) for path in self.tree.glob("tests/*/test_*.py")}
+        without_tests = files - {unit.file for unit in units}
+        return sorted([*units, *(Unit(file, SMOKE, INSTALLED) for file in without_tests)])
 
     def seconds(self, unit: Unit) -> int:
         """Estimate how long the unit takes, from its last run here or in the last release."""
-        if result := self._results.read(unit):
+        result = self.results.read(unit)
+        if result and result.outcome == PASSED:
             return result.seconds
-        return self._released_seconds.get((unit.file, unit.tier, unit.ceph), SECONDS_OF_A_NEW_FILE)
+        guess = 1 if unit.tier == SMOKE else SECONDS_OF_A_NEW_FILE
+        return self._released_seconds.get((unit.file, unit.tier, unit.ceph), guess)
 
     def estimate(self, units: Sequence[Unit]) -> float:
         """Estimate the seconds that `run` takes."""
@@ -60,16 +70,16 @@ class Runs:
             total += max(*seconds, sum(seconds) / self._workers)
         return total
 
-    def run(self, units: Sequence[Unit], second_try: bool) -> list[Unit]:
+    def run(self, units: Sequence[Unit]) -> list[Unit]:
         """Run the units, and return those that have not come to an end."""
         began = time.time()
         for group in _groups(units):
             longest_first = sorted(group, key=self.seconds, reverse=True)
-            self._pytest(longest_first, second_try)
-        results = {unit: self._results.read(unit) for unit in units}
+            self._pytest(longest_first, self._second_try)
+        results = {unit: self.results.read(unit) for unit in units}
         ended = {unit for unit, result in results.items() if result and result.ended_at >= began}
         for unit in units:
-            if second_try and unit in ended and results[unit].outcome == FAILED:
+            if self._second_try and unit in ended and results[unit].outcome == FAILED:
                 print(f"{unit} has failed, and gets a second try with nothing beside it.")
                 self._pytest([unit], second_try=False)
         return [unit for unit in units if unit not in ended]
@@ -86,20 +96,24 @@ class Runs:
             environment["CALAMARI_SEED"] = "0"
             options += ["--second-try"] if second_try else []
         else:
-            commit = git(self._tree, "rev-parse", "HEAD")
+            commit = git(self.tree, "rev-parse", "HEAD")
             environment.setdefault("CALAMARI_SEED", str(int(commit[:6], 16)))
-        minutes = self.estimate(units) / 60
-        print(f"==> {tier}, {ceph}: {len(units)} files, about {minutes:.0f} minutes", flush=True)
+        print(f"==> {time.strftime('%H:%M')} {tier} on {ceph}: {len(units)} files", flush=True)
         command = [*ENDS_WITH_PARENT, *PYTEST, *options, *(unit.file for unit in units)]
-        # In a session of its own, Ctrl-C reaches pytest once, when this process has ended
+        # In a session of its own, pytest gets Ctrl-C only once, and can end its daemons
         process = subprocess.Popen(
             command,
-            cwd=self._tree,
+            cwd=self.tree,
             env=environment,
             stdin=subprocess.DEVNULL,
             start_new_session=True,
         )
-        process.wait()
+        try:
+            process.wait()
+        except KeyboardInterrupt:
+            os.killpg(process.pid, signal.SIGINT)
+            process.wait()
+            raise
 
 
 def _groups(units: Sequence[Unit]) -> list[list[Unit]]:

@@ -1,0 +1,93 @@
+"""The release check: runs what a release still needs, and writes its summary."""
+
+from __future__ import annotations
+
+from argparse import Namespace
+from pathlib import Path
+
+from . import earlier_names, summary
+from .commands import named, run_and_report
+from .git import SUMMARY, UNCOMMITTED, UsageError, commits_from, current_commit
+from .results import MISSING, PASSED
+from .runs import Runs
+from .summary import Row
+from .units import BLOCKING, ROTATING, SMOKE, SOAK, TIERS, Unit
+
+CommitsByUnit = dict[Unit, set[str]]
+"""The commits on which each unit may have passed. A rotating one has no entry."""
+
+
+def check(runs: Runs, options: Namespace) -> int:
+    if options.only:
+        return _run_only(runs, options.only)
+    commit = current_commit(runs.tree)
+    if commit.endswith(UNCOMMITTED):
+        raise UsageError("There are uncommitted changes. Commit them first.")
+    commits = _commits_that_count(runs, commit, options)
+    tiers = TIERS if options.all else (SMOKE, BLOCKING)
+    needed = [unit for unit in runs.units if unit.tier in tiers]
+    due = [unit for unit in needed if not runs.results.has_passed(unit, commits.get(unit))]
+    print(f"{len(needed) - len(due)} of {len(needed)} files have passed already.")
+    runs.run(due)
+
+    for unit in runs.units:
+        runs.results.print_problem(unit, commits.get(unit))
+    rows = _rows(runs, commits)
+    obstacles = _obstacles(rows)
+    if current_commit(runs.tree) != commit:
+        obstacles.append("The code has changed during the check")
+    if obstacles:
+        draft = runs.results.directory / Path(SUMMARY).name
+        summary.write(draft, rows)
+        print(f"This commit cannot be released. {draft} has all results.", *obstacles, sep="\n  ")
+        return 1
+    summary.write(runs.tree / SUMMARY, rows)
+    print(f"This commit can be released. Commit {SUMMARY}.")
+    return 0
+
+
+def _commits_that_count(runs: Runs, commit: str, options: Namespace) -> CommitsByUnit:
+    since_candidate = commits_from(runs.tree, options.candidate)
+    if len(since_candidate) > 1 and not options.names:
+        raise UsageError("Name the features that have changed since the candidate: NAME='rbd s3'")
+    fixed = named(runs.units, options.names)
+    commits = {}
+    for unit in runs.units:
+        if unit.tier == SMOKE or (unit.tier == BLOCKING and unit in fixed):
+            commits[unit] = {commit}
+        elif unit.tier == BLOCKING:
+            commits[unit] = since_candidate
+    return commits
+
+
+def _rows(runs: Runs, commits: CommitsByUnit) -> list[Row]:
+    """Return a row for each unit, and one for each file that has only soak tests."""
+    rows = [runs.results.row(unit, commits.get(unit)) for unit in runs.units if unit.tier != SOAK]
+    others = {unit.file for unit in runs.units} - {row.file for row in rows}
+    return sorted([*rows, *(Row(file, SOAK, "", "not required") for file in others)])
+
+
+def _obstacles(rows: list[Row]) -> list[str]:
+    obstacles = []
+    unrun = 0
+    for row in rows:
+        if (row.tier, row.result) == (ROTATING, MISSING):
+            unrun += 1
+        elif row.tier != SOAK and not row.result.startswith(PASSED):
+            obstacles.append(f"{row.result}: {Unit(row.file, row.tier, row.ceph)}")
+    if unrun:
+        obstacles.append(
+            f"{unrun} rotating files have not run since the last release: make test-due"
+        )
+    return obstacles
+
+
+def _run_only(runs: Runs, names: list[str]) -> int:
+    """Run these features or former jobs, as `--only` of earlier releases did."""
+    units = set()
+    for name in names:
+        if name == "make-test":
+            units |= {unit for unit in runs.units if unit.tier == SMOKE}
+        else:
+            units |= named(runs.units, earlier_names.translated(name))
+    return run_and_report(runs, sorted(unit for unit in units if unit.tier != SOAK))
