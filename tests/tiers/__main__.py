@@ -54,11 +54,15 @@ def _parser() -> argparse.ArgumentParser:
     times = subparsers.add_parser("times", parents=[narrow])
     times.set_defaults(command=commands.print_times)
     times.add_argument("--limit", type=positive_number, default=30)
+    for subparser in subparsers.choices.values():
+        subparser.set_defaults(usage_error=subparser.error)
     return parser
 
 
 def main(arguments: Sequence[str] | None = None, tree: Path = TREE) -> int:
-    options = _parser().parse_args(arguments)
+    options, unknown = _parser().parse_known_args(arguments)
+    if unknown:  # argparse would print the usage of the whole program, without the options
+        options.usage_error(f"unrecognized arguments: {' '.join(unknown)}")
     began = time.monotonic()
     try:
         status = options.command(Runs(tree, options.workers, not options.no_repeat), options)

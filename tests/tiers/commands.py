@@ -7,10 +7,9 @@ from argparse import Namespace
 from collections.abc import Sequence
 from fnmatch import fnmatchcase
 
-from .git import UNCOMMITTED, UsageError, current_commit
-from .results import MISSING
+from .git import UNCOMMITTED, UsageError, current_commit, uncommitted_changes
 from .runs import Runs
-from .units import CEPHS, ROTATING, TIERS, Unit
+from .units import CEPHS, TIERS, Unit
 
 
 def run_features(runs: Runs, options: Namespace) -> int:
@@ -22,7 +21,9 @@ def run_features(runs: Runs, options: Namespace) -> int:
     due = [unit for unit in units if not runs.results.has_passed(unit, {commit})]
     if len(due) < len(units):
         count = len(units) - len(due)
-        print(f"{count} of {len(units)} files have passed on this commit. --again repeats them.")
+        print(
+            f"{count} of {len(units)} files have passed on this commit. ARGS=--again repeats them."
+        )
     return run_and_report(runs, due) if due else 0
 
 
@@ -38,12 +39,12 @@ def run_share(runs: Runs, options: Namespace) -> int:
     for unit in sorted(rotating, key=urgency):
         if not share or runs.estimate([*share, unit]) <= 60 * options.minutes:
             share.append(unit)
+    print(f"This share takes about {runs.estimate(share) / 60:.0f} minutes:", *share, sep="\n  ")
     status = run_and_report(runs, share)
     left = [unit for unit in rotating if not runs.results.has_passed(unit)]
-    print(
-        f"{len(left)} of {len(rotating)} {ROTATING} files are left for the next release. "
-        f"They take about {runs.estimate(left) / 60:.0f} minutes."
-    )
+    print(f"Files that the next release still needs: {len(left)} of {len(rotating)}")
+    if left:
+        print(f"They take about {runs.estimate(left) / 60:.0f} minutes.")
     return status
 
 
@@ -63,21 +64,21 @@ def print_times(runs: Runs, options: Namespace) -> int:
 
 
 def run_and_report(runs: Runs, units: Sequence[Unit]) -> int:
-    unfinished = runs.run(units)
-    finished = [unit for unit in units if unit not in unfinished]
-    for unit in finished:
+    if uncommitted_changes(runs.tree):
+        print("There are uncommitted changes, so these results will not count for a release.")
+    not_passed = runs.run(units)
+    for unit in units:
         runs.results.print_problem(unit)
-    for unit in unfinished:
-        print(f"{MISSING}: {unit} has not run to its end")
-    passed = [unit for unit in finished if runs.results.has_passed(unit)]
-    print(f"{len(passed)} of the {len(units)} files that had to run have passed.")
-    return 0 if len(passed) == len(units) else 1
+    print(f"Files that have passed in this run: {len(units) - len(not_passed)} of {len(units)}")
+    return 1 if not_passed else 0
 
 
 def named(units: Sequence[Unit], names: Sequence[str]) -> set[Unit]:
     """Return the units of these features or files. Raise UsageError for an unknown name."""
     selected = set()
-    for name in names:
+    for name in " ".join(names).replace(",", " ").split():
+        if "::" in name:
+            raise UsageError(f"pytest runs a single test: .venv/bin/python -m pytest -m '' {name}")
         pattern = name.removeprefix("tests/").rstrip("/")
         if "/" not in pattern:
             pattern += "/*"

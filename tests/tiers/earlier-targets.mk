@@ -5,7 +5,7 @@ ON_DEBIANS = -k 'test_ $(foreach other,$(filter-out $(DEBIANS),bookworm trixie),
 
 check: test
 
-test-status test-times: install-test-fast
+test-status test-times: install-test
 	@set -f; $(TIERS) $(@:test-%=%) $(NAME) $(ARGS)
 
 test-cause:

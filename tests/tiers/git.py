@@ -22,20 +22,26 @@ def git(tree: Path, *words: str) -> str:
     return done.stdout.strip()
 
 
+def uncommitted_changes(tree: Path) -> str:
+    """Return the lines of `git status` for the changed and the new files."""
+    excluded = [f":!{path}" for path in WRITTEN_BY_RUNS]
+    return git(tree, "--no-optional-locks", "status", "--porcelain", "--", ".", *excluded)
+
+
 def current_commit(tree: Path) -> str:
     """Return the abbreviated commit, followed by `+` if there are uncommitted changes."""
-    excluded = [f":!{path}" for path in WRITTEN_BY_RUNS]
-    changes = git(tree, "--no-optional-locks", "status", "--porcelain", "--", ".", *excluded)
-    return git(tree, "rev-parse", "HEAD")[:8] + (UNCOMMITTED if changes else "")
+    return git(tree, "rev-parse", "HEAD")[:8] + (UNCOMMITTED if uncommitted_changes(tree) else "")
 
 
-def commits_from(tree: Path, first: str) -> set[str]:
+def commits_from(tree: Path, first: str) -> list[str]:
     """Return that commit and all later ones up to HEAD, abbreviated."""
-    commit = git(tree, "rev-parse", "--verify", f"{first}^{{commit}}")
-    if git(tree, "merge-base", commit, "HEAD") != commit:
-        raise UsageError(f"{first} is no ancestor of this commit.")
+    try:
+        commit = git(tree, "rev-parse", "--verify", f"{first}^{{commit}}")
+        git(tree, "merge-base", "--is-ancestor", commit, "HEAD")
+    except UsageError:
+        raise UsageError(f"{first} is neither this commit nor one of its ancestors.") from None
     later = git(tree, "rev-list", "--ancestry-path", f"{commit}..HEAD").split()
-    return {full[:8] for full in [commit, *later]}
+    return [full[:8] for full in [commit, *later]]
 
 
 def last_release(tree: Path) -> str:

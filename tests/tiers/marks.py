@@ -96,10 +96,12 @@ def _problems(items: list[pytest.Item]) -> Iterator[str]:
                 f"{item.originalname} is marked slow, but is in no tier: "
                 f"mark it {SMOKE}, {BLOCKING} or {ROTATING} (see tests/README.md)"
             )
+        yield from _conflicts(item)
         for mark in _tier_marks(item):
             known_cephs = [] if mark.name == SMOKE else CEPHS
             for word in {*mark.args} - {*known_cephs}:
-                yield f"The mark {mark.name} cannot name {word}, only {list(known_cephs)}"
+                known = ", ".join(known_cephs) or "cases"
+                yield f"The mark {mark.name} cannot name {word}, only {known}"
             for word in {*mark.kwargs} - {"cases"}:
                 yield f"The mark {mark.name} has no keyword {word}, only cases"
             if item.get_closest_marker("slow"):
@@ -110,6 +112,17 @@ def _problems(items: list[pytest.Item]) -> Iterator[str]:
     for (tier, pattern), cases in cases_by_pattern.items():
         if not any(fnmatchcase(case, pattern) for case in cases):
             yield f"The mark {tier} names the cases {pattern}, but no slow test has such a case"
+
+
+def _conflicts(item: pytest.Item) -> Iterator[str]:
+    """Yield a problem if two marks give the test different tiers, and neither of them wins."""
+    tier_by_place: dict[tuple[str, bool, str], str] = {}
+    for node, mark in item.iter_markers_with_node():
+        if mark.name in (BLOCKING, ROTATING) and _names_case(mark, item):
+            for ceph in mark.args or [INSTALLED]:
+                place = (node.nodeid, "cases" in mark.kwargs, ceph)
+                if tier_by_place.setdefault(place, mark.name) != mark.name:
+                    yield f"{node.name} is both {BLOCKING} and {ROTATING} on {ceph}"
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:

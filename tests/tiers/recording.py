@@ -12,7 +12,7 @@ import pytest
 from .git import UNCOMMITTED, current_commit, last_release
 from .results import FAILED, PASSED, SKIPPED, Result, Results
 from .skips import reason_of
-from .units import Unit, file_of
+from .units import SMOKE, Unit, file_of
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -99,12 +99,9 @@ class Recorder:
             seconds=round(progress.seconds),
             seed=os.environ.get("CALAMARI_SEED", "0"),
             problem=progress.problems.get(outcome, ""),
-            earlier_failure=progress.problems.get("rerun") or self._earlier_failure(unit),
+            earlier_failure=progress.problems.get("rerun", ""),
         )
         self._results.write(unit, result)
-
-    def _earlier_failure(self, unit: Unit) -> str:
-        earlier = self._results.read(unit)
-        if earlier is None or earlier.commit != self._commit:
-            return ""
-        return earlier.problem if earlier.outcome == FAILED else earlier.earlier_failure
+        if unit.tier != SMOKE and not progress.waiting:
+            terminal = self._config.pluginmanager.get_plugin("terminalreporter")
+            terminal.write_line(f" {outcome} in {result.seconds} s: {file}")

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import msgspec
 
-from .git import last_release
+from .git import UNCOMMITTED, last_release
 from .summary import Row
 from .units import Unit
 
@@ -38,7 +38,10 @@ class Result(msgspec.Struct, kw_only=True):
 
 
 class Results:
-    """A result counts if it is of one of the given `commits`, or else if it is since the last release."""
+    """A result counts if it is of one of the given `commits`, or else since the last release.
+
+    One with uncommitted changes never counts, because nobody can tell which code it is of.
+    """
 
     def __init__(self, tree: Path) -> None:
         self.directory = tree / (os.environ.get("CALAMARI_RESULTS") or "build/tests/results")
@@ -55,6 +58,11 @@ class Results:
             return None
 
     def write(self, unit: Unit, result: Result) -> None:
+        """Replace the unit's result, but keep a failure of the same commit as an earlier one."""
+        earlier = self.read(unit)
+        if earlier and earlier.commit == result.commit and not result.earlier_failure:
+            has_failed = earlier.outcome == FAILED
+            result.earlier_failure = earlier.problem if has_failed else earlier.earlier_failure
         path = self.path(unit)
         path.parent.mkdir(parents=True, exist_ok=True)
         new = self.path(unit, f".{os.getpid()}")
@@ -71,19 +79,22 @@ class Results:
             return Row(unit.file, unit.tier, unit.ceph, MISSING)
         return Row(unit.file, unit.tier, unit.ceph, result.text, result.commit, str(result.seconds))
 
-    def print_problem(self, unit: Unit, commits: Collection[str] | None = None) -> None:
-        """Print why the unit has not passed at its first try, if that is so."""
-        result = self._counting(unit, commits)
+    def print_problem(self, unit: Unit) -> None:
+        """Print why the unit's last result is no pass at the first try, if that is so."""
+        result = self.read(unit)
         if result is None or result.text == PASSED:
             return
-        print(f"{result.text}: {unit} on {result.commit}, with CALAMARI_SEED={result.seed}")
+        print(f"{result.text}: {unit} on {result.commit}")
         print(f"    {result.problem or result.earlier_failure}")
         if result.outcome != SKIPPED:
-            print(f"    {self.path(unit, '.log')}")
+            pytest = f".venv/bin/python -m pytest --tier={unit.tier} --ceph={unit.ceph}"
+            print(f"    Repeat it: CALAMARI_SEED={result.seed} {pytest} {unit.file}")
+            if self.path(unit, ".log").exists():
+                print(f"    Traceback: {self.path(unit, '.log')}")
 
     def _counting(self, unit: Unit, commits: Collection[str] | None) -> Result | None:
         result = self.read(unit)
-        if result is None:
+        if result is None or result.commit.endswith(UNCOMMITTED):
             return None
         if commits is None:
             return result if result.last_release == self._last_release else None

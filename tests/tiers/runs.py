@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -16,8 +17,8 @@ from pathlib import Path
 import msgspec
 
 from . import summary
-from .git import SUMMARY, UsageError, git
-from .results import FAILED, PASSED, Results
+from .git import SUMMARY, UsageError, current_commit, git, last_release
+from .results import FAILED, MISSING, PASSED, Result, Results
 from .units import INSTALLED, SMOKE, TIERS, Unit
 
 PYTEST = (sys.executable, "-m", "pytest")
@@ -42,12 +43,13 @@ class Runs:
     def units(self) -> list[Unit]:
         """Return the units of all files. Raise UsageError if the collection fails."""
         with tempfile.NamedTemporaryFile() as listing:
-            command = [*PYTEST, "--collect-only", "-qqq", "-m", "", f"--list-units={listing.name}"]
+            command = [*PYTEST, "--collect-only", "-qq", "-m", "", f"--list-units={listing.name}"]
             done = subprocess.run(
                 command, cwd=self.tree, env=_environment(), capture_output=True, text=True
             )
             if done.returncode:
-                raise UsageError(f"{done.stdout}{done.stderr}The tests cannot be collected.")
+                output = re.sub(r"(?m)^tests/\S+: \d+\n", "", done.stdout + done.stderr)
+                raise UsageError(f"{output}The tests cannot be collected.")
             units = msgspec.json.decode(listing.read(), type=list[Unit])
         # A file that is skipped as a whole has no tests, and must not be forgotten
         files = {str(path.relative_to(self.tree)) for path in self.tree.glob("tests/*/test_*.py")}
@@ -71,18 +73,43 @@ class Runs:
         return total
 
     def run(self, units: Sequence[Unit]) -> list[Unit]:
-        """Run the units, and return those that have not come to an end."""
+        """Run the units, and return those that have not passed."""
         began = time.time()
+
+        def outcome(unit: Unit) -> str:
+            result = self.results.read(unit)
+            return result.outcome if result and result.ended_at >= began else MISSING
+
         for group in _groups(units):
             longest_first = sorted(group, key=self.seconds, reverse=True)
             self._pytest(longest_first, self._second_try)
-        results = {unit: self.results.read(unit) for unit in units}
-        ended = {unit for unit, result in results.items() if result and result.ended_at >= began}
         for unit in units:
-            if self._second_try and unit in ended and results[unit].outcome == FAILED:
-                print(f"{unit} has failed, and gets a second try with nothing beside it.")
+            if self._second_try and outcome(unit) in (FAILED, MISSING):
+                print(f"{outcome(unit)}: {unit} gets a second try with nothing beside it.")
                 self._pytest([unit], second_try=False)
-        return [unit for unit in units if unit not in ended]
+            if outcome(unit) == MISSING:
+                self._record_early_end(unit)
+        return [unit for unit in units if outcome(unit) != PASSED]
+
+    def _record_early_end(self, unit: Unit) -> None:
+        """Record a failure, because an older pass must not stand for a file that ends pytest."""
+        result = Result(
+            outcome=FAILED,
+            commit=current_commit(self.tree),
+            last_release=last_release(self.tree),
+            ended_at=time.time(),
+            seconds=0,
+            seed=self._seed(unit.tier),
+            problem="pytest has ended or crashed before it had run all tests of this file",
+        )
+        self.results.write(unit, result)
+
+    def _seed(self, tier: str) -> str:
+        """Return the seed of `make test` for the smoke tier, and otherwise one for each commit."""
+        if tier == SMOKE:
+            return "0"
+        commit = git(self.tree, "rev-parse", "HEAD")
+        return os.environ.get("CALAMARI_SEED") or str(int(commit[:6], 16))
 
     def _pytest(self, units: Sequence[Unit], second_try: bool) -> None:
         tier = units[0].tier
@@ -91,14 +118,11 @@ class Runs:
         workers = min(self._workers, len(units))
         if workers > 1:
             options += [f"-n{workers}", "--dist=loadfile", "--no-loadscope-reorder"]
-        environment = _environment()
-        if tier == SMOKE:
-            environment["CALAMARI_SEED"] = "0"
-            options += ["--second-try"] if second_try else []
-        else:
-            commit = git(self.tree, "rev-parse", "HEAD")
-            environment.setdefault("CALAMARI_SEED", str(int(commit[:6], 16)))
-        print(f"==> {time.strftime('%H:%M')} {tier} on {ceph}: {len(units)} files", flush=True)
+        if tier == SMOKE and second_try:
+            options.append("--second-try")
+        environment = _environment() | {"CALAMARI_SEED": self._seed(tier)}
+        what = units[0].file if len(units) == 1 else f"{len(units)} files"
+        print(f"==> {time.strftime('%H:%M')} {tier} on {ceph}: {what}", flush=True)
         command = [*ENDS_WITH_PARENT, *PYTEST, *options, *(unit.file for unit in units)]
         # In a session of its own, pytest gets Ctrl-C only once, and can end its daemons
         process = subprocess.Popen(

@@ -19,20 +19,21 @@ def test_a_feature_runs_once_on_a_commit_and_always_with_uncommitted_changes(pro
     assert project("suite", "tests/rbd/test_real.py") == 0
     assert project.ran() == ["test_rbd"]
     assert project("suite", "rbd", "--again") == 0
+    assert project("status", "rbd") == 0
     project.write("edit.py", "")
     assert project("suite", "rbd") == 0
     assert project("suite", "rbd") == 0
     assert project.ran() == ["test_rbd"] * 4
-    assert project("status", "rbd") == 0
     assert project("status") == 1
     assert "missing: tests/s3/test_real.py" in project.said
 
 
 def test_an_earlier_pass_does_not_hide_a_run_that_has_not_ended(project):
-    project.add("rbd", body="os._exit(0) if tries > 1 else None")
+    project.add("rbd", marks="rotating", body="os._exit(0) if tries > 1 else None")
     assert project("suite", "rbd") == 0
     assert project("suite", "rbd", "--again") == 1
-    assert "has not run to its end" in project.said
+    assert "pytest has ended or crashed" in project.said
+    assert project("release-check") == 1
 
 
 def test_a_name_or_a_tier_without_tests_is_an_error(project):
@@ -53,14 +54,14 @@ def test_shares_take_what_has_not_run_first_and_all_is_due_again_after_a_release
         project.add(feature, marks="rotating")
     assert project("due", "--minutes=20") == 0
     assert project.ran() == ["test_nfs", "test_rbd"]
-    assert "1 of 3 rotating files are left" in project.said
+    assert "still needs: 1 of 3" in project.said
     assert project("due", "--minutes=1") == 0
     assert project.ran()[2:] == ["test_s3"]
     assert project("release-check") == 0
     project.write("tests/last-release", project.commit())
     project.commit()
     assert project("release-check") == 1
-    assert "3 rotating files have not run" in project.said
+    assert "missing: 3 of the rotating files" in project.said
 
 
 def test_a_file_that_runs_alone_has_a_process_of_its_own(project):

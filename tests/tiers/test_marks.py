@@ -24,11 +24,13 @@ def test_a_slow_test_in_no_tier_and_a_mistyped_mark_fail_the_collection(project)
     project.add("s3", marks="rotating('ceph19')")
     project.add("nfs", marks="blocking smoke(cases='renamed')")
     project.add("sso", marks="blocking(case='a')")
+    project.add("osds", marks="blocking rotating")
     project.write("tests/api/test_quick.py", "import pytest\n@pytest.mark.smoke\ndef test_a(): 0")
     assert project.pytest("--collect-only") != 0
     assert "test_rbd is marked slow, but is in no tier" in project.said
     assert "rotating cannot name ceph19" in project.said
     assert "smoke names the cases renamed, but no slow test" in project.said
+    assert "both blocking and rotating on installed" in project.said
     assert "blocking has no keyword case" in project.said
     assert "has the mark smoke, but no test that is marked slow" in project.said
     assert project("release-check", "--only", "rbd") == 2

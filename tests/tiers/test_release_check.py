@@ -53,22 +53,23 @@ def test_a_failure_before_the_kill_still_fails_it(project):
 
 @pytest.mark.parametrize("workers", ["1", "2"])
 @pytest.mark.parametrize(
-    ("tests", "results"),
+    ("tests", "result"),
     [
-        ("def test_a(): pytest.skip('no root')\ndef test_b(): pass", ["skipped"]),
-        ("def test_a(): pass\ndef test_b(): os._exit(0)", ["missing", "failed"]),
-        ("def test_a(): pass\ndef test_b(): pytest.exit('enough', 0)", ["missing", "failed"]),
-        ("pytest.skip('no root', allow_module_level=True)", ["missing"]),
-        ("@pytest.fixture\ndef bad():\n yield\n 1 / 0\ndef test_a(bad): pass", ["failed"]),
+        ("def test_a(): pytest.skip('no root')\ndef test_b(): pass", "skipped"),
+        ("def test_a(): pass\ndef test_b(): os._exit(0)", "failed"),
+        ("def test_a(): pass\ndef test_b(): pytest.exit('enough', 0)", "failed"),
+        ("pytest.skip('no root', allow_module_level=True)", "failed"),
+        ("@pytest.fixture\ndef bad():\n yield\n 1 / 0\ndef test_a(bad): pass", "failed"),
     ],
     ids=["skip", "crash", "exit", "no-tests", "teardown"],
 )
-def test_a_file_that_has_not_passed_as_a_whole_fails_it(project, tests, results, workers):
-    project.add("rbd")
-    project.add("s3", tests=tests)
+def test_a_file_that_has_not_passed_as_a_whole_fails_it(project, tests, result, workers):
+    project.add("rbd", tests=tests)
+    project.add("s3")
     assert project("release-check", "--workers", workers) == 1
     obstacles = project.said.partition("cannot be released")[2]
-    assert any(f"{result}: tests/s3/test_real.py" in obstacles for result in results)
+    assert f"{result}: tests/rbd/test_real.py" in obstacles
+    assert "tests/s3" not in obstacles
     assert not (project.tree / SUMMARY).exists()
 
 
@@ -79,7 +80,7 @@ def test_the_summary_has_every_file_and_tells_of_a_second_try(project):
     project.write("tests/rbd/test_quick.py", "def test_quick(): pass")
     commit = project.add("s3", marks="rotating")
     assert project("release-check", "--workers=2") == 1
-    assert "1 rotating files have not run since the last release" in project.said
+    assert "missing: 1 of the rotating files" in project.said
     assert project("release-check", "--all") == 0
     assert "too early" in project.said
     assert project.summary() == {
@@ -114,6 +115,27 @@ def test_after_a_fix_only_the_smoke_tier_and_the_named_features_run_again(projec
     assert commits == {"api": fix, "s3": candidate, "nfs": candidate, "rbd": fix}
     assert project("release-check") == 0
     assert project.summary()["nfs", "blocking"] == ("passed", fix)
+
+
+def test_a_changed_blocking_file_runs_again_and_a_candidate_must_have_been_checked(project):
+    unchecked = project.add("nfs")
+    candidate = project.add("rbd")
+    assert project("release-check") == 0
+    project.add("rbd", body="assert False")
+    assert project("release-check", "nfs", "--candidate", unchecked) == 2
+    assert "is no candidate" in project.said
+    assert project("release-check", "nfs", "--candidate", candidate) == 1
+    assert "failed: tests/rbd/test_real.py" in project.said
+    assert f"make release-check CANDIDATE={candidate}" in project.said
+
+
+def test_a_rotating_file_that_has_passed_with_uncommitted_changes_is_missing(project):
+    project.add("rbd", marks="rotating", body="assert os.path.exists('fix.py')")
+    project.write("fix.py", "")
+    assert project("due") == 0
+    assert "will not count for a release" in project.said
+    (project.tree / "fix.py").unlink()
+    assert project("release-check") == 1
 
 
 def test_a_result_does_not_count_if_the_code_changed_while_it_ran(project):
