@@ -31,6 +31,8 @@ FOR_READERS = scaled(50.0)
 RETRY = 120.0
 NO_MANAGER = "No manager answers"
 UNREAD = Unknown("It has not been read yet")
+CHANGED = object()
+"""It differs from every sign."""
 MAPS = {OsdMap: SyncType.OSD_MAP, MonMap: SyncType.MON_MAP, MdsMap: SyncType.MDS_MAP}
 
 
@@ -100,6 +102,9 @@ class Checkup:
                 reading.value = Unknown(error.detail)
         if isinstance(reading.value, Unknown):
             reading.when = None
+        if source.sign(view) != reading.sign:
+            # The sign could return to its earlier value before `due` compares it
+            reading.sign = CHANGED
 
     def run(
         self,
