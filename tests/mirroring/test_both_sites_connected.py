@@ -94,8 +94,13 @@ def test_a_journal_is_promoted_only_with_the_last_demotion(sites):
         once(munich, "write", [spec], 2)
         run(munich, spec, "demote")
         assert risks(berlin, spec, "promote") == ["writes_lost"]
-        run(munich, spec, "promote")
+        # No rbd-mirror reads this journal, so Ceph may have removed the tag of berlin's demotion
+        run(munich, spec, "promote", accept_risks=["writes_lost"])
+        assert once(munich, "records", [spec]) == {spec: [1, 2]}
     finally:
+        # Without that tag the image counts as diverged, and later tests would see its alert
+        for site in sites:
+            site.rbd("mirror", "image", "disable", "--force", spec, check=False)
         berlin.start_mirror()
 
 

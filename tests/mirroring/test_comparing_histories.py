@@ -51,6 +51,12 @@ def test_only_a_side_with_the_last_demotion_is_promoted_without_a_risk(own, othe
     assert codes(pair(own, other).risks_of_promotion()) == expected
 
 
+def test_after_ceph_has_removed_old_tags_nobody_is_told_to_promote_the_older_side():
+    (risk,) = pair(SWITCHED_AND_DEMOTED[1:], [PRIMARY, DEMOTED]).risks_of_promotion()
+    assert "in munich is not proved to have the last demotion in berlin" in risk.detail
+    assert "promote it in berlin" not in risk.detail
+
+
 def test_a_stored_state_of_the_other_cluster_is_no_proof():
     lost = pair([COPY, DEMOTED_COPY], [PRIMARY, DEMOTED], answers=False)
     assert codes(lost.risks_of_promotion()) == ["writes_lost"]

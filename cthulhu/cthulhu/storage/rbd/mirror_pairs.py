@@ -155,6 +155,12 @@ class Pair:
             return "has not received a demotion"
         if self.other.primary:
             return f"is only a copy of the primary in {self.peer.name}"
+        if self.is_superseded:
+            # It may have had that demotion: Ceph removes the old tags of a journal
+            return (
+                f"is not proved to have the last demotion in {self.peer.name}, "
+                "and both sides have writes of their own"
+            )
         advice = "wait until rbd-mirror has copied it"
         if not is_following(self.own):
             advice = f"promote it in {self.peer.name} again, so that rbd-mirror can copy it"
