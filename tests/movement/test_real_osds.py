@@ -82,9 +82,14 @@ def test_a_storm_is_taken_over(site, cluster):
     waiting = until(site, movement, lambda row: "norebalance is unset" in row["status"])
     assert waiting["stage"] == "moving"
     assert "norebalance" in cluster.settings()["flags"], "the operator has set it"
-    with cluster.watching() as samples:
-        cluster.command("osd unset", key="norebalance")
-        row = completed(site, movement)
+    # Without a sleep, each of these small backfills can end between two reports of its OSD
+    cluster.command("config set", who="osd", name="osd_recovery_sleep", value="0.2")
+    try:
+        with cluster.watching() as samples:
+            cluster.command("osd unset", key="norebalance")
+            row = completed(site, movement)
+    finally:
+        cluster.command("config rm", who="osd", name="osd_recovery_sleep")
     assert 0 < busiest(samples, row["unpinned"]) <= 8
     completed(site, call(site, "movement", {"kind": "balance", "backfills_per_osd": 16}))
 
