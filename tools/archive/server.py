@@ -130,7 +130,7 @@ def _pack(top: Path, archive: Path) -> Path:
         *("tar", "--create", "--xz", "--sort=name", f"--file={packed}"),
         *("--owner=0", "--group=0", "--numeric-owner", "--mode=u+w,go-w,a+rX", top.name),
         cwd=top.parent,
-        XZ_OPT="-2 --threads=0",
+        XZ_OPT="--lzma2=preset=2,dict=16MiB --threads=0",
     )
     checksum = hashlib.sha256(packed.read_bytes()).hexdigest()
     packed.replace(archive)
