@@ -31,8 +31,8 @@ FOR_READERS = scaled(50.0)
 RETRY = 120.0
 NO_MANAGER = "No manager answers"
 UNREAD = Unknown("It has not been read yet")
-CHANGED = object()
-"""It differs from every sign."""
+CHANGED_WHILE_READ = object()
+"""A reading gets this in place of its source's `sign`, so that `due` has the source read again."""
 MAPS = {OsdMap: SyncType.OSD_MAP, MonMap: SyncType.MON_MAP, MdsMap: SyncType.MDS_MAP}
 
 
@@ -104,7 +104,7 @@ class Checkup:
             reading.when = None
         if source.sign(view) != reading.sign:
             # The sign could return to its earlier value before `due` compares it
-            reading.sign = CHANGED
+            reading.sign = CHANGED_WHILE_READ
 
     def run(
         self,
