@@ -7,6 +7,7 @@ from typing import Annotated
 import msgspec
 
 from calamari_api.common import AT
+from calamari_api.breakdown import BreakdownRow, Measurement, RawRow
 from calamari_api.declaration import (
     CREATE,
     DELETE,
@@ -143,6 +144,16 @@ class PoolContents(msgspec.Struct):
     parts: list[PoolPart]
     hidden: list[str]
     """The kinds that were left out because the caller may not read them"""
+    stored_bytes: int | None = None
+    """`stored` of `ceph df`; null if Ceph has no figures for the pool now"""
+    breakdown: list[BreakdownRow] = []
+    """These do not overlap, and add up to `stored_bytes`"""
+    raw: list[RawRow] = []
+    """These add up to `bytes_used` of `ceph df`"""
+    measurement: Measurement | None = None
+    """The last one since the server was started"""
+    message: str | None = None
+    """Why there is no breakdown"""
 
 
 class PrintableInput(Input):

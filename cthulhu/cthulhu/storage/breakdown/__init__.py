@@ -1,0 +1,1 @@
+"""Where the space has gone: the stored bytes of each pool by kind, and the raw bytes."""
