@@ -181,6 +181,7 @@ _COMMANDS: dict[str, Callable[[SimulatedCluster, Arguments], Any]] = {
     "status": lambda cluster, _: maps.status(cluster),
     "health": lambda cluster, _: maps.health(cluster),
     "df": _df,
+    "rbd task list": lambda _cluster, _arguments: [],
     "osd lspools": _pools,
     "osd dump": lambda cluster, _: maps.osd_dump(cluster),
     "osd tree": lambda cluster, _: maps.osd_tree(cluster),

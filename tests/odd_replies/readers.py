@@ -63,6 +63,7 @@ from cthulhu.requests import query_expectations as expected
 from cthulhu.resource import discover
 from cthulhu.storage.cephfs import clients, pools
 from cthulhu.storage.cephx.sessions import Session
+from cthulhu.storage.rbd import tasks as rbd_tasks
 from cthulhu.storage.subvolumes import creation
 
 from .replaying import Stage
@@ -301,6 +302,7 @@ OTHERS: dict[str, Reader] = {
     "window of the data log": lambda stage: zone_sync._log_window(stage.client),
     "type of a new key": lambda stage: keys._type(stage.client, "osd.0"),
     "mClock": _mclock,
+    "tasks of RBD": lambda stage: rbd_tasks.read(stage.view()),
     "recovery of pools": lambda stage: read_reply(stage.view(), "osd pool stats", list[PoolStats]),
     "commit latency": lambda stage: commit_ms_in(stage.view().ask([("osd perf", {})])[0]),
     "log": lambda stage: rows_of_reply(
