@@ -13,6 +13,10 @@ LIVE_KINDS = ("rbd", "cephfs", "s3", "nfs", "mgr")
 KINDS = (*LIVE_KINDS, "snapshots", "trash", "garbage", "uploads", "old_versions", "unexplained")
 RAW_KINDS = ("stored", "redundancy", "padding", "saved", "osd_metadata", "free")
 ACCURACIES = ("exact", "at_most", "at_least", "estimate")
+HOLDERS = (
+    *("rbd_image", "rbd_trash", "filesystem", "fs_directory", "subvolume"),
+    *("bucket", "pool", "prefix"),
+)
 LARGEST = 10
 """How many objects a row names."""
 
@@ -20,9 +24,7 @@ LARGEST = 10
 class LargeObject(msgspec.Struct, kw_only=True):
     """An image, subvolume, bucket or group of RADOS objects that holds part of a row."""
 
-    resource: Annotated[
-        str, one_of("rbd_image", "rbd_trash", "filesystem", "subvolume", "bucket", "pool", "prefix")
-    ]
+    resource: Annotated[str, one_of(*HOLDERS)]
     """`prefix`: the RADOS objects whose names begin alike"""
     id: str
     """Its id in that resource, or the prefix"""
@@ -42,9 +44,9 @@ class BreakdownRow(msgspec.Struct, kw_only=True):
 
     kind: Annotated[str, one_of(*KINDS)]
     """`rbd`, `cephfs`, `s3`, `nfs`, `mgr`: the live data and the metadata of that service.
-    `snapshots`: what only snapshots hold. `trash`: images in RBD's trash. `garbage`: deleted S3
-    objects that wait for the garbage collection. `uploads`: unfinished multipart uploads.
-    `old_versions`: S3 versions that are not current. `unexplained`: the rest"""
+    `snapshots`: what only snapshots hold. `trash`: images in RBD's trash, with their snapshots.
+    `garbage`: deleted S3 objects that wait for the garbage collection. `uploads`: unfinished
+    multipart uploads. `old_versions`: S3 versions that are not current. `unexplained`: the rest"""
     bytes: int
     """Before replication"""
     accuracy: Annotated[str, one_of(*ACCURACIES)]
