@@ -21,6 +21,9 @@ class RbdTrashRow(RbdImageRow, gc=False):
     source: str
     """What moved it here: `user`, `mirroring`, `migration`, `user_parent`, or `removing` for a
     removal that is running or was broken off"""
+    purge_error: str | None = None
+    """Why the manager's task to remove it fails. The manager tries again every few minutes. Null
+    if no task fails, or if the manager does not answer"""
 
 
 class RbdRestore(AcceptsRisks):

@@ -58,7 +58,9 @@ IMAGES = fields(
     notes=_notes,
 )
 TRASH = fields(
-    "id", "name", "size", "deleted_at", "expires_at", "source", "clones", used="used_bytes"
+    *("id", "name", "size", "deleted_at", "expires_at", "source", "clones"),
+    used="used_bytes",
+    purge_error="purge_error",
 )
 SNAPSHOTS = fields("id", "size", "created_at", "kind", "protected", "clones")
 NAMESPACES = fields(

@@ -80,6 +80,11 @@ function TrashMarks({ context: { t, format }, row }: { context: Context; row: Tr
           <Cut title={t("state.damaged", { reason: row.error })} />
         </StateMark>
       )}
+      {row.purge_error && (
+        <StateMark tone="err" wrap>
+          {t("trash.failing", { reason: row.purge_error })}
+        </StateMark>
+      )}
       {refusals(row, "purge").map((reason) => (
         <StateMark key={reason} tone="warn" wrap>
           {reason}
