@@ -45,6 +45,11 @@ def test_what_is_no_command_is_refused_with_its_field(command: Any) -> None:
     assert raised.value.field == "command"
 
 
+def test_another_program_of_ceph_is_refused_by_its_name() -> None:
+    with pytest.raises(Invalid, match="Run rados on a host instead"):
+        parse("rados -p rbd ls")
+
+
 REFUSED = [
     "osd getmap -o /root/x",
     "osd getmap -o/root/x",

@@ -12,6 +12,8 @@ from calamari_api.inputs import INTERNAL, CommandLine, Input, InvalidInput, Seco
 from calamari_api.scopes import Scope
 
 TOOLS = ("ceph", "rbd", "radosgw-admin")
+OTHER_PROGRAMS = ("rados", "ceph-volume", "crushtool", "osdmaptool", "monmaptool")
+"""As arguments of `ceph`, they would fail with a message about something else."""
 MAX_WORDS = 500
 MAX_LENGTH = 64 * 1024
 
@@ -39,6 +41,9 @@ def split_command(command: CommandLine) -> tuple[str, tuple[str, ...]]:
         raise InvalidInput.of("command", "This command is too long")
     if any("\0" in word for word in words):
         raise InvalidInput.of("command", "Arguments must not contain the character NUL")
+    if words[0] in OTHER_PROGRAMS:
+        only = f"Calamari runs only ceph, rbd and radosgw-admin. Run {words[0]} on a host instead"
+        raise InvalidInput.of("command", only)
     return (words[0], tuple(words[1:])) if words[0] in TOOLS else ("ceph", tuple(words))
 
 
