@@ -205,6 +205,13 @@ def test_a_table_of_pvesh_that_ends_with_an_inner_border_is_cut_off():
     assert "cut off" in doubts(compared(images, text))["vm-100-disk-0"]
 
 
+def test_a_configuration_with_three_disks_has_three_entries():
+    config = "".join(f"scsi{it}: ceph:vm-101-disk-{it},size=8G\n" for it in range(3))
+    images = [image(f"vm-101-disk-{it}", it) for it in range(2)]
+    (summary,) = compared(images, config).summaries()
+    assert (summary.entries, summary.matched) == (3, 2)
+
+
 def test_a_configuration_may_be_a_table_of_pvesh():
     config = "│ key │ value │\n│ scsi0   │ ceph:vm-101-disk-0,size=8G │\n└──┴──┘\n"
     assert compared([image("vm-101-disk-0", 1)], config).unlisted == []

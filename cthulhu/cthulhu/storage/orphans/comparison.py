@@ -104,16 +104,17 @@ class Comparison:
 
     def summaries(self) -> Iterator[ReadList]:
         for found in self._lists:
-            matched = sum(bool(self.volumes_of(entry)) for entry in yielding(found.entries))
+            entries = [entry for entry in found.entries if not entry.is_implied]
+            matched = sum(bool(self.volumes_of(entry)) for entry in yielding(entries))
             doubts = [*found.doubts]
-            if not matched:
+            if not matched and not any(map(self.volumes_of, yielding(found.entries))):
                 doubts.append("None of its entries has a volume in this cluster")
             elif not (self._is_complete or self._platforms[found.kind].covers_all):
                 doubts.append(_PARTIAL[found.kind])
             if self._platforms[found.kind].may_lack_hidden:
                 doubts.append(_HIDDEN[found.kind])
             name = PLATFORMS.get(found.kind, "OpenStack")
-            yield ReadList(found.file, name, len(found.entries), matched, doubts)
+            yield ReadList(found.file, name, len(entries), matched, doubts)
 
 
 class _Platform:

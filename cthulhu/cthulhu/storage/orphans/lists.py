@@ -68,6 +68,8 @@ class Entry:
     """It is a soft-deleted instance or a hidden image, which the default list leaves out."""
     is_deleted: bool = False
     """Nova has deleted the instance for good, so it owns no disk."""
+    is_implied: bool = False
+    """It is a guest that the file names only within the name of a disk, so it is not counted."""
 
 
 @dataclass
@@ -270,7 +272,7 @@ class _Reader:
         for storage, name, vmid in dict.fromkeys(_DISK.findall(text)):
             entries = self.of("proxmox").entries
             entries.append(Entry(f"{storage}:{name}", (f"name:{name}",), storage))
-            entries.append(Entry(f"VM {vmid}", (f"vm:{vmid}",)))
+            entries.append(Entry(f"VM {vmid}", (f"vm:{vmid}",), is_implied=True))
 
 
 def _member(record: Any, *path: str) -> str:
