@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { readStart, writeStart } from "@/format/startTime";
-import { covers, graphObject, inUnits, namespaceOf, ownerText } from "@/pages/images/words";
+import { covers, graphObject, inUnits, namespaceOf, ownerText, placeOption } from "@/pages/images/words";
 
 describe("an image", () => {
   it("names its owner with its platform", () => {
@@ -11,6 +11,12 @@ describe("an image", () => {
 
   it("is in the namespace that its id begins with", () => {
     expect(["rbd/a", "rbd/ns/a%2Fb"].map(namespaceOf)).toEqual(["rbd", "rbd/ns"]);
+  });
+
+  it("is in a pool that the filter shows by its name", () => {
+    const id = "<b>x<%2Fb>";
+    expect(placeOption({ id, pool: "<b>x</b>", name: "" })).toEqual({ value: id, label: "<b>x</b>" });
+    expect(placeOption({ id: "rbd/shop", pool: "rbd", name: "shop" }).label).toBe("rbd/shop");
   });
 
   it("has no comma or space as the object of a graph", () => {

@@ -11,7 +11,7 @@ import { useServerList } from "@/components/useServerList";
 import { ImageMarks, mirroringText, parentLink, parentText, sharedColumns } from "./cells";
 import { type Context, type ImageRow, KEEP_WATCHED } from "./data";
 import { bulkActions, imageActions } from "./imageSheets";
-import { OWNER_KINDS } from "./words";
+import { OWNER_KINDS, placeOption } from "./words";
 
 /** The API's filter for each choice. */
 const SHOW = {
@@ -132,7 +132,7 @@ export function ImageList({ context, parent }: { context: Context; parent?: stri
         onChange={(event) => set({ place: event.currentTarget.value })}
         data={[
           { value: "", label: t("filter.anyPool") },
-          ...namespaces.map(({ id }) => ({ value: id, label: id })),
+          ...namespaces.map(placeOption),
           ...(place && !chosen ? [place] : []),
         ]}
       />

@@ -17,7 +17,7 @@ import { known, notInUse, OPEN } from "./checks";
 import type { ClientRow, Context, ImageRow, UnusedRow } from "./data";
 import { mirroringOffers } from "./mirroringSheets";
 import { createSchedule } from "./scheduleSheets";
-import { isOwned, namespaceOf, refusals } from "./words";
+import { isOwned, namespaceOf, placeOption, refusals } from "./words";
 
 type NewImage = Creation<"rbd_image">;
 
@@ -93,7 +93,7 @@ function newImageFields({ t, namespaces, pools }: Context, ...more: FormField<Ne
       label: t("field.place"),
       kind: "select",
       required: true,
-      options: asOptions(namespaces.map(({ id }) => id)),
+      options: namespaces.map(placeOption),
     },
     ...more,
     {

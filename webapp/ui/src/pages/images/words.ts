@@ -1,6 +1,6 @@
 /** Texts that are the same in every language, and the arithmetic of forms. */
 
-import type { ImageRow, ScheduleRow } from "./data";
+import type { ImageRow, NamespaceRow, ScheduleRow } from "./data";
 
 const PLATFORMS = {
   kubernetes: "Kubernetes",
@@ -28,6 +28,11 @@ export function isOwned({ restrictions }: Pick<ImageRow, "restrictions">): boole
 /** The id of an image's namespace. A slash within a name is percent-encoded in ids. */
 export function namespaceOf(id: string): string {
   return id.slice(0, id.lastIndexOf("/"));
+}
+
+/** A pool or namespace in a list of choices, by its own name and not by its percent-encoded id. */
+export function placeOption({ id, pool, name }: Pick<NamespaceRow, "id" | "pool" | "name">) {
+  return { value: id, label: name ? `${pool}/${name}` : pool };
 }
 
 /** The metrics' batch call splits its list at commas, and trims it. */
