@@ -17,7 +17,7 @@ Command = tuple[str, dict[str, Any]]
 QUERY_TIMEOUT = 20.0
 OF_THE_MANAGER = (
     *("balancer", "config show", "crash", "device", "fs snap-schedule", "fs subvolume", "nfs"),
-    *("orch", "osd df", "osd perf", "osd pool stats", "pg dump", "pg ls", "pg stat", "rbd task"),
+    *("orch", "osd df", "osd perf", "osd pool stats", "pg dump", "pg ls", "pg stat"),
 )
 """The beginnings of commands that the monitors pass on. They wait while there is no manager."""
 _UNUSABLE = re.compile(

@@ -52,7 +52,9 @@ def _read_or_nothing(view: ClusterView) -> dict[str, str]:
 
 def read(view: ClusterView) -> dict[str, str]:
     """Ask the manager for what `failing` returns. Raises BadReply, and what `view.ask` raises."""
-    tasks = replies.read(view.ask([(COMMAND, {})], TIMEOUT)[0], list[_Task], COMMAND)
+    # By way of a monitor, the manager does not know the caller's caps, and lists no task
+    (reply,) = view.ask([(COMMAND, {"__target__": ["mgr"]})], TIMEOUT)
+    tasks = replies.read(reply, list[_Task], COMMAND)
     return {
         str(Spec(refs.pool_name, refs.pool_namespace, refs.image_id)): task.retry_message
         for task in tasks
