@@ -153,7 +153,7 @@ class PoolContents(msgspec.Struct):
     measurement: Measurement | None = None
     """The last one since the server was started"""
     message: str | None = None
-    """Why there is no breakdown"""
+    """Why the breakdown is missing or old"""
 
 
 class PrintableInput(Input):

@@ -15,7 +15,7 @@ from cthulhu.rados.pools.changes import PoolRequestFactory
 from cthulhu.rados.pools.settings import number
 from cthulhu.rados.pools.sizes import default_rule, min_size
 from cthulhu.resource import ClusterResource, Query
-from cthulhu.storage.usage.pool_contents import contents_of
+from cthulhu.storage.breakdown import contents
 from cthulhu.storage.used_by.reply import used_by
 
 
@@ -35,7 +35,7 @@ class PoolResource(ClusterResource):
         pool = view.osd_map.pool_by_id.get(self.parse_id(identifier))
         if pool is None or name != "contents":
             raise NotFound.of(self.name, identifier)
-        return contents_of(view, pool, query)
+        return contents.with_breakdown(view, pool, query)
 
     def template(self, view: ClusterView) -> PoolRow:
         """What a new pool gets unless the caller says otherwise (`?defaults`)."""

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from datetime import UTC, datetime
 from typing import NamedTuple
 
+from ...base.clock import from_epoch, iso
 from ...cluster.osd_map import Pool
 from ...cluster.view import ClusterView
 from .statistics import PoolStatistics, Statistics
@@ -26,8 +26,8 @@ class Subject:
         return self.statistics.pools[self.pool.id]
 
     @property
-    def measured_at(self) -> datetime:
-        return datetime.fromtimestamp(self.statistics.when, UTC)
+    def measured_at(self) -> str:
+        return iso(from_epoch(self.statistics.when))
 
 
 class Progress(NamedTuple):

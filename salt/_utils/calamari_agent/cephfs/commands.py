@@ -22,6 +22,10 @@ def _content(client: MonClient, arguments: Arguments) -> Any:
     return mount.run(client, "content", arguments["filesystem"], "/")
 
 
+def _with_snapshots(client: MonClient, arguments: Arguments) -> Any:
+    return mount.run(client, "with_snapshots", arguments["filesystem"], "/", seconds=BROWSING_TIME)
+
+
 def _set_quotas(client: MonClient, arguments: Arguments) -> None:
     where = arguments["filesystem"], arguments["path"]
     quotas, inode = arguments["quotas"], arguments.get("inode")
@@ -33,6 +37,7 @@ COMMANDS = commands_of(
     {
         "browse": _browse,
         "content": _content,
+        "with snapshots": _with_snapshots,
         "quota": _set_quotas,
         "fail": removal.fail,
         "rm": removal.remove,

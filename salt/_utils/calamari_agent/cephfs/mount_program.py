@@ -157,6 +157,31 @@ def snapshots(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
     return list(mount.snapshots(path))
 
 
+def with_snapshots(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
+    """Find the directories that have snapshots of their own, as far as `seconds` allow.
+
+    `ceph.dir.rsnaps` counts the snapshots at and below a directory, so most are never opened.
+    """
+    found, waiting, end = [], [path], time.monotonic() + task["seconds"]
+    while waiting and time.monotonic() < end:
+        directory = waiting.pop()
+        try:
+            below = int(mount.attribute(directory, "ceph.dir.rsnaps") or 0)
+            own = [it for it in mount.snapshots(directory) if it[0] != "_"] if below else []
+            if own:
+                size = int(mount.attribute(directory, "ceph.dir.rbytes") or 0)
+                name = directory.decode(errors="replace")
+                found.append({"path": name, "used_bytes": size, "snapshots": own})
+            for entry, is_directory in mount.entries(directory) if below > len(own) else ():
+                if is_directory:
+                    waiting.append(directory.rstrip(b"/") + b"/" + entry)
+                if time.monotonic() > end:
+                    break
+        except (FileNotFoundError, NotADirectoryError):
+            continue  # removed meanwhile
+    return found
+
+
 def count_snapshots(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
     """Counts the snapshots of those `paths` that exist and are reached within `seconds`."""
     found, end = {}, time.monotonic() + task["seconds"]
@@ -210,7 +235,10 @@ def set_quotas(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
 
 _VERBS = {
     verb.__name__: verb
-    for verb in (browse, content, snapshots, count_snapshots, mirror_snapshots, set_quotas)
+    for verb in (
+        *(browse, content, set_quotas),
+        *(snapshots, with_snapshots, count_snapshots, mirror_snapshots),
+    )
 }
 
 

@@ -203,7 +203,7 @@ def _without_type(address: str) -> str:
 
 class Connection:
     def __init__(self, job: Given) -> None:
-        self._rados = rados = ctypes.CDLL("librados.so.2")
+        self.rados = rados = ctypes.CDLL("librados.so.2")
         self.rbd = ctypes.CDLL("librbd.so.1")
         self.rbd.rbd_read.restype = ctypes.c_ssize_t
         rados.rados_get_instance_id.restype = c_uint64
@@ -237,14 +237,14 @@ class Connection:
                 rbd.rbd_close(image)
 
     def open_pool(self, pool_id: int, namespace: str) -> Pool:
-        return Pool(self._rados, self._handle, pool_id, namespace)
+        return Pool(self.rados, self._handle, pool_id, namespace)
 
     def blocklist(self, address: bytes) -> None:
         seconds = c_uint32(BLOCKLIST_SECONDS)
-        checked(self._rados.rados_blocklist_add(self._handle, address, seconds))
+        checked(self.rados.rados_blocklist_add(self._handle, address, seconds))
 
     def close(self) -> None:
-        self._rados.rados_shutdown(self._handle)
+        self.rados.rados_shutdown(self._handle)
 
 
 def main(conf: str, keyring: str) -> None:

@@ -23,7 +23,7 @@ CHANGE_LIMIT_SECONDS = 86400.0
 """A forced promotion rolls back what is half copied, which can take hours."""
 MAX_OUTPUT = 64 << 20
 NAMED_ERRORS = 3
-_WORKER_PARTS = rbd_copy_content, rados_pool, image_header, copy_content, copy_rollback
+WORKER_PARTS = rbd_copy_content, rados_pool, image_header, copy_content, copy_rollback
 
 
 def read(client: MonClient, arguments: Arguments) -> list[Any]:
@@ -87,7 +87,7 @@ def _with_daemons(client: MonClient, images: list[dict[str, Any]]) -> list[dict[
 
 def _in_worker(client: MonClient, job: Arguments, limit: float) -> list[Any]:
     files = client.conf.path, client.credentials.keyring
-    argv = client.tools.script(Path(image_worker.__file__), *files, parts=_WORKER_PARTS)
+    argv = client.tools.script(Path(image_worker.__file__), *files, parts=WORKER_PARTS)
     given = json.dumps(job).encode()
     done = programs.run(argv, given, limit, dies_with_us=True, most=MAX_OUTPUT)
     try:

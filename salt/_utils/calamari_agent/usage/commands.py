@@ -1,13 +1,15 @@
-"""Load across the kinds of storage: the agent's commands. All of them only read."""
+"""Load and space across the kinds of storage: the agent's commands. All of them only read."""
 
 from __future__ import annotations
 
 from ..own_commands import commands_of
-from . import rados_clients, rgw, statistics
+from . import measuring, rados_clients, rgw, statistics
 
 COMMANDS = commands_of(
     "calamari usage",
     {
+        "list_objects": measuring.list_objects,
+        "snapshot_objects": measuring.snapshot_objects,
         "rados_clients": rados_clients.measure,
         "rados_clean_up": rados_clients.clean_up,
         "s3_log": rgw.usage_log,

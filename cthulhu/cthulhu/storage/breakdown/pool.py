@@ -1,0 +1,167 @@
+"""The breakdown of one pool: the claims of the services, fitted to its stored bytes."""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Callable, Sequence
+from math import inf
+from urllib.parse import quote
+
+import gevent
+
+from calamari_api.breakdown import KINDS, BreakdownRow, LargeObject, PoolBreakdown
+from calamari_api.unclean_pgs import StepFix
+
+from ...base.clock import from_epoch, iso
+from ...errors import CalamariError
+from ...unclean.words import counted
+from . import files, images, listing, raw, s3
+from .claims import SLACK, Claim, fitted
+from .subject import Subject
+
+log = logging.getLogger(__name__)
+
+TIMEOUT = 8.0
+"""Seconds for one service. One that is slow holds up no other."""
+KIND_OF_APPLICATION = {"rbd": "rbd", "cephfs": "cephfs", "rgw": "s3"}
+UNSETTLED = "Replicas are missing or moving, and Ceph's own figure is imprecise until that ends."
+
+
+def breakdown_of(subject: Subject) -> PoolBreakdown:
+    """Ask each service for its part. One that fails is judged from the pool's statistics."""
+    pool, figures = subject.pool, subject.figures
+    return PoolBreakdown(
+        id=pool.id,
+        name=pool.name,
+        stored_bytes=figures.stored,
+        breakdown=_rows(subject) if figures.stored else [],
+        raw=raw.of_pool(subject.view.osd_map, pool, figures),
+    )
+
+
+def system_kind(subject: Subject) -> str | None:
+    """Return the service whose metadata fills the whole pool; None for any other pool."""
+    applications = subject.pool.application_metadata.keys()
+    if applications and applications <= {"mgr", "mgr_devicehealth"}:
+        return "mgr"
+    if applications == {"nfs"}:
+        return "nfs"
+    return "cephfs" if applications == {"cephfs"} and files.is_metadata_pool(subject) else None
+
+
+def _rows(subject: Subject) -> list[BreakdownRow]:
+    stored = subject.figures.stored
+    if kind := system_kind(subject):
+        return [_row(subject, kind, stored, "exact", "The pool holds the service's metadata.")]
+    claims = _claims(subject)
+    if subject.figures.clones and all(claim.row.kind != "snapshots" for claim in claims):
+        claims.append(_snapshots(subject))
+    rows = fitted(stored, claims, _rest(subject, claims))
+    if subject.figures.is_unsettled:
+        for row in rows:
+            row.accuracy = "estimate"
+        rows[-1].message = f"{UNSETTLED} {rows[-1].message or ''}".strip()
+    return sorted(filter(_says_something, rows), key=lambda row: KINDS.index(row.kind))
+
+
+def _says_something(row: BreakdownRow) -> bool:
+    return row.bytes > 0 or row.accuracy in ("at_least", "estimate")
+
+
+def _row(subject: Subject, kind: str, size: int, accuracy: str, message: str) -> BreakdownRow:
+    return BreakdownRow(
+        kind=kind, bytes=size, accuracy=accuracy, measured_at=subject.measured_at, message=message
+    )
+
+
+def _claims(subject: Subject) -> list[Claim]:
+    services: dict[str, Callable[[Subject], list[Claim]]] = {
+        "rbd": images.claims,
+        "cephfs": files.claims,
+        "rgw": lambda subject: [Claim.of(row) for row in s3.rows(subject)],
+    }
+    calls = {name: gevent.spawn(_or_why_not, read, subject) for name, read in services.items()}
+    gevent.joinall([*calls.values()], TIMEOUT)
+    by_kind: dict[str, Claim] = {}
+    for application, call in calls.items():
+        found = call.get() if call.ready() else f"There was no answer in {TIMEOUT:g} s"
+        for claim in _unread(subject, application, found) if isinstance(found, str) else found:
+            # In a pool of several services, each would claim all clones
+            by_kind.setdefault(claim.row.kind, claim)
+    return list(by_kind.values())
+
+
+def _or_why_not(read: Callable[[Subject], list[Claim]], subject: Subject) -> list[Claim] | str:
+    try:
+        return read(subject)
+    except CalamariError as error:
+        log.info("The breakdown of pool %s: %s", subject.pool.name, error)
+        return str(error)
+
+
+def _unread(subject: Subject, application: str, why: str) -> list[Claim]:
+    """Return the claim of a service that cannot be read: whatever no other row explains."""
+    if application not in subject.pool.application_metadata:
+        return []
+    included = "the trash, and " if application == "rbd" else ""
+    message = f"This includes {included}objects of other programs, because: {why}"
+    return [Claim(_row(subject, KIND_OF_APPLICATION[application], 0, "", message), spare=inf)]
+
+
+def _snapshots(subject: Subject) -> Claim:
+    """Return the claim of the snapshots from the pool's statistics alone."""
+    figures, pool = subject.figures, subject.pool
+    message = (
+        f"{counted(figures.clones, 'object')} are kept only for snapshots, and are taken to be as "
+        "large as the pool's others. Ceph removes those of deleted snapshots in the background."
+    )
+    row = _row(subject, "snapshots", round(figures.clones * figures.mean_object_size), "", message)
+    row.step = "Delete the snapshots that nobody needs, the oldest first."
+    if pool.pool_snaps:
+        row.largest = [_with_pool_snapshots(subject)]
+    listed = listing.last(subject.view, pool.id)
+    if listed and listed.is_complete and not listed.has_shrunk(subject):
+        heads = sum(listed.sizes.values()) + figures.stored_omap + listed.growth(subject)
+        if heads < figures.stored:
+            row.bytes = figures.stored - heads
+    return Claim(row)
+
+
+def _with_pool_snapshots(subject: Subject) -> LargeObject:
+    pool = subject.pool
+    large = LargeObject(resource="pool", id=str(pool.id), name=pool.name, bytes=None)
+    large.message = f"It has {counted(len(pool.pool_snaps), 'pool snapshot')}."
+    if len(pool.pool_snaps) == 1:
+        name = pool.pool_snaps[0].name
+        path = f"pool/{pool.id}/snapshot/{quote(name, safe='')}"
+        large.fix = StepFix(
+            f"Delete the snapshot {name} of the pool {pool.name}", "DELETE", path, None
+        )
+    return large
+
+
+def _rest(subject: Subject, claims: Sequence[Claim]) -> Claim:
+    """Return the claim of what no service has named."""
+    row = _row(subject, "unexplained", 0, "", "No service names these bytes.")
+    listed = listing.last(subject.view, subject.pool.id)
+    if listed is None:
+        row.step = "Measure the pool, which lists its objects by prefix."
+        return Claim(row)
+    row.measured_at = iso(from_epoch(listed.when))
+    row.largest = listed.largest_unknown()
+    size = sum(map(listed.bytes_of, listed.unknown()))
+    if size <= SLACK:
+        row.message = "The measurement has found no objects of other programs."
+    else:
+        row.message = "These objects belong to no image, file system or bucket."
+        row.step = (
+            "Find out which program has written them, and delete them with that program or with "
+            "`rados`. Calamari cannot tell whether they are needed."
+        )
+    if listed.has_shrunk(subject):
+        row.message += " The pool has shrunk since, so some of the listed ones may be gone."
+        return Claim(row)
+    row.bytes = size
+    if not claims:
+        row.bytes += subject.figures.stored_omap
+    return Claim(row, 0, listed.upper_bound(row.bytes, subject))
