@@ -93,10 +93,11 @@ def _growth(growth: Row) -> str:
 
 def _forecast(forecast: Row) -> str:
     parts = [f"{_signed(forecast['bytes_per_day'])} a day as of {forecast['made_at'][:10]}"]
+    prefix = "first_osd_" if forecast.get("has_first_osd") else ""
     for level in ("nearfull", "full"):
-        when = forecast[f"{level}_at"]
+        when = forecast[f"{prefix}{level}_at"]
         parts.append(f"{level} on {when[:10]}" if when else f"not {level} within ten years")
-    return ", ".join(parts)
+    return ", ".join(parts) + (" (the first OSD)" if prefix else " (the mean of the OSDs)")
 
 
 def _activity(row: Row) -> str:

@@ -129,8 +129,24 @@ def _df(cluster: SimulatedCluster, _arguments: Arguments) -> dict[str, Any]:
     }
 
 
+def _osd_df(cluster: SimulatedCluster, _arguments: Arguments) -> dict[str, Any]:
+    size = maps.OSD_BYTES // 1024
+    usage = {"kb": size, "kb_used": 0, "kb_avail": size, "pgs": 0}
+    osds = [osd["osd"] for osd in maps.osd_dump(cluster)["osds"]]
+    return {"nodes": [{"id": osd, "name": f"osd.{osd}", **usage} for osd in osds]}
+
+
 def _pools(cluster: SimulatedCluster, _arguments: Arguments) -> list[dict[str, Any]]:
     return [{"poolnum": pool.id, "poolname": pool.name} for pool in cluster.pools.values()]
+
+
+def _pg_dump(cluster: SimulatedCluster, arguments: Arguments) -> dict[str, Any]:
+    if arguments.get("dumpcontents") != ["pools"]:
+        return {"pg_stats": maps.pg_rows(cluster)}
+    counts = {"num_objects": 0, "num_object_clones": 0}
+    return {
+        "pool_stats": [{"poolid": pool.id, "stat_sum": counts} for pool in cluster.pools.values()]
+    }
 
 
 def _pg_stat(cluster: SimulatedCluster, _arguments: Arguments) -> dict[str, Any]:
@@ -183,6 +199,7 @@ _COMMANDS: dict[str, Callable[[SimulatedCluster, Arguments], Any]] = {
     "df": _df,
     "rbd task list": lambda _cluster, _arguments: [],
     "osd lspools": _pools,
+    "osd df": _osd_df,
     "osd dump": lambda cluster, _: maps.osd_dump(cluster),
     "osd tree": lambda cluster, _: maps.osd_tree(cluster),
     "osd metadata": lambda cluster, _: maps.osd_metadata(cluster),
@@ -206,5 +223,5 @@ _COMMANDS: dict[str, Callable[[SimulatedCluster, Arguments], Any]] = {
     "calamari cephx ls": _cephx_users,
     cephx_sessions.COMMAND: lambda _cluster, given: {name: [] for name in given["monitors"]},
     checks.LIVE_STATE: _live_state,
-    "pg dump": lambda cluster, _: {"pg_stats": maps.pg_rows(cluster)},
+    "pg dump": _pg_dump,
 }

@@ -35,7 +35,7 @@ class AlertRuleRow(msgspec.Struct):
     """The kind of object that the rule watches"""
     measure: str
     """A measure of the scope as listed by `metrics`, such as `fill` or `latency` for `osd`. For
-    `subvolume`, `bucket` and `s3_user`: `quota_fill` or `days_until_full`; for `bucket` also
+    `pool`, `subvolume`, `bucket` and `s3_user`: `quota_fill` or `days_until_full`; for `bucket` also
     `objects_per_shard`. For `rbd_image`: `mirror_overdue`. For `wait`: `stalled`. For `cluster`
     also `days_until_unsafe`, `without_contact`, `reservation_overdue`, `unsafe_grants`,
     `diverged_images` and `uncopied_images`. For `finding`: `severity`, from 1 for INFO to 3 for

@@ -7,6 +7,7 @@ import msgspec
 from calamari_api.declaration import Resource
 from calamari_api.formats import Time
 from calamari_api.scopes import Scope
+from calamari_api.space_left import SpaceLeft
 from calamari_api.verdict import Verdict
 
 
@@ -50,6 +51,8 @@ class CapacityRow(msgspec.Struct, kw_only=True):
     years away, or with less than an hour of history"""
     warnings: list[str]
     """What the figures leave out, and why"""
+    space_left: SpaceLeft | None = None
+    """As in `df`"""
 
 
 RESOURCE = Resource(

@@ -6,6 +6,7 @@ import msgspec
 
 from calamari_api.declaration import Resource
 from calamari_api.scopes import Scope
+from calamari_api.space_left import SpaceLeft
 
 
 class Space(msgspec.Struct):
@@ -30,9 +31,9 @@ class PoolSpace(msgspec.Struct):
     bytes_used: int = 0
     """Including all replicas"""
     percent_used: float = 0.0
-    """0 to 1"""
+    """0 to 1, whatever the quota"""
     max_avail: int = 0
-    """Bytes that can still be written"""
+    """Bytes that can still be written, whatever the quota"""
     quota_objects: int = 0
     """Maximum number of objects; 0 means no quota"""
     quota_bytes: int = 0
@@ -54,6 +55,14 @@ class DfPoolRow(msgspec.Struct):
     id: int
     name: str
     stats: PoolSpace
+    """As Ceph reports them"""
+    available_bytes: int = 0
+    """What can still be written if no other pool grows: `max_avail`, or the rest of its quota if
+    that is less"""
+    fill: float = 0.0
+    """`percent_used`, or `quota_fill` if that is higher"""
+    quota_fill: float | None = None
+    """The used share of the fuller quota; it can exceed 1. null: it has no quota"""
 
 
 class DfRow(msgspec.Struct):
@@ -65,6 +74,8 @@ class DfRow(msgspec.Struct):
     """The fill at which an OSD is nearfull, 0 to 1; null: there is no OSD map yet"""
     full_ratio: float | None = None
     """The fill at which an OSD refuses writes, 0 to 1; null: there is no OSD map yet"""
+    space_left: SpaceLeft | None = None
+    """What can still be written, and what limits it"""
 
 
 RESOURCE = Resource(

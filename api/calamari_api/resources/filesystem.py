@@ -58,7 +58,7 @@ class FilesystemRow(msgspec.Struct):
     used_bytes: int | None = None
     """Bytes in its data pools, including snapshots but not replicas; null: not known"""
     available_bytes: int | None = None
-    """Free bytes in its default data pool; null: not known"""
+    """Free bytes in its default data pool, within that pool's quota; null: not known"""
     clients: int | None = None
     """The number of clients that have it mounted; null: an MDS does not answer"""
 

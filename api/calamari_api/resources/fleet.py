@@ -12,6 +12,7 @@ from calamari_api.formats import Time, one_of
 from calamari_api.inputs import at_most
 from calamari_api.resources import capacity, finding, incident, movement, problem, work
 from calamari_api.scopes import Scope
+from calamari_api.space_left import SpaceLeft
 from calamari_api.unclean_pgs import StepFix, UncleanPgs
 from calamari_api.verdict import Verdict
 
@@ -162,6 +163,8 @@ class FleetRow(msgspec.Struct, kw_only=True):
     """Whether it survives the loss of a host. These four fields are those of `capacity`"""
     analysed_at: Time | None
     """When they were calculated"""
+    space_left: SpaceLeft | None = None
+    """As in `df`"""
 
 
 _PARTS = capacity.RESOURCE, finding.RESOURCE, incident.RESOURCE, movement.RESOURCE, work.RESOURCE

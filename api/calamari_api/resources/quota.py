@@ -11,13 +11,13 @@ from calamari_api.formats import Time, one_of
 from calamari_api.scopes import Scope
 from calamari_api.verdict import Verdict
 
-KINDS = ("bucket", "s3_user", "subvolume")
+KINDS = ("bucket", "pool", "s3_user", "subvolume")
 """In the order of the rows' ids."""
 FORECASTS = ("full", "growing", "not_growing", "not_enough_history", "unknown")
 
 
 class QuotaRow(msgspec.Struct, gc=False):
-    """A subvolume, bucket or S3 user that has a quota."""
+    """A pool, subvolume, bucket or S3 user that has a quota."""
 
     id: str
     """`<kind>/<object>`"""
@@ -47,13 +47,15 @@ class QuotaRow(msgspec.Struct, gc=False):
     """The sample is overdue, and neither raises nor clears an alert"""
     verdict: Verdict
     """Whether it is below its quotas"""
+    name: str = ""
+    """The name of a pool; otherwise the same as `object`"""
 
 
 RESOURCE = Resource(
     name="quota",
     scope=Scope.CLUSTER,
-    combines=(Scope.CEPHFS, Scope.S3),
-    help="Subvolumes, buckets and S3 users that have a quota, with the days until it is full.",
+    combines=(Scope.CEPHFS, Scope.POOL, Scope.S3),
+    help="Pools, subvolumes, buckets and S3 users with a quota, and the days until it is full.",
     row=QuotaRow,
     in_cluster=True,
     list_only=True,

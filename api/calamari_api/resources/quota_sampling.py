@@ -32,8 +32,8 @@ class QuotaSamplingRow(msgspec.Struct):
 RESOURCE = Resource(
     name="quota_sampling",
     scope=Scope.CLUSTER,
-    combines=(Scope.CEPHFS, Scope.S3),
-    help="Whether `quota` lists all subvolumes, buckets and S3 users, and if not, why.",
+    combines=(Scope.CEPHFS, Scope.POOL, Scope.S3),
+    help="Whether `quota` lists all pools, subvolumes, buckets and S3 users, and if not, why.",
     row=QuotaSamplingRow,
     in_cluster=True,
     list_only=True,

@@ -37,6 +37,12 @@ class ReportForecast(msgspec.Struct, kw_only=True):
     """When the cluster as a whole reaches nearfull_ratio. Null: not within ten years"""
     full_at: Time | None
     """The same for full_ratio"""
+    has_first_osd: bool = False
+    """Whether the usage of each OSD was known, and with it the next two fields"""
+    first_osd_nearfull_at: Time | None = None
+    """When the first OSD reaches nearfull_ratio, and Ceph warns. Null: not within ten years"""
+    first_osd_full_at: Time | None = None
+    """When it reaches full_ratio, and Ceph refuses writes"""
 
 
 class ReportActivity(msgspec.Struct, kw_only=True):

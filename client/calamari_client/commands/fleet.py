@@ -8,7 +8,7 @@ from typing import Any
 
 from ..errors import CommandError
 from ..sizes import rounded
-from . import judging
+from . import judging, space_left
 from .arguments import argument, local
 from .calls import Calls, noun
 from .command import command, perform
@@ -114,6 +114,7 @@ COLUMNS = fields(
     safe_until=lambda row: (row["safe_reached_at"] or "")[:10],
     survives_a_host=lambda row: SURVIVES[row["host_verdict"]["state"]],
     labels=labels_text,
+    writable=lambda row: space_left.writable(row.get("space_left")),
 )
 
 

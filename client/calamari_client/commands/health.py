@@ -8,7 +8,7 @@ from typing import Any
 
 from ..errors import ApiError
 from ..sizes import rounded
-from . import fleet, judging, saved_report
+from . import fleet, judging, saved_report, space_left
 from .calls import Calls
 from .output import Row, cell, printable, tell, verdict_text
 
@@ -54,6 +54,9 @@ def status(options: argparse.Namespace, calls: Calls) -> Any:
         verdict = verdict_of(ceph.get("verdict"), ceph["health"]["status"], reply.stale)
     calls.status = judging.conclude(options, verdict)
     overview = _overview(calls, row["id"])
+    # The fleet waits for no cluster, so its figures may be some minutes old
+    if overview and ceph and (usage := calls.read_if_quick("df")) and "space_left" in usage:
+        overview = {**overview, "space_left": usage["space_left"]}
     ending = [("Data", data), *(("Note", each) for each in notes(row))]
     _print_status(f"{row['display_name']} ({row['id']})", verdict, ceph, overview, ending)
     return {"verdict": verdict, "cluster": row, "status": ceph, "overview": overview}
@@ -80,10 +83,16 @@ def _print_status(
         *(_overview_lines(overview) if overview else ()),
         ("Health", ceph["health"]["status"] if ceph and is_known else verdict_text(health)),
         *(_summary(ceph) if ceph else ()),
+        *_space_lines(overview),
         *ending,
     ]
     for label, text in lines:
         print(f"{label:<10}{printable(text)}")
+
+
+def _space_lines(overview: Row | None) -> Iterator[tuple[str, str]]:
+    for number, line in enumerate(space_left.lines((overview or {}).get("space_left"))):
+        yield "" if number else "Space", line
 
 
 def _overview(calls: Calls, fsid: str) -> Row | None:

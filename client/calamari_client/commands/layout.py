@@ -10,7 +10,7 @@ from typing import Any
 
 from ..errors import CommandError
 from . import arguments as given
-from . import judging
+from . import judging, space_left
 from .arguments import argument, local
 from .calls import Calls, host_name
 from .command import ACCEPT_RISK, Command, command, perform, setting
@@ -114,12 +114,12 @@ def pool_list(options: argparse.Namespace, calls: Calls) -> Any:
     @cache
     def stats() -> dict[int, Row]:
         usage = calls.read_if_quick("df")
-        return {pool["id"]: pool["stats"] for pool in usage["pools"]} if usage else {}
+        return {pool["id"]: _pool_usage(pool) for pool in usage["pools"]} if usage else {}
 
     def of(name: str) -> Callable[[Row], object]:
         return lambda row: cell("bytes", stats().get(row["id"], {}).get(name))
 
-    usage = fields(stored=of("stored"), available=of("max_avail"))
+    usage = fields(stored=of("stored"), available=of("available_bytes"))
     return perform(options, calls, {**options.shared.columns, **usage})
 
 
@@ -143,9 +143,17 @@ def df(options: argparse.Namespace, calls: Calls) -> Any:
     print_rows([{"class": name, **row} for name, row in spaces.items()], columns)
     print()
     columns = fields("pool", "objects", stored=_bytes("stored"), used="bytes_used")
-    columns = {**columns, "AVAILABLE": _bytes("max_avail")}
-    print_rows([{"pool": row["name"], **row["stats"]} for row in reply.data["pools"]], columns)
+    columns = {**columns, "AVAILABLE": _bytes("available_bytes")}
+    print_rows([_pool_usage(row) for row in reply.data["pools"]], columns)
+    if lines := [*space_left.lines(reply.data.get("space_left"))]:
+        print("", printable(f"Space: {'; '.join(lines)}"), sep="\n")
     return reply.data
+
+
+def _pool_usage(row: Row) -> Row:
+    """Return a pool of `df` as one row. An older server has only Ceph's figure, without the quota."""
+    available = row.get("available_bytes", row["stats"]["max_avail"])
+    return {"pool": row["name"], **row["stats"], "available_bytes": available}
 
 
 def _bytes(field: str) -> Any:
@@ -235,6 +243,10 @@ SUBJECTS = (
         command("unset", "delete", argument(
             "FLAG", "id", help="The flag's id, such as noout or noout.host.node1", nargs="+"))]),
     Subject("flag osd-map", "osd_config"),
+    Subject("full-ratio", "raised_ratio", id=False, help="Raise the full ratio for a while, to delete data", commands=[
+        command("show", "list", columns=fields("ratio", "before", "state", "set_by", "expires_at", "reason")),
+        command("raise", "create"),
+        command("restore", "delete", fixed={"id": "full"})]),
     Subject("option", "config_option", help="Ceph's configuration options", commands=[
         command("list", "list", columns=OPTIONS),
         command("get", "list", argument("NAME", "name__eq", help="The name of the option"),

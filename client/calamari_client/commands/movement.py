@@ -8,6 +8,7 @@ from contextlib import suppress
 from typing import Any
 
 from ..errors import CommandError
+from . import space_left
 from .arguments import argument, number
 from .calls import Calls
 from .command import command, perform
@@ -123,11 +124,31 @@ def _plan(options: argparse.Namespace, calls: Calls) -> Row:
     return plan
 
 
+NOT_IN_CAPACITY = "warnings", "balancing", "space_left"
+MEANINGS = {
+    "stored_bytes": "in all, without replicas",
+    "usable_bytes": "more, until the first OSD is full",
+    "imbalance_bytes": "more, after balancing",
+    "safe_bytes": "in all, with room to heal after a loss",
+}
+
+
 def _capacity(options: argparse.Namespace, calls: Calls) -> Row:
     reply = calls.send("capacity", "list")
     calls.warn_if_stale(reply)
     row: Row = reply.data
-    _print(row, calls, "balancing")
+    if lines := [*space_left.lines(row.get("space_left"))]:
+        tell(f"Space: {'; '.join(lines)}")
+    # Scripts read these lines, so the names and the figures stay, and the meaning follows them
+    explained = {
+        name: f"{_cell(row, name)} ({meaning})"
+        for name, meaning in MEANINGS.items()
+        if row.get(name) is not None
+    }
+    shown = {name: _cell(row, name) for name in row if name not in NOT_IN_CAPACITY}
+    print_value(shown | explained)
+    for warning in row["warnings"]:
+        calls.warn(warning)
     if row["imbalance_bytes"]:
         tell(f"`movement balance` would move {cell('bytes', row['balancing'][-1]['moved_bytes'])}")
     return row

@@ -38,6 +38,7 @@ from .map_writer import MapWriter
 from .queries import QueryClient
 from .s3_gateways import S3Gateways
 from .servers import OsdPlaces, ServerMonitor
+from .space_watch import SpaceWatch
 from .statistics import Statistics
 from .summaries import summary_of
 from .sync_objects import ORDERED, BadSyncObject, SyncObject, SyncObjects, SyncType, Version
@@ -112,6 +113,9 @@ class ClusterMonitor:
         self._late = False
         self._was_stale = False
         self.view.why_stale = self.why_stale
+        space_watch = self.view.state(SpaceWatch)
+        space_watch.whisper_path = config.whisper_path
+        space_watch.pgmap = lambda: self.statistics.pgmap
         self.view.unusable_replies.on_change = lambda _: self._publish_contact(always=True)
         self._derived = DerivedState.of(self.view, self.client_io, self.read_only)
 

@@ -26,13 +26,14 @@ from ..checkup.checkups import Checkups
 from ..cluster.health_verdict import health_verdict
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.releases import note_on
+from ..cluster.space_watch import SpaceWatch
 from ..cluster.sync_objects import SyncType
 from ..connections.keeper import ConnectionKeeper
 from ..incidents.incidents import Incidents
 from ..monitoring.alerts.measures import FINDING, READINESS, WITHOUT_CONTACT
 from ..monitoring.alerts.messages import measure_of
 from ..monitoring.alerts.watch import AlertWatch
-from ..monitoring.notifications.problem import Problem
+from ..monitoring.notifications.problem import Impact, Problem
 from ..monitoring.notifications.silences import Silences
 from ..movement.surveys import Surveys
 from ..persistence.alerts import Alert, Rule
@@ -45,6 +46,8 @@ from . import concerns, notes, repeats
 from .labels import Labels
 
 MOST_WORK = 10
+SPACE_PAUSE = 10.0
+"""Seconds between two readings of a cluster's space while it changes and somebody looks."""
 OF_THE_VERSION = "release_", "mixed_versions", "unfinished_upgrade"
 """The beginnings of the names of such checks."""
 
@@ -120,6 +123,8 @@ class Fleet:
             else self.surveys.last_known(view)
         )
         analysis = None if isinstance(survey, str) else survey.capacity
+        space = view.state(SpaceWatch)
+        space.refresh_if_due(view, SPACE_PAUSE, for_reader=True)
         return FleetRow(
             id=cluster.fsid,
             name=cluster.name,
@@ -147,6 +152,7 @@ class Fleet:
             safe_reached_at=analysis.safe_reached_at if analysis else None,
             host_verdict=analysis.host_verdict if analysis else Verdict.unknown(str(survey)),
             analysed_at=analysis.when if analysis else None,
+            space_left=space.last_known(view),
         )
 
     def _own_alerts(
@@ -183,7 +189,10 @@ class Fleet:
         for problem in problems:
             if not problem.is_present and problem.checks and problem.checks <= muted:
                 continue  # it is not over, and the muted check has its own row
-            if problem.subjects.isdisjoint(stated) or not problem.subjects.isdisjoint(own):
+            # The alert of a pool's quota can be a part of the problem that Ceph reports
+            is_of_ceph = bool(problem.checks) or problem.impact is Impact.BLOCKED
+            is_own = is_of_ceph or not problem.subjects.isdisjoint(own)
+            if is_own or problem.subjects.isdisjoint(stated):
                 silence = self.silences.of_problem(problem, self.labels.of(fsid))
                 yield replace(problem.readable(hidden), silence=silence.id if silence else None)
         yield from other_checks

@@ -35,6 +35,8 @@ _CHECK_OF_FINDING = {
 _CHECKS_OF_MEASURE = {
     ("osd", "fill"): {"OSD_NEARFULL", "OSD_BACKFILLFULL", "OSD_FULL"},
     ("pool", "fill"): {"POOL_NEARFULL", "POOL_BACKFILLFULL", "POOL_FULL", "POOL_NEAR_FULL"},
+    ("pool", "quota_fill"): {"POOL_FULL", "POOL_NEAR_FULL"},
+    ("pool", "days_until_full"): {"POOL_FULL", "POOL_NEAR_FULL"},
     ("osd", "latency"): {"SLOW_OPS", "BLUESTORE_SLOW_OP_ALERT"},
 }
 

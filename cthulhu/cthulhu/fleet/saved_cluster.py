@@ -16,13 +16,14 @@ from msgspec.structs import replace
 
 from calamari_api.resources.finding import FindingRow
 from calamari_api.resources.fleet import FleetRow
+from calamari_api.space_left import SpaceLeft
 from calamari_api.verdict import Verdict
 
 from ..checkup import catalogue
 from ..checkup.check import Facts, Unknown, by_severity
 from ..checkup.facts import Versions
 from ..checkup.report import facts_of
-from ..cluster import saved_report
+from ..cluster import saved_report, space_left
 from ..cluster.health_verdict import health_verdict
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.placement import Located
@@ -50,6 +51,7 @@ LIMITS = (
     "the clients' I/O and latency, or the OSDs of each PG"
 )
 NO_CAPACITY = "A report has neither the fill of each OSD nor the OSDs of each PG"
+NO_FILL = "A report lacks the fill of each OSD"
 PERIOD = 86400
 """Seconds between heartbeats. The report must not become stale while it is being judged."""
 
@@ -175,7 +177,15 @@ def _row(
         safe_reached_at=None,
         host_verdict=Verdict.unknown(NO_CAPACITY),
         analysed_at=None,
+        space_left=_space_left(cluster),
     )
+
+
+def _space_left(cluster: ClusterMonitor) -> SpaceLeft | None:
+    """Return what the OSD map tells: the OSDs that are nearfull or full, and the reached quotas."""
+    if not cluster.sync_objects.peek(SyncType.OSD_MAP):
+        return None
+    return space_left.judge(cluster.view.osd_map, space_left.Figures(), NO_FILL)
 
 
 def _status(cluster: ClusterMonitor, report: SavedReport) -> dict[str, Any]:

@@ -10,7 +10,7 @@ from statistics import StatisticsError, correlation, linear_regression
 from typing import Final
 
 from .names import component
-from .readings import Point, read_points
+from .readings import Point, StoreUnavailable, read_points
 
 MAX_HISTORY: Final = 90 * 86400
 MIN_HISTORY: Final = 3600
@@ -30,6 +30,14 @@ class Line:
     slope: float
     at_end: float
     fit: float
+
+
+@dataclass(frozen=True)
+class Trend:
+    """A line that is good for a forecast, and the seconds of history behind it."""
+
+    line: Line
+    seconds: int
 
 
 def fitted(points: Sequence[Point]) -> Line | None:
@@ -59,9 +67,33 @@ def days_until(target: float, line: Line) -> float | None:
     return round(days, 1) if days <= MAX_DAYS else None
 
 
-def usage_history(root: Path, fsid: str) -> list[Point]:
+def days_until_osd(ratio: float, fill: float, used: float, line: Line) -> float | None:
+    """Days until an OSD with this fill reaches `ratio`, as for `days_until`.
+
+    `line` is the raw usage of a set of OSDs that now use `used` bytes. The OSD keeps its share.
+    """
+    if fill >= ratio:
+        return 0.0
+    days = days_until(used * ratio / fill, Line(line.slope, used, line.fit)) if fill else None
+    return None if days is None else max(days, 0.01)  # 0 would say that it is there
+
+
+def trend(root: Path, fsid: str, device_class: str = "") -> Trend | None:
+    """Return the growth of the raw usage. None without an hour of metrics from the last day on."""
+    try:
+        points = usage_history(root, fsid, device_class)
+    except StoreUnavailable:
+        return None
+    if reach(points) < MIN_HISTORY or time.time() - points[-1][0] > DAY:
+        return None
+    line = fitted(points)
+    return Trend(line, reach(points)) if line else None
+
+
+def usage_history(root: Path, fsid: str, device_class: str = "") -> list[Point]:
     """Raw bytes used, as far back as there are points. Raises StoreUnavailable."""
-    name = f"ceph.cluster.{component(fsid)}.df.total_used_raw_bytes"
+    part = f"df.class.{component(device_class)}" if device_class else "df"
+    name = f"ceph.cluster.{component(fsid)}.{part}.total_used_raw_bytes"
     best: list[Point] = []
     for span in SPANS:
         points = read_points(root, name, span, int(time.time()))

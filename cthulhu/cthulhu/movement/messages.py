@@ -70,6 +70,8 @@ class Surveyed(msgspec.Struct):
     domains: list[FailureDomainRow]
     doubt: str = ""
     """Why the safe capacity cannot be calculated."""
+    shares: dict[int, tuple[float, int | None]] = {}
+    """By OSD, as in `cluster.space_left.Share`. Empty while too little is stored to tell."""
 
 
 class Evaluation(msgspec.Struct):

@@ -18,6 +18,8 @@ from ..base.hooks import Hooks
 from ..cluster.command_output import noting_unusable
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.single_flight import SingleFlight
+from ..cluster.space_left import Share
+from ..cluster.space_watch import SpaceWatch
 from ..cluster.sync_objects import SyncType
 from ..cluster.view import ClusterView
 from ..config import Config
@@ -37,6 +39,8 @@ WHILE_OUTDATED = 15.0
 """Seconds until the next survey, if the last one has failed or a reader has found it outdated."""
 DUTY = 10
 """Readers of a big cluster get a survey until it is this many times as old as it took."""
+NEW_DATA = 0.1
+"""The share by which the stored data must change for a reader to get a new survey."""
 MAP_HAS_CHANGED = "The OSD map has changed since the analysis"
 
 
@@ -71,6 +75,8 @@ class Latest:
     """Another one calls for a new survey, because upmaps may have changed how full the OSDs are."""
     placement: int | None = None
     """The OSD map's `placement_hash`. The verdicts stand as long as that is the same."""
+    stored: int | None = None
+    """The bytes of data in `ceph status` at that time."""
     tried: float = field(default_factory=time.time)
     wanted_at: float = 0.0
     """When `last_known` has last asked for one."""
@@ -123,7 +129,8 @@ class Surveys:
         latest, doubt = view.state(Latest), _doubt(view)
         pause = max(FOR_READERS, DUTY * latest.cost)
         has_moved = latest.placement != _placement(view)
-        if has_moved and not doubt and time.time() - latest.wanted_at > pause:
+        is_wanted = has_moved or _has_other_shares(view, latest)
+        if is_wanted and not doubt and time.time() - latest.wanted_at > pause:
             latest.wanted_at = time.time()
             gevent.spawn(self._in_background, view)
         elif has_moved and latest.found is not None:
@@ -147,6 +154,7 @@ class Surveys:
     def _tick(self) -> None:
         for cluster in self._clusters():
             view, latest = cluster.view, cluster.view.state(Latest)
+            view.state(SpaceWatch).refresh_if_due(view, AFTER_CHANGE)
             is_same = latest.found is not None and latest.epoch == view.version(SyncType.OSD_MAP)
             wait = FOR_ALERTS if is_same else AFTER_CHANGE
             if latest.days_until_unsafe == 0:  # its alert should end soon after room is made
@@ -176,7 +184,9 @@ class Surveys:
                     found = calculator.calculate(view, Survey(), ledger, Surveyed)
             except CalamariError as error:
                 latest.failure = error.detail
+                view.state(SpaceWatch).take_shares({})
                 raise
+        view.state(SpaceWatch).take_shares({osd: Share(*it) for osd, it in found.shares.items()})
         capacity = found.capacity
         line = gevent.get_hub().threadpool.apply(self._growth, (view.fsid,))
         days = None
@@ -199,7 +209,10 @@ class Surveys:
             time.time() - began,
             epoch,
         )
-        latest.placement = placement
+        latest.placement, latest.stored = (
+            placement,
+            view.state(SpaceWatch).pgmap().get("data_bytes"),
+        )
         view.announce(RESOURCES if was_known else ["fleet"])
 
     def _growth(self, fsid: str) -> growth.Line | None:
@@ -213,6 +226,15 @@ class Surveys:
 
 def _placement(view: ClusterView) -> int | None:
     return view.osd_map.placement_hash if view.sync_objects.peek(SyncType.OSD_MAP) else None
+
+
+def _has_other_shares(view: ClusterView, latest: Latest) -> bool:
+    """Return whether the OSDs' shares in the growth may be outdated: data moves, or much is new."""
+    watch = view.state(SpaceWatch)
+    stored, before = watch.pgmap().get("data_bytes"), latest.stored
+    if stored is not None and before is not None and abs(stored - before) > NEW_DATA * before:
+        return True
+    return any(share.used_after_moves is not None for share in watch.figures.shares.values())
 
 
 def _doubt(view: ClusterView) -> str:
@@ -230,4 +252,4 @@ def _outdated(found: Surveyed, why: str) -> Surveyed:
     domains = [
         msgspec.structs.replace(row, verdict=row.verdict.outdated(why)) for row in found.domains
     ]
-    return Surveyed(capacity, domains, found.doubt)
+    return msgspec.structs.replace(found, capacity=capacity, domains=domains)

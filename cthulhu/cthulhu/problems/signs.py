@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from msgspec.structs import replace
 
@@ -11,6 +11,7 @@ from calamari_api.resources.work import Kind, State
 
 from ..cluster.client_io import GRACE
 from ..cluster.service_io import FILE_SYSTEM, OBJECT_STORE
+from ..cluster.space import has_reached_quota
 from ..cluster.sync_objects import SyncType
 from ..errors import listed
 from ..events.event import Severity
@@ -48,18 +49,19 @@ def cluster_signs(
     pg_signs += unclean.signs(pgs.lacking[DEGRADED] | pgs.lacking[INACTIVE])
     covered = {code for sign in (*outages, *pg_signs) for code in sign.checks}
     stuck_work = [*_work_signs(look, outages)]
+    of_checks, blocked = [*check_signs(look, causes, covered)], [*_blocked_signs(look)]
     repeating = repeating_findings(pg_signs, look.view)
     firing = [(rule, alert) for rule, alert in firing if not alert.object.startswith(repeating)]
     return [
         *_unusable_reply_signs(look),
         *outages,
         *pg_signs,
-        *check_signs(look, causes, covered),
-        *_blocked_signs(look),
+        *of_checks,
+        *blocked,
         *_blocked_service_signs(look, causes, outages),
         *(_latency_sign(look, causes, osd, text) for osd, text in slowness),
         *stuck_work,
-        *_alert_signs(look, firing, stuck_work),
+        *_alert_signs(look, firing, stuck_work, _quota_signs(look, [*of_checks, *blocked])),
     ]
 
 
@@ -192,8 +194,23 @@ def _breaks_grant(look: Look, outage: Problem, work: Work) -> bool:
     return kind == "mon" and any(daemon.startswith("mon.") for daemon in work.acts_on.daemons)
 
 
+def _quota_signs(look: Look, signs: Sequence[Problem]) -> dict[str, Problem]:
+    """Return the sign with which Ceph itself tells of a pool's quota, by the id of the pool."""
+    found = {}
+    for sign in signs:
+        is_near = "POOL_NEAR_FULL" in sign.checks
+        for name in sign.objects.pools if is_near or sign.name == _BLOCKED["quota"] else ():
+            pool = look.view.osd_map.pool_by_name.get(name)
+            if pool and (is_near or has_reached_quota(pool)):
+                found[str(pool.id)] = sign
+    return found
+
+
 def _alert_signs(
-    look: Look, firing: Iterable[tuple[Rule, Alert]], stuck_work: Sequence[Problem]
+    look: Look,
+    firing: Iterable[tuple[Rule, Alert]],
+    stuck_work: Sequence[Problem],
+    of_quotas: Mapping[str, Problem],
 ) -> Iterator[Problem]:
     by_rule = defaultdict[Rule, list[Alert]](list)
     for rule, alert in firing:
@@ -211,6 +228,8 @@ def _alert_signs(
             if reservations and measure in (measures.UNSAFE_GRANTS, measures.RESERVATION_OVERDUE):
                 same = reservations[0]
                 sign = replace(sign, name=same.name, objects=same.objects, causes=same.causes)
+            if measure in measures.OF_POOL_QUOTAS and (check := of_quotas.get(alert.object)):
+                sign = replace(sign, name=check.name, objects=check.objects, since=check.since)
             yield sign
 
 

@@ -11,6 +11,7 @@ from calamari_api.resources.recovery_plan import ReadinessCheck
 from calamari_api.verdict import Verdict
 
 from ..cluster.pg_reports import why_figures_are_missing
+from ..cluster.space import available
 from ..errors import CalamariError, ClusterUnavailable, listed
 from ..storage.cephfs.pools import Space, space
 from ..storage.cephx import users
@@ -176,9 +177,7 @@ def _of_space(half: Half) -> Finding:
     usage: Space | None = cached.value.get(pool.id)
     if usage is None or cached.stale:
         return Finding(Verdict.unknown(f"The free space of {site.name} is not known"))
-    free = usage.max_avail
-    if pool.quota_max_bytes:
-        free = min(free, max(0, pool.quota_max_bytes - usage.stored))
+    free = available(pool, usage.max_avail, usage.stored, usage.objects)
     # Without an object map, only the size of an image is known
     needed = sum(image.size if image.used is None else image.used for image in coming)
     if needed <= free:

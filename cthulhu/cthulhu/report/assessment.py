@@ -15,6 +15,7 @@ from ..base.clock import from_epoch, iso
 from ..checkup.check import SEVERITIES
 from ..checkup.checkups import Checkups
 from ..cluster.monitor import ClusterMonitor
+from ..cluster.space_watch import SpaceWatch
 from ..cluster.sync_objects import SyncType
 from ..metrics import growth
 from ..metrics.readings import StoreUnavailable
@@ -97,13 +98,20 @@ class Assessments:
             return None
         made_at = points[-1][0]
 
-        def reached_at(ratio: float) -> str | None:
-            days = growth.days_until(ratio * total, line)
+        def after(days: float | None) -> str | None:
             return None if days is None else iso(from_epoch(made_at + days * growth.DAY))
 
+        def reached_at(ratio: float) -> str | None:
+            return after(growth.days_until(ratio * total, line))
+
+        left = cluster.view.state(SpaceWatch).last_known(cluster.view)
+        is_known = left.bytes_per_day is not None and not left.stale
         return ReportForecast(
             made_at=iso(from_epoch(made_at)),
             bytes_per_day=round(line.slope * growth.DAY),
             nearfull_at=reached_at(cluster.view.osd_map.nearfull_ratio),
             full_at=reached_at(cluster.view.osd_map.full_ratio),
+            has_first_osd=is_known,
+            first_osd_nearfull_at=after(left.days_to_nearfull) if is_known else None,
+            first_osd_full_at=after(left.days_to_full) if is_known else None,
         )

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import msgspec
+
 from calamari_api.resources.df import DfRow
-from cthulhu.cluster.space import read_df
-from cthulhu.cluster.sync_objects import SyncType
+from cthulhu.cluster.space_watch import SpaceWatch
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import ClusterResource
 
@@ -15,12 +16,13 @@ class DfResource(ClusterResource):
     from_osd_reports = True
 
     def rows(self, view: ClusterView) -> DfRow:
-        row = read_df(view, detail="detail")
-        if view.sync_objects.peek(SyncType.OSD_MAP):
-            # Ceph keeps them as 32-bit floats
-            row.nearfull_ratio = round(view.osd_map.nearfull_ratio, 4)
-            row.full_ratio = round(view.osd_map.full_ratio, 4)
-        return row
+        return view.state(SpaceWatch).read(view)
+
+    def judged(self, view: ClusterView, row: DfRow, is_stale: bool) -> DfRow:
+        # Without a manager the reply is stale too, but the OSD map still tells what is full
+        is_lost = is_stale and not view.manager_contact.lacks_reports
+        left = view.state(SpaceWatch).last_known(view, is_stale=is_lost)
+        return msgspec.structs.replace(row, space_left=left)
 
 
 RESOURCE = DfResource()

@@ -35,7 +35,8 @@ class FilesystemResource(FetchedResource):
             known, system = mounts.of(row.id), systems[row.id]
             row.clients = None if known is None else len(known)
             if space and (default := space.get(system.mdsmap.data_pools[0])):
-                row.used_bytes, row.available_bytes = pools.stored(system, space), default.max_avail
+                row.used_bytes = pools.stored(system, space)
+                row.available_bytes = pools.available(view, system.mdsmap.data_pools[0], default)
         return Fetched(rows, lambda: age)
 
     def current(self, view: ClusterView, identifier: str) -> Any:

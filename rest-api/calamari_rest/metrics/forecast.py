@@ -9,7 +9,16 @@ from typing import Any
 
 from django.conf import settings
 
-from cthulhu.metrics.growth import DAY, MIN_HISTORY, Line, days_until, fitted, reach, usage_history
+from cthulhu.metrics.growth import (
+    DAY,
+    MIN_HISTORY,
+    Line,
+    days_until,
+    days_until_osd,
+    fitted,
+    reach,
+    usage_history,
+)
 from cthulhu.metrics.measures import MEASURE, Scope
 from cthulhu.metrics.names import component
 from cthulhu.metrics.readings import Point, check_store, read_points
@@ -60,7 +69,10 @@ def forecast(objects: Objects) -> dict[str, Any]:
         found["message"] = "There has been no capacity data for over a day."
         return found
     line = past.line
-    fullest = _fullest(objects)
+    # The store also has the last values of OSDs that are down or out, so it is only the substitute
+    left = objects.space_left()
+    known = left.fullest_osd if left else None
+    fullest = (str(known.id), known.fill) if known else _fullest(objects)
     if fullest is not None:
         found["fullest_osd"] = {"id": int(fullest[0]), "fill": fullest[1]}
     if line is None or history < MIN_HISTORY or not past.total or not nearfull:
@@ -72,12 +84,15 @@ def forecast(objects: Objects) -> dict[str, Any]:
     found["fit"] = round(line.fit, 3)
     found["days_to_nearfull"] = days_until(nearfull * past.total, line)
     found["days_to_full"] = days_until(full * past.total, line)
-    fill = past.points[-1][1] / past.total
-    if fullest is not None and fill > 0:
-        # Assumes that its ratio to the average utilization stays constant.
-        target = nearfull * past.total * min(1.0, fill / fullest[1]) if fullest[1] else None
-        found["days_to_first_nearfull_osd"] = None if target is None else days_until(target, line)
-    found["message"] = _summary(found["days_to_nearfull"], line)
+    if left and left.bytes_per_day is not None:
+        found["days_to_first_nearfull_osd"] = left.days_to_nearfull
+    elif fullest is not None:
+        days = days_until_osd(nearfull, fullest[1], past.points[-1][1], line)
+        found["days_to_first_nearfull_osd"] = days
+    if fullest is None:
+        found["message"] = _summary("the cluster", found["days_to_nearfull"])
+    else:
+        found["message"] = _summary("an OSD", found["days_to_first_nearfull_osd"])
     return found
 
 
@@ -96,9 +111,9 @@ def _fullest(objects: Objects) -> tuple[str, float] | None:
     return None if fullest is None else (fullest, found.values[fullest])
 
 
-def _summary(days: float | None, line: Line) -> str:
+def _summary(subject: str, days: float | None) -> str:
     if days == 0:
-        return "The cluster is nearfull."
+        return f"{subject[0].upper()}{subject[1:]} is nearfull."
     if days is None:
-        return "At the current growth rate, the cluster will not be nearfull in the next ten years."
-    return f"At the current growth rate, the cluster will be nearfull in {days:g} days."
+        return f"At the current growth rate, {subject} will not be nearfull in the next ten years."
+    return f"At the current growth rate, {subject} will be nearfull in {days:g} days."

@@ -8,6 +8,7 @@ from typing import Any
 import msgspec
 from rest_framework.request import Request
 
+from calamari_api.space_left import SpaceLeft
 from calamari_rest.remote import DecodedReplies, caller_of, rpc
 from cthulhu import wire
 from cthulhu.metrics.measures import Scope
@@ -53,6 +54,10 @@ class _FsMap(msgspec.Struct):
 class _OsdRatios(msgspec.Struct):
     nearfull_ratio: float = 0.0
     full_ratio: float = 0.0
+
+
+class _FleetRow(msgspec.Struct):
+    space_left: SpaceLeft | None = None
 
 
 class Objects:
@@ -145,6 +150,16 @@ class Objects:
         """The nearfull and full ratios; 0 if not known yet."""
         found = self._map("osd_map", _OsdRatios) or _OsdRatios()
         return found.nearfull_ratio, found.full_ratio
+
+    def space_left(self) -> SpaceLeft | None:
+        """cthulhu's judgement, from the fleet, which waits for no cluster. None if it is not current."""
+        try:
+            reply = rpc().list("fleet", query=[("cluster", self.fsid)], caller=self._caller)
+        except RpcError:
+            return None
+        rows = msgspec.convert(reply.decode(), list[_FleetRow])
+        left = rows[0].space_left if rows else None
+        return left if left and not left.stale else None
 
     def _column(self, resource: str, field: str) -> list[str]:
         return [row[field] for row in self._list(resource, field, list[dict[str, Any]])]

@@ -44,13 +44,19 @@ class Sampled(NamedTuple):
     """Why values or objects are missing, if the cause is known."""
 
 
-QUOTA_NOUNS: Final = {"subvolume": "subvolume", "bucket": "bucket", "s3_user": "S3 user"}
+QUOTA_NOUNS: Final = {
+    "pool": "pool",
+    "subvolume": "subvolume",
+    "bucket": "bucket",
+    "s3_user": "S3 user",
+}
 """By scope."""
 _OF_QUOTAS = (
     *(QuotaMeasure(it, "quota_fill", "ratio", "Quota used", 1.0) for it in QUOTA_NOUNS),
     *(QuotaMeasure(it, "days_until_full", "days", "Full in", NEVER) for it in QUOTA_NOUNS),
     QuotaMeasure("bucket", "objects_per_shard", "objects", "Each index shard has", None),
 )
+OF_POOL_QUOTAS: Final = tuple(it for it in _OF_QUOTAS if it.scope == "pool")
 STALLED: Final = QuotaMeasure("wait", "stalled", "minutes", "No progress for", None)
 MIRROR_OVERDUE: Final = QuotaMeasure("rbd_image", "mirror_overdue", "minutes", "Overdue by", None)
 UNSAFE: Final = QuotaMeasure(

@@ -80,4 +80,20 @@ def _survey(layout: Layout, ledger: Ledger, reading: Reading) -> Surveyed:
         ],
     )
     domains = [msgspec.structs.replace(row, when=reading.when) for row in losses.domains]
-    return Surveyed(capacity, domains, losses.doubt)
+    return Surveyed(capacity, domains, losses.doubt, _shares(layout))
+
+
+def _shares(layout: Layout) -> dict[int, tuple[float, int | None]]:
+    # The one PG of `.mgr` would otherwise limit a new cluster to the size of one OSD
+    if layout.sample_weight < 1 or not layout.stored:
+        return {}
+    now, after = layout.data_of(layout.home).tolist(), layout.data_of(layout.up).tolist()
+    overhead = layout.overhead.tolist()
+    return {
+        osd: (
+            data / layout.stored,
+            round(overhead[osd] + data) if abs(data - now[osd]) > 1 else None,
+        )
+        for osd, data in enumerate(after)
+        if data > 0
+    }

@@ -22,6 +22,8 @@ from .upmaps import Upmaps, cleaned, in_order, pairs_between
 
 T = TypeVar("T")
 _UNKNOWN = PgStat("", "unknown", [], [], Sums(0))
+LEAST_SAMPLE = 0.01
+"""The share of the raw space that data must take to show what future data will be like."""
 
 
 @dataclass(frozen=True)
@@ -120,6 +122,21 @@ class Layout:
         return home
 
     @cached_property
+    def sample_weight(self) -> float:
+        """How far the present data shows what future data will be like, from 0 to 1."""
+        held = (self._objects + self._omap) @ (self.home != NONE).sum(axis=1)
+        least = LEAST_SAMPLE * self.sizes.sum()
+        return float(min(1, max(held, sum(self._allocated.values())) / least)) if least else 1.0
+
+    def _extrapolated(self, factor: float) -> float:
+        """Return the part of a pool's padding factor that future data is taken to have too.
+
+        A new cluster has only a few tiny objects of Ceph's daemons, which take 4 KiB each. What is
+        missing to LEAST_SAMPLE counts as data without padding. The rest becomes `overhead`.
+        """
+        return 1 / (1 - self.sample_weight * (1 - 1 / factor)) if factor > 1 else factor
+
+    @cached_property
     def bytes(self) -> Array:
         """Of one replica or shard of each PG."""
         if self.origin is not None:
@@ -129,7 +146,7 @@ class Layout:
         copies = (self.home != NONE).sum(axis=1)
         held = np.bincount(self.pool_of, shards * copies, len(self.pools))
         shards *= self.by_row(
-            self._allocated[pool.id] / held[index]
+            self._extrapolated(self._allocated[pool.id] / held[index])
             if self._allocated.get(pool.id) and held[index]
             else 1
             for index, pool in enumerate(self.pools)

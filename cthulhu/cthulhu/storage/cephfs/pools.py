@@ -10,6 +10,7 @@ from calamari_agent.protocol.cephfs import is_only_for
 from calamari_api.resources.filesystem import FilesystemCreate
 
 from ...cluster import replies
+from ...cluster import space as cluster_space
 from ...cluster.maps import FileSystem, MdsMap
 from ...cluster.osd_map import ERASURE, Pool
 from ...cluster.queries import QUERY_TIMEOUT, Command
@@ -51,6 +52,14 @@ def recent_space(view: ClusterView) -> Cached[dict[int, Space]]:
 
 def stored(system: FileSystem, by_pool: Mapping[int, Space]) -> int:
     return sum(by_pool[pool].stored for pool in system.mdsmap.data_pools if pool in by_pool)
+
+
+def available(view: ClusterView, pool_id: int, usage: Space) -> int:
+    """Return what can still be written to a pool, within its quota."""
+    pool = view.osd_map.pool_by_id.get(pool_id)
+    if pool is None:
+        return usage.max_avail
+    return cluster_space.available(pool, usage.max_avail, usage.stored, usage.objects)
 
 
 def name_of(view: ClusterView, pool_id: int) -> str:

@@ -1,4 +1,4 @@
-"""Quotas: samples the usage of subvolumes, buckets and S3 users, even if nobody reads it."""
+"""Quotas: samples the usage of pools, subvolumes, buckets and S3 users, even if nobody reads it."""
 
 from __future__ import annotations
 
@@ -16,6 +16,8 @@ from calamari_api.resources.quota_sampling import QuotaSamplingRow
 from ...base.hooks import Hooks
 from ...base.timers import scaled
 from ...cluster.monitor import ClusterMonitor
+from ...cluster.space_watch import SpaceWatch
+from ...cluster.sync_objects import SyncType
 from ...cluster.view import ClusterView
 from ...errors import CalamariError
 from ...listing.rows import RowList
@@ -47,8 +49,8 @@ class _Sampler:
         self.tracker = tracker
         self.round: gevent.Greenlet[..., None] | None = None
         self.began = time.monotonic()
-        self.changes: int | None = None
-        """`view.changes` at the start of the last round."""
+        self.changes: object = None
+        """`_changes` at the start of the last round."""
         self.saved: object = tracker.samples
         self.saved_at = -SAVE_EVERY
 
@@ -78,7 +80,7 @@ class Quotas:
         """For a reader: starts the rounds that are due."""
         samplers, awaited = [self._of(view.fsid, kind) for kind in kinds], []
         for sampler in samplers:
-            is_changed = sampler.changes != view.changes
+            is_changed = sampler.changes != _changes(view, sampler)
             if self._start(view, sampler, 0 if is_changed else WHILE_READ) and is_changed:
                 awaited.append(sampler.round)
         gevent.joinall([each for each in awaited if each], WAIT)
@@ -107,12 +109,14 @@ class Quotas:
                 sampler = self._of(cluster.fsid, kind)
                 every = SOON if sampler.tracker.status.state == "measuring" else EVERY
                 are_gone = sampler.tracker.samples and is_absent(kind, cluster.view)
+                if kind == "pool" and sampler.changes != _changes(cluster.view, sampler):
+                    every = WHILE_READ
                 self._start(cluster.view, sampler, 0 if are_gone else every)
 
     def _start(self, view: ClusterView, sampler: _Sampler, every: float) -> bool:
         if sampler.round or time.monotonic() - sampler.began < every:
             return False
-        sampler.began, sampler.changes = time.monotonic(), view.changes
+        sampler.began, sampler.changes = time.monotonic(), _changes(view, sampler)
         sampler.round = gevent.spawn(self._round, view, sampler)
         return True
 
@@ -128,6 +132,8 @@ class Quotas:
             tracker.fail("Internal error in cthulhu; see its log")
         if self._samplers.get((view.fsid, tracker.kind)) is not sampler:
             return
+        if tracker.kind == "pool":
+            view.state(SpaceWatch).take_quota_days(_days_by_pool(tracker))
         if tracker.rows is not rows or (
             tracker.status.objects and tracker.status.message != message
         ):
@@ -142,6 +148,23 @@ class Quotas:
         self._samplers = {key: it for key, it in self._samplers.items() if key[0] != fsid}
         self._lists = {key: it for key, it in self._lists.items() if key[0] != fsid}
         self._store.run(table.forget_cluster, fsid)
+
+
+def _changes(view: ClusterView, sampler: _Sampler) -> object:
+    """Return what calls for a new round. The OSD map also shows quotas that others have set."""
+    if sampler.tracker.kind != "pool" or not view.sync_objects.peek(SyncType.OSD_MAP):
+        return view.changes
+    return [
+        (pool.id, pool.name, pool.quota_max_bytes, pool.quota_max_objects, pool.flags)
+        for pool in view.osd_map.pools
+    ]
+
+
+def _days_by_pool(tracker: Tracker) -> dict[int, float]:
+    rows = tracker.rows.values()
+    return {
+        int(it.object): it.days_until_full for it in rows if it.days_until_full and not it.stale
+    }
 
 
 def _save(fsid: str, kind: str, samples: dict[str, Sample]) -> None:

@@ -26,6 +26,8 @@ class Sample(msgspec.Struct, array_like=True, frozen=True, gc=False):
     quota_objects: int | None = None
     objects_per_shard: int | None = None
     history: list[Point] = []
+    name: str | None = None
+    """Of a pool, whose id is a number."""
 
     @property
     def has_quota(self) -> bool:
@@ -81,6 +83,7 @@ def row_of(kind: str, name: str, sample: Sample, stale: bool) -> QuotaRow:
         measured_at=iso(from_epoch(sample.at)),
         stale=stale,
         verdict=verdict.outdated("The sample is overdue") if stale else verdict,
+        name=sample.name or name,
     )
 
 

@@ -1,10 +1,11 @@
-"""Takes samples from the lists of subvolumes, buckets and S3 users.
+"""Takes samples from the statistics of pools, and the lists of subvolumes, buckets and S3 users.
 
 Reading a list lets it refresh some rows within its own budget. Nothing here asks for more.
 """
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
@@ -16,6 +17,9 @@ from calamari_api.resources.s3_user import S3UserRow
 from calamari_api.resources.subvolume import SubvolumeRow
 
 from ...base.yielding import yielding
+from ...cluster.pg_reports import why_figures_are_missing
+from ...cluster.space import read_quota_usage
+from ...cluster.sync_objects import SyncType
 from ...cluster.view import ClusterView
 from ...errors import NotReady
 from ..s3 import buckets, users
@@ -48,6 +52,27 @@ def _listing(
         at = None if row.error else row.measured_at
         samples[row.id] = sample_of(row, datetime.fromisoformat(at).timestamp()) if at else None
     return Listing(samples, problem=problem, unreadable=sum(bool(row.error) for row in rows))
+
+
+def _pools(view: ClusterView) -> Listing:
+    """Ceph is asked only if a pool has a quota. The manager counts a silent PG as empty."""
+    pools, at = view.osd_map.pools, time.time()
+    samples: dict[str, Sample | None] = {str(it.id): Sample(at, None, None, None) for it in pools}
+    limited = [pool for pool in pools if pool.quota_max_bytes or pool.quota_max_objects]
+    lacks_reports = view.manager_contact.lacks_reports and why_figures_are_missing(view)
+    if why := view.why_stale(SyncType.OSD_MAP) or (limited and lacks_reports):
+        raise NotReady(why)
+    usage = read_quota_usage(view) if limited else {}
+    for pool in limited:
+        name, used = str(pool.id), usage.get(pool.id)
+        if used is None or why_figures_are_missing(view, name):
+            samples[name] = None
+        else:
+            size, count = pool.quota_max_bytes or None, pool.quota_max_objects or None
+            samples[name] = Sample(
+                at, None, used.num_bytes, size, used.num_objects, count, name=pool.name
+            )
+    return Listing(samples)
 
 
 def _subvolumes(view: ClusterView) -> Listing:
@@ -94,6 +119,8 @@ def _without_s3(view: ClusterView) -> Listing | None:
 
 def is_absent(kind: str, view: ClusterView) -> bool:
     """Whether the cluster has no such storage, judged by the maps alone."""
+    if kind == "pool":
+        return False
     try:
         return not (has_filesystem if kind == "subvolume" else has_gateway)(view)
     except NotReady:
@@ -102,6 +129,7 @@ def is_absent(kind: str, view: ClusterView) -> bool:
 
 LISTING_OF: Mapping[str, Callable[[ClusterView], Listing]] = {
     "bucket": _buckets,
+    "pool": _pools,
     "s3_user": _users,
     "subvolume": _subvolumes,
 }
