@@ -256,9 +256,10 @@ class ClusterCalls:
             fetched = resource.fetch_one(cluster.view, resource.parse_id(rest[0]))
         else:
             fetched = resource.fetch(cluster.view, query)
-        value = fetched.value if rest else _page_of(resource, fetched, query)
+        is_one = bool(rest) or resource.singleton
+        value = fetched.value if is_one else _page_of(resource, fetched, query)
         rows = FetchedRows(fetched, versions)
-        if rows.unconfirmed and rest:
+        if rows.unconfirmed and is_one:
             value = outdated(value)
         elif rows.unconfirmed and verdict_fields(fetched.row_type or _row_type(resource)):
             value = _page_of(resource, replace(fetched, value=outdated([*fetched.value])), query)
