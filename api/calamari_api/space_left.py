@@ -12,7 +12,7 @@ from calamari_api.verdict import Verdict
 NEARFULL, FULL, QUOTA = LIMITS = "nearfull", "full", "quota"
 
 
-class FullestOsd(msgspec.Struct, frozen=True):
+class FilledOsd(msgspec.Struct, frozen=True):
     """The fullest of the OSDs that are up and in."""
 
     id: int
@@ -56,9 +56,9 @@ class SpaceLeft(msgspec.Struct, kw_only=True):
     estimated_from: str | None = None
     """The pool whose `max_avail` stands in for that, while too little is stored to tell which pools
     grow, or the placement has not been analysed"""
-    fullest_osd: FullestOsd | None = None
+    fullest_osd: FilledOsd | None = None
     """null: not known"""
-    fullest_by_class: list[FullestOsd] = []
+    fullest_by_class: list[FilledOsd] = []
     quota: TightQuota | None = None
     reached: SpaceLimit | None = None
     """The worst limit that has been reached"""

@@ -215,7 +215,7 @@ SPECTACULAR_SETTINGS = {
             "recovery_plan",
         ],
         "ScheduleUnitEnum": ["hours", "days", "weeks", "months", "years"],
-        "QuotaKindEnum": ["bucket", "s3_user", "subvolume"],
+        "QuotaKindEnum": ["bucket", "pool", "s3_user", "subvolume"],
         "LoadSourceEnum": ["rbd_image", "fs_client", "s3_user", "rados_client"],
         "GraphKindEnum": ["line", "stacked"],
         "MeasureScopeEnum": ["cluster", "pool", "osd", "host"],

@@ -11,7 +11,7 @@ from calamari_api.space_left import (
     FULL,
     NEARFULL,
     QUOTA,
-    FullestOsd,
+    FilledOsd,
     SpaceLeft,
     SpaceLimit,
     TightQuota,
@@ -100,9 +100,9 @@ def judge(osd_map: OsdMap, figures: Figures, doubt: str = "") -> SpaceLeft:
     return left
 
 
-def _fullest_by_class(osd_map: OsdMap, osds: Sequence[OsdSpace]) -> list[FullestOsd]:
+def _fullest_by_class(osd_map: OsdMap, osds: Sequence[OsdSpace]) -> list[FilledOsd]:
     last = {_class_of(osd_map, osd): osd for osd in sorted(osds, key=lambda it: (it.fill, -it.id))}
-    return [FullestOsd(osd.id, name, round(osd.fill, 5)) for name, osd in sorted(last.items())]
+    return [FilledOsd(osd.id, name, round(osd.fill, 5)) for name, osd in sorted(last.items())]
 
 
 def _class_of(osd_map: OsdMap, osd: OsdSpace) -> str:
@@ -114,7 +114,7 @@ def _worst(*limits: SpaceLimit | None) -> SpaceLimit | None:
     return min(filter(None, limits), key=lambda it: [*_REACHED].index(it.kind), default=None)
 
 
-def _flagged_limit(osd_map: OsdMap, fullest: FullestOsd | None) -> SpaceLimit | None:
+def _flagged_limit(osd_map: OsdMap, fullest: FilledOsd | None) -> SpaceLimit | None:
     """Return the worst limit that the OSD map records. Clients obey that, whatever the fill is."""
     flagged = [osd for osd in osd_map.osds if osd.up and osd.in_]
     flagged.sort(key=lambda osd: fullest is None or osd.id != fullest.id)
@@ -134,7 +134,7 @@ def _ratio(osd_map: OsdMap, kind: str) -> float:
     return osd_map.full_ratio if kind == FULL else osd_map.nearfull_ratio
 
 
-def _limit_by_fill(osd_map: OsdMap, fullest: FullestOsd | None) -> SpaceLimit | None:
+def _limit_by_fill(osd_map: OsdMap, fullest: FilledOsd | None) -> SpaceLimit | None:
     """Return the ratio that the fullest OSD has passed. The OSD map follows some seconds later."""
     for kind in FULL, NEARFULL:
         if fullest and 0 < _ratio(osd_map, kind) <= fullest.fill:
@@ -180,7 +180,7 @@ def _first_osd(
     osd_map: OsdMap,
     figures: Figures,
     osds: Sequence[OsdSpace],
-    by_class: Sequence[FullestOsd],
+    by_class: Sequence[FilledOsd],
 ) -> SpaceLimit | None:
     """Return the OSD that reaches a ratio first. Each device class grows at its own rate."""
     limits = []
@@ -202,9 +202,7 @@ def _coming_quotas(osd_map: OsdMap, figures: Figures) -> Iterator[SpaceLimit]:
             yield SpaceLimit(QUOTA, pool.name, days)
 
 
-def _tight_quota(
-    osd_map: OsdMap, df: DfRow | None, fullest: FullestOsd | None
-) -> TightQuota | None:
+def _tight_quota(osd_map: OsdMap, df: DfRow | None, fullest: FilledOsd | None) -> TightQuota | None:
     pool = max(_pools(osd_map, df), key=lambda it: it.quota_fill or 0.0, default=None)
     if pool is None or not pool.quota_fill:
         return None
