@@ -3,7 +3,7 @@ import type { Action } from "@/api/action";
 import { together } from "@/api/actions";
 import type { PoolRow } from "@/api/types";
 import { formerly } from "@/components/forms";
-import { poolLevel, quotaShare } from "@/health/pools";
+import { poolLevel } from "@/health/pools";
 import { type CrushBucket, crushTree } from "@/maps/crushTree";
 import { commonWeight } from "@/pages/crush/data";
 import type { CheckRow } from "@/health/data";
@@ -11,20 +11,16 @@ import { checksOfPools } from "@/pages/pools/data";
 
 const pool = (more: Partial<PoolRow>) =>
   ({ quota_max_bytes: 0, quota_max_objects: 0, full: false, ...more }) as PoolRow;
-const stats = (stored: number, objects: number) => ({ stored, objects }) as Parameters<typeof poolLevel>[1];
 
 describe("a pool", () => {
-  it("is near its quota by bytes or by objects, whichever is nearer", () => {
-    const both = pool({ quota_max_bytes: 1000, quota_max_objects: 100 });
-    expect(quotaShare(both, stats(200, 90))).toBe(0.9);
-    expect(poolLevel(both, stats(200, 90))).toBe("near");
-    expect(poolLevel(both, stats(200, 20))).toBe("ok");
+  it("is near its quota from the share at which the default alert fires", () => {
+    expect(poolLevel(pool({}), { quota_fill: 0.9 })).toBe("near");
+    expect(poolLevel(pool({}), { quota_fill: 0.89 })).toBe("ok");
     expect(poolLevel(pool({ full: true }), undefined)).toBe("full");
   });
 
   it("without a quota is never near it", () => {
-    expect(quotaShare(pool({}), stats(5e12, 1e9))).toBeNull();
-    expect(poolLevel(pool({}), stats(5e12, 1e9))).toBe("ok");
+    expect(poolLevel(pool({}), { quota_fill: null })).toBe("ok");
   });
 
   it("that health checks name is not well", () => {

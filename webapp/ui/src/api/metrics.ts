@@ -1,5 +1,5 @@
 /**
- * Parts of a cluster's metrics: graphs, top lists, the forecast. Each is its own query with its own errors
+ * Parts of a cluster's metrics: graphs and top lists. Each is its own query with its own errors
  * and age, but simultaneous queries are batched into one API call and refetched together.
  */
 
@@ -14,7 +14,6 @@ type Known<T> = T extends { data: infer D } ? NonNullable<D> : never;
 
 export type GraphBody = Known<Batch["graphs"][number]>;
 export type TopBody = Known<Batch["lists"][number]>;
-export type ForecastBody = Known<NonNullable<Batch["forecast"]>>;
 
 export interface GraphSpan {
   from: string;
@@ -34,7 +33,6 @@ const MINUTE = 60_000;
 type Part = { fsid: string; settle: (batch: Promise<Reply<Batch>>) => void } & (
   | { kind: "graph"; name: string; span: GraphSpan }
   | { kind: "list"; name: string }
-  | { kind: "forecast" }
 );
 type PartQuery = Part extends infer P ? (P extends Part ? Omit<P, "settle"> : never) : never;
 
@@ -62,7 +60,6 @@ function send(): void {
             graphs: names("graph"),
             lists: names("list"),
             limit: ROWS,
-            forecast: bundle.some(({ kind }) => kind === "forecast") || undefined,
             from: span?.from,
             until: span?.until,
             max_points: span?.points,
@@ -147,13 +144,6 @@ export const metrics = {
       named(fsid, "top", list),
       { kind: "list", fsid, name: list },
       ({ lists }) => lists.find((one) => one.list === list) as Found<TopBody>,
-      MINUTE,
-    ),
-  forecast: (fsid: string) =>
-    partOf<ForecastBody>(
-      named(fsid, "forecast"),
-      { kind: "forecast", fsid },
-      ({ forecast }) => forecast as Found<ForecastBody> | null,
       MINUTE,
     ),
 };

@@ -10,7 +10,7 @@ import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
 import { Meter } from "@/components/Meter";
 import { type RowAction, RowMenu } from "@/components/RowMenu";
-import { VerdictMark } from "@/components/VerdictMark";
+import { VERDICT_TONES, VerdictMark } from "@/components/VerdictMark";
 import { useFormat } from "@/format/useFormat";
 import { AddressLink } from "@/problems/AddressLink";
 import { ClusterVerdict } from "@/problems/ClusterVerdict";
@@ -130,6 +130,24 @@ function Attention({ row }: { row: FleetRow }) {
   );
 }
 
+/** What can still be written, with the fill of the fullest OSD, as on the capacity card. */
+function SpaceLeft({ left }: { left: FleetRow["space_left"] }) {
+  const { t } = useTranslation("clusters");
+  const format = useFormat();
+  if (!left?.fullest_osd || left.stale) return <span className="calamari-quiet">{t("health.unknown")}</span>;
+  const { fullest_osd: osd, usable_bytes: usable, verdict } = left;
+  const fill = t("fullest", { share: format.percent(osd.fill), osd: `osd.${osd.id}` });
+  return (
+    <span title={[fill, verdict.reason].filter(Boolean).join(". ")}>
+      <Meter
+        ratio={osd.fill}
+        label={usable == null ? format.percent(osd.fill) : t("left", { bytes: format.bytes(usable) })}
+        tone={VERDICT_TONES[verdict.state]}
+      />
+    </span>
+  );
+}
+
 function Figures({ row }: { row: FleetRow }) {
   const { t } = useTranslation("clusters");
   const format = useFormat();
@@ -145,8 +163,8 @@ function Figures({ row }: { row: FleetRow }) {
       <td data-column="used">
         {used !== null && total ? (
           <>
-            <Meter ratio={used / total} label={format.percent(used / total)} />
-            <small>{t("capacity", { used: format.bytes(used), total: format.bytes(total) })}</small>
+            <SpaceLeft left={row.space_left} />
+            <small>{t("raw", { used: format.bytes(used), total: format.bytes(total) })}</small>
           </>
         ) : (
           unknown

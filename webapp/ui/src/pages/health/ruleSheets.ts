@@ -26,7 +26,7 @@ const SCOPES = [
   "finding",
 ] as const;
 const SAMPLED: Measure[] = [
-  ...QUOTA_SCOPES.flatMap((scope) => [
+  ...["pool", ...QUOTA_SCOPES].flatMap((scope) => [
     { scope, name: "quota_fill", unit: "ratio" },
     { scope, name: "days_until_full", unit: "days" },
   ]),

@@ -19,8 +19,8 @@ import { useNow } from "@/format/useNow";
 import { type QuotaRow, QUOTAS, samplingQuery } from "./data";
 import { Sources } from "./Sources";
 
-const KINDS = ["all", "subvolume", "bucket", "s3_user"] as const;
-const SORTED = ["object", "kind", "fill", "used_bytes", "objects", "bytes_per_day", "days_until_full", "measured_at"];
+const KINDS = ["all", "pool", "subvolume", "bucket", "s3_user"] as const;
+const SORTED = ["name", "kind", "fill", "used_bytes", "objects", "bytes_per_day", "days_until_full", "measured_at"];
 const SEARCH = { find: text(), sort: order(SORTED), kind: choice(KINDS, "all") };
 /** Milliseconds. */
 const TYPING = 150;
@@ -34,7 +34,7 @@ export function QuotasTab() {
   const [{ find, sort, kind }, set] = useUrlState(SEARCH);
   const [search] = useDebouncedValue(find, TYPING);
   const words = {
-    object__contains: search,
+    name__contains: search,
     sort: sort || "days_until_full,-fill",
     kind: kind === "all" ? undefined : kind,
   };
@@ -53,11 +53,13 @@ export function QuotasTab() {
     const signed = (bytes: number | null) => !!bytes && `${bytes < 0 ? "−" : "+"}${format.bytes(Math.abs(bytes))}`;
     return [
       column(
-        "object",
+        "name",
         t("quotas.name"),
         (row) => (
-          <Cut title={row.object}>
-            <ObjectLink kind={row.kind} id={row.object} />
+          <Cut title={row.name}>
+            <ObjectLink kind={row.kind} id={row.object}>
+              {row.name}
+            </ObjectLink>
           </Cut>
         ),
         { optional: false },

@@ -3,33 +3,29 @@ import { useTranslation } from "react-i18next";
 import { useIsConnected } from "@/api/clusters";
 import { summaryQuery } from "@/api/fleet";
 import { useLive } from "@/api/live";
-import { type ForecastBody, metrics } from "@/api/metrics";
-import { type Status, statusQuery } from "@/api/status";
-import { PageLink, useFsid } from "@/app/links";
+import type { Data } from "@/api/read";
+import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
 import { Meter } from "@/components/Meter";
-import { problemText } from "@/components/problemText";
-import { StateMark, type Tone } from "@/components/StateMark";
-import { VerdictMark } from "@/components/VerdictMark";
+import { ObjectLink } from "@/components/ObjectLink";
+import { StateMark } from "@/components/StateMark";
+import { VERDICT_TONES, VerdictMark } from "@/components/VerdictMark";
 import { useFormat } from "@/format/useFormat";
 import { overview } from "./data";
 import classes from "./Overview.module.css";
 
-/** Days: what lies nearer deserves a warning, what lies nearer still is urgent. */
-const SOON = 30;
-const NOW = 7;
+type Df = Data<"/api/v2/cluster/{fsid}/df">;
+type SpaceLeft = NonNullable<Df["space_left"]>;
+
 /** Seconds. */
 const DAY = 86_400;
 
-/** How full it is, and when it will be nearfull if it goes on as it did. */
+/** What can still be written, and until when. The server judges it, so that all pages and commands agree. */
 export default function CapacityCard({ fsid }: { fsid: string }) {
   const { t } = useTranslation("overview");
-  const format = useFormat();
   const query = useQuery(overview.space(fsid));
-  const status = useQuery(statusQuery(fsid)).data?.data as unknown as Status | undefined;
-  const forecast = useQuery(metrics.forecast(fsid));
-  const known = forecast.data?.data;
-  const isLost = useLive().contacts[fsid]?.stale;
+  const { contacts, outage } = useLive();
+  const isLost = contacts[fsid]?.stale;
   if (isLost && !query.data) {
     return (
       <Card title={t("space.title")}>
@@ -42,67 +38,159 @@ export default function CapacityCard({ fsid }: { fsid: string }) {
       title={t("space.title")}
       query={isLost ? { ...query, error: null } : query}
       lines={4}
-      actions={<PageLink page="pools">{t("space.all")}</PageLink>}
+      actions={
+        <PageLink page="pools" search={{ tab: "contents" }}>
+          {t("space.all")}
+        </PageLink>
+      }
     >
-      {({ stats, stats_by_class: classesOf, nearfull_ratio: nearfull, full_ratio: full }) => {
-        // The status arrives live, the rest slightly later.
-        const { bytes_total: total = stats.total_bytes, bytes_used: used = stats.total_used_raw_bytes } =
-          status?.pgmap ?? {};
-        const ratio = total ? used / total : 0;
-        const tone: Tone = full && ratio >= full ? "err" : nearfull && ratio >= nearfull ? "warn" : "ok";
-        const kinds = Object.entries(classesOf ?? {});
-        return (
-          <div className={classes.capacity}>
-            <div>
-              <p className={classes.amount}>
-                <strong>{t("space.used", { share: format.percent(ratio) })}</strong>
-                <span>{t("space.ofTotal", { used: format.bytes(used), total: format.bytes(total) })}</span>
-              </p>
-              <div className={classes.fill} data-tone={tone} aria-hidden="true">
-                <span style={{ width: `${Math.min(100, ratio * 100)}%` }} />
-                {nearfull ? <i style={{ left: `${nearfull * 100}%` }} data-mark="nearfull" /> : null}
-                {full ? <i style={{ left: `${full * 100}%` }} data-mark="full" /> : null}
-              </div>
-              <p className={classes.limits} aria-hidden="true">
-                {nearfull ? (
-                  <span style={{ right: `${100 - nearfull * 100}%` }}>
-                    {t("space.nearfull", { share: format.percent(nearfull) })}
-                  </span>
-                ) : null}
-              </p>
-              {kinds.length > 1 && (
-                <ul className={classes.legend} data-inline>
-                  {kinds.map(([kind, space]) => (
-                    <li key={kind}>
-                      <span>{kind}</span>
-                      <Meter
-                        ratio={space.total_used_raw_ratio}
-                        label={t("space.kind", {
-                          share: format.percent(space.total_used_raw_ratio),
-                          total: format.bytes(space.total_bytes),
-                        })}
-                        warn={nearfull || undefined}
-                        full={full || undefined}
-                      />
-                    </li>
-                  ))}
-                </ul>
-              )}
-            </div>
-            <div aria-busy={forecast.isPending}>
-              {known && <Forecast forecast={known} />}
-              {forecast.isPending && <p className={classes.said}>{t("forecast.loading")}</p>}
-              {forecast.error && (
-                <StateMark tone="quiet" wrap>
-                  <FailedForecast error={forecast.error} />
-                </StateMark>
-              )}
-            </div>
-            <HostLoss fsid={fsid} />
-          </div>
-        );
-      }}
+      {(df) => (
+        <div className={classes.capacity}>
+          {df.space_left && <Left fsid={fsid} df={df} left={df.space_left} isOld={Boolean(isLost || outage)} />}
+          <HostLoss fsid={fsid} />
+        </div>
+      )}
     </Card>
+  );
+}
+
+/** `isOld`: the page knows that the reply is no longer current, although the reply itself cannot say so. */
+function Left({ fsid, df, left, isOld }: { fsid: string; df: Df; left: SpaceLeft; isOld: boolean }) {
+  const { t } = useTranslation("overview");
+  const format = useFormat();
+  const { verdict, usable_bytes: usable, reached, quota } = left;
+  const isUnknown = isOld || verdict.state === "unknown";
+  const tone = isUnknown ? "quiet" : VERDICT_TONES[verdict.state];
+  // The OSD map tells that an OSD is full even while no manager reports the usage.
+  const isCurrent = !isUnknown && (!left.stale || reached?.kind === "full");
+  return (
+    <>
+      <div data-space={isUnknown ? "unknown" : verdict.state}>
+        <p
+          className={classes.amount}
+          data-tone={tone}
+          title={left.estimated_from ? t("space.ofPool", { pool: left.estimated_from }) : t("space.ofAll")}
+        >
+          {usable == null ? (
+            <strong>{t(left.stale ? "space.unknown" : "space.noPool")}</strong>
+          ) : (
+            <>
+              <strong>{format.bytes(usable)}</strong>
+              <span>{t(isCurrent ? "space.writable" : "space.wasWritable")}</span>
+            </>
+          )}
+        </p>
+        <Fullest df={df} left={left} tone={tone} />
+      </div>
+      <div>
+        {isUnknown ? (
+          <VerdictMark verdict={{ state: "unknown", reason: verdict.state === "unknown" ? verdict.reason : "" }} />
+        ) : (
+          <>
+            {reached && (
+              <p className={classes.reached}>
+                <StateMark tone={reached.kind === "nearfull" ? "warn" : "err"} wrap>
+                  {t(`space.reached.${reached.kind}`, { name: reached.object })}
+                </StateMark>
+              </p>
+            )}
+            {quota && quota.fill < 1 && !left.stale && (
+              <p className={classes.reached}>
+                {t("space.quota", {
+                  pool: quota.pool,
+                  share: format.percent(quota.fill),
+                  bytes: format.bytes(quota.available_bytes),
+                })}
+              </p>
+            )}
+            {!left.stale && reached?.kind !== "full" && <Forecast fsid={fsid} left={left} />}
+          </>
+        )}
+      </div>
+    </>
+  );
+}
+
+/** The fill of the fullest OSD against Ceph's ratios, and that of each device class if there are several. */
+function Fullest({ df, left, tone }: { df: Df; left: SpaceLeft; tone: string }) {
+  const { t } = useTranslation("overview");
+  const format = useFormat();
+  const { stats, nearfull_ratio: nearfull, full_ratio: full } = df;
+  const { fullest_osd: fullest, fullest_by_class: byClass = [] } = left;
+  const raw = t("space.ofTotal", {
+    used: format.bytes(stats.total_used_raw_bytes),
+    total: format.bytes(stats.total_bytes),
+  });
+  if (!fullest) return <p className={classes.said}>{raw}</p>;
+  return (
+    <>
+      <p className={classes.fullest}>
+        <span>
+          {t("space.fullest", { share: format.percent(fullest.fill) })}{" "}
+          <ObjectLink kind="osd" id={String(fullest.id)}>{`osd.${fullest.id}`}</ObjectLink>
+        </span>
+        <span>{raw}</span>
+      </p>
+      <div className={classes.fill} data-tone={tone} aria-hidden="true">
+        <span style={{ width: `${Math.min(100, fullest.fill * 100)}%` }} />
+        {nearfull ? <i style={{ left: `${nearfull * 100}%` }} data-mark="nearfull" /> : null}
+        {full ? <i style={{ left: `${full * 100}%` }} data-mark="full" /> : null}
+      </div>
+      <p className={classes.limits}>
+        {nearfull && full ? (
+          <span style={full > 0.5 ? { right: `${100 - full * 100}%` } : { left: `${nearfull * 100}%` }}>
+            {t("space.ratios", { nearfull: format.percent(nearfull), full: format.percent(full) })}
+          </span>
+        ) : null}
+      </p>
+      {byClass.length > 1 && (
+        <ul className={classes.legend} data-inline>
+          {byClass.map(({ id, device_class: name, fill }) => (
+            <li key={name}>
+              <span>{name}</span>
+              <Meter
+                ratio={fill}
+                label={t("space.kind", { share: format.percent(fill), osd: `osd.${id}` })}
+                warn={nearfull || undefined}
+                full={full || undefined}
+              />
+            </li>
+          ))}
+        </ul>
+      )}
+    </>
+  );
+}
+
+function Forecast({ fsid, left }: { fsid: string; left: SpaceLeft }) {
+  const { t } = useTranslation("overview");
+  const format = useFormat();
+  const isConnected = useIsConnected(fsid);
+  const { next_limit: limit, bytes_per_day: pace, history_seconds: history = 0, reached } = left;
+  const days = Math.floor(limit?.days ?? 0);
+  return (
+    <>
+      {limit && (
+        <p className={classes.days}>
+          <strong>{days ? t("forecast.days", { count: days, days: format.number(days) }) : t("forecast.today")}</strong>
+          <span>{t(`forecast.until.${limit.kind}`, { name: limit.object })}</span>
+        </p>
+      )}
+      {!limit && !reached && pace != null && (
+        <p className={classes.days}>
+          <strong>{t("forecast.never")}</strong>
+        </p>
+      )}
+      <p className={classes.said}>
+        {pace == null
+          ? t(isConnected ? "forecast.tooLittle" : "forecast.needsDiamond")
+          : t(history < DAY ? "forecast.guess" : "forecast.pace", {
+              pace: format.bytes(Math.abs(pace)),
+              sign: pace < 0 ? "−" : "+",
+              past: format.duration(history),
+            })}
+      </p>
+    </>
   );
 }
 
@@ -124,60 +212,5 @@ function HostLoss({ fsid }: { fsid: string }) {
           : verdict.state !== "unknown" && t(`survives.${verdict.state}`)}
       </VerdictMark>
     </p>
-  );
-}
-
-function FailedForecast({ error }: { error: Error }) {
-  const { t } = useTranslation("common");
-  return problemText(error, t);
-}
-
-function Forecast({ forecast }: { forecast: ForecastBody }) {
-  const { t } = useTranslation("overview");
-  const format = useFormat();
-  const connected = useIsConnected(useFsid());
-  const { state, days_to_nearfull: days, days_to_first_nearfull_osd: first, fullest_osd: fullest } = forecast;
-  if (state !== "ok") {
-    return (
-      <p className={classes.said}>
-        {state === "no_data" ? t(connected ? "forecast.noDataYet" : "forecast.noData") : t("forecast.tooLittle")}
-      </p>
-    );
-  }
-  const soonest = Math.min(days ?? Number.POSITIVE_INFINITY, first ?? Number.POSITIVE_INFINITY);
-  // A few hours of data do not predict days: no warning.
-  const short = forecast.history_seconds < DAY;
-  const tone: Tone = short ? "quiet" : soonest <= NOW ? "err" : soonest <= SOON ? "warn" : "ok";
-  return (
-    <>
-      <p className={classes.days} data-tone={tone}>
-        {days === 0 ? (
-          <strong>{t("forecast.isNearfull")}</strong>
-        ) : days === null ? (
-          <strong>{t("forecast.never")}</strong>
-        ) : (
-          <>
-            <strong>{t("forecast.days", { count: Math.floor(days), days: format.number(Math.floor(days)) })}</strong>
-            <span>{t("forecast.untilNearfull")}</span>
-          </>
-        )}
-      </p>
-      {first !== null && first !== days && fullest && (
-        <p className={classes.said}>
-          {t("forecast.firstOsd", {
-            count: Math.floor(first),
-            osd: `osd.${fullest.id}`,
-            days: format.number(Math.floor(first)),
-          })}
-        </p>
-      )}
-      <p className={classes.said}>
-        {t(short ? "forecast.guess" : "forecast.pace", {
-          pace: format.bytes(Math.abs(forecast.bytes_per_day ?? 0)),
-          sign: (forecast.bytes_per_day ?? 0) < 0 ? "−" : "+",
-          past: format.duration(forecast.history_seconds),
-        })}
-      </p>
-    </>
   );
 }

@@ -137,8 +137,8 @@ function FullPools({ fsid, pools }: { fsid: string; pools: PoolRow[] }) {
   const { t } = useTranslation("overview");
   const space = useQuery(overview.space(fsid)).data?.data;
   if (!space) return null;
-  const stats = new Map(space.pools.map((pool) => [pool.id, pool.stats]));
-  const levels = pools.map((pool) => poolLevel(pool, stats.get(pool.id ?? -1)));
+  const byId = new Map(space.pools.map((pool) => [pool.id, pool]));
+  const levels = pools.map((pool) => poolLevel(pool, byId.get(pool.id ?? -1)));
   const full = levels.filter((level) => level === "full").length;
   const near = levels.filter((level) => level === "near").length;
   const wrong = [full && t("space.poolsFull", { count: full }), near && t("space.poolsNear", { count: near })].filter(

@@ -9,7 +9,6 @@ import { PageLink, useFsid, useObjectId } from "@/app/links";
 import { PageButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { Facts } from "@/components/Facts";
-import { Meter } from "@/components/Meter";
 import { ObjectGate } from "@/components/ObjectGate";
 import { ObjectLink } from "@/components/ObjectLink";
 import { Page } from "@/components/Page";
@@ -17,7 +16,7 @@ import { TabbedView } from "@/components/TabbedView";
 import { useCanWrite } from "@/components/useCan";
 import { useFormat } from "@/format/useFormat";
 import { ObjectGraphs } from "@/graphs/ObjectGraphs";
-import { autoscale, PoolState, quotaText } from "./columns";
+import { autoscale, PoolFill, PoolState, quotaText } from "./columns";
 import { poolQueries, useCheckedPools } from "./data";
 import { usePoolSheets } from "./sheets";
 import { SnapshotsCard } from "./SnapshotsCard";
@@ -33,12 +32,12 @@ export default function PoolPage() {
   const query = useQuery(queries.pools(fsid));
   const pool = query.data?.data.find((one) => String(one.id) === id);
   const checked = useCheckedPools(fsid, query.data?.data);
-  const stats = useQuery(poolQueries.df(fsid)).data?.data.pools.find((one) => String(one.id) === id)?.stats;
+  const space = useQuery(poolQueries.df(fsid)).data?.data.pools.find((one) => String(one.id) === id);
   return (
     <Page
       page="pools"
       object={pool?.name ?? id}
-      summary={pool && <PoolState pool={pool} stats={stats} checks={checked.get(pool.id ?? -1)} t={t} />}
+      summary={pool && <PoolState pool={pool} space={space} checks={checked.get(pool.id ?? -1)} t={t} />}
       actions={pool && <Actions fsid={fsid} pool={pool} />}
     >
       <ObjectGate page="pools" name={id} query={query} found={pool}>
@@ -100,7 +99,7 @@ function Parts({ fsid, pool }: { fsid: string; pool: PoolRow }) {
       label: t("tab.contents"),
       content: () => (
         <Suspense>
-          <ContentsCard fsid={fsid} id={pool.id ?? 0} />
+          <ContentsCard fsid={fsid} id={pool.id ?? 0} name={pool.name ?? ""} />
         </Suspense>
       ),
     },
@@ -136,20 +135,18 @@ function Summary({ fsid, pool }: { fsid: string; pool: PoolRow }) {
     <div className="calamari-grid">
       <Card title={t("card.space")} query={df}>
         {({ pools }) => {
-          const stats = pools.find(({ id }) => id === pool.id)?.stats;
-          if (!stats) return t("notYet");
+          const space = pools.find(({ id }) => id === pool.id);
+          if (!space) return t("notYet");
+          const { stats } = space;
           const operations = (count: number, bytes: number) =>
             t("fact.operations", { number: format.number(count), bytes: format.bytes(bytes) });
           return (
             <Facts
               facts={[
-                {
-                  label: t("column.used"),
-                  value: <Meter ratio={stats.percent_used} label={format.percent(stats.percent_used)} />,
-                },
+                { label: t("column.used"), value: <PoolFill space={space} format={format} t={t} /> },
                 { label: t("column.stored"), value: format.bytes(stats.stored) },
                 { label: t("column.objects"), value: format.number(stats.objects) },
-                { label: t("column.available"), value: format.bytes(stats.max_avail) },
+                { label: t("column.available"), value: format.bytes(space.available_bytes) },
                 { label: t("column.quota"), value: quotaText(pool, t, format) },
                 { label: t("fact.reads"), value: operations(stats.rd, stats.rd_bytes) },
                 { label: t("fact.writes"), value: operations(stats.wr, stats.wr_bytes) },

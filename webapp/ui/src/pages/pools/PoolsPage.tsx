@@ -1,6 +1,6 @@
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
-import { useMemo } from "react";
+import { lazy, Suspense, useMemo } from "react";
 import { useTranslation } from "react-i18next";
 import { queries } from "@/api/queries";
 import type { PoolRow } from "@/api/types";
@@ -20,6 +20,8 @@ import { poolQueries, useCheckedPools } from "./data";
 import { ProfilesCard } from "./ProfilesCard";
 import { usePoolSheets } from "./sheets";
 
+const ClusterContents = lazy(() => import("./ClusterContents"));
+
 const NO_COMMANDS: Command[] = [];
 
 export default function PoolsPage() {
@@ -30,6 +32,15 @@ export default function PoolsPage() {
   const tabs = useMemo<Tab[]>(
     () => [
       { key: "pools", label: t("tab.pools"), content: () => <PoolsCard fsid={fsid} /> },
+      {
+        key: "contents",
+        label: t("tab.contents"),
+        content: () => (
+          <Suspense>
+            <ClusterContents fsid={fsid} />
+          </Suspense>
+        ),
+      },
       { key: "profiles", label: t("tab.profiles"), content: () => <ProfilesCard fsid={fsid} /> },
       { key: "past", label: t("tab", { ns: "past" }), content: () => <PastTab subject="pools" /> },
     ],
@@ -81,7 +92,7 @@ function Pools({ fsid, rows }: { fsid: string; rows: PoolRow[] }) {
   const sheets = usePoolSheets(fsid);
   // Space comes from another call: the table renders without it.
   const df = useQuery(poolQueries.df(fsid)).data?.data;
-  const space = useMemo(() => new Map(df?.pools.map((pool) => [pool.id, pool.stats])), [df]);
+  const space = useMemo(() => new Map(df?.pools.map((pool) => [pool.id, pool])), [df]);
   const checked = useCheckedPools(fsid, rows);
   const columns = useMemo(() => poolColumns(t, format, space, checked), [t, format, space, checked]);
   const actions = (pool: PoolRow): RowAction[] => [

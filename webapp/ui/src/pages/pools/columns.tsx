@@ -9,7 +9,7 @@ import { StateMark } from "@/components/StateMark";
 import { VerdictMark } from "@/components/VerdictMark";
 import type { Format } from "@/format/useFormat";
 import { useUnknownHealth } from "@/health/HealthMark";
-import { type DfRow, poolLevel } from "@/health/pools";
+import { type DfRow, NEAR_QUOTA, poolLevel } from "@/health/pools";
 
 type T = TFunction<"pools">;
 
@@ -17,10 +17,11 @@ type T = TFunction<"pools">;
 export function poolColumns(
   t: T,
   format: Format,
-  space: Map<number, DfRow["stats"]>,
+  space: Map<number, DfRow>,
   checked: Map<number, number>,
 ): Column<PoolRow>[] {
-  const stats = (pool: PoolRow) => space.get(pool.id ?? -1);
+  const spaceOf = (pool: PoolRow) => space.get(pool.id ?? -1);
+  const stats = (pool: PoolRow) => spaceOf(pool)?.stats;
   const checks = (pool: PoolRow) => checked.get(pool.id ?? -1);
   return [
     {
@@ -38,8 +39,8 @@ export function poolColumns(
     {
       key: "state",
       title: t("column.state"),
-      cell: (pool) => <PoolState pool={pool} stats={stats(pool)} checks={checks(pool)} t={t} />,
-      sort: (pool) => LEVELS[poolLevel(pool, stats(pool), checks(pool))].rank,
+      cell: (pool) => <PoolState pool={pool} space={spaceOf(pool)} checks={checks(pool)} t={t} />,
+      sort: (pool) => LEVELS[poolLevel(pool, spaceOf(pool), checks(pool))].rank,
     },
     plainColumn("type", t("column.type"), (pool) => t(pool.type), { optional: true }),
     {
@@ -55,15 +56,15 @@ export function poolColumns(
       key: "used",
       title: t("column.used"),
       cell: (pool) => {
-        const known = stats(pool);
-        return known && <Meter ratio={known.percent_used} label={format.percent(known.percent_used)} />;
+        const known = spaceOf(pool);
+        return known && <PoolFill space={known} format={format} t={t} />;
       },
-      sort: (pool) => stats(pool)?.percent_used ?? -1,
+      sort: (pool) => spaceOf(pool)?.fill ?? -1,
       optional: true,
     },
     numberColumn("stored", t("column.stored"), (pool) => stats(pool)?.stored, format.bytes),
     numberColumn("objects", t("column.objects"), (pool) => stats(pool)?.objects, format.number, { extra: true }),
-    numberColumn("available", t("column.available"), (pool) => stats(pool)?.max_avail, format.bytes, {
+    numberColumn("available", t("column.available"), (pool) => spaceOf(pool)?.available_bytes, format.bytes, {
       optional: true,
     }),
     {
@@ -116,14 +117,24 @@ const LEVELS = {
 
 interface StateProps {
   pool: PoolRow;
-  stats: DfRow["stats"] | undefined;
+  space: DfRow | undefined;
   checks: number | undefined;
   t: T;
 }
 
+/** The used share of a pool: of its quota, if that is the nearer limit. */
+export function PoolFill({ space, format, t }: { space: DfRow; format: Format; t: T }) {
+  const share = format.percent(space.fill);
+  return space.fill === space.quota_fill ? (
+    <Meter ratio={space.fill} label={t("ofQuota", { share })} warn={NEAR_QUOTA} full={1} />
+  ) : (
+    <Meter ratio={space.fill} label={share} />
+  );
+}
+
 /** Full, near its quota, named by a health check, or well. */
-export function PoolState({ pool, stats, checks = 0, t }: StateProps) {
-  const level = poolLevel(pool, stats, checks);
+export function PoolState({ pool, space, checks = 0, t }: StateProps) {
+  const level = poolLevel(pool, space, checks);
   const { tone, icon } = LEVELS[level];
   const unknown = useUnknownHealth(useFsid());
   // That no check names the pool says nothing while the health is not known.

@@ -37,11 +37,11 @@ export function ClusterCard({ row, title }: { row: Report; title: string }) {
     });
   const expected =
     forecast &&
-    t("forecastText", {
+    t(forecast.has_first_osd ? "forecastOfOsd" : "forecastText", {
       change: signed(forecast.bytes_per_day),
       day: utcDay(forecast.made_at),
-      nearfull: reached(forecast.nearfull_at),
-      full: reached(forecast.full_at),
+      nearfull: reached(forecast.has_first_osd ? forecast.first_osd_nearfull_at : forecast.nearfull_at),
+      full: reached(forecast.has_first_osd ? forecast.first_osd_full_at : forecast.full_at),
     });
   const lists = {
     incidents: row.incidents,
