@@ -29,23 +29,27 @@ class NotConnected(OSError):
 
 
 class Read(NamedTuple):
-    """`prefix`: read the omap keys that begin with it. `length`: read so many bytes of data."""
+    """`prefix`: read the omap keys that begin with it. `length`: read so many bytes of data, from
+    `offset`. `stat`: read the size and the attributes, which erasure-coded pools have too."""
 
     pool: int
     namespace: str
     name: str
     prefix: Optional[str] = None
     length: int = 0
+    offset: int = 0
+    stat: bool = False
 
 
 class Found(NamedTuple):
-    """`code` is 0 or an errno. `mtime` and `xattrs` come with the omap."""
+    """`code` is 0 or an errno. `mtime`, `xattrs` and `size` come with the omap or `stat`."""
 
     code: int
     mtime: int = 0
     xattrs: Dict[bytes, bytes] = {}
     omap: Dict[bytes, bytes] = {}
     data: bytes = b""
+    size: int = 0
 
 
 class _Operation:
@@ -54,11 +58,13 @@ class _Operation:
     def __init__(self, lib: Any, pool: c_void_p, number: int, read: Read, after: bytes) -> None:
         self.lib, self.number, self.read = lib, number, read
         self.handle, self.completion = c_void_p(lib.rados_create_read_op()), c_void_p()
-        if read.prefix is not None:
-            self.keys, self.attributes = c_void_p(), c_void_p()
-            self.mtime, self.more = ctypes.c_long(), ctypes.c_ubyte()
-            lib.rados_read_op_stat(self.handle, None, byref(self.mtime), None)
+        self.has_stat = read.stat or read.prefix is not None
+        if self.has_stat:
+            self.attributes, self.size, self.mtime = c_void_p(), ctypes.c_uint64(), ctypes.c_long()
+            lib.rados_read_op_stat(self.handle, byref(self.size), byref(self.mtime), None)
             lib.rados_read_op_getxattrs(self.handle, byref(self.attributes), None)
+        if read.prefix is not None:
+            self.keys, self.more = c_void_p(), ctypes.c_ubyte()
             results = byref(self.keys), byref(self.more), None
             page = ctypes.c_uint64(PAGE)
             lib.rados_read_op_omap_get_vals2(
@@ -66,31 +72,32 @@ class _Operation:
             )
         if read.length:
             self.buffer, self.length = ctypes.create_string_buffer(read.length), c_size_t()
-            extent = ctypes.c_uint64(0), c_size_t(read.length)
+            extent = ctypes.c_uint64(read.offset), c_size_t(read.length)
             lib.rados_read_op_read(self.handle, *extent, self.buffer, byref(self.length), None)
         lib.rados_aio_create_completion(None, None, None, byref(self.completion))
         lib.rados_ioctx_set_namespace(pool, read.namespace.encode())
         lib.rados_aio_read_op_operate(self.handle, pool, self.completion, read.name.encode(), 0)
 
     def finish(self) -> Found:
-        lib, mtime, data = self.lib, 0, b""
+        lib, mtime, stored, data = self.lib, 0, 0, b""
         xattrs, omap = {}, {}
         code = max(0, -lib.rados_aio_get_return_value(self.completion))
+        key, value, size = ctypes.c_char_p(), c_void_p(), c_size_t()
+        into = byref(key), byref(value), byref(size)
         if self.read.prefix is not None:
-            key, value, size = ctypes.c_char_p(), c_void_p(), c_size_t()
-            into = byref(key), byref(value), byref(size)
             while not code and not lib.rados_omap_get_next(self.keys, *into) and key:
                 omap[key.value or b""] = string_at(value, size.value)
+            lib.rados_omap_get_end(self.keys)
+        if self.has_stat:
             while not code and not lib.rados_getxattrs_next(self.attributes, *into) and key:
                 xattrs[key.value or b""] = string_at(value, size.value)
-            lib.rados_omap_get_end(self.keys)
             lib.rados_getxattrs_end(self.attributes)
-            mtime = self.mtime.value
+            mtime, stored = self.mtime.value, self.size.value
         if self.read.length and not code:
             data = string_at(self.buffer, self.length.value)
         lib.rados_aio_release(self.completion)
         lib.rados_release_read_op(self.handle)
-        return Found(code, mtime, xattrs, omap, data)
+        return Found(code, mtime, xattrs, omap, data, stored)
 
 
 class ObjectReader:
@@ -166,13 +173,13 @@ def _checked(result: int) -> None:
 
 def to_json(found: Found) -> Any:
     maps = [{key.hex(): value.hex() for key, value in each.items()} for each in found[2:4]]
-    return [found.code, found.mtime, maps, found.data.hex()]
+    return [found.code, found.mtime, maps, found.data.hex(), found.size]
 
 
 def from_json(value: Any) -> Found:
-    code, mtime, maps, data = value
+    code, mtime, maps, data, size = value
     xattrs, omap = ({bytes.fromhex(key): bytes.fromhex(it[key]) for key in it} for it in maps)
-    return Found(int(code), int(mtime), xattrs, omap, bytes.fromhex(data))
+    return Found(int(code), int(mtime), xattrs, omap, bytes.fromhex(data), int(size))
 
 
 def main(conf: str, keyring: str) -> None:

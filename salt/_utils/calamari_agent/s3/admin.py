@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import errno
 import json
 from collections.abc import Mapping, Sequence
@@ -32,10 +33,7 @@ class Admin:
         self.endpoints = sorted(endpoints(client), key=lambda it: (not it.tls, it.url != last))
         self.endpoint, accepted = _first_answering(self.endpoints, key or _NO_KEY)
         if key is None or not accepted:
-            key = own_user.obtain(client, self.endpoint)
-            if not _first_answering([self.endpoint], key)[1]:
-                message = f"{self.endpoint.url} refuses the key of {AGENT}"
-                raise CommandError(errno.EIO, message)
+            key = _working_key(client, self.endpoint)
         self._key = key
         if (key, self.endpoint.url) != saved:
             own_user.remember(client, key, self.endpoint.url)
@@ -108,9 +106,10 @@ class Admin:
         query: Mapping[str, object],
         body: bytes = b"",
         headers: Mapping[str, str] | None = None,
+        key: str = "",
     ) -> bytes:
-        """`bucket` is a name, or tenant/name."""
-        path = "/" + bucket.replace("/", ":")
+        """`bucket` is a name, or tenant/name. `key` is that of an object in it."""
+        path = "/" + bucket.replace("/", ":") + (key and f"/{key}")
         return signed.call(self.endpoint, self._key, method, path, query, LIMIT, body, headers)
 
 
@@ -119,6 +118,30 @@ def is_in_use(client: MonClient) -> bool:
     key = own_user.remembered(client)[0] or _NO_KEY
     endpoint, is_accepted = _first_answering(endpoints(client), key)
     return is_accepted or own_user.exists(client, endpoint)
+
+
+def answering(client: MonClient) -> Endpoint:
+    """Return a gateway for `radosgw-admin`, which would create a zone for one that is gone but
+    still in the service map. It needs no RGW user."""
+    for endpoint in endpoints(client):
+        with contextlib.suppress(NoAnswer):
+            with contextlib.suppress(Refused):
+                signed.call(endpoint, _NO_KEY, "GET", "/", {}, PROBE_LIMIT)
+            return endpoint
+    raise CommandError(errno.EHOSTDOWN, "No S3 gateway answers")
+
+
+def _working_key(client: MonClient, endpoint: Endpoint) -> Key:
+    try:
+        keys = [own_user.obtain(client, endpoint)]
+        failure = CommandError(errno.EIO, f"{endpoint.url} refuses the key of {AGENT}")
+    except own_user.PoolFull as error:
+        keys = own_user.stored_keys(client, endpoint)
+        failure = own_user.PoolFull(error.pool, f"Calamari cannot set up its S3 user {AGENT}")
+    for key in keys:
+        if _first_answering([endpoint], key)[1]:
+            return key
+    raise failure
 
 
 def _first_answering(candidates: Sequence[Endpoint], key: Key) -> tuple[Endpoint, bool]:

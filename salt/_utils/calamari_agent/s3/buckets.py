@@ -19,6 +19,7 @@ from .signed import Refused
 from .sites import Site
 
 VERSIONED, VERSIONS_SUSPENDED, OBJECT_LOCK = 0x2, 0x4, 0x20
+_VERSIONING = {"enabled": VERSIONED, "suspended": VERSIONED | VERSIONS_SUSPENDED}
 CHOWN_LIMIT = 6 * 3600.0
 INDEXLESS = 1
 _ACCOUNT = re.compile("RGW[0-9]{17}")
@@ -41,13 +42,14 @@ class Bucket:
         self.zonegroup = elsewhere or (site.group["name"] if site.group else None)
         # Ceph 18 has an empty index for each bucket of another zone group
         self._is_counted = "usage" in stats and not elsewhere and not is_indexless
+        self.has_had_versioning = bool(self.info["flags"] & VERSIONED)
         self.restrictions = restrictions_of(
             site,
             other_zonegroup=elsewhere,
             replicated=not elsewhere and ", ".join(site.peers),
             account_bucket=self.account,
             indexless=is_indexless,
-            versioned=self.info["flags"] & VERSIONED and self.usage("num_objects"),
+            versioned=self.has_had_versioning and self.usage("num_objects"),
         )
 
     def usage(self, member: str) -> int | None:
@@ -56,6 +58,20 @@ class Bucket:
             return None
         parts = self.stats["usage"].items()
         return sum(int(part.get(member, 0)) for category, part in parts if category != "rgw.none")
+
+    @property
+    def stored_bytes(self) -> int | None:
+        """The size in the data pools: after the gateway's compression, and without a cloud tier."""
+        return self._counted("rgw.main", "size_utilized")
+
+    @property
+    def uploads(self) -> int | None:
+        return self._counted("rgw.multimeta", "num_objects")
+
+    def _counted(self, category: str, member: str) -> int | None:
+        if not self._is_counted:
+            return None
+        return int(self.stats["usage"].get(category, {}).get(member, 0))
 
 
 def find(admin: Admin, name: str) -> Bucket | None:
@@ -104,7 +120,7 @@ def from_statistics(admin: Admin, stats: Mapping[str, Any]) -> Bucket | None:
         "bucket": {"bucket_id": stats["id"]},
         "quota": stats["bucket_quota"],
         "index_type": INDEXLESS if stats["index_type"] == "Indexless" else 0,
-        "flags": (VERSIONED if stats["versioning"] == "enabled" else 0)
+        "flags": _VERSIONING.get(stats["versioning"], 0)
         | (OBJECT_LOCK if stats["object_lock_enabled"] else 0),
     }
     return Bucket(admin.site, _name_in(stats, "bucket"), stats, {"bucket_info": info, "attrs": []})
@@ -112,6 +128,7 @@ def from_statistics(admin: Admin, stats: Mapping[str, Any]) -> Bucket | None:
 
 def statistics_of(bucket: Bucket) -> dict[str, Any]:
     objects, shards = bucket.usage("num_objects"), max(bucket.stats.get("num_shards") or 0, 1)
+    may_have_versions = bucket.has_had_versioning and bucket.stored_bytes
     return {
         "owner": bucket.owner,
         "instance": bucket.instance,
@@ -121,6 +138,11 @@ def statistics_of(bucket: Bucket) -> dict[str, Any]:
         "account": bucket.account,
         "used_bytes": bucket.usage("size"),
         "objects": objects,
+        "stored_bytes": bucket.stored_bytes,
+        "uploads": bucket.uploads,
+        # Only a listing tells more
+        "upload_bytes": 0 if bucket.uploads == 0 else None,
+        "old_version_bytes": None if objects is None or may_have_versions else 0,
         "shards": shards,
         "objects_per_shard": objects and -(-objects // shards),
         **quotas.limits_of(bucket.info["quota"]),

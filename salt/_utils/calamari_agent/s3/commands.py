@@ -12,7 +12,18 @@ from ..mon_client import MonClient
 from ..own_commands import Arguments, commands_of
 from ..protocol.packing import packed
 from ..protocol.problems import CommandError
-from . import bucket_removal, bucket_scan, buckets, certificates, own_user, users, zone_sync
+from . import (
+    bucket_amounts,
+    bucket_removal,
+    bucket_scan,
+    buckets,
+    certificates,
+    garbage,
+    indexes,
+    own_user,
+    users,
+    zone_sync,
+)
 from .admin import Admin, is_in_use
 from .endpoints import endpoints
 from .signed import NoAnswer
@@ -78,6 +89,8 @@ _ON_GATEWAY: dict[str, Callable[[Admin, Arguments], Any]] = {
     "bucket quota": buckets.set_quota,
     "bucket chown": buckets.change_owner,
     "bucket contents": bucket_removal.contents,
+    "bucket amounts": bucket_amounts.measure,
+    "bucket abort-uploads": bucket_amounts.abort_uploads,
     "bucket rm": bucket_removal.remove,
 }
 
@@ -86,6 +99,9 @@ COMMANDS = commands_of(
     {
         "in-use": lambda client, _: is_in_use(client),
         "certificates": lambda client, _: certificates.of_gateways(client),
+        "indexes": indexes.of_instances,
+        "gc read": garbage.read,
+        "gc process": garbage.collect,
         "other-zones": _other_zones,
         "sync status": zone_sync.status,
         "sync heads": zone_sync.heads,

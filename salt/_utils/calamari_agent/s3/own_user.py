@@ -9,16 +9,19 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from .. import cap_fixes, programs
+from .. import cap_fixes, objects, programs
 from ..connections import old_client, tell
 from ..managing import own_caps
 from ..mon_client import MonClient
 from ..protocol.problems import CommandError
 from ..protocol.s3_protection import AGENT
 from ..rbd.program import query
+from ..reply_shapes import checked, decoded_json
+from .encoding import Decoder
 from .endpoints import Endpoint
 from .signed import Key
 from .sites import Site
+from .zone_pools import Pools, fetch
 
 CAP = "allow rwx tag rgw *=*"
 LIMIT, PROBE_LIMIT = 15.0, 10
@@ -26,6 +29,10 @@ CHANGE_LIMIT = 60.0
 """After a gateway has crashed, each write of radosgw-admin waits 10 s for its acknowledgement."""
 MAX_KEYS = 4
 """If new keys do not help, the agent must not add one with every call."""
+MAX_USER_BYTES = 65536
+_ONLY_READING = ("zone", "zonegroup", "period")
+"""For all other commands, radosgw-admin first writes to these pools of the zone:"""
+_WRITTEN_AT_START = ("log_pool", "control_pool", "gc_pool")
 
 
 class MissingCap(CommandError):
@@ -34,6 +41,19 @@ class MissingCap(CommandError):
         fix = cap_fixes.grant(who, client.conf, {"osd": CAP})
         message = f"The key of {who} lacks the cap osd '{CAP}' for radosgw-admin (fix: {fix})"
         super().__init__(errno.EPERM, message)
+
+
+class PoolFull(CommandError):
+    """`radosgw-admin` would wait until the pool takes writes again."""
+
+    def __init__(self, pool: str, consequence: str) -> None:
+        self.pool = pool
+        super().__init__(
+            errno.EHOSTDOWN,
+            f"The cluster is full, so {consequence}: that writes to the pool {pool} (fix: free "
+            "space elsewhere, add OSDs, or raise the full ratio for a while, as the overview and "
+            "`calamari status` offer; if the pool is at its quota, raise that)",
+        )
 
 
 def remembered(client: MonClient) -> tuple[Key | None, str | None]:
@@ -55,6 +75,33 @@ def exists(client: MonClient, endpoint: Endpoint) -> bool:
         return _info(client, endpoint) is not None
     except MissingCap:
         return False
+    except PoolFull:
+        return bool(stored_keys(client, endpoint))
+
+
+def stored_keys(client: MonClient, endpoint: Endpoint) -> list[Key]:
+    """Read the user's keys from its object in RADOS, which works in a full cluster too."""
+    place = zone(client, endpoint)["user_uid_pool"]
+    with objects.reader_of(client) as read_objects:
+        (user,) = fetch(read_objects, [Pools(client).object(place, AGENT, length=MAX_USER_BYTES)])
+    return decode_keys(user.data) if user.data else []
+
+
+def decode_keys(data: bytes) -> list[Key]:
+    """Decode the S3 keys of a user's object, which has its id and an `RGWUserInfo`."""
+    stored = Decoder(data)
+    stored.text()
+    info = stored.structure(9)
+    info.number("Q")
+    # Its first key and secret, display name, address, first Swift name and secret, and id
+    for _ in range(7):
+        info.text()
+    keys = []
+    for _ in range(info.number()):
+        info.text()
+        key = info.structure(2)
+        keys.append(Key(key.text(), key.text()))
+    return keys
 
 
 def obtain(client: MonClient, endpoint: Endpoint) -> Key:
@@ -116,9 +163,26 @@ def _indexed_key(client: MonClient, endpoint: Endpoint, user: dict[str, Any]) ->
 
 
 def run(client: MonClient, endpoint: Endpoint, *words: str, limit: float = LIMIT) -> str:
-    """The output, which may have secrets. Raises CommandError."""
+    """The output, which may have secrets. Raises CommandError, of which PoolFull is one."""
     require_osd_caps(client)
+    if words[0] not in _ONLY_READING and (full := Pools(client).full):
+        places = _zone(client, endpoint)
+        for pool in (places[name].partition(":")[0] for name in _WRITTEN_AT_START):
+            if pool in full:
+                raise PoolFull(pool, f"`radosgw-admin {' '.join(words[:2])}` cannot run")
     return run_in_zone(client, endpoint.zone_args, *words, limit=limit)
+
+
+def zone(client: MonClient, endpoint: Endpoint) -> dict[str, Any]:
+    """Return the zone's configuration, which has a secret key. Raises CommandError."""
+    require_osd_caps(client)
+    return _zone(client, endpoint)
+
+
+def _zone(client: MonClient, endpoint: Endpoint) -> dict[str, Any]:
+    output = run_in_zone(client, endpoint.zone_args, "zone", "get")
+    shape = dict.fromkeys((*_WRITTEN_AT_START, "user_uid_pool"), str)
+    return dict(checked("zone get", decoded_json("zone get", output.encode()), shape))
 
 
 def run_in_zone(

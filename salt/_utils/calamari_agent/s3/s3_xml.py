@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import errno
+import re
 from collections.abc import Mapping
 from typing import Any
 from xml.etree import ElementTree
@@ -34,6 +35,8 @@ _NUMBERS = (
     "ObjectSizeLessThan",
     "MaxAgeSeconds",
 )
+_CONTROL_CHARACTER = re.compile(rb"&#x[01][0-9a-fA-F];")
+"""XML forbids most of them, but the gateway writes them where it repeats an object's key."""
 
 
 def to_xml(root: str, document: Mapping[str, Any]) -> bytes:
@@ -42,8 +45,22 @@ def to_xml(root: str, document: Mapping[str, Any]) -> bytes:
 
 
 def from_xml(data: bytes) -> dict[str, Any]:
+    return dict(_value(_parsed(data)) or {})
+
+
+def entries_of(data: bytes) -> tuple[dict[str, str], list[tuple[str, dict[str, str]]]]:
+    """Return the fields of a listing, and the name and fields of each entry in their order."""
+
+    def fields(element: ElementTree.Element) -> dict[str, str]:
+        return {_name(child): child.text or "" for child in element if not len(child)}
+
+    listing = _parsed(_CONTROL_CHARACTER.sub(b"", data))
+    return fields(listing), [(_name(child), fields(child)) for child in listing if len(child)]
+
+
+def _parsed(data: bytes) -> ElementTree.Element:
     try:
-        return dict(_value(ElementTree.fromstring(data)) or {})
+        return ElementTree.fromstring(data)
     except ElementTree.ParseError as error:
         raise CommandError(errno.EIO, f"The gateway's reply is not valid XML: {error}") from None
 

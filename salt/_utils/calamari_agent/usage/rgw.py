@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import errno
 import json
 import time
@@ -12,9 +11,8 @@ from typing import Any
 from ..mon_client import MonClient
 from ..own_commands import Arguments
 from ..protocol.problems import CommandError
-from ..s3 import own_user, signed
-from ..s3.admin import PROBE_LIMIT
-from ..s3.endpoints import Endpoint, endpoints
+from ..s3 import own_user
+from ..s3.admin import answering
 
 
 def usage_log(client: MonClient, arguments: Arguments) -> dict[str, list[int]]:
@@ -33,7 +31,7 @@ def usage_log(client: MonClient, arguments: Arguments) -> dict[str, list[int]]:
 
 def zone_pools(client: MonClient, arguments: Arguments) -> list[list[str]]:
     """Only the pools leave this host: a zone also has a secret key."""
-    return pools_of(_json(client, "zone", "get"))
+    return pools_of(own_user.zone(client, answering(client)))
 
 
 def pools_of(zone: Mapping[str, Any]) -> list[list[str]]:
@@ -56,20 +54,8 @@ def pools_of(zone: Mapping[str, Any]) -> list[list[str]]:
     return sorted([*each] for each in without_namespaces if each[0])
 
 
-def _answering(client: MonClient) -> Endpoint:
-    """For a gateway that is gone but still in the service map, the program would create a zone."""
-    for endpoint in endpoints(client):
-        with contextlib.suppress(signed.NoAnswer):
-            with contextlib.suppress(signed.Refused):
-                signed.call(
-                    endpoint, signed.Key("calamari-probe", "none"), "GET", "/", {}, PROBE_LIMIT
-                )
-            return endpoint
-    raise CommandError(errno.EHOSTDOWN, "No S3 gateway answers")
-
-
 def _json(client: MonClient, *words: str) -> Any:
     try:
-        return json.loads(own_user.run(client, _answering(client), *words))
+        return json.loads(own_user.run(client, answering(client), *words))
     except ValueError:
         raise CommandError(errno.EIO, f"radosgw-admin {words[0]} did not print JSON") from None
