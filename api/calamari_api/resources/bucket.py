@@ -18,6 +18,7 @@ from calamari_api.inputs import (
     Id,
     Input,
     Name,
+    Seconds,
     Unset,
     between,
 )
@@ -28,8 +29,11 @@ STATISTICS = (
     *("id", "name", "tenant", "owner", "instance", "created_at", "placement", "zonegroup"),
     *("account", "used_bytes", "objects", "shards", "objects_per_shard", "quota_bytes"),
     *("quota_objects", "disabled_limits", "versioning", "object_lock", "measured_at", "error"),
+    *("stored_bytes", "uploads", "upload_bytes", "old_version_bytes", "listed_at"),
 )
 """The fields that the gateway tells for many buckets at once."""
+IDLE_SECONDS = 86400
+"""An upload that has got a part within this time may be in progress."""
 
 
 class BucketRetention(msgspec.Struct):
@@ -112,6 +116,18 @@ class BucketRow(msgspec.Struct):
     """What Calamari refuses to do with it, and why"""
     disabled_limits: dict[str, int] = {}
     """Limits that are set in Ceph but not enabled, such as `quota_bytes`"""
+    stored_bytes: int | None = None
+    """`used_bytes` after the gateway's own compression"""
+    uploads: int | None = None
+    """The number of unfinished multipart uploads"""
+    upload_bytes: int | None = None
+    """The part of `used_bytes` that is in unfinished uploads; null if it is not known"""
+    old_version_bytes: int | None = None
+    """The part of `used_bytes` that is in versions that are not current; null if it is not known"""
+    listed_at: Time | None = None
+    """When the bucket was listed for these two amounts. If it has changed since, they are
+    estimates. A measurement of its pool lists it, and so does reading a single bucket of up to
+    1,000 objects"""
 
 
 class BucketEndpoint(msgspec.Struct):
@@ -159,6 +175,11 @@ class BucketCreate(BucketUpdate, kw_only=True):
     later"""
 
 
+class BucketAbortUploads(Input):
+    older_than: Annotated[Seconds, between(0, 10 * 365 * 86400)] = IDLE_SECONDS
+    """Abort only uploads that have got no part for this long. With 0, uploads in progress fail"""
+
+
 RESOURCE = Resource(
     name="bucket",
     scope=Scope.S3,
@@ -182,6 +203,12 @@ RESOURCE = Resource(
     commands={
         "remove": Operation(
             "Delete the bucket with all its objects", DELETE, WITH_KEY, ConfirmedRemoval
-        )
+        ),
+        "abort_uploads": Operation(
+            "Abort unfinished uploads, whose parts become garbage",
+            DELETE,
+            WITH_KEY,
+            BucketAbortUploads,
+        ),
     },
 )

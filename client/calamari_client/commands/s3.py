@@ -85,5 +85,7 @@ SUBJECTS = (
         command("update", "update", *OF_BUCKET),
         setting("enable-versioning", "Keep the old versions of objects", versioning=True),
         setting("suspend-versioning", "Keep no further versions of objects", versioning=False)]),
+    Subject("s3 gc", "garbage_collection", help="The gateway's garbage collection", commands=[
+        command("run", "create")]),
 )
 # fmt: on

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import time
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -107,6 +108,22 @@ class BucketRequestFactory(RequestFactory):
             "bucket rm", line, bucket=identifier, instance=found.instance, purge=purge
         )
         return _plan(f"Deleting the bucket {identifier}", identifier, [removal], found.owner)
+
+    def abort_uploads(self, identifier: str, arguments: api.BucketAbortUploads) -> Plan | None:
+        row = buckets.inventory(self.view).get(identifier)
+        require(identifier, row.restrictions, "update")
+        if row.uploads == 0:
+            return None
+        line = _aws("abort-multipart-upload", row, "--key", "KEY", "--upload-id", "UPLOAD_ID")
+        # A time instead of an age, so that a repeated attempt spares uploads that began since
+        idle_before = time.time() - arguments.older_than
+        target = {"bucket": identifier, "instance": row.instance}
+        abort = command("bucket abort-uploads", line, **target, idle_before=idle_before)
+        headline = f"Aborting unfinished uploads of the bucket {identifier}"
+        made = _plan(headline, identifier, [abort], row.owner)
+        if arguments.older_than < api.IDLE_SECONDS:
+            made.warnings = [Warned("older_than", "Uploads that are still in progress may fail")]
+        return made
 
     def _with_documents(self, row: BucketRow, given: BucketUpdate) -> BucketUpdate:
         """Checks the policy and the lifecycle, and leaves out each that the bucket has already."""

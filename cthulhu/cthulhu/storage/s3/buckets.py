@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import logging
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
 from calamari_api.resources.bucket import STATISTICS, BucketEndpoint, BucketRow
@@ -13,11 +14,17 @@ from ...base.yielding import yielding
 from ...cluster import full_read
 from ...cluster.command_output import typed
 from ...cluster.view import ClusterView
-from ...errors import NotFound
+from ...errors import CalamariError, NotFound
 from ...listing.parameters import parse
 from ...listing.rows import RowList
+from . import amounts
 from .gateways import ask, has_gateway
-from .inventory import AT_ONCE, S3Inventory
+from .inventory import AT_ONCE, MAX_AGE, S3Inventory
+
+log = logging.getLogger(__name__)
+
+LISTED_WHEN_READ = 1000
+"""A bucket with at most so many objects is listed when it is read alone: that takes one call."""
 
 
 def names_of(identifier: str) -> tuple[str, str]:
@@ -35,6 +42,40 @@ class BucketInventory(S3Inventory[BucketRow]):
         self._statistics_read = full_read.FullRead()
         self._statistics: tuple[RowList, float] | None = None
         """They are kept apart, because such a row would seem to have no policy and no ACL."""
+        self.amounts: dict[str, amounts.Amounts] = {}
+        self.listing_jobs = 0
+        """It changes with `amounts`."""
+
+    def one(self, identifier: str) -> tuple[BucketRow, Callable[[], tuple[float, bool]]]:
+        row, age = super().one(identifier)
+        last = self.amounts.get(identifier)
+        is_current = last and last.has_same_objects(row) and time.time() - last.when < MAX_AGE
+        is_small = (row.objects or 0) <= LISTED_WHEN_READ
+        listings = amounts.listings_for(row, last)
+        if listings and is_small and not is_current and not age()[1]:
+            try:
+                row = next(iter(next(self.list_contents([(row, listings)]))), row)
+            except CalamariError as error:
+                log.info("Listing the bucket %s: %s", identifier, error)
+        return row, age
+
+    def list_contents(
+        self, wanted: Sequence[tuple[BucketRow, list[str]]]
+    ) -> Iterator[list[BucketRow]]:
+        """Find the amounts of these buckets by these listings. After each job, yield the new
+        rows of those that it has finished."""
+        for gone in self.amounts.keys() - self.by_id.keys():
+            del self.amounts[gone]
+        for finished in amounts.measure(self._view, self.amounts, wanted):
+            self.listing_jobs += 1
+            yield self.measured(finished)
+
+    def show(self, ids: Iterable[str]) -> None:
+        """Refresh these rows before those that no page shows."""
+        self.shown = list(dict.fromkeys([*ids, *self.shown]))[:AT_ONCE]
+
+    def _row(self, identifier: str, **more: Any) -> BucketRow:
+        return amounts.completed(super()._row(identifier, **more), self.amounts.get(identifier))
 
     def statistics(
         self, query: dict[str, list[str]]

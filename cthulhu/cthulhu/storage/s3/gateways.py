@@ -7,11 +7,17 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...cluster import agent_commands
+from ...cluster.command_output import typed
 from ...cluster.queries import QUERY_TIMEOUT
 from ...cluster.view import ClusterView
 from ...errors import AgentFailed, CalamariError, CommandRefused, Conflict
 
 IN_USE_MAX_AGE = 300.0
+ZONE_MAX_AGE = 60.0
+_WITHOUT_USER = ("in-use", "gc read", "indexes")
+
+ZonePool = tuple[str, str, str]
+"""A pool's name, a role, and its placement target or `<target>/<storage class>`."""
 
 
 class S3Unavailable(CalamariError):
@@ -31,6 +37,16 @@ def has_gateway(view: ClusterView) -> bool:
 
 def _own_pools(view: ClusterView) -> list[int]:
     return [it.id for it in view.osd_map.pools if it.name.endswith((".rgw.root", ".rgw.meta"))]
+
+
+def zone_pools(view: ClusterView) -> list[ZonePool]:
+    """Return the pools of the zone that the agent uses. It needs no RGW user."""
+
+    def read() -> list[ZonePool]:
+        return typed(view.ask([("calamari usage zone_pools", {})])[0], list[ZonePool])
+
+    found: list[ZonePool] = view.cache("zone pools").get(None, read, ZONE_MAX_AGE).value
+    return found
 
 
 def require_gateway(view: ClusterView) -> None:
@@ -72,6 +88,6 @@ def ask(view: ClusterView, words: str, timeout: float = QUERY_TIMEOUT, **argumen
         if error.status == 503:
             raise S3Unavailable(error.detail) from error
         raise
-    if words != "in-use":
+    if words not in _WITHOUT_USER:
         view.state(_LastUse).pools = _own_pools(view)
     return answer

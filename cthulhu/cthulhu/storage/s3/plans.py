@@ -18,6 +18,7 @@ from ...requests.plan import Command, Plan
 from ..confirmation import rounded_size
 
 QUOTA = ("quota_bytes", "quota_objects")
+_LONG = (" chown", " abort-uploads")
 Row = BucketRow | S3UserRow
 Change = BucketUpdate | S3UserUpdate
 
@@ -43,7 +44,7 @@ def plan(
     headline: str, commands: Sequence[Command], about: Sequence[str], owners: Sequence[str] = ()
 ) -> Plan:
     """`owners` are the users whose rows change with the bucket."""
-    is_long = any(given.get("purge") or words.endswith(" chown") for words, given in commands)
+    is_long = any(given.get("purge") or words.endswith(_LONG) for words, given in commands)
     return Plan(
         kind="s3_long" if is_long else "s3",
         headline=headline,

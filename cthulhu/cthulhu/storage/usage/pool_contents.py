@@ -11,7 +11,6 @@ import gevent
 from calamari_api.resources.pool import KINDS, PoolContents, PoolPart
 
 from ...base.yielding import yielding
-from ...cluster.command_output import typed
 from ...cluster.osd_map import Pool
 from ...cluster.view import ClusterView
 from ...errors import CalamariError
@@ -21,13 +20,12 @@ from ..nfs import inventory as nfs
 from ..rbd import cache as images
 from ..rbd.specs import Spec
 from ..s3 import buckets
-from ..s3.gateways import has_gateway, is_in_use
+from ..s3.gateways import has_gateway, is_in_use, zone_pools
 from ..subvolumes import inventory as subvolumes
 from .presence import S3_NOT_IN_USE
 from .scopes import visible
 
 TIMEOUT = 12.0
-ZONE_MAX_AGE = 60.0
 NO_ZONE = "The pool has the application rgw, but is not in the zone of any running gateway"
 STALE = "The cluster does not answer; these are the last known figures"
 
@@ -142,12 +140,7 @@ def rgw_roles(view: ClusterView, pool: Pool) -> list[tuple[str, str]]:
         return []
     if pool.name.endswith(".rgw.root"):
         return [("configuration", "")]
-    zone = view.cache("zone pools").get(
-        None,
-        lambda: typed(view.ask([("calamari usage zone_pools", {})])[0], list[tuple[str, str, str]]),
-        ZONE_MAX_AGE,
-    )
-    return [(role, target) for name, role, target in zone.value if name == pool.name]
+    return [(role, target) for name, role, target in zone_pools(view) if name == pool.name]
 
 
 def _rgw(view: ClusterView, pool: Pool) -> list[PoolPart]:
