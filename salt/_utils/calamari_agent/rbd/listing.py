@@ -185,5 +185,5 @@ def _entry_sum(entry: Entry) -> int:
 
 
 def _header_sum(entry: Entry) -> int:
-    _, mtime, xattrs, omap, _ = entry.header
+    mtime, xattrs, omap = entry.header.mtime, entry.header.xattrs, entry.header.omap
     return zlib.crc32(b"".join([*omap, *omap.values(), *xattrs.values()]), mtime & 0xFFFFFFFF)
