@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 import pytest
 
 from cthulhu.errors import StateUnknown
@@ -152,3 +154,24 @@ def test_a_pool_that_cannot_be_calculated_has_no_figures_of_its_recovery(healthy
     assert (found.capacity.host_verdict.state, found.capacity.safe_bytes) == ("unknown", None)
     assert {(row.pgs_cannot_heal, row.is_too_full) for row in found.domains} == {(None, None)}
     assert "has the step choose_anew" in plan(reading, drain=["host00"]).refusal
+
+
+def _usable_with_padding(case, share: float, factor: float) -> int:
+    """Return the usable bytes if the OSDs hold this share of the case's data, padded like that."""
+    reading = case.reading()
+    with editing(reading, "pgs") as pgs:
+        allocated = Counter()
+        for pg in pgs["pg_stats"]:
+            size = pg["stat_sum"]["num_bytes"] * share
+            pg["stat_sum"].update(num_bytes=round(size / factor), num_omap_bytes=0)
+            allocated[int(pg["pgid"].partition(".")[0])] += round(size * len(pg["up"]))
+        pgs["pool_stats"] = [
+            {"poolid": pool, "store_stats": {"allocated": size}} for pool, size in allocated.items()
+        ]
+    return survey(reading).capacity.usable_bytes
+
+
+@pytest.mark.parametrize(("share", "remaining"), [(0.0001, 1), (1, 0.25)])
+def test_padding_shrinks_the_usable_space_only_if_much_data_has_it(healthy, share, remaining):
+    padded, plain = (_usable_with_padding(healthy, share, factor) for factor in (4, 1))
+    assert padded / plain == pytest.approx(remaining, rel=0.02)

@@ -34,7 +34,7 @@ from calamari_agent.protocol.checks import FILESYSTEM, MAPPED_DAEMONS, POOL
 from calamari_agent.protocol.problems import CommandError, UnusableReply
 from calamari_agent.rbd import mirror_daemons
 from calamari_agent.reporter import Reporter
-from calamari_agent.s3 import endpoints, zone_sync
+from calamari_agent.s3 import endpoints, zone_pools, zone_sync
 from calamari_agent.subvolumes import mgr as subvolumes_mgr
 from cthulhu.availability import live_state
 from cthulhu.checkup import facts, sources
@@ -61,6 +61,7 @@ from cthulhu.rados.osds import safety
 from cthulhu.recovery import deploying
 from cthulhu.requests import query_expectations as expected
 from cthulhu.resource import discover
+from cthulhu.storage.breakdown import statistics as pool_statistics
 from cthulhu.storage.cephfs import clients, pools
 from cthulhu.storage.cephx.sessions import Session
 from cthulhu.storage.rbd import tasks as rbd_tasks
@@ -293,6 +294,7 @@ OTHERS: dict[str, Reader] = {
         stage.view(), [], {"daemon": ["osd.0"]}
     ),
     "serving file systems": lambda stage: subvolumes_mgr.serving(stage.client),
+    "S3 pools": lambda stage: vars(zone_pools.Pools(stage.client)),
     "S3 endpoints": lambda stage: endpoints.in_service_map(stage.client.json("service dump")),
     "pools of a preview": lambda stage: preview._pools(stage.client),
     "acting sets of a preview": lambda stage: preview._require_plain_acting_sets(stage.client),
@@ -302,6 +304,7 @@ OTHERS: dict[str, Reader] = {
     "window of the data log": lambda stage: zone_sync._log_window(stage.client),
     "type of a new key": lambda stage: keys._type(stage.client, "osd.0"),
     "mClock": _mclock,
+    "statistics of pools": lambda stage: pool_statistics.read(stage.view()).pools,
     "tasks of RBD": lambda stage: rbd_tasks.read(stage.view()),
     "recovery of pools": lambda stage: read_reply(stage.view(), "osd pool stats", list[PoolStats]),
     "commit latency": lambda stage: commit_ms_in(stage.view().ask([("osd perf", {})])[0]),

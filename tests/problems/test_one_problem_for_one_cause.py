@@ -159,6 +159,20 @@ def test_a_pool_at_its_quota_is_no_effect_of_a_dead_disk(pager, ceph, dead_disk)
     assert pager.wait(32) == ["begun: I/O is blocked: 1 pool(s) full (POOL_FULL)"]
 
 
+def test_the_alert_of_a_pool_at_its_quota_is_no_second_message(pager, ceph):
+    pool = ceph.pools[1]
+    pool.flags_names, pool.quota_max_bytes = "full,full_quota", 1000
+    pager.report.checks["POOL_FULL"] = check("1 pool(s) full", "pool 'data' is full (quota)")
+    measure = {"scope": "pool", "measure": "quota_fill", "condition": "above", "threshold": 0.9}
+    rule = Rule(
+        id=1, name="Near", severity=Severity.WARNING, lasting=0, fsid=None, enabled=True, **measure
+    )
+    alert = Alert(rule=1, fsid=FSID, object=str(pool.id), since=now(), value=1.0, seen=now())
+    pager.alerts = [(rule, alert)]
+    (line,) = pager.wait(600)
+    assert line.startswith("begun: I/O is blocked")
+
+
 def test_a_critical_alert_is_not_blocked_io(pager, dead_disk):
     measure = {"scope": "osd", "measure": "latency", "condition": "above", "threshold": 0.1}
     rule = Rule(

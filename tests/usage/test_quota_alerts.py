@@ -105,4 +105,5 @@ def test_growth_survives_a_restart_and_its_end_clears_the_alert(
 def test_a_cluster_without_file_system_and_gateway_is_not_asked(calls: Service) -> None:
     """It has no agent here, so a question would fail."""
     calls.cluster_says("node1", osd_map=osd_map({"node1": [0]}), mds_map={"epoch": 1})
-    assert {row["state"] for row in calls.get("quota_sampling", FSID)} == {"not_used"}
+    states = {row["id"]: row["state"] for row in calls.get("quota_sampling", FSID)}
+    assert (states.pop("pool"), {*states.values()}) == ("measured", {"not_used"})
