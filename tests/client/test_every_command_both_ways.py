@@ -149,6 +149,8 @@ pg damaged-objects
 problems --label a=b
 silence create --host n1 --for 1h --reason a
 usage pool a
+usage
+usage measure a --seconds 5
 cephx list
 cephx sessions client.a
 cephx create client.a --template rbd --pool p --namespace n --data-pool d --vms-pool v --images-pool i --fs f --path / --subvolume-group g
@@ -258,6 +260,7 @@ LISTS = {
     "rolling_reboot": [UNENDED],
     "search": {"hits": [], "count": 0, "gaps": []},
     "rbd_load": {"state": "idle"},
+    "breakdown": {"raw": [], "breakdown": [], "pools": [], "stored_bytes": 0},
     "damaged_object": {"objects": [], "gaps": []},
     "config_option": [ROW | {"section": "osd", "mask": "", "secret": False, "value": "1"}],
     "status": {
@@ -289,6 +292,8 @@ def reply_to(call, calls):
         return {"sealed": sealed, **more}
     if parts == ["silence"] and call.method == "POST":
         return ROW | dict.fromkeys(("starts_at", "ends_at"), "2030-01-31T02:00:00+00:00")
+    if parts == ["measurement"] and call.method == "POST":
+        return {"id": 1, "state": "complete", "message": None}
     if parts == ["recovery_plan"] and call.method == "POST":
         return RECOVERY_PLAN
     if len(parts) == 1 and (call.method == "GET" or parts[0].startswith("service_")):

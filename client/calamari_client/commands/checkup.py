@@ -13,6 +13,7 @@ from . import saved_report
 from .arguments import argument, local, switch
 from .calls import Calls, request_of
 from .command import command
+from .fix_lines import call_of
 from .manual import ServerUrl, manual_lines, unknown_url
 from .output import Row, cell, fields, tell
 from .subjects import Subject
@@ -116,10 +117,7 @@ def _fix(options: argparse.Namespace, calls: Calls) -> None:
     finding = calls.read("finding", options.id)
     if (fix := finding["fix"]) is None:
         raise CommandError(f"No single call fixes this. {finding['advice']}", code="no_fix")
-    path, _, name = fix["path"].partition("/command/")
-    resource, _, id = path.partition("/")
-    operation = name or {"PATCH": "update", "DELETE": "delete", "POST": "create"}[fix["method"]]
-    if request := request_of(calls.send(resource, operation, id or None, fix["body"])):
+    if request := request_of(calls.send(*call_of(fix), fix["body"])):
         calls.follow(request)
 
 

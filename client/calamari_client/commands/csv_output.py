@@ -27,6 +27,7 @@ LISTS_IN_DOCUMENTS = {
     "reboot show": ("hosts",),
     "search": ("hits",),
     "upgrade ls": ("versions",),
+    "usage": ("breakdown",),
     "usage load": ("consumers",),
     "usage pool": ("parts",),
     "used-by": ("dependents",),

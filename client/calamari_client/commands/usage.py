@@ -1,4 +1,4 @@
-"""`usage`: load, quotas, the contents of pools, and what uses an object."""
+"""`usage`: where the space has gone, load, quotas, and what uses an object."""
 
 from __future__ import annotations
 
@@ -7,7 +7,8 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from .arguments import argument
+from . import breakdown
+from .arguments import argument, count
 from .calls import Calls
 from .command import command, perform
 from .layout import POOL, print_dependents
@@ -37,7 +38,8 @@ LOAD = fields(
     written=_rate("write_bytes"),
 )
 QUOTAS = fields(
-    *("kind", "object"),
+    "kind",
+    object=lambda row: row.get("name") or row["object"],
     fill=lambda row: None if row["fill"] is None else f"{row['fill']:.0%}",
     used="used_bytes",
     quota="quota_bytes",
@@ -69,6 +71,7 @@ def _quotas(options: argparse.Namespace, calls: Calls) -> Any:
 
 def _pool(options: argparse.Namespace, calls: Calls) -> Any:
     found = calls.read("pool", calls.id_of("pool", options.id), "contents")
+    breakdown.print_pool(calls, found)
     print_rows(found["parts"], PARTS)
     return found
 
@@ -87,15 +90,23 @@ def _warn(calls: Calls, sources: list[Row]) -> None:
 
 
 # fmt: off
+BUDGET = argument("--seconds", "seconds", count, metavar="N",
+                  help="Stop after this time, 60 by default, and use what has been measured")
 SUBJECTS = (
     Subject("usage", "pool", help="Load, quotas, and what is stored in a pool", id=POOL, commands=[
+        command("", "list", resource="breakdown", run=breakdown.print_cluster,
+                help="Show where the space has gone, who causes the load, and the quotas"),
+        command("measure", "create", argument("POOL", "pool"), BUDGET, resource="measurement",
+                run=breakdown.measure,
+                help="Measure a pool's snapshots, uploads, old versions and other objects"),
         command("load", "list", resource="load", run=_load,
                 help="Show who causes the load, measured for up to a minute"),
         command("quotas", "list", resource="quota", fixed={"sort": "days_until_full,-fill"},
                 help="List quotas, those that are full soonest first", columns=QUOTAS, run=_quotas),
         command("sampling", "list", resource="quota_sampling",
                 help="Show whether the list of quotas is complete"),
-        command("pool", "get contents", run=_pool)]),
+        command("pool", "get contents", run=_pool,
+                help="Show what a pool stores, its largest objects, and how to free their space")]),
     Subject("used-by", "used_by", help="What uses an object, and what deleting it would damage",
             id=argument("ID", help="The id of the object, or the name of a pool"), run=_used_by),
 )
