@@ -4,7 +4,8 @@ import { readForm } from "./forms";
 import type { Opened } from "./sheets";
 
 /** These calls below a cluster only read, concern Calamari's own data, or pass on a typed command. */
-const ALLOWED = /^(cli|async_command|request|finding|incident|preview|movement_plan|service_plan|cephx_key|s3_key)$/;
+const ALLOWED =
+  /^(cli|async_command|request|finding|incident|measurement|preview|movement_plan|service_plan|cephx_key|s3_key)$/;
 /** These have no fsid in their path, and are offered only on the pages of their cluster. */
 const OF_SHOWN = /^\/api\/v2\/(host|orchestrator)(\/|$)/;
 

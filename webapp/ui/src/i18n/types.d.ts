@@ -1,6 +1,7 @@
 import "i18next";
 import type admin from "./en/admin.json";
 import type api from "./en/api.json";
+import type breakdown from "./en/breakdown.json";
 import type cephx from "./en/cephx.json";
 import type clusters from "./en/clusters.json";
 import type common from "./en/common.json";
@@ -50,6 +51,7 @@ declare module "i18next" {
     resources: {
       admin: typeof admin;
       api: typeof api;
+      breakdown: typeof breakdown;
       cephx: typeof cephx;
       clusters: typeof clusters;
       common: typeof common;

@@ -16,7 +16,7 @@ const KEEP_REQUESTS = 50;
 const MOST_WAITING = 100;
 
 /** Refetched while and after space changes; nothing else reports them. */
-const OF_SPACE = ["df", "osd_df"];
+const OF_SPACE = ["df", "osd_df", "breakdown"];
 /** Maximum age meanwhile, in ms, plus an amount per row: 10,000 OSDs are expensive. */
 const SPACE_AGE = 8_000;
 const ROW_AGE = 5;

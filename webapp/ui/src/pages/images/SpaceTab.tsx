@@ -1,6 +1,6 @@
 import { NativeSelect, Switch } from "@mantine/core";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
-import { useMemo, useState } from "react";
+import { lazy, Suspense, useMemo, useState } from "react";
 import { choice, flag, useUrlState } from "@/app/urlState";
 import { Card } from "@/components/Card";
 import { Cut } from "@/components/Cut";
@@ -14,6 +14,8 @@ import classes from "./Images.module.css";
 import { flatten, moveToTrash } from "./imageSheets";
 import { namespaceOf } from "./words";
 
+const FreeableCard = lazy(() => import("./FreeableCard"));
+
 type Node = TreeRow["nodes"][number];
 
 const MONTHS = ["1", "3", "6", "12", "24"] as const;
@@ -26,6 +28,7 @@ const nameOf = ({ id, name, in_trash: inTrash }: Node) => (inTrash ? `${namespac
 export function SpaceTab({ context }: { context: Context }) {
   return (
     <div className="calamari-stack">
+      <Suspense>{context.can("pool", "read") && <FreeableCard fsid={context.fsid} />}</Suspense>
       <CloneTrees context={context} />
       <Unused context={context} />
     </div>

@@ -1,17 +1,22 @@
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
-import { keys } from "@/api/keys";
-import { type Data, read } from "@/api/read";
+import type { Data } from "@/api/read";
 import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
 import { type Column, DataTable } from "@/components/DataTable";
+import { Hint } from "@/components/Hint";
 import { NeedsCap } from "@/components/NeedsNote";
 import { missingCapIn } from "@/components/problemText";
 import { StateMark } from "@/components/StateMark";
 import { UsedByCard } from "@/components/UsedByCard";
+import { WithCode } from "@/components/WithCode";
 import { useFormat } from "@/format/useFormat";
+import { breakdownQueries, sumOf } from "@/storage/breakdown/data";
+import { RawRows, StoredRows } from "@/storage/breakdown/Rows";
+import { MeasureButton, MeasurementNote } from "./Measuring";
 
-type Part = Data<"/api/v2/cluster/{fsid}/pool/{id}/contents">["parts"][number];
+type Contents = Data<"/api/v2/cluster/{fsid}/pool/{id}/contents">;
+type Part = Contents["parts"][number];
 
 const PAGE = {
   rbd_image: "images",
@@ -21,26 +26,48 @@ const PAGE = {
   bucket: "buckets",
   nfs_export: "nfs",
 } as const;
-/** Milliseconds. */
-const EVERY = 60_000;
+/** The server's reason for a part whose count is right, and whose bytes are not. */
+const ABOUT_BYTES = /^The usage of /;
 
-/** What lives in a pool, and who uses it. */
-export default function ContentsCard({ fsid, id }: { fsid: string; id: number }) {
+/** Where the space of a pool has gone, what lives in it, and who uses it. */
+export default function ContentsCard({ fsid, id, name }: { fsid: string; id: number; name: string }) {
+  const { t } = useTranslation(["pools", "breakdown"]);
+  const query = useQuery(breakdownQueries.pool(fsid, id));
+  const contents = query.data?.data;
+  const isMeasuring = contents?.measurement?.state === "running";
   return (
     <div className="calamari-stack">
-      <Totals fsid={fsid} id={id} />
+      <Card
+        title={t("contents.title")}
+        query={query}
+        lines={8}
+        actions={<MeasureButton fsid={fsid} pool={name} disabled={isMeasuring} />}
+      >
+        {({ raw, breakdown, measurement, message }) => (
+          <>
+            {measurement && <MeasurementNote fsid={fsid} measurement={measurement} />}
+            {message && (
+              <StateMark tone="quiet" wrap>
+                <WithCode text={message} />
+              </StateMark>
+            )}
+            {sumOf(raw) > 0 && <RawRows title={t("rawOfPool", { ns: "breakdown" })} rows={raw} />}
+            {breakdown.length > 0 && <StoredRows rows={breakdown} />}
+            {!message && breakdown.length === 0 && <Hint>{t("contents.empty")}</Hint>}
+          </>
+        )}
+      </Card>
+      {contents && <Parts contents={contents} />}
       <UsedByCard fsid={fsid} kind="pool" id={String(id)} />
     </div>
   );
 }
 
-function Totals({ fsid, id }: { fsid: string; id: number }) {
+/** How many there are of each kind, and where they are listed. It has bytes only while there is no breakdown. */
+function Parts({ contents: { parts, hidden, stored_bytes: stored } }: { contents: Contents }) {
   const { t } = useTranslation("pools");
   const format = useFormat();
-  const key = [...keys.resource(fsid, "pool"), "contents", id];
-  const query = useQuery(
-    read("/api/v2/cluster/{fsid}/pool/{id}/contents", { params: { fsid, id }, key, every: EVERY }),
-  );
+  const hasBytes = stored == null;
   const columns: Column<Part>[] = [
     {
       key: "kind",
@@ -70,33 +97,26 @@ function Totals({ fsid, id }: { fsid: string; id: number }) {
       title: t("contents.state"),
       titleHidden: true,
       cell: ({ state, message }) =>
-        state !== "known" && (
+        state !== "known" &&
+        (hasBytes || !ABOUT_BYTES.test(message ?? "")) && (
           <StateMark tone="warn" wrap>
             {t(`contents.states.${state}`, { message: missingCapIn(message ?? "")?.text ?? message })}
           </StateMark>
         ),
     },
   ];
+  const lacking = parts.map(({ message }) => missingCapIn(message ?? "")).find(Boolean);
   return (
-    <Card title={t("contents.title")} query={query}>
-      {({ parts, hidden }) => (
-        <>
-          <DataTable
-            caption={t("contents.caption")}
-            columns={columns}
-            rows={parts}
-            rowKey={({ kind, name, role }) => `${kind} ${role} ${name}`}
-            empty={t(hidden.length ? "contents.noneVisible" : "contents.none")}
-          />
-          {parts
-            .flatMap(({ message }) => missingCapIn(message ?? "") ?? [])
-            .slice(0, 1)
-            .map((lacking) => (
-              <NeedsCap key={lacking.text} {...lacking} />
-            ))}
-          {hidden.length > 0 && <p className="calamari-quiet">{t("contents.hidden")}</p>}
-        </>
-      )}
+    <Card title={t("contents.parts")}>
+      <DataTable
+        caption={t("contents.caption")}
+        columns={columns.filter(({ key }) => hasBytes || key !== "bytes")}
+        rows={parts}
+        rowKey={({ kind, name, role }) => `${kind} ${role} ${name}`}
+        empty={t(hidden.length ? "contents.noneVisible" : "contents.none")}
+      />
+      {lacking && <NeedsCap {...lacking} />}
+      {hidden.length > 0 && <p className="calamari-quiet">{t("contents.hidden")}</p>}
     </Card>
   );
 }
