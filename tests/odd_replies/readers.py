@@ -43,6 +43,7 @@ from cthulhu.cluster.command_output import read_reply, typed
 from cthulhu.cluster.osd_perf import commit_ms_in
 from cthulhu.cluster.placement import Located
 from cthulhu.cluster.s3_gateways import S3Gateways
+from cthulhu.cluster.space import read_osds, read_quota_usage
 from cthulhu.declared import deleting
 from cthulhu.errors import Conflict
 from cthulhu.incidents.collector import Collector
@@ -286,6 +287,8 @@ OTHERS: dict[str, Reader] = {
     "check of a connection": _check_of_connection,
     "prometheus": _prometheus,
     "capacity": _capacity,
+    "fill of the OSDs": lambda stage: read_osds(stage.view()),
+    "usage of quotas": lambda stage: read_quota_usage(stage.view()),
     "incident": _incident,
     "PGs with statistics": lambda stage: list(
         RESOURCES["pg"].fetch(stage.view(), {"stats": ["true"], "pool": ["1"]}).value

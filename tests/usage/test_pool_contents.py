@@ -50,7 +50,8 @@ def test_an_image_lives_in_its_pool_and_its_data_pool(calamari: Calamari) -> Non
         expect(calamari, "rbd", ("rbd_image", "rbd", "metadata", 1, None, "known"))
         with load.role_client(calamari, "pool", "nfs") as client:
             hidden = ["rbd_image", "filesystem", "subvolume", "rgw", "bucket"]
-            assert client.get(path_of(calamari, "data")).json() == {"parts": [], "hidden": hidden}
+            found = client.get(path_of(calamari, "data")).json()
+            assert (found["parts"], found["hidden"]) == ([], hidden)
     assert calamari.admin.get(calamari.cluster_path("pool/9999/contents")).status_code == 404
 
 

@@ -32,4 +32,5 @@ RESOURCE = Resource(
     row=ClusterBreakdown,
     in_cluster=True,
     singleton=True,
+    timeout=50,
 )

@@ -85,7 +85,7 @@ def _divided(total: int, limits: Sequence[int]) -> list[int]:
 def _narrowed(stored: int, claim: Claim, claims: Sequence[Claim]) -> tuple[float, float]:
     """Return its bounds, given that all claims add up to `stored`."""
     if sum(each.low for each in claims) > stored * (1 + UNCOUNTED) + SLACK:
-        return claim.low, claim.high
+        return 0, inf  # some are out of date
     others = [each for each in claims if each is not claim]
     low = max(claim.low, stored - sum(each.high for each in others))
     high = min(claim.high, stored - sum(each.low for each in others))

@@ -17,7 +17,7 @@ from ...errors import CalamariError
 from ...wire import HIDDEN_SCOPES
 from . import pool as pools
 from . import raw, statistics
-from .claims import EXACT_WITHIN
+from .claims import EXACT_WITHIN, SLACK
 from .measuring import Measurements
 from .subject import Subject
 
@@ -128,7 +128,7 @@ def _named_in(pool: PoolBreakdown, row: BreakdownRow) -> list[LargeObject]:
     if row.largest and row.kind != "unexplained":
         return row.largest
     whole = LargeObject(resource="pool", id=str(pool.id), name=pool.name, bytes=row.bytes)
-    return [whole] if row.bytes else []
+    return [whole] if row.bytes > SLACK else []
 
 
 def _accuracy_of_sum(rows: Sequence[BreakdownRow]) -> str:

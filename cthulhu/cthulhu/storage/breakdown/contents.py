@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import gevent
+from msgspec.structs import replace
 
 from calamari_api.breakdown import PoolBreakdown
 from calamari_api.resources.pool import PoolContents
 
 from ...cluster.osd_map import Pool
+from ...cluster.query_cache import Cached
+from ...cluster.sync_objects import SyncType
 from ...cluster.view import ClusterView
 from ...errors import CalamariError
+from ...wire import HIDDEN_SCOPES
 from ..usage.pool_contents import STALE, contents_of
 from . import cluster
 from .cluster import Query
@@ -18,7 +22,7 @@ from .cluster import Query
 def with_breakdown(view: ClusterView, pool: Pool, query: Query) -> PoolContents:
     """Return the parts even if there is no breakdown."""
     reading = gevent.spawn(_breakdown_of, view, pool, query)
-    contents = contents_of(view, pool, query)
+    contents = _parts_of(view, pool, query)
     found, contents.message = reading.get()
     if found is not None:
         contents.stored_bytes = found.stored_bytes
@@ -26,6 +30,25 @@ def with_breakdown(view: ClusterView, pool: Pool, query: Query) -> PoolContents:
         contents.raw = found.raw
         contents.measurement = found.measurement
     return contents
+
+
+def _parts_of(view: ClusterView, pool: Pool, query: Query) -> PoolContents:
+    """They are refreshed at the pace of the breakdown, so that an open page never waits."""
+    hidden = {HIDDEN_SCOPES: sorted(query.get(HIDDEN_SCOPES, ()))}
+    cache = view.cache(f"parts of pool {pool.id}", lambda: view.version(SyncType.MDS_MAP))
+    cached: Cached[PoolContents] = cache.get(
+        (pool.name, *pool.application_metadata, *hidden[HIDDEN_SCOPES]),
+        lambda: contents_of(view, pool, hidden),
+        cluster.MAX_AGE,
+        cluster.REFRESH_EVERY,
+    )
+    parts = cached.value.parts
+    if cached.stale:
+        parts = [
+            replace(part, state="incomplete", message=STALE) if part.state == "known" else part
+            for part in parts
+        ]
+    return PoolContents(parts, cached.value.hidden)
 
 
 def _breakdown_of(

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import heapq
 import time
 from collections.abc import Sequence
 from math import inf
-from typing import NamedTuple
 from urllib.parse import quote
 
 import msgspec
@@ -19,17 +17,21 @@ from calamari_api.unclean_pgs import StepFix
 from ...base.clock import from_epoch, iso
 from ...cluster.command_output import typed
 from ...cluster.maps import FileSystem
-from ...errors import CalamariError
+from ...cluster.query_cache import Cached
+from ...errors import CalamariError, listed
 from ...unclean.words import counted
 from ..cephfs import directories, paths, ranks
 from ..subvolumes import inventory as subvolumes
 from . import listing
 from .claims import Claim
-from .listing import KEPT_SECONDS, Prefix
-from .subject import Progress, Steps, Subject
+from .listing import Prefix
+from .subject import Subject
 
 OBJECT_SIZE = 4 << 20
 """That of the default layout."""
+SIZES_AGE = 5.0
+OWNERS_AGE = 600.0
+DELETED_SUBVOLUMES = "/volumes/_deleting"
 FREE_LIVE = "Delete the files or subvolumes that nobody needs. A snapshot keeps what it has seen."
 FREE_SNAPSHOTS = (
     "Delete the snapshots that nobody needs, the oldest first: those of a subvolume here, and "
@@ -38,20 +40,20 @@ FREE_SNAPSHOTS = (
 
 
 class _Directory(msgspec.Struct):
-    """One that has snapshots of its own."""
-
     path: str
     used_bytes: int
-    snapshots: list[str]
+    snapshots: list[str] = []
+    pool: str | None = None
+    """That of its own layout."""
 
 
-class _Found(NamedTuple):
+class _Sizes(msgspec.Struct):
+    """The root of a file system, with the largest subvolumes and directories."""
+
+    used_bytes: int
+    pool: str | None
     directories: list[_Directory]
-    when: float
-
-
-class _Snapshots(dict[int, _Found]):
-    """By the id of the file system."""
+    with_snapshots: list[_Directory]
 
 
 def _system_of(subject: Subject) -> FileSystem | None:
@@ -79,37 +81,51 @@ def claims(subject: Subject) -> list[Claim]:
     system = _system_of(subject)
     if system is None:
         return []
-    live = _of_live(subject, system)
+    root = _sizes_of(subject, system)
+    name, sizes = system.mdsmap.fs_name, root.value
+    rows = _subvolumes(subject, name, [*sizes.directories, *sizes.with_snapshots])
+    is_shared = _shares_files(subject, system)
+
+    def is_here(directory: _Directory) -> bool:
+        row = rows.get(directory.path)
+        pool = (row and row.data_pool) or directory.pool or sizes.pool
+        return pool == subject.pool.name or not is_shared
+
+    whole = [LargeObject(resource="filesystem", id=name, name=name, bytes=None)]
+    live = _of_live(subject, root, is_shared)
+    live.row.largest = [
+        _large(name, each.path, rows.get(each.path), each.used_bytes)
+        for each in sizes.directories
+        if each.used_bytes and is_here(each)
+    ][:LARGEST] or whole
     if not subject.figures.clones:
         return [live]
-    return [live, _of_snapshots(subject, system, live)]
+    snapshots = _of_snapshots(subject, live)
+    snapshots.row.largest = [
+        _with_its_snapshots(name, each, rows.get(each.path))
+        for each in sizes.with_snapshots
+        if is_here(each) or each.path not in rows
+    ][:LARGEST] or whole
+    return [live, snapshots]
 
 
-def _of_live(subject: Subject, system: FileSystem) -> Claim:
+def _of_live(subject: Subject, root: Cached[_Sizes], is_shared: bool) -> Claim:
     row = BreakdownRow(
         kind="cephfs", bytes=0, accuracy="estimate", measured_at=subject.measured_at, step=FREE_LIVE
     )
-    listed = listing.last(subject.view, subject.pool.id)
-    if listed and listed.has_shrunk(subject):
-        listed = None
-    root = None
-    try:
-        root = directories.recent(subject.view, system.mdsmap.fs_name)
-    except CalamariError:
-        if listed is None:
-            raise
-    row.largest = _largest_live(subject, system, root.value if root else None)
-    if listed:
-        row.bytes = sum(listed.bytes_of(each) for each in listed.known if each.text == agent.FILES)
-        row.measured_at = iso(from_epoch(listed.when))
-        return Claim(row, 0, listed.upper_bound(row.bytes, subject), listed.growth(subject))
-    if root is None or _shares_files(subject, system):
+    objects = listing.last(subject.view, subject.pool.id)
+    if objects and not objects.has_shrunk(subject):
+        own = (each for each in objects.known if each.text == agent.FILES)
+        row.bytes = sum(map(objects.bytes_of, own))
+        row.measured_at = iso(from_epoch(objects.when))
+        return Claim(row, 0, objects.upper_bound(row.bytes, subject), objects.growth(subject))
+    if is_shared:
         row.message = (
             "The file system has several data pools, so this includes what no other row explains. "
             "A measurement finds its part of this pool."
         )
         return Claim(row, spare=inf)
-    row.bytes = root.value.directory.used_bytes
+    row.bytes = root.value.used_bytes
     row.measured_at = iso(from_epoch(min(root.when, subject.statistics.when)))
     row.message = "It is the size of the files, which the MDS updates some seconds after a change."
     return Claim(row)
@@ -122,46 +138,53 @@ def _shares_files(subject: Subject, system: FileSystem) -> bool:
     return any(pool not in pools or pools[pool].stored_data for pool in others)
 
 
-def _largest_live(
-    subject: Subject, system: FileSystem, root: directories.Listing | None
-) -> list[LargeObject]:
-    """Return the subvolumes that have been read, and the directories beside them."""
-    name, is_shared = system.mdsmap.fs_name, _shares_files(subject, system)
-    rows = [
-        row
-        for row in _subvolumes(subject)
-        if row.filesystem == name and row.used_bytes
-        if not is_shared or row.data_pool == subject.pool.name
-    ]
-    found = [
-        LargeObject(
-            resource="subvolume",
-            id=row.id,
-            name=row.name,
-            bytes=row.used_bytes,
-            owner=row.owner.label if row.owner else None,
-        )
-        for row in heapq.nlargest(LARGEST, rows, key=lambda row: row.used_bytes or 0)
-    ]
-    found += [
-        LargeObject(resource="fs_directory", id=child.id, name=child.path, bytes=child.used_bytes)
-        for child in (root.children if root and not is_shared else ())
-        if child.used_bytes and not (rows and child.path == "/volumes")
-    ]
-    whole = LargeObject(resource="filesystem", id=name, name=name, bytes=None)
-    return heapq.nlargest(LARGEST, found, key=lambda each: each.bytes or 0) or [whole]
+def _sizes_of(subject: Subject, system: FileSystem) -> Cached[_Sizes]:
+    """Raises a CalamariError."""
+
+    def fetch() -> _Sizes:
+        ranks.require_serving(system)
+        answer = directories.ask(subject.view, "largest", filesystem=system.mdsmap.fs_name)
+        return typed(answer, _Sizes)
+
+    return subject.view.cache(f"sizes in {system.id}").get(None, fetch, SIZES_AGE)
 
 
-def _subvolumes(subject: Subject) -> Sequence[SubvolumeRow]:
-    """They only name the largest objects, so the row does without them."""
+def _subvolumes(
+    subject: Subject, filesystem: str, found: Sequence[_Directory]
+) -> dict[str, SubvolumeRow]:
+    """Return the rows of those directories that are subvolumes, for their owners and pools."""
+    view = subject.view
+    by_id = {
+        identifier: each.path
+        for each in found
+        if each.path.count("/") == 3 and (identifier := paths.subvolume_at(filesystem, each.path))
+    }
+
+    def fetch(ids: list[str]) -> dict[str, SubvolumeRow | None]:
+        return dict.fromkeys(ids) | {row.id: row for row in subvolumes.measured(view, ids)}
+
+    def is_current(_: str, entry: Cached[SubvolumeRow | None]) -> bool:
+        return time.time() - entry.when < OWNERS_AGE
+
     try:
-        rows: Sequence[SubvolumeRow] = subvolumes.listed(subject.view).rows
-    except CalamariError:
-        return []
-    return rows
+        held = view.cache("largest subvolumes").get_many([*by_id], fetch, is_current)
+    except CalamariError:  # they are still named, as directories
+        return {}
+    return {by_id[identifier]: entry.value for identifier, entry in held.items() if entry.value}
 
 
-def _of_snapshots(subject: Subject, system: FileSystem, live: Claim) -> Claim:
+def _large(filesystem: str, path: str, row: SubvolumeRow | None, size: int | None) -> LargeObject:
+    if row:
+        owner = row.owner.label if row.owner else None
+        return LargeObject(resource="subvolume", id=row.id, name=row.name, bytes=size, owner=owner)
+    identifier = paths.id_of(filesystem, path)
+    large = LargeObject(resource="fs_directory", id=identifier, name=path, bytes=size)
+    if path == DELETED_SUBVOLUMES:
+        large.message = "These are deleted subvolumes, which the manager purges."
+    return large
+
+
+def _of_snapshots(subject: Subject, live: Claim) -> Claim:
     """They hold what the live files leave. If those are not known, the mean object decides."""
     figures = subject.figures
     is_the_rest = live.spare < inf and live.row.bytes < figures.stored_data
@@ -173,7 +196,6 @@ def _of_snapshots(subject: Subject, system: FileSystem, live: Claim) -> Claim:
         accuracy="estimate",
         measured_at=live.row.measured_at,
         message=f"{counted(figures.clones, 'object')} are kept only for snapshots.",
-        largest=_largest_snapshots(subject, system),
         step=FREE_SNAPSHOTS,
     )
     # A layout can have larger objects, so `most` is a bound only if the figures agree with it
@@ -181,42 +203,13 @@ def _of_snapshots(subject: Subject, system: FileSystem, live: Claim) -> Claim:
     return Claim(row, 0, most if is_bound else inf, most if is_the_rest else 0)
 
 
-def _largest_snapshots(subject: Subject, system: FileSystem) -> list[LargeObject]:
-    name = system.mdsmap.fs_name
-    found = subject.view.state(_Snapshots).get(system.id)
-    if found is None or time.time() - found.when > KEPT_SECONDS:
-        message = "A measurement finds the directories that have snapshots."
-        return [LargeObject(resource="filesystem", id=name, name=name, bytes=None, message=message)]
-    largest = heapq.nlargest(LARGEST, found.directories, key=lambda each: each.used_bytes)
-    return [_with_its_snapshots(subject, name, directory) for directory in largest]
-
-
-def _with_its_snapshots(subject: Subject, filesystem: str, directory: _Directory) -> LargeObject:
-    message = f"It has {counted(len(directory.snapshots), 'snapshot')}."
-    subvolume = paths.subvolume_at(filesystem, directory.path)
-    if subvolume is None or directory.path.count("/") != 3:
-        identifier = paths.id_of(filesystem, directory.path)
-        return LargeObject(
-            resource="fs_directory", id=identifier, name=directory.path, bytes=None, message=message
-        )
-    name = subvolume.rpartition("/")[2]
-    large = LargeObject(resource="subvolume", id=subvolume, name=name, bytes=None, message=message)
-    known = subject.view.state(subvolumes.SubvolumeInventory).by_id.get(subvolume)
-    large.owner = known.owner.label if known and known.owner else None
-    if len(directory.snapshots) == 1:
+def _with_its_snapshots(
+    filesystem: str, directory: _Directory, row: SubvolumeRow | None
+) -> LargeObject:
+    large = _large(filesystem, directory.path, row, None)
+    large.message = f"It has these snapshots: {listed(directory.snapshots, 3)}."
+    if row and len(directory.snapshots) == 1:
         (snapshot,) = directory.snapshots
-        path = f"subvolume_snapshot/{quote(f'{subvolume}/{snapshot}')}/command/remove"
-        large.fix = StepFix(f"Delete the snapshot {snapshot} of {name}", "POST", path, {})
+        path = f"subvolume_snapshot/{quote(f'{row.id}/{snapshot}')}/command/remove"
+        large.fix = StepFix(f"Delete the snapshot {snapshot} of {row.name}", "POST", path, {})
     return large
-
-
-def measure(subject: Subject) -> Steps:
-    """Find the directories that have snapshots."""
-    system = _system_of(subject)
-    if system is None or not subject.figures.clones:
-        return
-    yield Progress(0, "Looking for directories with snapshots")
-    ranks.require_serving(system)
-    began = time.time()
-    answer = directories.ask(subject.view, "with snapshots", filesystem=system.mdsmap.fs_name)
-    subject.view.state(_Snapshots)[system.id] = _Found(typed(answer, list[_Directory]), began)

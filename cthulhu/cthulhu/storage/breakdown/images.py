@@ -64,11 +64,17 @@ def prefix_of(image: Image) -> Prefix:
 
 def recognised(subject: Subject, prefixes: Sequence[Prefix]) -> set[Prefix]:
     """Return those that belong to RBD. Raises a CalamariError if the images cannot be listed."""
-    if not may_have_images(subject.pool):
-        return set()
-    inventory = cache.readable(subject.view, in_background=False).inventory
-    of_images = {prefix_of(image) for image in stored_in(inventory, subject.pool)}
-    return {each for each in prefixes if each in of_images or each.text == agent.IMAGE_METADATA}
+    has_metadata = "rbd" in subject.pool.application_metadata
+    found = {each for each in prefixes if has_metadata and each.text == agent.IMAGE_METADATA}
+    data = {each for each in prefixes if each.text.startswith(agent.IMAGE_DATA)}
+    if not data:
+        return found
+    images = cache.readable(subject.view, in_background=False)
+    if images.stale:  # the data of an image that could not be read would seem to have no owner
+        raise cache.Unreadable(images.cause or "Not all images can be read now")
+    return found | (
+        data & {prefix_of(image) for image in stored_in(images.inventory, subject.pool)}
+    )
 
 
 @dataclass(frozen=True)
@@ -97,6 +103,8 @@ class _Rows:
         self._found = found
         self._inventory = found.inventory
         self._listing = listing.last(subject.view, subject.pool.id)
+        if self._listing:  # an image may have been created while the pool was listed
+            self._listing.known.update(map(prefix_of, images))
         self._held = image_snapshots.held_by(subject, images)
         usages = [_usage_of(image, self._listing) for image in yielding(images)]
         self._live = [usage for usage in usages if not usage.image.trash]

@@ -134,8 +134,6 @@ def _parts_for(subject: Subject) -> list[Part]:
         parts.append(_list_objects)
     if figures.clones and images.may_have_images(pool):
         parts.append(_compare_snapshots)
-    if figures.clones and "cephfs" in pool.application_metadata:
-        parts.append(files.measure)
     if "rgw" in pool.application_metadata:
         parts.append(s3.measure)
     return parts

@@ -4,15 +4,18 @@ from __future__ import annotations
 
 import logging
 from collections.abc import Callable, Sequence
+from datetime import timedelta
 from math import inf
 from urllib.parse import quote
 
 import gevent
+from msgspec.structs import replace
 
 from calamari_api.breakdown import KINDS, BreakdownRow, LargeObject, PoolBreakdown
 from calamari_api.unclean_pgs import StepFix
 
-from ...base.clock import from_epoch, iso
+from ...base.clock import from_epoch, iso, now
+from ...cluster.osd_map import ERASURE, Pool
 from ...errors import CalamariError
 from ...unclean.words import counted
 from . import files, images, listing, raw, s3
@@ -23,8 +26,15 @@ log = logging.getLogger(__name__)
 
 TIMEOUT = 8.0
 """Seconds for one service. One that is slow holds up no other."""
+FIRST_TIMEOUT = 20.0
+"""The first list of all images takes longer, and there is no earlier figure to show meanwhile."""
+KEPT = timedelta(hours=1)
 KIND_OF_APPLICATION = {"rbd": "rbd", "cephfs": "cephfs", "rgw": "s3"}
 UNSETTLED = "Replicas are missing or moving, and Ceph's own figure is imprecise until that ends."
+
+
+class _LastClaims(dict[tuple[int, str], list[Claim]]):
+    """By the id of the pool and the application."""
 
 
 def breakdown_of(subject: Subject) -> PoolBreakdown:
@@ -57,6 +67,10 @@ def _rows(subject: Subject) -> list[BreakdownRow]:
     if subject.figures.clones and all(claim.row.kind != "snapshots" for claim in claims):
         claims.append(_snapshots(subject))
     rows = fitted(stored, claims, _rest(subject, claims))
+    if rows[-1].bytes <= SLACK and not rows[-1].largest and rows[-1].accuracy != "exact":
+        rows[
+            -1
+        ].message = "The other rows are not exact, so they may hide objects of other programs."
     if subject.figures.is_unsettled:
         for row in rows:
             row.accuracy = "estimate"
@@ -81,11 +95,18 @@ def _claims(subject: Subject) -> list[Claim]:
         "rgw": lambda subject: [Claim.of(row) for row in s3.rows(subject)],
     }
     calls = {name: gevent.spawn(_or_why_not, read, subject) for name, read in services.items()}
-    gevent.joinall([*calls.values()], TIMEOUT)
+    last = subject.view.state(_LastClaims)
+    seconds = TIMEOUT if (subject.pool.id, "rbd") in last else FIRST_TIMEOUT
+    gevent.joinall([*calls.values()], seconds)
     by_kind: dict[str, Claim] = {}
     for application, call in calls.items():
-        found = call.get() if call.ready() else f"There was no answer in {TIMEOUT:g} s"
-        for claim in _unread(subject, application, found) if isinstance(found, str) else found:
+        key = subject.pool.id, application
+        found = call.get() if call.ready() else f"There was no answer in {seconds:g} s"
+        if isinstance(found, str):
+            found = _as_old(last.setdefault(key, []), found) or _unread(subject, application, found)
+        else:
+            last[key] = found
+        for claim in found:
             # In a pool of several services, each would claim all clones
             by_kind.setdefault(claim.row.kind, claim)
     return list(by_kind.values())
@@ -97,6 +118,17 @@ def _or_why_not(read: Callable[[Subject], list[Claim]], subject: Subject) -> lis
     except CalamariError as error:
         log.info("The breakdown of pool %s: %s", subject.pool.name, error)
         return str(error)
+
+
+def _as_old(claims: Sequence[Claim], why: str) -> list[Claim]:
+    """Return recent claims without their bounds, for a service that does not answer now."""
+    oldest = iso(now() - KEPT)
+    message = f"This is the last known figure, because: {why}"
+    return [
+        Claim(replace(claim.row, message=message), spare=claim.spare)
+        for claim in claims
+        if claim.row.measured_at > oldest
+    ]
 
 
 def _unread(subject: Subject, application: str, why: str) -> list[Claim]:
@@ -140,9 +172,18 @@ def _with_pool_snapshots(subject: Subject) -> LargeObject:
     return large
 
 
+def _what_is_left(pool: Pool) -> str:
+    sentences = ["No service names these bytes."]
+    if "cephfs" in pool.application_metadata:
+        sentences.append("Deleted files count here while they are open or not yet purged.")
+    if pool.type == ERASURE:
+        sentences.append("Ceph counts the objects of an erasure-coded pool in whole stripes.")
+    return " ".join(sentences)
+
+
 def _rest(subject: Subject, claims: Sequence[Claim]) -> Claim:
     """Return the claim of what no service has named."""
-    row = _row(subject, "unexplained", 0, "", "No service names these bytes.")
+    row = _row(subject, "unexplained", 0, "", _what_is_left(subject.pool))
     listed = listing.last(subject.view, subject.pool.id)
     if listed is None:
         row.step = "Measure the pool, which lists its objects by prefix."

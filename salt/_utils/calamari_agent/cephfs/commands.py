@@ -10,6 +10,8 @@ from . import mirroring, mount, removal, schedules, sessions
 
 MAX_SUBDIRECTORIES = 1000
 BROWSING_TIME = 5.0
+MAX_LARGEST = 30
+SEARCHING_TIME = 1.5
 
 
 def _browse(client: MonClient, arguments: Arguments) -> Any:
@@ -22,8 +24,9 @@ def _content(client: MonClient, arguments: Arguments) -> Any:
     return mount.run(client, "content", arguments["filesystem"], "/")
 
 
-def _with_snapshots(client: MonClient, arguments: Arguments) -> Any:
-    return mount.run(client, "with_snapshots", arguments["filesystem"], "/", seconds=BROWSING_TIME)
+def _largest(client: MonClient, arguments: Arguments) -> Any:
+    where = arguments["filesystem"], "/"
+    return mount.run(client, "largest", *where, most=MAX_LARGEST, seconds=SEARCHING_TIME)
 
 
 def _set_quotas(client: MonClient, arguments: Arguments) -> None:
@@ -37,7 +40,7 @@ COMMANDS = commands_of(
     {
         "browse": _browse,
         "content": _content,
-        "with snapshots": _with_snapshots,
+        "largest": _largest,
         "quota": _set_quotas,
         "fail": removal.fail,
         "rm": removal.remove,

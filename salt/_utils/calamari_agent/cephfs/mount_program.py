@@ -1,4 +1,4 @@
-"""Reads one directory, or sets its quotas, through libcephfs. It never opens a file.
+"""Reads directories, or sets the quotas of one, through libcephfs. It never opens a file.
 
 A process of its own, because libcephfs waits for ever for an MDS that is down:
 `mount_program.py CONF KEYRING` takes its task as JSON and prints JSON. It calls the C interface, so
@@ -7,14 +7,17 @@ it needs no bindings. Containers bring Python 3.6 or later.
 
 # ruff: noqa: UP006, UP035
 
+import contextlib
 import ctypes
 import errno
+import heapq
 import json
 import os
 import signal
 import sys
 import time
 from ctypes import byref, c_size_t, c_void_p
+from operator import itemgetter
 from typing import Any, Dict, Iterator, List, Optional, Tuple
 
 _IS_DIRECTORY = 4
@@ -157,12 +160,47 @@ def snapshots(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
     return list(mount.snapshots(path))
 
 
-def with_snapshots(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
-    """Find the directories that have snapshots of their own, as far as `seconds` allow.
+def largest(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
+    """Return the size of all files, the `most` largest subvolumes and directories of the root, and
+    the largest with snapshots. Each search takes at most `seconds`. `pool` is that of a layout."""
+    end = time.monotonic() + task["seconds"]
+
+    def below(directory: bytes) -> Iterator[Tuple[int, bytes]]:
+        for name, is_directory in mount.entries(directory):
+            if time.monotonic() > end:
+                return
+            child = directory.rstrip(b"/") + b"/" + name
+            holds_subvolumes = child == b"/volumes" or directory == b"/volumes"
+            try:
+                if is_directory and holds_subvolumes and name != b"_deleting":
+                    yield from below(child)
+                elif is_directory:
+                    yield int(mount.attribute(child, _NUMBERS["used_bytes"]) or 0), child
+            except (FileNotFoundError, NotADirectoryError):
+                continue  # removed meanwhile
+
+    found = []
+    for size, directory in heapq.nlargest(task["most"], below(path)):
+        with contextlib.suppress(FileNotFoundError):
+            pool = mount.attribute(directory, "ceph.dir.layout.pool")
+            name = directory.decode(errors="replace")
+            found.append({"path": name, "used_bytes": size, "pool": pool})
+    return {
+        "used_bytes": mount.facts(path)["used_bytes"],
+        "pool": mount.attribute(path, "ceph.dir.layout.pool"),
+        "directories": found,
+        "with_snapshots": heapq.nlargest(
+            task["most"], _with_snapshots(mount, path, task["seconds"]), itemgetter("used_bytes")
+        ),
+    }
+
+
+def _with_snapshots(mount: Mount, path: bytes, seconds: float) -> List[Dict[str, Any]]:
+    """Find the directories that have snapshots of their own.
 
     `ceph.dir.rsnaps` counts the snapshots at and below a directory, so most are never opened.
     """
-    found, waiting, end = [], [path], time.monotonic() + task["seconds"]
+    found, waiting, end = [], [path], time.monotonic() + seconds
     while waiting and time.monotonic() < end:
         directory = waiting.pop()
         try:
@@ -171,7 +209,7 @@ def with_snapshots(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
             if own:
                 size = int(mount.attribute(directory, "ceph.dir.rbytes") or 0)
                 name = directory.decode(errors="replace")
-                found.append({"path": name, "used_bytes": size, "snapshots": own})
+                found.append({"path": name, "used_bytes": size, "snapshots": own[:100]})
             for entry, is_directory in mount.entries(directory) if below > len(own) else ():
                 if is_directory:
                     waiting.append(directory.rstrip(b"/") + b"/" + entry)
@@ -235,10 +273,7 @@ def set_quotas(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
 
 _VERBS = {
     verb.__name__: verb
-    for verb in (
-        *(browse, content, set_quotas),
-        *(snapshots, with_snapshots, count_snapshots, mirror_snapshots),
-    )
+    for verb in (browse, content, largest, snapshots, count_snapshots, mirror_snapshots, set_quotas)
 }
 
 

@@ -178,7 +178,7 @@ def main(conf: str, keyring: str) -> None:
     job["options"]["keyring"] = keyring
     action = list_objects if job["action"] == "list_objects" else snapshot_objects
     try:
-        answer = [0, action(Connection(job), job)]
+        answer: List[Any] = [0, action(Connection(job), job)]
     except OSError as error:
         answer = [error.errno or errno.ELIBACC, error.strerror or str(error)]
     print(json.dumps(answer), flush=True)
