@@ -52,6 +52,7 @@ from .orchestrator.hosts import HostInventory
 from .orchestrator.package_versions import Sources
 from .orchestrator.stops import Stops
 from .persistence.store import Store
+from .problems.full_watch import FullWatch
 from .problems.lost_site import plan_advice
 from .problems.schedules import schedule_signs
 from .problems.server import ServerWatch
@@ -78,6 +79,7 @@ from .storage.rbd.mirror_verdicts import CONFLICTS, STOPPED
 from .storage.rbd.mirror_watch import MirrorWatch
 from .storage.rbd.schedules import Schedules
 from .storage.s3 import kinds as s3_kinds
+from .storage.s3.large_indexes import LargeIndexWatch
 from .storage.subvolumes import kinds as subvolume_kinds
 from .storage.usage import owners
 from .storage.usage.load.watch import LoadWatch
@@ -207,8 +209,10 @@ class Manager(Core):
         owners.register()
         CephadmWork(self.foreign).register()
         UncleanWatch(self.cluster_table).register(self.hooks)
+        FullWatch(self.cluster_table, self.holds, config.whisper_path).register(self.hooks)
         CephadmWatch(self.foreign).register(self.hooks)
         RankErrorWatch(self.clusters).register(self.hooks)
+        LargeIndexWatch(self.clusters).register(self.hooks)
         # A feature comes after those that it depends on
         for feature in (
             *(self.connections, self.protection),

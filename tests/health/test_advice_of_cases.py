@@ -57,7 +57,8 @@ def test_a_pool_of_a_full_osd_is_not_said_to_have_reached_a_quota():
     assert advice.startswith("osd.1 on n1 has passed the full ratio of 95 %.")
     assert "quota" not in advice
     assert "reweight" not in advice  # each of the three OSDs needs a replica
-    assert "set-full-ratio 0.96" in advice
+    assert "set-full-ratio" not in advice  # the maps do not show what is safe
+    assert "`calamari usage`" in advice
 
 
 def test_a_pool_at_its_quota_gets_the_command_for_that_quota():

@@ -94,7 +94,7 @@ FAILURES = {
     "osd.5 crashed": second_crash,
     "Data is damaged": damaged_object,
     "I/O is blocked: osd.1 on node2 is down": lambda ceph: killed(ceph, "osd.1"),
-    "I/O is blocked: 1 pool\\(s\\) full": quota_reached,
+    "I/O is blocked: the pool .* has reached its quota": quota_reached,
     "nearfull osd": nearly_full,
     "A file system is down: mds.a": lambda ceph: killed(ceph, "mds.a"),
     "of the pool spare (is|are) degraded": too_many_replicas,

@@ -156,7 +156,7 @@ def test_the_checks_of_the_mgr_module_are_signs_of_the_same_outage(pager, ceph):
 def test_a_pool_at_its_quota_is_no_effect_of_a_dead_disk(pager, ceph, dead_disk):
     ceph.pools[1].flags_names = "full,full_quota"
     pager.report.checks["POOL_FULL"] = check("1 pool(s) full", "pool 'data' is full (quota)")
-    assert pager.wait(32) == ["begun: I/O is blocked: 1 pool(s) full (POOL_FULL)"]
+    assert pager.wait(32) == ["begun: I/O is blocked: the pool data has reached its quota"]
 
 
 def test_the_alert_of_a_pool_at_its_quota_is_no_second_message(pager, ceph):

@@ -68,7 +68,7 @@ class CurrentProblemRow(msgspec.Struct, kw_only=True):
 RESOURCE = Resource(
     name="problem",
     scope=Scope.HEALTH,
-    combines=incident.RESOURCE.combines,
+    combines=(*incident.RESOURCE.combines, Scope.CEPHFS),
     help="What is wrong now in all clusters and in Calamari itself, with one entry for each cause. "
     "The worst effect comes first. Notification targets get this list.",
     row=CurrentProblemRow,

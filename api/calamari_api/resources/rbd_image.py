@@ -298,6 +298,13 @@ class RbdImageRemove(AcceptsRisks):
     keep_days: Annotated[int, at_most(3650)] | Unset = UNSET
     """For this many days, purging the image is the risk `still_kept`. By default Calamari may purge
     it at once, and other tools after 100 hours"""
+    skip_trash: bool = False
+    """Delete the image and its data for good. Unlike the trash, this works in a full pool"""
+
+    def check(self) -> None:
+        super().check()
+        if self.skip_trash and self.keep_days:
+            raise InvalidInput.of("keep_days", "An image that skips the trash cannot be kept")
 
 
 class RbdFlatten(AcceptsRisks):

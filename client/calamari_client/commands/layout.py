@@ -246,7 +246,7 @@ SUBJECTS = (
     Subject("full-ratio", "raised_ratio", id=False, help="Raise the full ratio for a while, to delete data", commands=[
         command("show", "list", columns=fields("ratio", "before", "state", "set_by", "expires_at", "reason")),
         command("raise", "create"),
-        command("restore", "delete", fixed={"id": "full"})]),
+        command("restore", "delete", argument("RATIO", "id", help="Only `full`, the default", nargs="?", default="full"))]),
     Subject("option", "config_option", help="Ceph's configuration options", commands=[
         command("list", "list", columns=OPTIONS),
         command("get", "list", argument("NAME", "name__eq", help="The name of the option"),

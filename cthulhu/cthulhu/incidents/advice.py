@@ -1,6 +1,6 @@
 """What an operator can check or do, by the kind of a suspect or by what is wrong with it."""
 
-from ..monitoring.health import advice, rank_advice
+from ..monitoring.health import advice, pool_advice, rank_advice
 
 ON_WEAK_EVIDENCE = "Change nothing on this evidence. Look at the timeline and the graphs first."
 ADVICE = {
@@ -13,7 +13,7 @@ ADVICE = {
     "open_files": "Raise its limit of open files, and start it again.",
     "no_space": "Enlarge its device with `ceph-bluestore-tool bluefs-bdev-expand`, or replace the OSD.",
     "stopped": "Start the OSDs again: some PGs cannot do without them.",
-    "full": "Add OSDs, delete data, or move PGs away from it.",
+    "full": f"Add OSDs, delete data, or move PGs away from it. {pool_advice.SEE_USAGE}",
     "overweight": "Lower its CRUSH weight until it fits its size.",
     "monitor_disk": "Make room on the file system of its data directory, and start it if it has ended.",
     "link": "Check the cable, the transceiver, the switch port and the MTU at both ends.",
@@ -32,7 +32,7 @@ ADVICE = {
     "setting": "Undo the change, unless the OSDs are really that full.",
     "placement": "Undo the change, or give the pool a CRUSH rule that finds enough OSDs.",
     "min_size": "Start the OSDs that are down. Then give the pool a size above its min_size.",
-    "pool": "Raise its quota, or delete data.",
+    "pool": f"Raise its quota, or delete data. {pool_advice.SEE_USAGE}",
     "flag": "Find out from the timeline who has set it, and why, before you unset it.",
     "demand": "Find out which application it is, and throttle or postpone its work.",
     "image": "Find out which application uses it, or limit it. The kernel's RBD client ignores limits.",

@@ -24,6 +24,8 @@ MOST_SUSPECTS, MOST_RULED_OUT, MOST_REASONS = 8, 12, 6
 MOST_DOUBTS = 3
 TROUBLE_HAS_ENDED = "no_harm", "only_timing", "little_background"
 """These refute a hypothesis about the present, and not one about the past."""
+LIMITS = "pool", "flag", "setting", "osd"
+"""Suspects of these kinds block clients by a quota, a flag or a ratio, which leaves no effect behind."""
 LEVELS = {"weak": 0, "moderate": 1, "strong": 2}
 SCORES = {"weak": 20, "moderate": 45, "strong": 70}
 """The least of each, on which clients of 2.2.0 may rely."""
@@ -193,15 +195,27 @@ def _add_current(
 
 def _ranked(incident: Incident, suspects: list[Suspect]) -> list[Suspect]:
     """Sort by score. A fault that had passed before the latest outage began comes last: it has had
-    more rounds to gain its score, but it is not the cause."""
+    more rounds to gain its score, but it is not the cause. So does a limit that has been lifted,
+    while something else blocks clients."""
     standings = incident.standings
     outage_began_at = max(
         (standings[suspect.id].outage_began_at for suspect in suspects), default=0
     )
 
+    def has_blocked(suspect: Suspect) -> bool:
+        return any(kind == Kind.BLOCKED for kind, _ in standings[suspect.id].about)
+
+    is_blocked = any(suspect.is_current and has_blocked(suspect) for suspect in suspects)
+
     def rank(suspect: Suspect) -> tuple[bool, int, int, str]:
         had_passed = standings[suspect.id].seen_at + LEAD < outage_began_at
-        return had_passed, -suspect.score, -len(suspect.clues), suspect.id
+        is_lifted = suspect.kind in LIMITS and has_blocked(suspect) and not suspect.is_current
+        return (
+            had_passed or (is_lifted and is_blocked),
+            -suspect.score,
+            -len(suspect.clues),
+            suspect.id,
+        )
 
     return sorted(suspects, key=rank)
 

@@ -73,13 +73,15 @@ def fills_of(osds: Collection[int], rows: Collection[Usage]) -> dict[int, Fill]:
     return fills
 
 
-def growth_of(metrics: Path, fsid: str, pools: Collection[int], now: int) -> dict[int, Growth]:
+def growth_of(
+    metrics: Path, fsid: str, pools: Collection[int], now: int, span: int = GROWTH_SPAN_SECONDS
+) -> dict[int, Growth]:
     """Read from the metrics store which of these pools have lately grown. It blocks its thread."""
     growth = {}
     with suppress(StoreUnavailable):
         for pool in pools:
             name = f"ceph.cluster.{component(fsid)}.pool.{pool}.stored"
-            if points := read_points(metrics, name, GROWTH_SPAN_SECONDS, now):
+            if points := read_points(metrics, name, span, now):
                 since, least = min(reversed(points), key=lambda point: point[1])
                 until, stored = max(
                     (point for point in points if point[0] >= since), key=lambda point: point[1]

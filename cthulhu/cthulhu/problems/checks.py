@@ -18,7 +18,7 @@ from ..monitoring.notifications.problem import Impact, Problem
 from ..work.objects import NO_OBJECTS, Objects, flag_name
 from .causes import Causes
 from .look import Look
-from .merging import CRASH, DAMAGE, LATE_SCRUBS, SLOW
+from .merging import CRASH, DAMAGE, FULL, LATE_SCRUBS, SLOW
 from .outages import FAILED_HOST, OSDS_DOWN
 from .unclean import INACTIVE
 
@@ -33,7 +33,7 @@ _KINDS = (
     (re.compile(r"PG_DEGRADED"), "check/PG_DEGRADED", Impact.REDUCED_REDUNDANCY),
     (OSDS_DOWN, "check/OSD_DOWN", Impact.NONE),
     (_LATE_SCRUBS, LATE_SCRUBS, Impact.NONE),
-    (re.compile(r"OSD_FULL|POOL_FULL"), "full", Impact.NONE),
+    (re.compile(r"OSD_FULL|POOL_FULL"), FULL, Impact.NONE),
     (re.compile(r"(OSD|POOL)_NEARFULL"), "check/OSD_NEARFULL", Impact.NONE),
     (re.compile(r"(OSD|POOL)_BACKFILLFULL"), "check/OSD_BACKFILLFULL", Impact.NONE),
     (re.compile(r"MDS_ALL_DOWN"), FILE_SYSTEM, Impact.FILE_SYSTEM_DOWN),

@@ -21,6 +21,8 @@ MAX_DETAILS = 20
 SLOW = "slow"
 """The name of all signs of slow I/O."""
 DAMAGE = "damage"
+FULL = "full"
+"""The name of the signs of full OSDs and pools."""
 CRASH = "check/RECENT_CRASH"
 LATE_SCRUBS = "check/PG_NOT_SCRUBBED"
 _IMPACTS = {
@@ -113,7 +115,11 @@ def with_context(problems: Sequence[Problem], incident: IncidentRow | None) -> l
     others = [found for found in suspects if not any(_accuses(found, down) for down in outages)]
     result = []
     for problem in problems:
-        if problem.is_present and not problem.planned and problem.topic in ("outage", "service"):
+        if problem.topic == "service" and problem.name.partition("/")[0] == FULL:
+            # It states its cause itself, and its page is the one that shows what can be freed
+            if incident and problem.is_present:
+                problem = replace(problem, incident=incident.id)
+        elif problem.is_present and not problem.planned and problem.topic in ("outage", "service"):
             own = [found for found in suspects if _accuses(found, problem)]
             if problem.impact is Impact.SLOW:
                 own += others

@@ -23,8 +23,9 @@ from ..work.claims import Work
 from ..work.objects import Objects
 from .causes import Causes
 from .checks import check_signs
+from .full import with_full_signs
 from .look import TOGETHER_SECONDS, Look
-from .merging import DAMAGE, SLOW
+from .merging import DAMAGE, FULL, SLOW
 from .outages import outage_signs
 from .pgs import PgWatch
 from .unclean import DEGRADED, INACTIVE, UncleanPgs, repeating_findings
@@ -32,8 +33,8 @@ from .unclean import DEGRADED, INACTIVE, UncleanPgs, repeating_findings
 MAX_ALERTS_OF_A_RULE = 200
 """A wrong threshold can fire for thousands of objects."""
 UNUSABLE_REPLY_EFFECT = "What rests on it is stale or unknown until Ceph gives a usable reply"
-_BLOCKED = {"paused": "paused", "unfound": DAMAGE, "full": "full", "quota": "full"}
-"""The name of the signs for each cause that blocks pools, other than inactive PGs."""
+_BLOCKED = {"paused": "paused", "unfound": DAMAGE}
+"""The name of the signs for each cause that blocks pools, other than inactive PGs and space."""
 
 
 def cluster_signs(
@@ -49,7 +50,7 @@ def cluster_signs(
     pg_signs += unclean.signs(pgs.lacking[DEGRADED] | pgs.lacking[INACTIVE])
     covered = {code for sign in (*outages, *pg_signs) for code in sign.checks}
     stuck_work = [*_work_signs(look, outages)]
-    of_checks, blocked = [*check_signs(look, causes, covered)], [*_blocked_signs(look)]
+    of_checks = with_full_signs(look, [*check_signs(look, causes, covered)])
     repeating = repeating_findings(pg_signs, look.view)
     firing = [(rule, alert) for rule, alert in firing if not alert.object.startswith(repeating)]
     return [
@@ -57,11 +58,11 @@ def cluster_signs(
         *outages,
         *pg_signs,
         *of_checks,
-        *blocked,
+        *_blocked_signs(look),
         *_blocked_service_signs(look, causes, outages),
         *(_latency_sign(look, causes, osd, text) for osd, text in slowness),
         *stuck_work,
-        *_alert_signs(look, firing, stuck_work, _quota_signs(look, [*of_checks, *blocked])),
+        *_alert_signs(look, firing, stuck_work, _quota_signs(look, of_checks)),
     ]
 
 
@@ -94,22 +95,20 @@ def _blocked_signs(look: Look) -> Iterator[Problem]:
         if row.id not in _BLOCKED:
             continue
         pools = [pool.name for pool in row.pools]
-        # A second pool at its quota is a second problem, but one full OSD blocks many pools
-        for names in [[pool] for pool in pools] if row.id == "quota" else [pools]:
-            subject = f"blocked {row.id} {names[0]}" if row.id == "quota" else f"blocked {row.id}"
-            verbs = "read or write" if row.reads else "write"
-            yield Problem(
-                name=_BLOCKED[row.id],
-                topic="service",
-                severity=Severity.CRITICAL,
-                impact=Impact.BLOCKED,
-                title="a pool has reached its quota" if row.id == "quota" else row.reason,
-                details=[f"Clients of {listed(names, 8)} cannot {verbs}"],
-                subjects=frozenset([subject]),
-                objects=Objects.of(pools=names),
-                since=look.since(subject),
-                page="health",
-            )
+        subject = f"blocked {row.id}"
+        verbs = "read or write" if row.reads else "write"
+        yield Problem(
+            name=_BLOCKED[row.id],
+            topic="service",
+            severity=Severity.CRITICAL,
+            impact=Impact.BLOCKED,
+            title=row.reason,
+            details=[f"Clients of {listed(pools, 8)} cannot {verbs}"],
+            subjects=frozenset([subject]),
+            objects=Objects.of(pools=pools),
+            since=look.since(subject),
+            page="health",
+        )
 
 
 def _blocked_service_signs(
@@ -199,7 +198,7 @@ def _quota_signs(look: Look, signs: Sequence[Problem]) -> dict[str, Problem]:
     found = {}
     for sign in signs:
         is_near = "POOL_NEAR_FULL" in sign.checks
-        for name in sign.objects.pools if is_near or sign.name == _BLOCKED["quota"] else ():
+        for name in sign.objects.pools if is_near or sign.name == FULL else ():
             pool = look.view.osd_map.pool_by_name.get(name)
             if pool and (is_near or has_reached_quota(pool)):
                 found[str(pool.id)] = sign

@@ -52,6 +52,7 @@ class Claim:
 VERSION = Claim("the version of Ceph")
 """An upgrade needs it alone. Reboots share it, because they start whatever version is installed."""
 BALANCER = Claim("Ceph's balancer")
+FULL_RATIO = Claim("the full ratio")
 
 
 def weight_of(osd: int | str) -> Claim:

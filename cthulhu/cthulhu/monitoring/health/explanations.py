@@ -183,8 +183,8 @@ _EXPLANATIONS: dict[str, tuple[str, str]] = {
     ),
     "OSD_FULL": (
         "An OSD is full, so writes are blocked.",
-        "Add OSDs or delete data. To be able to delete, raise the full ratio slightly and"
-        " temporarily: `ceph osd set-full-ratio 0.96`; never near 1.",
+        "Add OSDs or delete data. `calamari usage` shows what can be deleted. If a deletion needs"
+        " room, `calamari full-ratio raise` raises the ratio for a while, as far as that is safe.",
     ),
     "OSD_BACKFILLFULL": (
         "An OSD is too full for backfill: lost replicas may not be restored.",
@@ -376,7 +376,8 @@ _EXPLANATIONS: dict[str, tuple[str, str]] = {
     ),
     "LARGE_OMAP_OBJECTS": (
         "Some objects have very many omap keys, often the index of a large bucket.",
-        "Find them by `Large omap object found` in the cluster log; reshard the bucket.",
+        "Find them by `Large omap object found` in the cluster log. For the index of a bucket,"
+        " run `radosgw-admin bucket reshard --bucket=NAME --num-shards=N`.",
     ),
     "SLOW_OPS": (
         "Requests have waited at a daemon for more than 30 seconds (by default).",

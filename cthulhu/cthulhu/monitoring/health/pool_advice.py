@@ -11,13 +11,13 @@ from ...cluster.osd_map import OsdMap, Pool
 from ...cluster.sync_objects import SyncType
 from ...cluster.view import ClusterView
 from ...errors import listed
+from ...rados.holds.headroom import full_osds, percent
 from ...unclean.words import counted
 from .fitting import MOST_NAMES, Advice, is_current, messages_of
 
 FEWEST_PGS = 32
 """The autoscaler's default minimum. No lower pg_num is advised."""
-FAILSAFE_RATIO = 0.97
-"""The default of osd_failsafe_full_ratio, at which an OSD refuses writes whatever the map says."""
+SEE_USAGE = "`calamari usage` shows what can be deleted, and how."
 _PG_LIMIT = re.compile(r"too many PGs per OSD \(\d+ > max (\d{1,9})\)")
 _WITHOUT_APPLICATION = re.compile(r"application not enabled on pool '(.+)'")
 
@@ -84,13 +84,14 @@ def for_full_pools(view: ClusterView, code: str) -> Advice | None:
     if not is_current(view, SyncType.OSD_MAP):
         return None
     at_quota = [pool for pool in view.osd_map.pools if "full_quota" in pool.flags]
-    found = [it for it in (for_full_osds(view, code), _about_quotas(at_quota)) if it]
+    found = [it for it in (for_full_osds(view, code), about_quotas(at_quota)) if it]
     if not found:
         return None
-    return Advice(" ".join(it.step for it in found), " ".join(it.cause for it in found))
+    steps = [it.step.removesuffix(f" {SEE_USAGE}") for it in found]
+    return Advice(" ".join([*steps, SEE_USAGE]), " ".join(it.cause for it in found))
 
 
-def _about_quotas(pools: Sequence[Pool]) -> Advice | None:
+def about_quotas(pools: Sequence[Pool]) -> Advice | None:
     if not (pools := [pool for pool in pools if _quotas(pool)]):
         return None
     causes = [
@@ -100,7 +101,7 @@ def _about_quotas(pools: Sequence[Pool]) -> Advice | None:
     name = shlex.quote(pools[0].name)
     commands = [f"`ceph osd pool set-quota {name} {field} N`" for field in _quotas(pools[0])]
     step = f"Raise the quota with {' or '.join(commands)}, or delete data. More OSDs do not help."
-    return Advice(step, " ".join(causes))
+    return Advice(f"{step} {SEE_USAGE}", " ".join(causes))
 
 
 def _quotas(pool: Pool) -> dict[str, str]:
@@ -113,23 +114,24 @@ def for_full_osds(view: ClusterView, _: str) -> Advice | None:
     if not is_current(view, SyncType.OSD_MAP):
         return None
     osd_map = view.osd_map
-    full = [osd.id for osd in osd_map.osds if "full" in osd.state and osd.up and osd.in_]
+    full = full_osds(osd_map)
     if not full:
         return None
     hosts = osd_map.hostname_by_osd
     names = [f"osd.{osd} on {hosts[osd]}" if osd in hosts else f"osd.{osd}" for osd in full]
     cause = (
         f"{listed(names, MOST_NAMES)} {'has' if len(full) == 1 else 'have'} passed the full ratio"
-        f" of {osd_map.full_ratio * 100:.3g} %. One full OSD stops the writes to all its pools."
+        f" of {percent(osd_map.full_ratio)}. One full OSD stops the writes to all its pools."
     )
+    return Advice(step_for_full_osds(osd_map, full), cause)
+
+
+def step_for_full_osds(osd_map: OsdMap, full: Sequence[int]) -> str:
+    """It advises no higher ratio, because the maps do not show how much space the OSDs have left."""
     step = "Add OSDs or delete data."
     if _have_emptier_peers(osd_map, full):
         step = "Other OSDs are not nearfull, so lower the reweight of the full ones, or add OSDs."
-    if (raised := round(osd_map.full_ratio + 0.01, 4)) < FAILSAFE_RATIO:
-        step += (
-            f" Until then, `ceph osd set-full-ratio {raised:g}` allows deletions and a few writes."
-        )
-    return Advice(step, cause)
+    return f"{step} {SEE_USAGE}"
 
 
 def _have_emptier_peers(osd_map: OsdMap, full: Sequence[int]) -> bool:

@@ -85,6 +85,8 @@ class Problem(msgspec.Struct, kw_only=True, omit_defaults=True):
     """It replaces a title that can name an object of any scope."""
     scoped_details: frozenset[str] = frozenset()
     """The details that can name such an object."""
+    details_by_scope: dict[str, str] = {}
+    """Further details, each for the roles that may read its scope. No message has them."""
 
     # Only for a sign
 
@@ -134,9 +136,12 @@ class Problem(msgspec.Struct, kw_only=True, omit_defaults=True):
 
     def readable(self, hidden: Collection[str]) -> Problem:
         """Return it for a role that may not read the scopes `hidden`."""
+        further = [line for scope, line in self.details_by_scope.items() if scope not in hidden]
+        shown = replace(self, details=[*self.details, *further]) if further else self
         if not hidden:
-            return self
-        shown = self.with_plan_advice({}) if Scope.RBD.value in hidden else self
+            return shown
+        if Scope.RBD.value in hidden:
+            shown = shown.with_plan_advice({})
         return replace(
             shown,
             title=self.plain_title or self.title,

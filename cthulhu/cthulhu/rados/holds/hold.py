@@ -14,7 +14,7 @@ from ...work.table import Stored
 from .settings import Flag, Reading, Setting
 
 PERSON = ""
-"""In place of the id of work, for a flag that a user has set."""
+"""In place of the id of work, for a flag that a user has set, or a ratio that a user has raised."""
 MAX_OVERRIDES = 3
 OVERRIDE_MEMORY_SECONDS = 3600.0
 """After so many changes by others within this time, Calamari stops setting the value again."""
@@ -134,7 +134,7 @@ class Hold(Stored, kw_only=True):
         serves = reading.value in self.setting.values
         is_overridden = self.is_in_effect and not serves and bool(self.holders)
         self.is_in_effect = serves
-        if self.before is None or reading.value != self.setting.values[0]:
+        if self.before is None or not self.setting.is_own(reading.value):
             self.before = reading.value  # the newest choice of somebody else is what stays
         if is_overridden:
             self.overridden_at = [*self.overridden_at, time.time()][-MAX_OVERRIDES:]
@@ -146,7 +146,10 @@ class Hold(Stored, kw_only=True):
         """Return the value to send, after `observe`. Without one and without holders, it has ended."""
         if self.holders:
             return self.setting.values[0] if self.is_pending else None
-        return None if reading.value == self.before else self.before
+        if self.before is None:
+            return None
+        value = self.setting.to_restore(self.before, reading)
+        return None if reading.value == value else value
 
 
 def why_pending(holds: Sequence[Hold]) -> str:

@@ -31,7 +31,7 @@ from ...work.register import Register, Source
 from ...work.table import Table
 from ..flags.scopes import ScopedFlag
 from .hold import PERSON, Hold, Holder, why_pending
-from .settings import SET, UNSET, Flag, Setting
+from .settings import SET, UNSET, Flag, FullRatio, Setting
 from .writer import Writer
 
 log = logging.getLogger(__name__)
@@ -53,9 +53,9 @@ class Holds:
         self._requests = requests
         self._cluster_of = cluster_of
         self.work = work
-        self._lock = RLock()
+        self.lock = RLock()
         self.table = Table(store, "hold", Hold, lambda hold, _: work.on_change(hold.fsid))
-        self.writer = Writer(self.table, self._lock, eventer, requests, work)
+        self.writer = Writer(self.table, self.lock, eventer, requests, work)
         self._woken: dict[str, Event] = {}
         """Of each cluster whose greenlet runs."""
 
@@ -73,7 +73,7 @@ class Holds:
         return {hold.setting.scoped: hold for hold in holds if isinstance(hold.setting, Flag)}
 
     def forget_cluster(self, fsid: str) -> None:
-        with self._lock:
+        with self.lock:
             self.table.drop(self.table.of(fsid))
 
     # For work
@@ -94,10 +94,10 @@ class Holds:
     def keep(self, fsid: str, holder: Holder, settings: Iterable[Setting]) -> None:
         """Let the holder have exactly these settings."""
         wanted = dict.fromkeys(settings)
-        with self._lock:
+        with self.lock:
             holds = self._current(fsid)
             for setting in wanted:
-                hold = holds.get(setting) or _new_hold(fsid, setting)
+                hold = holds.get(setting) or new_hold(fsid, setting)
                 former = hold.holder(holder.work)
                 hold.add(replace(holder, since=former.since if former else time.time()))
                 self.table.save(hold)
@@ -124,9 +124,9 @@ class Holds:
         cluster = self._cluster_of(fsid)
         cluster.require_writable()
         expiry = expires_at.timestamp() if expires_at else None
-        with self._lock:
+        with self.lock:
             former = self._current(fsid).get(Flag(scoped))
-            hold = copy(former) if former else _new_hold(fsid, Flag(scoped))
+            hold = copy(former) if former else new_hold(fsid, Flag(scoped))
             hold.add(Holder(PERSON, caller.user, reason, False, time.time(), expiry))
             return self._write_flag(cluster, hold, former, SET, caller)
 
@@ -134,7 +134,7 @@ class Holds:
         """Unset a flag, and return the id of the request. Raises HeldByWork."""
         cluster = self._cluster_of(fsid)
         cluster.require_writable()
-        with self._lock:
+        with self.lock:
             former = self._current(fsid).get(Flag(scoped))
             if former is None:
                 return self._requests.submit(fsid, scoped.plan(False, cluster.name), caller)
@@ -149,9 +149,15 @@ class Holds:
         self, cluster: ClusterMonitor, hold: Hold, former: Hold | None, value: str, caller: Caller
     ) -> str:
         hold.before = UNSET
+        return self.write_now(cluster, hold, former, value, caller)
+
+    def write_now(
+        self, cluster: ClusterMonitor, hold: Hold, former: Hold | None, value: str, caller: Caller
+    ) -> str:
+        """Store `hold` in place of `former`, and return the id of its request. It needs `lock`."""
         try:
             return self.writer.submit(cluster, [(hold, value)], caller)
-        except Exception:  # a flag that got no request must not stay recorded
+        except Exception:  # a change that got no request must not stay recorded
             if former:
                 self.table.save(former)
             else:
@@ -171,10 +177,15 @@ class Holds:
             status = f"It expires at {iso(from_epoch(round(expires_at)))}"
             reason = f" ({owner.reason})" if owner.reason else ""
             verb = "Unsetting" if isinstance(hold.setting, Flag) else "Restoring"
+            name = hold.setting.scoped.id if isinstance(hold.setting, Flag) else hold.id
+            when = "at its expiry"
+            if isinstance(hold.setting, FullRatio):
+                name, when = "full_ratio", "when there is room again"
+                status = f"It is raised from {hold.before} to {hold.setting.value}. {status}"
             yield Work(
                 kind=Kind.SETTING,
-                object=hold.setting.scoped.id if isinstance(hold.setting, Flag) else hold.id,
-                headline=f"{verb} {hold.claim} at its expiry{reason}",
+                object=name,
+                headline=f"{verb} {hold.claim} {when}{reason}",
                 state=State.WAITING,
                 status=hold.status if hold.failure or not hold.holders else status,
                 user=owner.user,
@@ -239,5 +250,5 @@ class Holds:
         del self._woken[fsid]
 
 
-def _new_hold(fsid: str, setting: Setting) -> Hold:
+def new_hold(fsid: str, setting: Setting) -> Hold:
     return Hold(id=str(uuid4()), fsid=fsid, created_at=time.time(), setting=setting)

@@ -27,6 +27,8 @@ class Reading(NamedTuple):
     value: str
     name: str = ""
     """The present name of the pool or file system."""
+    least: float = 0.0
+    """Of a ratio: the lowest value that keeps the ratios in order."""
 
 
 class _Setting(msgspec.Struct, frozen=True):
@@ -39,6 +41,13 @@ class _Setting(msgspec.Struct, frozen=True):
     def values(self) -> tuple[str, ...]:
         """Return the value that Calamari sets, and then others that serve as well."""
         raise NotImplementedError
+
+    def is_own(self, value: str) -> bool:
+        """Return whether Calamari sets this value. Any other is somebody's choice, and is restored."""
+        return value == self.values[0]
+
+    def to_restore(self, before: str, reading: Reading) -> str:
+        return before
 
     def read(self, view: ClusterView) -> Reading | None:
         """Return what Ceph has; None if the object is gone. Raises CalamariError."""
@@ -183,7 +192,42 @@ class Balancer(_Setting, frozen=True, tag="balancer"):
         return claims.BALANCER
 
 
-Setting = Flag | Autoscaler | OfFileSystem | Option | Balancer
+class FullRatio(_Setting, frozen=True, tag="full_ratio"):
+    """A cluster has at most one hold of it (`full_ratio.py`)."""
+
+    is_set_again = False
+    value: str
+    former: str = ""
+    """That of the raise before, which Ceph keeps if this one fails."""
+
+    @staticmethod
+    def text_of(ratio: float) -> str:
+        return f"{ratio:.6g}"
+
+    @property
+    def values(self) -> tuple[str, ...]:
+        return (self.value, self.former) if self.former else (self.value,)
+
+    def is_own(self, value: str) -> bool:
+        return value in self.values
+
+    def to_restore(self, before: str, reading: Reading) -> str:
+        """Somebody may have raised the other ratios meanwhile, and Ceph needs them in order."""
+        return self.text_of(max(float(before), min(reading.least, float(reading.value))))
+
+    def read(self, view: ClusterView) -> Reading | None:
+        osd_map = view.osd_map
+        least = max(osd_map.nearfull_ratio, osd_map.backfillfull_ratio)
+        return Reading(self.text_of(osd_map.full_ratio), least=least)
+
+    def command(self, name: str, value: str) -> Command:
+        return "osd set-full-ratio", {"ratio": float(value)}
+
+    def claim(self, name: str) -> Claim:
+        return claims.FULL_RATIO
+
+
+Setting = Flag | Autoscaler | OfFileSystem | Option | Balancer | FullRatio
 
 
 def _ask(view: ClusterView, prefix: str) -> Any:

@@ -20,7 +20,7 @@ from ...work.register import Register
 from ...work.table import Table
 from .hold import PERSON, Hold
 from .plans import Write, batches, plan_of
-from .settings import Flag, Reading
+from .settings import Flag, FullRatio, Reading
 
 RETRY_SECONDS = 45.0
 """It is longer than the job of a cancelled request may still start."""
@@ -89,10 +89,9 @@ class Writer:
             self._retry_at[hold.id] = time.monotonic() + RETRY_SECONDS
             person = hold.last_holder
             if hold.is_restoring and not hold.holders and person and person.work == PERSON:
-                # Whoever cancels the request wants the flag to stay
-                hold.add(
-                    replace(person, expires_at=None) if request.phase == "cancelled" else person
-                )
+                # Whoever cancels the request wants the flag to stay. A raised ratio must not
+                stays = request.phase == "cancelled" and not isinstance(hold.setting, FullRatio)
+                hold.add(replace(person, expires_at=None) if stays else person)
         self.table.save(hold)
 
     def _query(self, cluster: ClusterMonitor) -> dict[str, Reading | None]:
@@ -140,7 +139,8 @@ class Writer:
         self._expire(cluster, hold)
         value = hold.next_value(reading)
         # The job of a request that has failed may yet change the value
-        is_doubtful = self._is_backing_off(hold) and not hold.concerns(PERSON)
+        must_end = isinstance(hold.setting, FullRatio) or not hold.concerns(PERSON)
+        is_doubtful = self._is_backing_off(hold) and must_end
         if value is None and not hold.holders and not is_doubtful:
             self._drop(hold)
             return None
@@ -167,7 +167,7 @@ class Writer:
         if cluster.read_only:
             if not hold.failure:
                 text = "has expired, but stays set while the connection's key is read-only"
-                self._emit(cluster, hold, text, Severity.WARNING)
+                self.emit(cluster, hold, text, Severity.WARNING)
             hold.failure = cluster.read_only.reason
             return
         hold.remove([person])
@@ -176,26 +176,31 @@ class Writer:
             text += f" (set by {person.user}: {person.reason})"
         if hold.holders:
             text += f". It stays for other work ({hold.holders[0].reason})"
-        self._emit(cluster, hold, text)
+        if isinstance(hold.setting, FullRatio):
+            text += f". It goes back to {hold.before}, so a fuller OSD blocks writes again"
+            self.emit(cluster, hold, text, Severity.WARNING)
+        else:
+            self.emit(cluster, hold, text)
 
     def _report_override(self, cluster: ClusterMonitor, hold: Hold, reading: Reading) -> None:
         change = f"set to {reading.value}"
         if isinstance(hold.setting, Flag) or not reading.value:
             change = "unset"
         if not hold.holders:
-            self._emit(cluster, hold, f"was {change} by hand")
+            self.emit(cluster, hold, f"was {change} by hand")
             return
         reaction = "leaves it so" if hold.is_contested else "sets it again"
         text = (
             f"was {change} outside Calamari, although work needs it ({hold.holders[0].reason}). "
             f"Calamari {reaction}"
         )
-        self._emit(cluster, hold, text, Severity.WARNING)
+        self.emit(cluster, hold, text, Severity.WARNING)
 
-    def _emit(
+    def emit(
         self, cluster: ClusterMonitor, hold: Hold, text: str, severity: Severity = Severity.INFO
     ) -> None:
-        subject = str(hold.claim)
+        is_ratio = isinstance(hold.setting, FullRatio)
+        subject = "The raised full ratio" if is_ratio else str(hold.claim)
         osd = None
         if isinstance(hold.setting, Flag):
             scoped = hold.setting.scoped

@@ -16,7 +16,7 @@ from calamari_api.resources.rbd_image import (
     RbdImageRemove,
     RbdImageUpdate,
 )
-from calamari_api.risks import DELETES_COPY, IN_USE, UNMAPPABLE, Risk
+from calamari_api.risks import DELETES_COPY, IN_USE, UNMAPPABLE, Override, Risk
 
 from ...errors import Conflict, InUse, Invalid
 from ...requests.plan import Command, Plan
@@ -28,6 +28,7 @@ from .inventory import QOS
 from .kinds import ImageChange
 from .owners import is_owners_metadata, owner_of
 from .reports import DEFAULT_DEFERMENT, Image
+from .snapshots import require_no_clones
 from .targets import FULL, Target, WithoutMirror
 
 BLOCKLIST_SECONDS = 7 * 86400.0
@@ -172,15 +173,19 @@ def remove(target: Target, arguments: RbdImageRemove, *further: Risk) -> Plan:
     """Moves the image to the trash. `further` risks are listed together with its use."""
     check, days = RiskCheck(arguments.override), arguments.keep_days
     target.require("remove")
-    if target.pool.flags & FULL:
+    if arguments.skip_trash:
+        _require_deletable(target)
+    elif target.pool.flags & FULL:
         raise Conflict(
             f"Pool {target.pool.name} is full, so Ceph moves nothing to its trash. Purge images that "
-            "are there, delete snapshots, make room, or delete this image for good with `rbd rm`",
+            "are there, delete snapshots, make room, or delete this image for good with `skip_trash`",
             field="pool",
         )
     for risk in further:
         check.add(risk)
     target.require_unused(check)
+    if arguments.skip_trash:
+        return _deletion(target, check.override)
     # `rbd` passes this to `date`. A span depends on neither the host's zone nor its clock
     seconds = DEFAULT_DEFERMENT if days is UNSET else days * 86400
     expiry = [f"--expires-at={seconds} seconds"] if seconds else []
@@ -190,6 +195,27 @@ def remove(target: Target, arguments: RbdImageRemove, *further: Risk) -> Plan:
     headline = f"Moving image {target.spec} to the trash"
     return target.plan(
         headline, [command], unsafe=[Unsafe.REMOVE], frees_space=True, operation="remove"
+    )
+
+
+def _require_deletable(target: Target) -> None:
+    """`rbd rm` would refuse only after the request has begun. Raises Conflict."""
+    require_no_clones(target, None)
+    if any(each.kind == "user" for each in target.image.snapshots):
+        raise Conflict(f"{target.spec} has snapshots. Delete them first")
+
+
+def _deletion(target: Target, override: Override) -> Plan:
+    command = target.command(
+        "remove", effect={}, present=False, unused=override, operation="remove"
+    )
+    return target.plan(
+        f"Deleting image {target.spec} for good",
+        [command],
+        unsafe=[Unsafe.REMOVE, Unsafe.PURGE],
+        is_long=True,
+        frees_space=True,
+        operation="remove",
     )
 
 

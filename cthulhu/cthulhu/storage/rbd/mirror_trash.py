@@ -29,7 +29,8 @@ def remove(target: Target, arguments: RbdImageRemove) -> Plan:
     image = target.image
     if image.mirroring is None:
         plan = changes.remove(target, arguments)
-        return replace(plan, commands=[*_unmark(target), *plan.commands])
+        unmark = [] if arguments.skip_trash else _unmark(target)
+        return replace(plan, commands=[*unmark, *plan.commands])
     if image.mirroring.primary is False:
         raise Conflict(f"{target.spec} is a copy: remove the primary, or disable mirroring first")
     damage = "the other cluster deletes its copy"
@@ -44,7 +45,7 @@ def remove(target: Target, arguments: RbdImageRemove) -> Plan:
     return replace(
         plan,
         headline=f"{plan.headline}; {damage}",
-        commands=[mark, *plan.commands],
+        commands=plan.commands if arguments.skip_trash else [mark, *plan.commands],
         warnings=[*plan.warnings, Warned("force", warning)],
     )
 

@@ -83,7 +83,7 @@ class SubvolumeSnapshotRequestFactory(RequestFactory):
             "remove_snapshot",
             place,
             {"name": row.name, "created": row.created},
-            line("subvolume snapshot rm", place, row.name),
+            line("subvolume snapshot rm", place, row.name, force=True),
             [answers("contents", place, {"snapshots": [row.name]}, False)],
         )
         if is_owners_snapshot(row.name):

@@ -108,7 +108,7 @@ def remove(client: MonClient, place: SubvolumeId, arguments: Arguments) -> None:
     for name in snapshots:
         _require_no_clones(place, snapshot_of(client, place, name))
     for name in snapshots:
-        unless_missing(place, client, "subvolume snapshot rm", snap_name=name)
+        _delete_snapshot(client, place, name)
     for user in access.authorized(client, place, {}) if found["path"] else ():
         with contextlib.suppress(access.NotOursError):
             access.revoke(client, place, user)
@@ -128,7 +128,13 @@ def remove_snapshot(client: MonClient, place: SubvolumeId, arguments: Arguments)
     if found["created"] != arguments["created"]:
         raise _changed(f"The snapshot {place}/{found['name']} was replaced")
     _require_no_clones(place, found)
-    mgr.run(place, client, "subvolume snapshot rm", snap_name=arguments["name"])
+    _delete_snapshot(client, place, arguments["name"])
+
+
+def _delete_snapshot(client: MonClient, place: SubvolumeId, name: str) -> None:
+    """The manager first rewrites the subvolume's metadata file, which fails in a full pool. `force`
+    goes on after that, and ignores a snapshot that is gone. It does not override pending clones."""
+    mgr.run(place, client, "subvolume snapshot rm", snap_name=name, force=True)
 
 
 def _require_no_clones(place: SubvolumeId, snapshot: Details | None) -> None:
