@@ -31,6 +31,7 @@ NO_OBJECTS = {
     "key": "node1",
     "osd_removal": "0",
     "plugin": "none",
+    "raised_ratio": "full",
     "recovery_plan": "none",
     "silence": "00000000",
     "rolling_reboot": "00000000-0000-4000-8000-000000000000",

@@ -32,6 +32,7 @@ pytestmark = [
 WORKS, CAP, AGENT, ABSENT = "works", "needs a cap", "needs an agent", "has no object"
 NO_ORCHESTRATOR = "needs an orchestrator"
 NO_SECOND_CLUSTER = "needs a second cluster"
+NOT_FULL = "needs a full OSD"
 CREATE_MOVEMENT = "POST cluster/{fsid}/movement"
 LIMIT = 60
 """Seconds for a reply, and for a request."""
@@ -167,6 +168,8 @@ class Sweep:
             return allowed | {ABSENT, AGENT, CAP, NO_ORCHESTRATOR}
         if self.profile == "read_only" and is_write and changes:
             return {WORKS if (call.method, call.resource) == ("DELETE", "rbd_schedule") else CAP}
+        if (call.method, call.resource) == ("POST", "raised_ratio"):  # see tests/problems
+            return {NOT_FULL}
         if call.resource == "server":
             return allowed | {AGENT}
         is_storage = call.resource.startswith(STORAGE)
@@ -193,6 +196,8 @@ class Sweep:
                 return NO_ORCHESTRATOR
             if status == 400 and body.get("field") == "secondary":
                 return NO_SECOND_CLUSTER
+            if status == 409 and body["detail"].startswith("No OSD is full"):
+                return NOT_FULL
             may_appear = outcome == ABSENT and call.resource not in NO_OBJECTS
             is_late = call.method == "GET" and outcome.startswith("503 ")
             patience = LIMIT if is_late else 15 * (may_appear and not call.runs_daemons)

@@ -118,6 +118,13 @@ def test_a_full_osd_is_explained_by_its_weight_and_by_the_pool_that_has_grown():
     assert "invoices" not in str(incident.row(1, ["pool"]))
 
 
+def test_a_full_osd_comes_before_a_quota_that_has_been_lifted():
+    quota = {"POOL_FULL": ["1 pool(s) full", "pool 'invoices' is full (running out of quota)"]}
+    incident = diagnosed(case(checks=quota, blocked={"quota": ["invoices"]}), rounds=6)
+    diagnosed(case(checks=OSD_FULL, at=100), incident=incident, rounds=1)
+    assert [suspect.id for suspect in incident.suspects] == ["osd:4", "pool:invoices"]
+
+
 def test_a_weight_that_fits_the_size_is_no_reason():
     (suspect,) = full_osd(size=3000).suspects
     assert "weight" not in str(suspect.reasons)

@@ -57,6 +57,7 @@ from cthulhu.orchestrator import multisite
 from cthulhu.persistence.connections import Findings
 from cthulhu.problems.unclean_watch import PoolStats
 from cthulhu.rados.configuration import mclock
+from cthulhu.rados.holds import headroom
 from cthulhu.rados.holds import settings as holds
 from cthulhu.rados.osds import safety
 from cthulhu.recovery import deploying
@@ -159,6 +160,16 @@ def _cephx_users(stage: Stage) -> Any:
     return [(user["entity"], user["caps"]) for user in cephx._list(stage.client, {})["users"]]
 
 
+def _headroom(stage: Stage) -> Any:
+    view = stage.view()
+    fills = headroom.read_fills(view)
+    if headroom.unreported(view.osd_map, fills):
+        return None
+    # Another number is another limit, so only the OSDs for which there is one are compared
+    headroom.limit_of(view.osd_map, fills, headroom.read_failsafe(view, fills))
+    return sorted(fills)
+
+
 CHECKS: dict[str, Reader] = {
     "users of monitors": _users_of_monitors,
     "clients of a file system": _clients_of_file_system,
@@ -179,6 +190,7 @@ CHECKS: dict[str, Reader] = {
     "multi-site": _realm,
     "held option": lambda stage: holds.Option("mon", "none", "1").read(stage.view()),
     "held balancer": lambda stage: holds.Balancer().read(stage.view()),
+    "room for a higher full ratio": _headroom,
     "expectations": _expectations,
 }
 """Each returns what a decision rests on, or None for unknown."""

@@ -25,6 +25,9 @@ from cthulhu.base.clock import now
 from cthulhu.maintenance.reservation import Reservation
 from cthulhu.maintenance.series import Series
 from cthulhu.movement.record import Record
+from cthulhu.rados.holds.hold import PERSON, Holder
+from cthulhu.rados.holds.keeper import new_hold
+from cthulhu.rados.holds.settings import FullRatio
 from cthulhu.rpc.client import RpcError, Sender
 from tests.fixtures.service.fake_hosts import wait_for
 from tests.fixtures.web.two_clusters import MARK, OURS, THEIR_HOST, TwoClusters, call, get
@@ -98,6 +101,10 @@ def test_every_write_refuses_a_stale_tag_and_takes_the_current_one(two: TwoClust
     ]
     ids["host_reservation"], ids["rolling_reboot"] = str(uuid4()), str(uuid4())
     ids["work_pause"] = OURS
+    ids["raised_ratio"] = "full"
+    raised = new_hold(OURS, FullRatio("0.95"))
+    raised.before, raised.holders = "0.94", [Holder(PERSON, "a", "", False)]
+    two.manager.holds.table.save(raised)
     keeper, known = two.manager.maintenance, {"fsid": OURS, "user": "a", "created_at": 1.0}
     keeper.reservations.save(Reservation(id=ids["host_reservation"], host="a", **known))
     keeper.series.save(

@@ -26,8 +26,8 @@ _NOT_LIVE = {
 """The safest comes first."""
 _LIVE = {"rbd": "RBD images", "cephfs": "CephFS files", "s3": "S3 buckets"}
 _SCOPES = {"rbd": Scope.RBD, "cephfs": Scope.CEPHFS, "s3": Scope.S3}
-_WRITTEN_BY_GATEWAY = "garbage", "uploads", "old_versions"
-"""To free these, the gateway first writes to its log or index. Only a whole bucket can go without."""
+_WRITTEN_BY_GATEWAY = "garbage", "old_versions"
+"""To free these, the gateway first writes to its own pools. Uploads and whole buckets can go without."""
 
 
 @dataclass(frozen=True)

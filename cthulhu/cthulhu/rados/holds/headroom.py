@@ -46,6 +46,10 @@ class Fill(msgspec.Struct, gc=False):
     kb_used_meta: Always[int] = 0
 
     @property
+    def is_reported(self) -> bool:
+        return self.kb > 0 and min(msgspec.structs.astuple(self)) >= 0
+
+    @property
     def ratio(self) -> float:
         return self.kb_used / self.kb
 
@@ -90,7 +94,7 @@ def read_fills(view: ClusterView) -> Fills:
     found = replies.read(reply, _OsdDf, "osd df", Yielder())
     up = {osd.id for osd in view.osd_map.osds if osd.up}
     rows = yielding([*found.nodes, *found.stray])
-    return {row.id: row for row in rows if row.id in up and row.kb > 0}
+    return {row.id: row for row in rows if row.id in up and row.is_reported}
 
 
 def read_failsafe(view: ClusterView, fills: Fills) -> float:

@@ -16,7 +16,8 @@ interface Props {
 /** The cause may be cured elsewhere while the dialog is open. */
 function WhileNeeded({ fsid, fix, about }: Props) {
   const { t } = useTranslation();
-  return useIsOffered(fsid, fix) ? about : <b role="alert">{t("nextStep.outdated")}</b>;
+  if (!useIsOffered(fsid, fix)) return <b role="alert">{t("nextStep.outdated")}</b>;
+  return fix.path === "raised_ratio" ? `${about}. ${t("nextStep.raisesRatio")}` : about;
 }
 
 /** Opens the dialog of a problem's step. It is left out if the role or the cluster's key may not make that change. */

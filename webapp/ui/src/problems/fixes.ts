@@ -8,6 +8,7 @@ const SCOPES: Record<string, Scope> = {
   pool: "pool",
   osd: "osd",
   flag: "config",
+  raised_ratio: "config",
   config_option: "config",
   crush_node: "crush",
   crush_rule: "crush",

@@ -88,13 +88,7 @@ function newImageFields({ t, namespaces, pools }: Context, ...more: FormField<Ne
   );
   return [
     { name: "name", label: t("field.name"), required: true },
-    {
-      name: "pool",
-      label: t("field.place"),
-      kind: "select",
-      required: true,
-      options: namespaces.map(placeOption),
-    },
+    { name: "pool", label: t("field.place"), kind: "select", required: true, options: namespaces.map(placeOption) },
     ...more,
     {
       name: "data_pool",
@@ -391,11 +385,29 @@ export function moveToTrash(context: Context, image: UnusedRow, returnTo: Focus,
     danger: true,
     fields: [
       { name: "keep_days", label: t("remove.keepDays"), help: t("remove.keepDaysHelp"), kind: "integer", min: 0 },
+      { name: "skip_trash", label: t("remove.skipTrash"), help: t("remove.skipTrashHelp"), kind: "switch" },
     ],
-    initial: {},
+    initial: { skip_trash: false },
     checks: notInUse(context, id, trashWarnings(context, image)),
     typed: image.name,
-    action: (parsed) => command(fsid, "rbd_image", id, "remove", parsed),
+    action: ({ skip_trash: skipsTrash, ...parsed }) =>
+      command(fsid, "rbd_image", id, "remove", skipsTrash ? { ...parsed, skip_trash: true } : parsed),
+    confirm: (parsed) =>
+      parsed.skip_trash
+        ? {
+            title: t("remove.forGoodTitle", { image: id }),
+            text: t("remove.forGoodText"),
+            button: t("button.delete"),
+            danger: true,
+            checks: notInUse(context, id, trashWarnings(context, image)),
+            typed: image.name,
+            always: true,
+            actions: [command(fsid, "rbd_image", id, "remove", parsed)],
+            headline: t("remove.forGoodHeadline", { image: id }),
+            onSent,
+            returnTo,
+          }
+        : undefined,
     headline: () => t("remove.headline", { image: id }),
     undo: () => (may("update") ? { headline: t("restore.headline", { image: id }), action: restore } : undefined),
     onSent,

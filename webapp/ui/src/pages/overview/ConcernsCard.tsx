@@ -95,14 +95,20 @@ function Item({ fsid, concern }: { fsid: string; concern: Concern }) {
     concern.silence && t("concerns.silenced"),
     ...(concern.details ?? []),
   ].filter(Boolean);
+  const isFull = isCurrent(concern) && concern.page.endsWith("?tab=contents");
   return (
-    <li className={classes.concern} data-testid="concern" data-unclean={concern.unclean?.length ? true : undefined}>
+    <li
+      className={classes.concern}
+      data-testid="concern"
+      data-unclean={concern.unclean?.length ? true : undefined}
+      data-full={isFull || undefined}
+    >
       <State concern={concern} />
       <div className={classes.text} title={[title, ...details].join("\n")}>
         <strong>{title}</strong>
         <p>
           {since && !folded && <time dateTime={since}>{t("concerns.since", { age: format.age(since, now) })}</time>}
-          {details.length > 0 && <span>{details.join(" · ").replaceAll("`", "")}</span>}
+          {details.length > 0 && <span>{details.join(isFull ? "\n" : " · ").replaceAll("`", "")}</span>}
         </p>
         {isCurrent(concern) && hasNextStep(concern) && (
           <div className={classes.nextStep}>

@@ -2,11 +2,14 @@ import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
 import { PageLink } from "@/app/links";
 import { Ago } from "@/components/Ago";
+import { CardButton } from "@/components/buttons";
 import { Card, type Query } from "@/components/Card";
 import { type Column, DataTable, plainColumn } from "@/components/DataTable";
 import { type Look, StateMark } from "@/components/StateMark";
+import { useCanWrite } from "@/components/useCan";
 import { useIsGrantCurrent } from "@/hosts/useIsGrantCurrent";
-import { placeOf, type Work, workQuery } from "./data";
+import { FULL_RATIO, placeOf, type Work, workQuery } from "./data";
+import { openRestoreRatio } from "./sheets";
 
 const STATE_LOOKS: Record<Work["state"], Look> = {
   needs_person: { tone: "err", icon: "user" },
@@ -19,6 +22,7 @@ const STATE_LOOKS: Record<Work["state"], Look> = {
 export function WorkCard({ labelOf }: { labelOf: (fsid: string, name: string) => string }) {
   const { t } = useTranslation("work");
   const query = useQuery(workQuery());
+  const mayRestore = useCanWrite("config", "delete");
   const columns: Column<Work>[] = [
     {
       key: "state",
@@ -37,6 +41,9 @@ export function WorkCard({ labelOf }: { labelOf: (fsid: string, name: string) =>
           <div className="calamari-quiet">
             {work.kind === "host_reservation" ? <ReservationStatus work={work} query={query} /> : work.status}
           </div>
+          {mayRestore && work.kind === "setting" && work.object === FULL_RATIO && (
+            <CardButton run={(from) => openRestoreRatio(work, t, from)}>{t("ratio.button")}</CardButton>
+          )}
         </div>
       ),
       sort: ({ headline, status }) => `${headline} ${status}`,

@@ -5,6 +5,9 @@ import type { Place } from "@/app/links";
 export type Work = Row<"/api/v2/work">;
 export type WorkPause = Row<"/api/v2/work_pause">;
 
+/** The object of the work that restores a raised full ratio. */
+export const FULL_RATIO = "full_ratio";
+
 /** The stream does not announce every change of a status. */
 const POLL_INTERVAL_MS = 4000;
 
@@ -34,7 +37,7 @@ export function placeOf({ kind, object }: Work): Place {
     case "recovery":
       return { page: "recovery", search: { operation: object } };
     case "setting":
-      return { page: "configuration", search: { tab: "flags" } };
+      return object === FULL_RATIO ? { page: "overview" } : { page: "configuration", search: { tab: "flags" } };
     case "request":
       return { page: "requests", search: { task: object } };
   }

@@ -2,7 +2,7 @@ import type { TFunction } from "i18next";
 import { action, type BodyOf } from "@/api/action";
 import { keys } from "@/api/keys";
 import { type Focus, openForm, openSheet } from "@/components/sheets";
-import type { WorkPause } from "./data";
+import type { Work, WorkPause } from "./data";
 
 const PATH = "/api/v2/work_pause/{id}";
 
@@ -36,6 +36,21 @@ export function openResume(pause: WorkPause, t: TFunction<"work">, returnTo: Foc
     danger: isAfterRestore,
     typed: cluster,
     always: isAfterRestore,
+    returnTo,
+  });
+}
+
+export function openRestoreRatio({ fsid, cluster }: Work, t: TFunction<"work">, returnTo: Focus): void {
+  const restore = action("delete", "/api/v2/cluster/{fsid}/raised_ratio/{id}", {
+    params: { fsid, id: "full" },
+    refresh: [keys.work(), keys.fleet()],
+  });
+  openSheet({
+    actions: [restore],
+    title: t("ratio.title", { cluster }),
+    text: t("ratio.text"),
+    button: t("ratio.button"),
+    danger: true,
     returnTo,
   });
 }
