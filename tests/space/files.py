@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
@@ -37,7 +38,7 @@ class Directory:
 
     def write(self, name: str, size: int, offset: int = 0) -> None:
         """Create the file, or overwrite a part of it. A new one is sparse up to the offset."""
-        fs, creating = self.lab.fs, 0o102  # O_CREAT | O_RDWR
+        fs, creating = self.lab.fs, os.O_CREAT | os.O_RDWR
         file = fs.open(f"{self.path}/{name}", creating, 0o644)
         fs.write(file, filling(size, self.is_compressible), offset)
         fs.close(file)
@@ -61,11 +62,19 @@ class Directory:
                     self._subvolume("snapshot rm", snap_name=snapshot["name"])
                 self._subvolume("rm")
             return
+        self.remove_snapshots()
+        self.empty()
+        self.lab.fs.rmdir(self.path)
+
+    def remove_snapshots(self) -> None:
+        """Only a plain directory's can be removed by a client."""
         for name in self.names(".snap"):
             self.lab.fs.rmdir(f"{self.path}/.snap/{name}")
+
+    def empty(self) -> None:
         for name in self.names():
             self.delete(name)
-        self.lab.fs.rmdir(self.path)
+        self.lab.fs.sync_fs()
 
     def names(self, below: str = "") -> list[str]:
         fs, found = self.lab.fs, []

@@ -63,7 +63,7 @@ class NotSetUp(Exception):
 
 
 def filling(size: int, is_compressible: bool = False) -> bytes:
-    """Return random bytes, or bytes that any algorithm compresses to a quarter."""
+    """Return random bytes, or bytes that any algorithm compresses to a quarter or less."""
     if not is_compressible:
         return os.urandom(size)
     return ((os.urandom(KIB) + bytes(3 * KIB)) * (size // (4 * KIB) + 1))[:size]

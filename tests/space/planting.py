@@ -21,8 +21,7 @@ from .lab import FS_DATA, FS_EC, KIB, MIB, PLACEMENTS, S3_DATA, S3_EC, S3_USERS,
 
 RBD, RBD_TWO, RBD_EC, OTHER = "vms", "vms2", "vms-ec", "other"
 RBD_POOLS, FS_POOLS, S3_POOLS = (RBD, RBD_TWO, RBD_EC), (FS_DATA, FS_EC), (S3_DATA, S3_EC)
-TRASH_SNAPSHOTS = "trash_snapshots"
-"""What only the snapshots of images in the trash hold. It fits `trash` and `snapshots` alike."""
+POOLS = (*RBD_POOLS, *FS_POOLS, *S3_POOLS, OTHER)
 FOREIGN = ("benchmark_data_node1_4711_object", "backup.2019.", "tiny-")
 Rounds = Iterator[str]
 """Each `next` writes one round, and gives its kind."""
@@ -66,12 +65,12 @@ class Mix:
         while kinds := {pools: kind for pools, it in services.items() if (kind := next(it, None))}:
             before = self._count(before, kinds)
         self._foreign_objects(seeded("foreign", self.seed))
-        self._count(before, {tuple(before): "unexplained"})
+        self._count(before, {POOLS: "unexplained"})
 
     def _count(self, before: dict, kinds: dict[tuple[str, ...], str]) -> dict:
         now = self.lab.settled()
         for pools, kind in kinds.items():
-            for pool in {*RBD_POOLS, *FS_POOLS, *S3_POOLS, OTHER} & {*pools}:
+            for pool in pools:
                 self.rises[pool][kind] += now[pool]["stored_data"] - before[pool]["stored_data"]
         return now
 
@@ -105,9 +104,8 @@ class Mix:
             lab.set_pool(RBD_EC, "allow_ec_optimizations", "true")
             self.done.append(f"{RBD_EC}: allow_ec_optimizations")
         lab.create_pool(OTHER, "other", k=random.choice((0, 2)))
-        pools = (*RBD_POOLS, *FS_POOLS, *S3_POOLS, OTHER)
-        compressed = [pool for pool in pools if random.random() < 0.35]
-        for pool in pools:
+        compressed = [pool for pool in POOLS if random.random() < 0.35]
+        for pool in POOLS:
             lab.compress(pool, pool in compressed)
         self.done.append(f"compressed: {', '.join(compressed)}")
 
@@ -159,10 +157,9 @@ class Mix:
     def _images(self, random: Random) -> Rounds:
         is_tidy = random.random() < 0.3
         trash = [self._image(random, f"old{n}", is_tidy) for n in range(random.randint(2, 3))]
-        yield "trash"
         if random.random() < 0.7:
             self._overwrite(random, *trash[0], is_tidy)
-        yield TRASH_SNAPSHOTS
+        yield "trash"
         live = [self._image(random, f"disk{n}", is_tidy) for n in range(random.randint(3, 4))]
         # Kubernetes leaves the parent of a clone in the trash
         parent = (trash[-1] if random.random() < 0.25 else live[-1])[0]
