@@ -30,7 +30,7 @@ class LargeObject(msgspec.Struct, kw_only=True):
     """Its id in that resource, or the prefix"""
     name: str
     bytes: int | None
-    """Its part of the row; null if that has not been measured"""
+    """Its part of the row, which may include holes; null if that has not been measured"""
     owner: str | None = None
     """The volume claim, guest or S3 user that it belongs to"""
     message: str | None = None

@@ -48,13 +48,13 @@ def test_they_are_not_exact_if_the_pool_holds_much_more():
     ]
 
 
-def test_sparse_images_shrink_with_their_objects_and_an_exact_row_does_not():
+def test_sparse_images_shrink_and_an_exact_row_does_not():
     sparse = claim("rbd", 400, high=400)
-    sparse.row.largest = [LargeObject(resource="rbd_image", id="a", name="a", bytes=100 * MIB)]
+    sparse.row.largest = [LargeObject(resource="rbd_image", id="a", name="a", bytes=300 * MIB)]
     exact = claim("uploads", 100, 100, 100)
     images, uploads, rest = fitted(300 * MIB, [sparse, exact], claim("unexplained", 0))
     assert (images.bytes, images.accuracy) == (200 * MIB, "at_most")
-    assert images.largest[0].bytes == 50 * MIB
+    assert images.largest[0].bytes == 200 * MIB
     assert (uploads.bytes, uploads.accuracy, rest.bytes) == (100 * MIB, "exact", 0)
 
 

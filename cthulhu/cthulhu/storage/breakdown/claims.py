@@ -31,6 +31,8 @@ class Claim:
     high: float = inf
     spare: float = 0
     """How much it takes of the bytes that no guess explains."""
+    firm: int = 0
+    """How much of its guess it keeps, like `low`, if the guesses are too large together."""
 
     @classmethod
     def of(cls, row: BreakdownRow) -> Claim:
@@ -63,7 +65,8 @@ def _amounts(stored: int, claims: Sequence[Claim]) -> list[int]:
         amounts = [guess + more for guess, more in zip(guesses, taken, strict=True)]
         amounts[-1] += stored - sum(amounts)
         return amounts
-    given_up = _divided(-left, [max(claim.row.bytes - int(claim.low), 0) for claim in claims])
+    loose = [max(claim.row.bytes - int(max(claim.low, claim.firm)), 0) for claim in claims]
+    given_up = _divided(-left, loose)
     amounts = [guess - less for guess, less in zip(guesses, given_up, strict=True)]
     # Even the lower bounds are too large if they are older than the pool's statistics
     return _divided(stored, amounts)
@@ -101,12 +104,10 @@ def _accuracy(amount: int, low: float, high: float) -> str:
 
 
 def _row(claim: Claim, amount: int, accuracy: str) -> BreakdownRow:
-    """Its objects shrink with it, because they were counted in the same way."""
-    named = sum(each.bytes or 0 for each in claim.row.largest)
-    factor = min(amount / max(claim.row.bytes, named, 1), 1.0)
-    largest = [_scaled(each, factor) for each in claim.row.largest]
+    """Which of its objects are sparse is not known, so each keeps its size, up to that of the row."""
+    largest = [_at_most(each, amount) for each in claim.row.largest]
     return replace(claim.row, bytes=amount, accuracy=accuracy, largest=largest)
 
 
-def _scaled(large: LargeObject, factor: float) -> LargeObject:
-    return large if large.bytes is None else replace(large, bytes=round(large.bytes * factor))
+def _at_most(large: LargeObject, size: int) -> LargeObject:
+    return large if large.bytes is None else replace(large, bytes=min(large.bytes, size))

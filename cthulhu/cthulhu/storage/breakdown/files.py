@@ -195,7 +195,7 @@ def _of_snapshots(subject: Subject, live: Claim) -> Claim:
         bytes=guess,
         accuracy="estimate",
         measured_at=live.row.measured_at,
-        message=f"{counted(figures.clones, 'object')} are kept only for snapshots.",
+        message=f"Ceph keeps {counted(figures.clones, 'object')} only for snapshots.",
         step=FREE_SNAPSHOTS,
     )
     # A layout can have larger objects, so `most` is a bound only if the figures agree with it

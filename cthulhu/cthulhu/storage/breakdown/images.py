@@ -174,20 +174,30 @@ class _Rows:
         return sum(_metadata_of(image) for image in images if image.pool == pool_id)
 
     def _of_trash(self) -> Claim:
-        guess, high, spare, notes = self._of_heads(self._trash)
+        most, high, spare, notes = self._of_heads(self._trash)
         with_snapshots = [usage for usage in self._trash if usage.image.snapshots]
-        guess += sum(self._held_bytes(usage) or 0 for usage in with_snapshots)
+        sizes = [(usage.image, self._bytes_in_trash(usage)) for usage in self._trash]
+        guess = sum(size or 0 for _, size in sizes)
+        spare += max(most - guess, 0)  # written zeros were taken for holes
         high += self._most_held_by(with_snapshots)
         if self._subject.figures.clones and any(map(self._is_unmeasured, with_snapshots)):
             notes.append("Until a measurement, what their snapshots hold counts as `snapshots`.")
         row = self._row("trash", guess, FREE_TRASH, notes)
         errors = tasks.failing(self._subject.view)
-        sizes = [
-            (usage.image, usage.guess and usage.guess + (self._held_bytes(usage) or 0))
-            for usage in self._trash
-        ]
         row.largest = [self._in_trash(image, size, errors) for image, size in _top(sizes)]
-        return Claim(row, 0, high, spare)
+        firm = sum(size or 0 for image, size in sizes if self._is_sampled(image))
+        return Claim(row, 0, high, spare, firm)
+
+    def _bytes_in_trash(self, usage: _Usage) -> int | None:
+        if usage.guess is None:
+            return None
+        held = self._held.get(usage.image.key)
+        own = usage.guess if held is None or held.own_bytes is None else held.own_bytes
+        return min(own, usage.guess) + (self._held_bytes(usage) or 0)
+
+    def _is_sampled(self, image: Image) -> bool:
+        held = self._held.get(image.key)
+        return held is not None and (held.bytes, held.own_bytes) != (None, None)
 
     def _of_snapshots(self) -> Claim:
         figures = self._subject.figures
@@ -196,31 +206,33 @@ class _Rows:
         guess = sum(self._held_bytes(usage) or 0 for usage in live)
         guess += round(unnamed * self._clone_size(self._with_snapshots))
         high = max(self._most_held_by(live), guess)
-        note = f"{counted(figures.clones, 'object')} are kept only for snapshots."
+        note = f"Ceph keeps {counted(figures.clones, 'object')} only for snapshots."
         if any(map(self._is_unmeasured, live)):
             note += " A measurement finds the part of each image."
         row = self._row("snapshots", guess, FREE_SNAPSHOTS, [note])
         sizes = [(usage.image, self._held_bytes(usage)) for usage in live]
         held = [(image, size) for image, size in sizes if size != 0]
         row.largest = [self._with_its_snapshots(image, size) for image, size in _top(held)]
-        in_trash = len(live) < len(self._with_snapshots)
-        return Claim(row, 0, inf if in_trash and not live else high, high - guess)
+        firm = sum(size or 0 for image, size in sizes if self._is_sampled(image))
+        return Claim(row, 0, high, high - guess, firm)
 
     def _is_unmeasured(self, usage: _Usage) -> bool:
         return usage.image.key not in self._held
 
     def _held_bytes(self, usage: _Usage) -> int | None:
         """Return what only the image's snapshots hold; None before a measurement."""
-        if self._is_unmeasured(usage):
+        held = self._held.get(usage.image.key)
+        if held is None:
             return None
-        return round(self._held[usage.image.key] * self._clone_size([usage]))
+        return round(held.objects * self._clone_size([usage])) if held.bytes is None else held.bytes
 
     def _unnamed_clones(self) -> int:
-        return max(self._subject.figures.clones - sum(self._held.values()), 0)
+        return max(self._subject.figures.clones - sum(it.objects for it in self._held.values()), 0)
 
     def _most_held_by(self, usages: Sequence[_Usage]) -> int:
         images = [usage.image for usage in usages]
-        named = sum(self._held.get(image.key, 0) * object_size(image) for image in images)
+        measured = [image for image in images if image.key in self._held]
+        named = sum(self._held[image.key].objects * object_size(image) for image in measured)
         return named + self._unnamed_clones() * max(map(object_size, images), default=0)
 
     def _clone_size(self, usages: Sequence[_Usage]) -> float:

@@ -95,10 +95,11 @@ def _measure(view: ClusterView, pool: Pool, measurement: Measurement) -> tuple[s
         raise NotReady(f"Ceph has no figures for the pool {pool.name} yet")
     subject = Subject(view, pool, figures)
     parts = _parts_for(subject)
+    has_more = subject.figures.clones or "rgw" in pool.application_metadata
     errors, is_late = [], False
     for number, part in enumerate(parts):
         left = deadline - time.monotonic()
-        seconds = left * LISTING_SHARE if part is _list_objects and len(parts) > 1 else left
+        seconds = left * LISTING_SHARE if part is _list_objects and has_more else left
         try:
             with gevent.Timeout(max(seconds, 0), _OutOfTime):
                 for progress in part(subject):
@@ -125,14 +126,14 @@ class _OutOfTime(BaseException):
 
 def _parts_for(subject: Subject) -> list[Part]:
     """Return the parts that have something to read in this pool."""
-    pool, figures = subject.pool, subject.figures
+    pool = subject.pool
     if system_kind(subject):
         return []
     parts: list[Part] = []
     roles = {role for role, _ in rgw_roles(subject.view, pool)}
     if roles <= {"data"}:
         parts.append(_list_objects)
-    if figures.clones and images.may_have_images(pool):
+    if images.may_have_images(pool):
         parts.append(_compare_snapshots)
     if "rgw" in pool.application_metadata:
         parts.append(s3.measure)
@@ -151,5 +152,5 @@ def _list_objects(subject: Subject) -> Steps:
 
 
 def _compare_snapshots(subject: Subject) -> Steps:
-    inventory = cache.readable(subject.view, in_background=False).inventory
+    inventory = cache.last_known(subject.view)  # listing the objects has read it, if it matters
     return image_snapshots.measure(subject, images.stored_in(inventory, subject.pool))

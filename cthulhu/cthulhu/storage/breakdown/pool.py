@@ -30,6 +30,9 @@ FIRST_TIMEOUT = 20.0
 """The first list of all images takes longer, and there is no earlier figure to show meanwhile."""
 KEPT = timedelta(hours=1)
 KIND_OF_APPLICATION = {"rbd": "rbd", "cephfs": "cephfs", "rgw": "s3"}
+NOT_EXACT = "Ceph does not tell the holes of sparse objects, nor the sizes of clones."
+INCLUDED = {"rbd": "the trash and ", "cephfs": "", "rgw": "garbage, uploads, old versions and "}
+"""What the live data of a service includes while it cannot be read."""
 UNSETTLED = "Replicas are missing or moving, and Ceph's own figure is imprecise until that ends."
 
 
@@ -71,6 +74,9 @@ def _rows(subject: Subject) -> list[BreakdownRow]:
         rows[
             -1
         ].message = "The other rows are not exact, so they may hide objects of other programs."
+    for row in rows:
+        if row.accuracy != "exact" and not row.message:
+            row.message = NOT_EXACT
     if subject.figures.is_unsettled:
         for row in rows:
             row.accuracy = "estimate"
@@ -101,7 +107,7 @@ def _claims(subject: Subject) -> list[Claim]:
     by_kind: dict[str, Claim] = {}
     for application, call in calls.items():
         key = subject.pool.id, application
-        found = call.get() if call.ready() else f"There was no answer in {seconds:g} s"
+        found = call.get() if call.ready() else f"The service has not answered in {seconds:g} s."
         if isinstance(found, str):
             found = _as_old(last.setdefault(key, []), found) or _unread(subject, application, found)
         else:
@@ -123,7 +129,7 @@ def _or_why_not(read: Callable[[Subject], list[Claim]], subject: Subject) -> lis
 def _as_old(claims: Sequence[Claim], why: str) -> list[Claim]:
     """Return recent claims without their bounds, for a service that does not answer now."""
     oldest = iso(now() - KEPT)
-    message = f"This is the last known figure, because: {why}"
+    message = f"It is the last known figure. {why}"
     return [
         Claim(replace(claim.row, message=message), spare=claim.spare)
         for claim in claims
@@ -135,8 +141,7 @@ def _unread(subject: Subject, application: str, why: str) -> list[Claim]:
     """Return the claim of a service that cannot be read: whatever no other row explains."""
     if application not in subject.pool.application_metadata:
         return []
-    included = "the trash, and " if application == "rbd" else ""
-    message = f"This includes {included}objects of other programs, because: {why}"
+    message = f"It includes {INCLUDED[application]}any objects of other programs. {why}"
     return [Claim(_row(subject, KIND_OF_APPLICATION[application], 0, "", message), spare=inf)]
 
 
@@ -144,8 +149,8 @@ def _snapshots(subject: Subject) -> Claim:
     """Return the claim of the snapshots from the pool's statistics alone."""
     figures, pool = subject.figures, subject.pool
     message = (
-        f"{counted(figures.clones, 'object')} are kept only for snapshots, and are taken to be as "
-        "large as the pool's others. Ceph removes those of deleted snapshots in the background."
+        f"Ceph keeps {counted(figures.clones, 'object')} only for snapshots, which count like the "
+        "pool's mean object. It removes those of deleted snapshots in the background."
     )
     row = _row(subject, "snapshots", round(figures.clones * figures.mean_object_size), "", message)
     row.step = "Delete the snapshots that nobody needs, the oldest first."

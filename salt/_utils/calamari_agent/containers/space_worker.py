@@ -6,7 +6,6 @@ and the action's arguments. It writes `[errno, result]`. Containers bring Python
 
 # ruff: noqa: UP006, UP035
 
-import contextlib
 import ctypes
 import errno
 import json
@@ -15,10 +14,11 @@ import signal
 import sys
 import time
 from collections import defaultdict, deque
-from ctypes import byref, c_int, c_int64, c_size_t, c_uint8, c_uint64, c_void_p, string_at
+from ctypes import byref, c_int64, c_size_t, c_uint64, c_void_p, string_at
 from typing import Any, Dict, Iterable, Iterator, List, Optional, Tuple
 
 from ..protocol.space import prefix_of
+from . import image_versions
 from .image_worker import Connection
 from .rados_pool import Pool, checked
 
@@ -32,7 +32,6 @@ MAX_GROUPS = 50_000
 Given = Dict[str, Any]
 Name = Tuple[bytes, bytes, bytes]
 """An object's namespace, name and locator."""
-_OnExtent = ctypes.CFUNCTYPE(c_int, c_uint64, c_size_t, c_int, c_void_p)
 
 
 class _Item(ctypes.Structure):
@@ -118,57 +117,20 @@ def _sizes(rados: Any, pool: Pool, names: Iterable[Name]) -> Iterator[Tuple[Name
         yield from finish()
 
 
-def snapshot_objects(connection: Connection, job: Given) -> List[Optional[int]]:
-    """Return how many objects only snapshots hold, for the first `images` that fit in `seconds`."""
+def compare_images(connection: Connection, job: Given) -> List[Optional[Given]]:
+    """Return the `image_versions` of the first `images` that fit in `seconds`; None for an error."""
     end = time.monotonic() + job["seconds"]
-    counts: List[Optional[int]] = []
+    found: List[Optional[Given]] = []
     for given in job["images"]:
         try:
-            counts.append(_held_by_snapshots(connection, given))
+            found.append(image_versions.of(connection, given, job["samples"]))
         except OSError as error:
             if error.errno == errno.EPERM:
                 raise
-            counts.append(None)
+            found.append(None)
         if time.monotonic() > end:
             break
-    return counts
-
-
-def _held_by_snapshots(connection: Connection, given: Given) -> int:
-    """Each object that was written between two snapshots is one version, and the image itself has
-    the newest of each."""
-    rbd, image = connection.rbd, c_void_p()
-    with contextlib.closing(connection.open_pool(given["pool_id"], given["namespace"])) as pool:
-        checked(rbd.rbd_open_by_id_read_only(pool.handle, given["id"].encode(), byref(image), None))
-        try:
-            names = [None, *(name.encode() for name in given["snapshots"]), None]
-            spans = [(names[at], names[at + 1]) for at in range(len(names) - 1)]
-            versions = sum(_written(rbd, image, *span, given["object_size"]) for span in spans)
-            return max(versions - _written(rbd, image, None, None, given["object_size"]), 0)
-        finally:
-            rbd.rbd_close(image)
-
-
-def _written(
-    rbd: Any, image: c_void_p, since: Optional[bytes], until: Optional[bytes], object_size: int
-) -> int:
-    """Count the objects that were written between two snapshots. None: the beginning, and now."""
-    size = c_uint64()
-    checked(rbd.rbd_snap_set(image, until))
-    checked(rbd.rbd_get_size(image, byref(size)))
-    count, last = 0, -1
-
-    def on_extent(offset: int, length: int, exists: int, _: Any) -> int:
-        nonlocal count, last
-        if exists and length:  # They come in order, and an object may have several
-            final = (offset + length - 1) // object_size
-            count += max(final - max(offset // object_size - 1, last), 0)
-            last = max(last, final)
-        return 0
-
-    whole_objects_without_parent = c_uint8(0), c_uint8(1), _OnExtent(on_extent), None
-    checked(rbd.rbd_diff_iterate2(image, since, c_uint64(0), size, *whole_objects_without_parent))
-    return count
+    return found
 
 
 def main(conf: str, keyring: str) -> None:
@@ -176,7 +138,7 @@ def main(conf: str, keyring: str) -> None:
     signal.alarm(job["limit"])  # in a container, killing its parent may not reach it
     job["conf"] = conf
     job["options"]["keyring"] = keyring
-    action = list_objects if job["action"] == "list_objects" else snapshot_objects
+    action = list_objects if job["action"] == "list_objects" else compare_images
     try:
         answer: List[Any] = [0, action(Connection(job), job)]
     except OSError as error:

@@ -3,7 +3,7 @@
 import re
 
 LIST_OBJECTS = "calamari usage list_objects"
-SNAPSHOT_OBJECTS = "calamari usage snapshot_objects"
+COMPARE_IMAGES = "calamari usage compare_images"
 LIST_LIMIT = 40
 COMPARE_LIMIT = 100
 """Seconds after which the agent ends a job."""

@@ -9,7 +9,7 @@ COMMANDS = commands_of(
     "calamari usage",
     {
         "list_objects": measuring.list_objects,
-        "snapshot_objects": measuring.snapshot_objects,
+        "compare_images": measuring.compare_images,
         "rados_clients": rados_clients.measure,
         "rados_clean_up": rados_clients.clean_up,
         "s3_log": rgw.usage_log,

@@ -10,7 +10,7 @@ from typing import Any
 
 from .. import cap_fixes, programs
 from ..connections import tell
-from ..containers import image_worker, space_worker
+from ..containers import image_versions, image_worker, space_worker
 from ..mon_client import MonClient, connection_options
 from ..own_commands import Arguments
 from ..protocol import space
@@ -27,8 +27,8 @@ def list_objects(client: MonClient, arguments: Arguments) -> Any:
     return _run(client, "list_objects", arguments, space.LIST_LIMIT)
 
 
-def snapshot_objects(client: MonClient, arguments: Arguments) -> Any:
-    return _run(client, "snapshot_objects", arguments, space.COMPARE_LIMIT)
+def compare_images(client: MonClient, arguments: Arguments) -> Any:
+    return _run(client, "compare_images", arguments, space.COMPARE_LIMIT)
 
 
 def _run(client: MonClient, action: str, arguments: Arguments, limit: int) -> Any:
@@ -45,7 +45,7 @@ def _run(client: MonClient, action: str, arguments: Arguments, limit: int) -> An
         "options": connection_options(client) | options,
     }
     files = client.conf.path, client.credentials.keyring
-    parts = *WORKER_PARTS, image_worker, space
+    parts = *WORKER_PARTS, image_worker, image_versions, space
     argv = client.tools.script(Path(space_worker.__file__), *files, parts=parts)
     done = programs.run(
         argv, json.dumps(job).encode(), limit + 2, dies_with_us=True, most=MAX_OUTPUT
