@@ -9,7 +9,7 @@ from calamari_api.resources.blocked_io import BlockedIoRow
 from ...cluster.service_io import FILE_SYSTEM, OBJECT_STORE
 from ...cluster.sync_objects import SyncType
 from ...cluster.view import ClusterView
-from . import daemon_advice, pg_advice, pool_advice, rank_advice, scrub_advice
+from . import daemon_advice, omap_advice, pg_advice, pool_advice, rank_advice, scrub_advice
 from .explanations import explain
 from .false_alarms import UNREACHABLE
 from .fitting import Advice, is_held
@@ -22,6 +22,7 @@ _ADVISERS: dict[str, Callable[[ClusterView, str], Advice | None]] = {
     **dict.fromkeys(_OF_RANKS, rank_advice.for_waiting_ranks),
     **dict.fromkeys(OF_A_REPLAY, rank_advice.for_recovering_daemons),
     **dict.fromkeys(scrub_advice.INTERVAL_OF_CHECK, scrub_advice.for_late_scrubs),
+    omap_advice.LARGE_OMAP: omap_advice.for_large_indexes,
     "MDS_DAMAGE": rank_advice.for_damage,
     "TOO_MANY_PGS": pool_advice.for_too_many_pgs,
     "POOL_FULL": pool_advice.for_full_pools,

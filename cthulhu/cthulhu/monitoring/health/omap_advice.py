@@ -12,17 +12,18 @@ from typing import NamedTuple
 
 import msgspec
 
+from ...cluster.sync_objects import SyncType
 from ...cluster.view import ClusterView
 from ...errors import listed
-from .fitting import MOST_NAMES, Advice
+from .fitting import MOST_NAMES, Advice, is_held
 
 LARGE_OMAP = "LARGE_OMAP_OBJECTS"
 KEYS_PER_SHARD = 50_000
 """What the gateway's own resharding aims at: half of rgw_max_objs_per_shard."""
 RESHARDS_IN_A_REALM_SINCE = 18
 _FOUND = re.compile(
-    r"Large omap object found\. Object: \S*?:::\.dir\.(?P<instance>[^.\s]+\.\d+\.\d+)"
-    r"(?:(?:\.(?P<generation>\d+))?\.\d+)?:head PG: \S+ \((?P<pg>\S+)\) Key count: (?P<keys>\d+)"
+    r"Large omap object found\. Object: (?P<pool>\d+):\w+:::\.dir\.(?P<instance>[^.\s]+\.\d+\.\d+)"
+    r"(?:(?:\.(?P<generation>\d+))?\.\d+)?:head .*?Key count: (?P<keys>\d+)"
 )
 
 
@@ -30,7 +31,7 @@ class Shard(NamedTuple):
     instance: str
     """The id of its bucket."""
     generation: int
-    pg: str
+    pool: int
     keys: int
 
 
@@ -54,7 +55,9 @@ class LargeShards:
 def shards_in(messages: Iterable[str]) -> list[Shard]:
     """Return the shards that lines of the cluster log report, the largest first."""
     found = {
-        Shard(match["instance"], int(match["generation"] or 0), match["pg"], int(match["keys"]))
+        Shard(
+            match["instance"], int(match["generation"] or 0), int(match["pool"]), int(match["keys"])
+        )
         for match in filter(None, map(_FOUND.search, messages))
     }
     return sorted(found, key=lambda shard: (-shard.keys, shard))
@@ -64,10 +67,10 @@ def for_large_indexes(view: ClusterView, _: str) -> Advice | None:
     found = view.state(LargeShards)
     if not found.shards:
         return None
-    pgs = sorted({shard.pg for shard in found.shards})
-    scrub = f"`ceph pg deep-scrub {pgs[0]}`"
-    if pgs[1:]:
-        scrub += f", and the same for {listed(pgs[1:], MOST_NAMES)}"
+    # The log has only the first large object of each part of a PG, so other PGs may have some too
+    pools = view.osd_map.pool_by_id if is_held(view, SyncType.OSD_MAP) else {}
+    names = sorted({pools[it.pool].name for it in found.shards if it.pool in pools}) or ["POOL"]
+    scrub = listed([f"`ceph osd pool deep-scrub {shlex.quote(it)}`" for it in names], MOST_NAMES)
     if not found.indexes:
         ids = listed(list(dict.fromkeys(shard.instance for shard in found.shards)), MOST_NAMES)
         return Advice(
@@ -81,8 +84,9 @@ def for_large_indexes(view: ClusterView, _: str) -> Advice | None:
         if index and index.generation in (None, shard.generation):
             commands.setdefault(index.bucket, _resharding(index, shard))
     if not commands:
-        names = listed(sorted(index.bucket for index in found.indexes.values()), MOST_NAMES)
-        return Advice(f"End the warning with {scrub}.", f"{names} has been resharded since.")
+        buckets = listed(sorted(index.bucket for index in found.indexes.values()), MOST_NAMES)
+        cause = f"The index of {buckets} has been resharded since."
+        return Advice(f"End the warning with {scrub}.", cause)
     step = f"Run {listed(list(commands.values()), MOST_NAMES)}, which can hold up its writes."
     if (view.release or 0) < RESHARDS_IN_A_REALM_SINCE:
         step += " Do not reshard in a multi-site realm before Ceph 18."

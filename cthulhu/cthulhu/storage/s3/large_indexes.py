@@ -76,4 +76,5 @@ def _read(cluster: ClusterMonitor) -> None:
     finally:
         view.state(_Readings).is_running = False
     found.shards = shards
+    cluster.health_log.generation += 1  # expires the rows of the health checks
     view.announce(["health_check"])
