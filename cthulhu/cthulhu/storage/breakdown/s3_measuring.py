@@ -8,6 +8,7 @@ from math import inf
 
 from calamari_api.resources.bucket import BucketRow
 
+from ...cluster.full_read import JOB_TIMEOUT
 from ...cluster.view import ClusterView
 from ..s3 import buckets, garbage
 from ..s3.amounts import RESUME_WITHIN, listings_for
@@ -69,6 +70,6 @@ def _list(inventory: BucketInventory, targets: Targets, listed: set[str]) -> Ite
         fresh = inventory.measured(row.id for row in rows[at : at + LISTED_AT_ONCE])
         wanted = [(row, needed) for row in fresh if (needed := listings(row))]
         listed.update(row.id for row, _ in wanted)
-        for finished in inventory.list_contents(wanted):
+        for finished in inventory.list_contents(wanted, JOB_TIMEOUT):
             done += len(finished)
             yield Progress(done / len(rows), "Listing unfinished uploads and old versions")

@@ -30,7 +30,7 @@ class DataPool(NamedTuple):
 
 @dataclass
 class _Failure:
-    """The last one to read the zone. It is kept, so that a key without caps causes no load."""
+    """The last refusal to read the zone. It is kept, so that a key without caps causes no load."""
 
     message: str = ""
     until: float = 0.0
@@ -80,6 +80,7 @@ def _zone(view: ClusterView) -> list[ZonePool] | str:
     try:
         return zone_pools(view) if has_gateway(view) else []
     except CalamariError as error:
-        failure.message, failure.version = error.detail, version
-        failure.until = time.monotonic() + ZONE_MAX_AGE
+        if error.status != 503:
+            failure.message, failure.version = error.detail, version
+            failure.until = time.monotonic() + ZONE_MAX_AGE
         return error.detail

@@ -10,7 +10,7 @@ from operator import itemgetter
 from calamari_api.breakdown import LARGEST
 from calamari_api.resources.bucket import BucketRow
 
-from ...base.clock import from_epoch, iso
+from ...base.yielding import yielding
 from ..s3.amounts import Amounts, share
 
 DEFAULT_TARGET = "default-placement"
@@ -61,32 +61,39 @@ def target_of(row: BucketRow) -> str:
 
 def sums_of(rows: Sequence[BucketRow], held: Mapping[str, Amounts], targets: Targets) -> Sums:
     sums = Sums()
-    for row in rows:
+    for row in yielding(rows):
         if row.placement is None:
             sums.unread += 1
         elif (target := row.placement) in targets or (target := target_of(row)) in targets:
             sums.by_instance[row.instance] = row
+            sums.upload_count += row.uploads or 0
             classes = targets[target]
             if row.used_bytes is None:
                 sums.unread += all(it.code != "other_zonegroup" for it in row.restrictions)
             elif classes is None and row.upload_bytes == row.old_version_bytes == 0:
                 sums.live.add(row, row.stored_bytes, row.measured_at, True)
+            elif (amounts := held.get(row.id)) and amounts.row.instance == row.instance:
+                _add_listed(sums, row, amounts, classes)
             elif row.used_bytes:
-                _add_mixed(sums, row, held.get(row.id), classes)
+                _add_unlisted(sums, row, classes is not None)
     for part in (sums.live, sums.uploads, sums.versions):
         part.buckets = heapq.nlargest(LARGEST, part.buckets, itemgetter(0, 1))
     return sums
 
 
-def _add_mixed(
-    sums: Sums, row: BucketRow, amounts: Amounts | None, classes: frozenset[str] | None
+def _add_unlisted(sums: Sums, row: BucketRow, is_split: bool) -> None:
+    """Add a bucket whose statistics may include more than its live data in this pool."""
+    sums.live.add(row, None if is_split else _stored(row), row.measured_at, True)
+    if row.old_version_bytes != 0:
+        sums.versions.add(row, None, row.measured_at, True)
+    if row.uploads:
+        sums.uploads.add(row, None, row.measured_at, True)
+
+
+def _add_listed(
+    sums: Sums, row: BucketRow, amounts: Amounts, classes: frozenset[str] | None
 ) -> None:
-    """Add a bucket whose statistics include more than its live data in this pool."""
-    used = row.used_bytes or 1
-    stored = used if row.stored_bytes is None else row.stored_bytes  # the agent may be older
-    if amounts is None or amounts.row.instance != row.instance:
-        amounts = Amounts(row, [], 0.0)
-    when = iso(from_epoch(amounts.when)) if amounts.when else row.measured_at
+    used, stored, when = row.used_bytes or 1, _stored(row), amounts.listed_at
     # Listings have the sizes before the gateway's compression, which differs between objects
     ratio, is_plain = stored / used, abs(stored - used) <= used // 100
 
@@ -106,10 +113,8 @@ def _add_mixed(
     is_same = amounts.has_same_objects(row)
     others = add(sums.versions, row.old_version_bytes, amounts.versions, is_same)
     if row.uploads:
-        sums.upload_count += row.uploads
-        others += add(
-            sums.uploads, row.upload_bytes, amounts.uploads, amounts.has_same_uploads(row)
-        )
+        has_same_uploads = amounts.has_same_uploads(row)
+        others += add(sums.uploads, row.upload_bytes, amounts.uploads, has_same_uploads)
     if classes is None:
         is_exact = not others or (is_same and is_plain)
         sums.live.add(row, max(0, stored - others), when, is_exact)
@@ -117,3 +122,8 @@ def _add_mixed(
         add(sums.live, amounts.current.total(), amounts.current, is_same)
     else:
         sums.live.add(row, None, when, True)
+
+
+def _stored(row: BucketRow) -> int:
+    """An agent of an earlier release tells only the size before compression."""
+    return row.used_bytes or 0 if row.stored_bytes is None else row.stored_bytes

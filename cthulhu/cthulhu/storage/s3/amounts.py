@@ -6,6 +6,7 @@ import time
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 
 import msgspec
 
@@ -19,6 +20,9 @@ from .gateways import ask
 
 RESUME_WITHIN = 3600.0
 """Seconds in which a listing that was not finished is continued, instead of begun again."""
+
+Wanted = tuple[BucketRow, list[str]]
+"""A bucket, and its `listings_for`."""
 
 
 class _Sums(msgspec.Struct):
@@ -51,6 +55,10 @@ class Amounts:
     after: list[str] | None = None
     """Where an unfinished listing continues."""
     error: str | None = None
+
+    @cached_property
+    def listed_at(self) -> str:
+        return iso(from_epoch(self.when))
 
     @property
     def is_complete(self) -> bool:
@@ -96,7 +104,7 @@ def completed(row: BucketRow, amounts: Amounts | None) -> BucketRow:
             known["old_version_bytes"] = left
     if not known:
         return row
-    return msgspec.structs.replace(row, **known, listed_at=iso(from_epoch(amounts.when)))
+    return msgspec.structs.replace(row, **known, listed_at=amounts.listed_at)
 
 
 def listings_for(row: BucketRow, last: Amounts | None) -> list[str]:
@@ -109,7 +117,7 @@ def listings_for(row: BucketRow, last: Amounts | None) -> list[str]:
 
 
 def measure(
-    view: ClusterView, held: dict[str, Amounts], wanted: Sequence[tuple[BucketRow, list[str]]]
+    view: ClusterView, held: dict[str, Amounts], wanted: Sequence[Wanted], timeout: float
 ) -> Iterator[list[str]]:
     """List these buckets, and keep the results in `held`. After each job of the agent, yield the
     ids of those that it has finished. Raises what `ask` raises."""
@@ -122,6 +130,7 @@ def measure(
         answer = ask(
             view,
             "bucket amounts",
+            timeout,
             buckets=[{"bucket": row.id, "listings": listings} for row, listings in waiting],
             after=begun[0].after,
             idle_before=now - IDLE_SECONDS,

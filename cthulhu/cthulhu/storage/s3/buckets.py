@@ -13,6 +13,7 @@ from ...base.clock import from_epoch, iso
 from ...base.yielding import yielding
 from ...cluster import full_read
 from ...cluster.command_output import typed
+from ...cluster.queries import QUERY_TIMEOUT
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, NotFound
 from ...listing.parameters import parse
@@ -54,19 +55,19 @@ class BucketInventory(S3Inventory[BucketRow]):
         listings = amounts.listings_for(row, last)
         if listings and is_small and not is_current and not age()[1]:
             try:
-                row = next(iter(next(self.list_contents([(row, listings)]))), row)
+                row = next(iter(next(self.list_contents([(row, listings)], QUERY_TIMEOUT))), row)
             except CalamariError as error:
                 log.info("Listing the bucket %s: %s", identifier, error)
         return row, age
 
     def list_contents(
-        self, wanted: Sequence[tuple[BucketRow, list[str]]]
+        self, wanted: Sequence[amounts.Wanted], timeout: float
     ) -> Iterator[list[BucketRow]]:
         """Find the amounts of these buckets by these listings. After each job, yield the new
         rows of those that it has finished."""
         for gone in self.amounts.keys() - self.by_id.keys():
             del self.amounts[gone]
-        for finished in amounts.measure(self._view, self.amounts, wanted):
+        for finished in amounts.measure(self._view, self.amounts, wanted, timeout):
             self.listing_jobs += 1
             yield self.measured(finished)
 

@@ -13,6 +13,8 @@ from calamari_api.resources.garbage_collection import GarbageCollectionInput
 from calamari_api.resources.preview import Warned
 
 from ...cluster.command_output import typed
+from ...cluster.full_read import JOB_TIMEOUT
+from ...cluster.queries import QUERY_TIMEOUT
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, Conflict
 from ...requests.factory import RequestFactory
@@ -82,19 +84,17 @@ def recent(view: ClusterView, figures: object) -> Garbage | str:
     sooner if the `figures` of the pools have changed."""
     known = view.state(_Known)
 
-    def look() -> Garbage | str:
+    def look() -> Garbage:
         known.figures = figures
-        try:
-            return next(_read(view))
-        except CalamariError as error:
-            return error.detail  # it is kept too, so that a key without caps causes no load
+        return next(_read(view, QUERY_TIMEOUT))
 
     cache = view.cache("s3 garbage", lambda: known.measured and known.measured.when)
-    has_changed = figures != known.figures and not isinstance(cache.peek(None), str)
-    found: Garbage | str = cache.get(
-        None, look, MAX_AGE_AFTER_CHANGE if has_changed else MAX_AGE
-    ).value
-    if isinstance(found, str) or found.is_exact:
+    max_age = MAX_AGE if figures == known.figures else MAX_AGE_AFTER_CHANGE
+    try:
+        found: Garbage = cache.get(None, look, max_age).value
+    except CalamariError as error:
+        return error.detail
+    if found.is_exact:
         return found
     if known.measured and known.measured.read > found.read:
         return replace(known.measured, length=found.length)
@@ -103,15 +103,15 @@ def recent(view: ClusterView, figures: object) -> Garbage | str:
 
 def measure(view: ClusterView) -> Iterator[float]:
     """Read all of the queues, and yield the fraction that is done after each job."""
-    for found in _read(view):
+    for found in _read(view, JOB_TIMEOUT):
         view.state(_Known).measured = found
         yield found.read / (found.length or 1)
 
 
-def _read(view: ClusterView) -> Iterator[Garbage]:
+def _read(view: ClusterView, timeout: float) -> Iterator[Garbage]:
     found, after = Garbage(time.time()), None
     while True:
-        reply = typed(ask(view, "gc read", after=after), _Reply)
+        reply = typed(ask(view, "gc read", timeout, after=after), _Reply)
         found.add(reply)
         yield found
         if not reply.left:

@@ -57,7 +57,7 @@ def read(client: MonClient, arguments: Arguments) -> dict[str, Any]:
 
     `read` and `left` are bytes of the queues, and `after` is for the next job.
     """
-    place, pools = own_user.zone(client, answering(client))["gc_pool"], Pools(client)
+    place, pools = own_user.places(client, answering(client))["gc_pool"], Pools(client)
     after, entries = dict(arguments.get("after") or {}), []
     done = left = 0
     with objects.reader_of(client) as read_objects:

@@ -5,7 +5,9 @@ from __future__ import annotations
 import errno
 import hashlib
 import json
+import time
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -33,6 +35,8 @@ MAX_USER_BYTES = 65536
 _ONLY_READING = ("zone", "zonegroup", "period")
 """For all other commands, radosgw-admin first writes to these pools of the zone:"""
 _WRITTEN_AT_START = ("log_pool", "control_pool", "gc_pool")
+_PLACES = (*_WRITTEN_AT_START, "user_uid_pool")
+PLACES_MAX_AGE = 300.0
 
 
 class MissingCap(CommandError):
@@ -81,7 +85,7 @@ def exists(client: MonClient, endpoint: Endpoint) -> bool:
 
 def stored_keys(client: MonClient, endpoint: Endpoint) -> list[Key]:
     """Read the user's keys from its object in RADOS, which works in a full cluster too."""
-    place = zone(client, endpoint)["user_uid_pool"]
+    place = places(client, endpoint)["user_uid_pool"]
     with objects.reader_of(client) as read_objects:
         (user,) = fetch(read_objects, [Pools(client).object(place, AGENT, length=MAX_USER_BYTES)])
     return decode_keys(user.data) if user.data else []
@@ -164,25 +168,34 @@ def _indexed_key(client: MonClient, endpoint: Endpoint, user: dict[str, Any]) ->
 
 def run(client: MonClient, endpoint: Endpoint, *words: str, limit: float = LIMIT) -> str:
     """The output, which may have secrets. Raises CommandError, of which PoolFull is one."""
-    require_osd_caps(client)
     if words[0] not in _ONLY_READING and (full := Pools(client).full):
-        places = _zone(client, endpoint)
-        for pool in (places[name].partition(":")[0] for name in _WRITTEN_AT_START):
+        zone = places(client, endpoint)
+        for pool in (zone[name].partition(":")[0] for name in _WRITTEN_AT_START):
             if pool in full:
                 raise PoolFull(pool, f"`radosgw-admin {' '.join(words[:2])}` cannot run")
+    require_osd_caps(client)
     return run_in_zone(client, endpoint.zone_args, *words, limit=limit)
 
 
-def zone(client: MonClient, endpoint: Endpoint) -> dict[str, Any]:
+def read_zone(client: MonClient, endpoint: Endpoint) -> dict[str, Any]:
     """Return the zone's configuration, which has a secret key. Raises CommandError."""
-    require_osd_caps(client)
-    return _zone(client, endpoint)
+    output = run(client, endpoint, "zone", "get").encode()
+    zone = checked("zone get", decoded_json("zone get", output), dict.fromkeys(_PLACES, str))
+    kept = {"zone": endpoint.zone, "places": {name: zone[name] for name in _PLACES}}
+    programs.replace(_path(client, "zone"), json.dumps(kept))
+    return dict(zone)
 
 
-def _zone(client: MonClient, endpoint: Endpoint) -> dict[str, Any]:
-    output = run_in_zone(client, endpoint.zone_args, "zone", "get")
-    shape = dict.fromkeys((*_WRITTEN_AT_START, "user_uid_pool"), str)
-    return dict(checked("zone get", decoded_json("zone get", output.encode()), shape))
+def places(client: MonClient, endpoint: Endpoint) -> dict[str, str]:
+    """Return where the zone has its logs, garbage and users. They are remembered for a while,
+    because reading them starts two programs."""
+    path = _path(client, "zone")
+    with suppress(OSError, ValueError, KeyError, TypeError):
+        kept, age = json.loads(path.read_text()), time.time() - path.stat().st_mtime
+        if tuple(kept["zone"]) == endpoint.zone and 0 <= age < PLACES_MAX_AGE:
+            return dict(kept["places"])
+    zone = read_zone(client, endpoint)
+    return {name: zone[name] for name in _PLACES}
 
 
 def run_in_zone(
@@ -249,10 +262,10 @@ def require_osd_caps(client: MonClient) -> None:
             raise CommandError(errno.EHOSTDOWN, "The OSDs of .rgw.root do not answer") from None
 
 
-def _path(client: MonClient) -> Path:
+def _path(client: MonClient, kind: str = "s3") -> Path:
     """On the server, the key is kept like the connection's own: not on disk, and deleted with the
     connection. Another cephx key, which may allow less, does not inherit it."""
     if client.settings.connections:
         digest = hashlib.sha256(client.credentials.keyring.read_bytes()).hexdigest()
-        return client.conf.path.with_name(f"s3-{digest[:16]}.json")
-    return client.settings.make_state_dir() / f"s3-{client.conf.fsid}.json"
+        return client.conf.path.with_name(f"{kind}-{digest[:16]}.json")
+    return client.settings.make_state_dir() / f"{kind}-{client.conf.fsid}.json"

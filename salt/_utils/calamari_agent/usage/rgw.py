@@ -31,7 +31,7 @@ def usage_log(client: MonClient, arguments: Arguments) -> dict[str, list[int]]:
 
 def zone_pools(client: MonClient, arguments: Arguments) -> list[list[str]]:
     """Only the pools leave this host: a zone also has a secret key."""
-    return pools_of(own_user.zone(client, answering(client)))
+    return pools_of(own_user.read_zone(client, answering(client)))
 
 
 def pools_of(zone: Mapping[str, Any]) -> list[list[str]]:
