@@ -162,11 +162,11 @@ def _cephx_users(stage: Stage) -> Any:
 
 def _headroom(stage: Stage) -> Any:
     view = stage.view()
-    fills = headroom.read_fills(view)
+    fills, failsafe = headroom.read_figures(view)
     if headroom.unreported(view.osd_map, fills):
         return None
     # Another number is another limit, so only the OSDs for which there is one are compared
-    headroom.limit_of(view.osd_map, fills, headroom.read_failsafe(view, fills))
+    headroom.limit_of(view.osd_map, fills, failsafe)
     return sorted(fills)
 
 

@@ -8,6 +8,8 @@ from __future__ import annotations
 import json
 import os
 import socket
+import subprocess
+import sys
 import time
 from collections.abc import Iterator
 from datetime import UTC, datetime
@@ -22,7 +24,6 @@ from calamari_demo import ports
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import ClusterSpec, PoolSpec
 from cthulhu.config import Config
-from cthulhu.fleet import saved_cluster
 from tests.fixtures.connected import connected
 from tests.fixtures.stack import Calamari
 from tests.fixtures.ui.browser import admin_session, chromium, violations
@@ -105,12 +106,18 @@ def look(ui: Ui, where: str, title: str | None, name: str, *texts: str) -> None:
 
 def assert_all_agree(calamari: Calamari, command_line, state: str) -> dict[str, Any]:
     """Compare the API's resources and the commands. The OSDs' databases grow a little meanwhile."""
-    capacity = get(calamari, "capacity")
-    left = left_when(calamari, lambda it: it["verdict"]["state"] == state)
+
+    def current() -> list[dict[str, Any]] | None:
+        rows = [get(calamari, "capacity"), get(calamari, "df"), *calamari.admin.get("fleet").json()]
+        verdicts = [row["space_left"]["verdict"] for row in rows]
+        print(verdicts)  # they are unknown for a moment while a new OSD map is on its way
+        return rows if all(verdict["state"] == state for verdict in verdicts) else None
+
+    capacity, df, fleet = calamari.wait_for(current, WAIT, 2)
+    left = df["space_left"]
     usable = pytest.approx(left["usable_bytes"], rel=0.02)
     assert capacity["usable_bytes"] == usable
-    for other in (capacity, *calamari.admin.get("fleet").json()):
-        assert other["space_left"]["verdict"]["state"] == state
+    for other in (capacity, fleet):
         assert other["space_left"]["usable_bytes"] == usable
     assert get(calamari, "metrics/forecast")["fullest_osd"] in (
         None,  # without any metrics
@@ -159,20 +166,25 @@ def test_the_first_osd_limits_the_space_and_the_time(calamari, command_line, ui)
 
 
 def test_a_quota_limits_the_pool_and_is_among_the_quotas(calamari, command_line, ui):
+    before = left_when(calamari, lambda it: not it["stale"])["usable_bytes"]
     write(calamari, "sparse", 10, 4096, offset=4 * MIB)  # Ceph counts their whole length
     calamari.ceph("osd", "pool", "set-quota", "data", "max_bytes", str(470 * MIB))
     calamari.wait_for(lambda: pool_of(calamari)["available_bytes"] < 31 * MIB, WAIT, 2)
     pool = pool_of(calamari)
     assert pool["available_bytes"] == pytest.approx(30 * MIB, rel=0.01)
     assert pool["stats"]["max_avail"] > 1000 * MIB
-    assert assert_all_agree(calamari, command_line, "warning")["quota"]["pool"] == "data"
+    left = assert_all_agree(calamari, command_line, "warning")
+    assert (left["quota"]["pool"], left["usable_bytes"]) == (
+        "data",
+        pytest.approx(before, rel=0.06),
+    )
     for words in (("df",), ("pool", "list")):
         assert rounded(pool["available_bytes"]) in command_line(*words)
     (quota,) = calamari.wait_for(lambda: get(calamari, "quota"), WAIT, 2)
     assert (quota["name"], quota["fill"]) == ("data", pytest.approx(pool["fill"]))
     look(ui, "", "Capacity", "quota", "The pool data has used 93")
     look(ui, f"pools/{pool['id']}", None, "pool", "of quota")
-    look(ui, "pools", None, "pools", "of quota")
+    look(ui, "pools", None, "pools", "93.6%")
     look(ui, "load?tab=quotas", None, "quotas", "data")
     calamari.wait_for(lambda: calamari.admin.rows("alert"), WAIT, 2)
 
@@ -208,23 +220,19 @@ def test_one_osd_makes_it_nearfull_and_full_while_the_mean_is_below(
     mean = get(calamari, "df")["stats"]["total_used_raw_ratio"]
     between = (fill + mean) / 2
     set_ratios(calamari, between, 3 * fill, 6 * fill)
-    assert assert_all_agree_later(calamari, command_line, "warning")["reached"]["object"] == name
+    assert assert_all_agree(calamari, command_line, "warning")["reached"]["object"] == name
     look(ui, "", "Capacity", "nearfull", f"{name} is nearfull", f"until {name} is full")
 
     set_ratios(calamari, between - 0.002, between - 0.001, between)
     calamari.wait_for(lambda: "OSD_FULL" in calamari.cluster.command("health")["checks"], WAIT, 2)
-    assert assert_all_agree_later(calamari, command_line, "error")["usable_bytes"] == 0
+    assert assert_all_agree(calamari, command_line, "error")["usable_bytes"] == 0
     look(ui, "", "Capacity", "full", "0 B", f"{name} is full")
     report = tmp_path / "report.json"
     report.write_text(calamari.cluster.ceph("report"))
-    judged = saved_cluster.judge(report, datetime.now(UTC).date()).row.space_left
-    assert (judged.usable_bytes, judged.verdict.state) == (0, "error")
     set_ratios(calamari, *USUAL)
-
-
-def assert_all_agree_later(calamari: Calamari, command_line, state: str) -> dict[str, Any]:
-    left_when(calamari, lambda it: it["verdict"]["state"] == state)
-    return assert_all_agree(calamari, command_line, state)
+    status = [sys.executable, "-m", "calamari_client", "status", "--from", str(report)]
+    printed = subprocess.run(status, capture_output=True, text=True, check=False).stdout
+    assert "0B can still be written" in printed
 
 
 def test_a_dead_osd_is_not_the_fullest_and_its_data_takes_room_before_it_has_moved(calamari):
@@ -235,10 +243,9 @@ def test_a_dead_osd_is_not_the_fullest_and_its_data_takes_room_before_it_has_mov
     calamari.cluster.stop_daemon(f"osd.{dead}")
     calamari.ceph("osd", "out", str(dead))
     # Each of the three others will hold a replica of everything
-    stored = pool_of(calamari)["stats"]["stored"]
     expected = pytest.approx(0.95 * 5 * 1024 * MIB - 400 * MIB, rel=0.03)
     after = left_when(calamari, lambda it: it["usable_bytes"] == expected and not it["stale"])
-    print(after, stored, pool_of(calamari))
+    print(after, pool_of(calamari))
     assert after["fullest_osd"]["id"] != dead
 
 

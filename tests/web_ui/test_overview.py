@@ -67,8 +67,8 @@ def test_the_overview_answers_its_questions_with_the_real_cluster(
     expect(overview.get_by_test_id("map-line")).to_contain_text("osd.0, host node1")
 
     space = card(overview, "Capacity")
-    expect(space).to_contain_text("used", timeout=PATIENCE)
-    told = re.compile("No capacity metrics|A forecast needs")
+    expect(space).to_contain_text("can still be written", timeout=PATIENCE)
+    told = "A forecast needs"
     expect(space).to_contain_text(told, timeout=PATIENCE)
     expect(overview.get_by_test_id("host")).to_have_count(3, timeout=PATIENCE)
     expect(card(overview, "Monitors")).to_contain_text("leader", timeout=PATIENCE)

@@ -26,6 +26,7 @@ from .view import ClusterView
 
 log = logging.getLogger(__name__)
 
+RESOURCES = ("df", "fleet")
 WAIT = 2.0
 """Seconds that a reader of `df` waits for the manager. The monitors answer `df` without it."""
 DUTY = 10
@@ -48,7 +49,7 @@ class SpaceWatch:
         self.pgmap: Callable[[], Mapping[str, Any]] = dict
         """That of the last heartbeat."""
         self._failure = NOT_READ
-        self._read_at = self._trends_at = self._cost = 0.0
+        self._read_at = self._trends_at = self._cost = self._wait_until = 0.0
         self._tried_at = time.time()
         self._is_wanted = False
         self._read_for: object = None
@@ -102,8 +103,10 @@ class SpaceWatch:
             self._tried_at, self._is_wanted = time.time(), True
             gevent.spawn(self._refresh, view)
 
-    def take_shares(self, shares: Mapping[int, Share]) -> None:
-        self.figures = replace(self.figures, shares=shares)
+    def take_shares(self, view: ClusterView, shares: Mapping[int, Share]) -> None:
+        if shares != self.figures.shares:
+            self.figures = replace(self.figures, shares=shares)
+            view.announce(RESOURCES)
 
     def take_quota_days(self, days: Mapping[int, float]) -> None:
         if days != self.figures.quota_days:
@@ -117,7 +120,7 @@ class SpaceWatch:
             log.info("Reading the space of %s: %s", view.name, error)
             self._failure = error.detail
         if self.last_known(view).verdict != before:
-            view.announce(["fleet"])
+            view.announce(RESOURCES)
 
     def _change(self) -> float:
         """Return the share of the raw space by which the usage has changed since it was read."""
@@ -129,10 +132,13 @@ class SpaceWatch:
     def _ask_manager(self, view: ClusterView) -> None:
         is_recent = time.time() - self._read_at < max(LEAST_AGE, DUTY * self._cost)
         is_current = is_recent and self._read_for == _limits_of(view) and self._change() < OUTDATED
-        if self._of_manager or is_current or _doubt_of_manager(view):
+        if is_current or _doubt_of_manager(view):
             return
-        self._of_manager = gevent.spawn(self._read_osds, view)
-        self._of_manager.join(WAIT)
+        if not self._of_manager:
+            self._of_manager = gevent.spawn(self._read_osds, view)
+            self._wait_until = time.monotonic() + WAIT
+        # A manager that hangs delays only the first readers
+        self._of_manager.join(max(0.0, self._wait_until - time.monotonic()))
 
     def _read_osds(self, view: ClusterView) -> None:
         began, read_for = time.time(), _limits_of(view)
@@ -146,9 +152,12 @@ class SpaceWatch:
             classes = {node.device_class for node in view.osd_map.osd_node_by_id.values()}
             arguments = self.whisper_path, view.fsid, classes
             trends, self._trends_at = gevent.get_hub().threadpool.apply(_trends, arguments), began
+        was_unknown = bool(self._failure) or self._change() > OUTDATED
         self.figures = replace(self.figures, osds=osds, trends=trends)
         self._failure, self._read_at, self._cost, self._read_for = "", began, cost, read_for
         self._used_then = self.pgmap().get("bytes_used")
+        if was_unknown and time.monotonic() > self._wait_until:  # the readers have left without it
+            view.announce(RESOURCES)
 
 
 def _trends(root: Path, fsid: str, classes: set[str]) -> dict[str, growth.Trend]:

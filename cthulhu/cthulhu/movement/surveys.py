@@ -184,9 +184,10 @@ class Surveys:
                     found = calculator.calculate(view, Survey(), ledger, Surveyed)
             except CalamariError as error:
                 latest.failure = error.detail
-                view.state(SpaceWatch).take_shares({})
+                view.state(SpaceWatch).take_shares(view, {})
                 raise
-        view.state(SpaceWatch).take_shares({osd: Share(*it) for osd, it in found.shares.items()})
+        shares = {osd: Share(*share) for osd, share in found.shares.items()}
+        view.state(SpaceWatch).take_shares(view, shares)
         capacity = found.capacity
         line = gevent.get_hub().threadpool.apply(self._growth, (view.fsid,))
         days = None

@@ -6,12 +6,14 @@ import msgspec
 
 from calamari_api.resources.df import DfRow
 from cthulhu.cluster.space_watch import SpaceWatch
+from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import ClusterResource
 
 
 class DfResource(ClusterResource):
     maps = ()
+    also_follows = (SyncType.OSD_MAP,)
     max_age = 5.0
     from_osd_reports = True
 

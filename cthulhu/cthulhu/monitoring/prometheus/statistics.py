@@ -21,7 +21,7 @@ OF_POOL: Final = {
     "stored_raw": "Bytes stored, with replicas",
     "bytes_used": "Raw bytes used",
     "percent_used": "Space used, 0 to 1",
-    "max_avail": "Bytes that can still be stored",
+    "max_avail": "Bytes that can still be stored, whatever the quota",
     "avail_raw": "Raw bytes that can still be used",
     "dirty": "Objects of a cache pool that are not flushed",
     "quota_bytes": "Quota in bytes; 0: none",

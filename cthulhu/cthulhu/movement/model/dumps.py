@@ -92,6 +92,8 @@ class PgStat(msgspec.Struct, gc=False):
 
 class StoreStats(msgspec.Struct):
     allocated: int = 0
+    data_stored: int = 0
+    """Of all replicas, before compression and without the holes of sparse objects."""
 
 
 class PoolStat(msgspec.Struct):

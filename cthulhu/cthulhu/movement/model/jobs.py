@@ -91,7 +91,7 @@ def _shares(layout: Layout) -> dict[int, tuple[float, int | None]]:
     overhead = layout.overhead.tolist()
     return {
         osd: (
-            data / layout.stored,
+            data / layout.written,
             round(overhead[osd] + data) if abs(data - now[osd]) > 1 else None,
         )
         for osd, data in enumerate(after)

@@ -105,6 +105,7 @@ class Layout:
         self._objects = np.array([stat.stat_sum.num_bytes for stat in stats], float).clip(0)
         self._omap = np.array([stat.stat_sum.num_omap_bytes for stat in stats], float).clip(0)
         self._allocated = {each.poolid: each.store_stats.allocated for each in dump.pool_stats}
+        self._unsparse = {each.poolid: each.store_stats.data_stored for each in dump.pool_stats}
         self.stored = float(self._objects.sum() + self._omap.sum())
 
     @cached_property
@@ -136,15 +137,30 @@ class Layout:
         """
         return 1 / (1 - self.sample_weight * (1 - 1 / factor)) if factor > 1 else factor
 
+    def _shards(self) -> tuple[Array, Array]:
+        """Return the length of one replica or shard of each PG, and of all those of each pool."""
+        shards = self._objects / self.by_row(map(self.data_shards, self.pools))
+        copies = (self.home != NONE).sum(axis=1)
+        return shards, np.bincount(self.pool_of, shards * copies, len(self.pools))
+
+    @cached_property
+    def written(self) -> float:
+        """`stored` without the holes of sparse objects, as in `ceph df`."""
+        if self.origin is not None:
+            return self.origin.written
+        filled = self.by_row(
+            min(1, self._unsparse[pool.id] / held) if self._unsparse.get(pool.id) and held else 1
+            for pool, held in zip(self.pools, self._shards()[1], strict=True)
+        )
+        return float(self._objects @ filled + self._omap.sum())
+
     @cached_property
     def bytes(self) -> Array:
         """Of one replica or shard of each PG."""
         if self.origin is not None:
             return self.origin.bytes
-        shards = self._objects / self.by_row(map(self.data_shards, self.pools))
+        shards, held = self._shards()
         # Compression and the allocation unit change what a PG takes on a disk
-        copies = (self.home != NONE).sum(axis=1)
-        held = np.bincount(self.pool_of, shards * copies, len(self.pools))
         shards *= self.by_row(
             self._extrapolated(self._allocated[pool.id] / held[index])
             if self._allocated.get(pool.id) and held[index]
@@ -364,7 +380,7 @@ class Layout:
     def usable(self, load: float) -> int:
         """The bytes that still fit if all pools grow alike. `load` is the highest ratio of an OSD's
         PGs to its room."""
-        return round(max(0.0, self.stored * (1 / load - 1))) if load else 0
+        return round(max(0.0, self.written * (1 / load - 1))) if load else 0
 
     def highest_load(self, placed: Array) -> float:
         return float((self.data_of(placed) / self.room(self.osd_map.full_ratio)).max())

@@ -24,7 +24,8 @@ OF_POOL = (
         "Space",
         "bytes",
         {"stored": "stored", "with all copies": "bytes_used", "can still be written": "max_avail"},
-        help="`stored` and what can still be written (MAX AVAIL) exclude replication overhead.",
+        help="`stored` and what can still be written (MAX AVAIL) exclude replication overhead. "
+        "MAX AVAIL ignores the quota.",
     ),
     _POOL.graph("pool_fill", "Space used", "ratio", {"used": "percent_used"}),
     _POOL.graph("pool_objects", "Objects", "objects", {"objects": "objects"}),

@@ -131,27 +131,32 @@ function Attention({ row }: { row: FleetRow }) {
 }
 
 /** What can still be written, with the fill of the fullest OSD, as on the capacity card. */
-function SpaceLeft({ left }: { left: FleetRow["space_left"] }) {
+function SpaceLeft({ row }: { row: FleetRow }) {
   const { t } = useTranslation("clusters");
   const format = useFormat();
-  if (!left?.fullest_osd || left.stale) return <span className="calamari-quiet">{t("health.unknown")}</span>;
+  const { space_left: left, raw_used_bytes: used, raw_bytes: total } = row;
+  const raw = used !== null && total ? t("raw", { used: format.bytes(used), total: format.bytes(total) }) : "";
+  const title = [left?.verdict.reason, raw].filter(Boolean).join(". ");
+  if (!left?.fullest_osd || left.stale) {
+    return (
+      <span className="calamari-quiet" title={title}>
+        {t("health.unknown")}
+      </span>
+    );
+  }
   const { fullest_osd: osd, usable_bytes: usable, verdict } = left;
-  const fill = t("fullest", { share: format.percent(osd.fill), osd: `osd.${osd.id}` });
   return (
-    <span title={[fill, verdict.reason].filter(Boolean).join(". ")}>
-      <Meter
-        ratio={osd.fill}
-        label={usable == null ? format.percent(osd.fill) : t("left", { bytes: format.bytes(usable) })}
-        tone={VERDICT_TONES[verdict.state]}
-      />
-    </span>
+    <div title={title}>
+      <Meter ratio={osd.fill} label={usable == null ? "" : format.bytes(usable)} tone={VERDICT_TONES[verdict.state]} />
+      <small>{t("fullest", { share: format.percent(osd.fill) })}</small>
+    </div>
   );
 }
 
 function Figures({ row }: { row: FleetRow }) {
   const { t } = useTranslation("clusters");
   const format = useFormat();
-  const { osds, io, raw_used_bytes: used, raw_bytes: total, host_verdict: host } = row;
+  const { osds, io, host_verdict: host } = row;
   const unknown = <span className="calamari-quiet">{t("health.unknown")}</span>;
   const up = osds && t("fact.up", { up: format.number(osds.up), total: format.number(osds.total) });
   return (
@@ -161,14 +166,7 @@ function Figures({ row }: { row: FleetRow }) {
         {osds && osds.in < osds.total && <small>{t("fact.out", { number: osds.total - osds.in })}</small>}
       </td>
       <td data-column="used">
-        {used !== null && total ? (
-          <>
-            <SpaceLeft left={row.space_left} />
-            <small>{t("raw", { used: format.bytes(used), total: format.bytes(total) })}</small>
-          </>
-        ) : (
-          unknown
-        )}
+        <SpaceLeft row={row} />
       </td>
       <td data-column="io">
         {io ? format.rate(io.read_bytes + io.write_bytes) : unknown}

@@ -1,6 +1,6 @@
 import { useQuery } from "@tanstack/react-query";
 import { useTranslation } from "react-i18next";
-import { useIsConnected } from "@/api/clusters";
+import { useIsConnected, useLostManager } from "@/api/clusters";
 import { summaryQuery } from "@/api/fleet";
 import { useLive } from "@/api/live";
 import type { Data } from "@/api/read";
@@ -26,6 +26,9 @@ export default function CapacityCard({ fsid }: { fsid: string }) {
   const query = useQuery(overview.space(fsid));
   const { contacts, outage } = useLive();
   const isLost = contacts[fsid]?.stale;
+  const cause = useLostManager(fsid)?.cause;
+  const predatesLoss = cause !== undefined && cause !== "slow_manager" && !query.data?.data.space_left?.stale;
+  const isOld = Boolean(isLost || outage) || predatesLoss;
   if (isLost && !query.data) {
     return (
       <Card title={t("space.title")}>
@@ -46,7 +49,7 @@ export default function CapacityCard({ fsid }: { fsid: string }) {
     >
       {(df) => (
         <div className={classes.capacity}>
-          {df.space_left && <Left fsid={fsid} df={df} left={df.space_left} isOld={Boolean(isLost || outage)} />}
+          {df.space_left && <Left fsid={fsid} df={df} left={df.space_left} isOld={isOld} />}
           <HostLoss fsid={fsid} />
         </div>
       )}
@@ -125,11 +128,8 @@ function Fullest({ df, left, tone }: { df: Df; left: SpaceLeft; tone: string }) 
   return (
     <>
       <p className={classes.fullest}>
-        <span>
-          {t("space.fullest", { share: format.percent(fullest.fill) })}{" "}
-          <ObjectLink kind="osd" id={String(fullest.id)}>{`osd.${fullest.id}`}</ObjectLink>
-        </span>
-        <span>{raw}</span>
+        {t("space.fullest", { share: format.percent(fullest.fill) })}{" "}
+        <ObjectLink kind="osd" id={String(fullest.id)}>{`osd.${fullest.id}`}</ObjectLink>
       </p>
       <div className={classes.fill} data-tone={tone} aria-hidden="true">
         <span style={{ width: `${Math.min(100, fullest.fill * 100)}%` }} />
@@ -137,10 +137,9 @@ function Fullest({ df, left, tone }: { df: Df; left: SpaceLeft; tone: string }) 
         {full ? <i style={{ left: `${full * 100}%` }} data-mark="full" /> : null}
       </div>
       <p className={classes.limits}>
+        <span>{raw}</span>
         {nearfull && full ? (
-          <span style={full > 0.5 ? { right: `${100 - full * 100}%` } : { left: `${nearfull * 100}%` }}>
-            {t("space.ratios", { nearfull: format.percent(nearfull), full: format.percent(full) })}
-          </span>
+          <span>{t("space.ratios", { nearfull: format.percent(nearfull), full: format.percent(full) })}</span>
         ) : null}
       </p>
       {byClass.length > 1 && (

@@ -57,7 +57,7 @@ export function poolColumns(
       title: t("column.used"),
       cell: (pool) => {
         const known = spaceOf(pool);
-        return known && <PoolFill space={known} format={format} t={t} />;
+        return known && <PoolFill space={known} format={format} t={t} brief />;
       },
       sort: (pool) => spaceOf(pool)?.fill ?? -1,
       optional: true,
@@ -123,10 +123,12 @@ interface StateProps {
 }
 
 /** The used share of a pool: of its quota, if that is the nearer limit. */
-export function PoolFill({ space, format, t }: { space: DfRow; format: Format; t: T }) {
+export function PoolFill({ space, format, t, brief }: { space: DfRow; format: Format; t: T; brief?: boolean }) {
   const share = format.percent(space.fill);
   return space.fill === space.quota_fill ? (
-    <Meter ratio={space.fill} label={t("ofQuota", { share })} warn={NEAR_QUOTA} full={1} />
+    <span title={t("ofQuota", { share })}>
+      <Meter ratio={space.fill} label={brief ? share : t("ofQuota", { share })} warn={NEAR_QUOTA} full={1} />
+    </span>
   ) : (
     <Meter ratio={space.fill} label={share} />
   );
