@@ -157,7 +157,7 @@ def test_a_cluster_that_images_have_filled_takes_writes_after_the_trash_and_an_i
     assert site.run("rbd", "trash", "move", "old")
     assert site.run("rbd", "snap", "create", "big@before")
     with site.filled_and_restarted():
-        row = site.row(r"(?s)osd\.0 on node1 is at .*the RBD trash \(.*40 MiB.*rbd/big \(")
+        row = site.row(r"(?s)osd\.0 on node1 is at .*the RBD trash \(.*40 MiB.*in RBD: big \(")
         assert row["title"] == "I/O is blocked: osd.0, osd.1, osd.2 are full"
         assert "The full ratio is 4 %" in row["details"][0]
         assert row["page"].endswith("/pools?tab=contents")
@@ -184,7 +184,7 @@ def test_a_cluster_that_files_have_filled_takes_writes_after_their_subvolume_is_
     for name in ("one", "two"):
         site.ceph.ceph("fs", "subvolume", "snapshot", "create", *names.values(), name)
     with site.filled_and_restarted():
-        site.row(r"The largest of the CephFS files: \S*logs")
+        site.row(r"The largest in CephFS: logs")
         (found,) = [it for it in site.largest("cephfs")["largest"] if it["resource"] == "subvolume"]
         site.send("DELETE", f"subvolume_snapshot/{found['id']}/one")
         path = f"subvolume/{found['id']}"

@@ -15,7 +15,7 @@ from cthulhu.incidents.evidence import Growth
 from cthulhu.monitoring.notifications.problem import Problem
 from cthulhu.problems.full import with_full_signs
 from cthulhu.problems.full_facts import FullFacts
-from cthulhu.rados.holds.headroom import Fill, raised_ratio
+from cthulhu.rados.holds.headroom import Figures, Fill, raised_ratio
 from cthulhu.work.objects import Objects
 
 GIB = 1 << 30
@@ -62,8 +62,7 @@ def signs_of(checks=(), read_only=None, are_figures_known=True, **gib_by_kind):
         pool = PoolBreakdown(id=1, name="rbd", stored_bytes=900 * GIB, breakdown=rows, raw=[])
         whole = {"total_bytes": 0, "raw": [], "stored_bytes": 0, "breakdown": []}
         facts.breakdown.note(ClusterBreakdown(**whole, pools=[pool]))
-        facts.fills.note(fills())
-        facts.failsafe.note(0.97)
+        facts.figures.note(Figures(fills(), 0.97))
         facts.growth.note({1: Growth(40 * GIB, 600, 0), 3: Growth(90 * GIB, 600, 0)})
     pools = [BlockedPool(pool.id, pool.name, 1, 1) for pool in osd_map.pools[:2]]
     client_io = SimpleNamespace(blocked=[BlockedIoRow("full", False, True, pools, reason="")])
@@ -87,7 +86,7 @@ def test_the_row_says_what_is_full_what_has_grown_and_what_can_be_freed_the_safe
         "osd.0 is full",
         "osd.0 is at 95.2 %. The full ratio is 95 %",
         "Clients of rbd, default.rgw.log cannot write",
-        "The pool rbd has grown by 40 GiB in about 10 min",
+        "Pools that have grown: rbd by 40 GiB in about 10 min",
         "Can be freed now, the safest first: the RBD trash (1 GiB), snapshots (2 GiB)",
         "Can be freed only while writes are possible: S3 garbage (50 GiB)",
         "Live data that can be deleted now: RBD images (800 GiB)",

@@ -39,12 +39,11 @@ def space(site, monkeypatch):
 
     def answer(monitor, commands, *more, **keywords):
         if commands[0][0] == "osd df":
+            options = [[] for _ in commands[1:]]
             used = round(state.fill * KIB)
             sizes = {"kb": KIB, "kb_used": used, "kb_avail": KIB - used, "kb_used_data": used}
             sizes |= {"kb_used_omap": 0, "kb_used_meta": 0}
-            return [{"nodes": [{"id": osd, **sizes} for osd in site.ceph.osds]}]
-        if commands[-1][0] == "config show":
-            return [[] for _ in commands]
+            return [{"nodes": [{"id": osd, **sizes} for osd in site.ceph.osds]}, *options]
         return ask(monitor, commands, *more, **keywords)
 
     site.ceph.osd_map, site.ceph._by_monitors = map_with_ratios, execute
@@ -65,7 +64,7 @@ def raise_ratio(site, seconds=100):
 
 
 def look_for_room(site):
-    fills = headroom.read_fills(site.monitor.view)
+    fills = headroom.read_figures(site.monitor.view).fills
     full_ratio.end_if_there_is_room(site.manager.holds, site.monitor, fills)
     site.wait(10)
 

@@ -12,17 +12,19 @@ from ..cluster import s3_gateways
 from ..cluster.osd_map import Pool
 from ..errors import Conflict, listed
 from ..events.event import Severity
+from ..monitoring.alerts import messages
 from ..monitoring.health import pool_advice
 from ..monitoring.notifications.problem import Impact, Problem
+from ..persistence.alerts import Alert, Rule
 from ..rados.holds import headroom
 from ..rados.holds.full_ratio import Raised
-from ..rados.holds.headroom import Fills, percent
+from ..rados.holds.headroom import Figures, Fills, percent
 from ..storage.confirmation import rounded_size
 from ..unclean.words import MOST_NAMES, counted, is_or_are, named_osds
 from ..work.objects import Objects
 from .full_contents import Contents, growth_lines
 from .full_facts import FullFacts
-from .look import Look
+from .look import TOGETHER_SECONDS, Look
 from .merging import FULL
 
 CAUSES = "full", "quota"
@@ -50,6 +52,21 @@ def with_full_signs(look: Look, of_checks: Sequence[Problem]) -> list[Problem]:
         signs.insert(0, sign)
         others = _take_over(sign, others, _OF_OSDS, _sharing_osds(look, sign.objects.pools))
     return [*signs, *others]
+
+
+def is_effect_of_full(look: Look, rule: Rule, alert: Alert, full: Sequence[Problem]) -> bool:
+    """Return whether an alert only says that a full pool or OSD is filling up.
+
+    An earlier one is a problem already, which would be sent as resolved if it were left out.
+    """
+    if rule.measure != "fill" or rule.scope not in ("osd", "pool"):
+        return False
+    name, since = messages.name_of(rule.scope, alert.object, look.view), alert.since.timestamp()
+    return any(
+        name in sign.objects.pools | sign.objects.daemons
+        for sign in full
+        if since > sign.since - TOGETHER_SECONDS
+    )
 
 
 def _take_over(
@@ -128,7 +145,8 @@ def _quota_sign(look: Look, pool: Pool) -> Problem:
 def _osd_sign(look: Look, blocked: Sequence[Pool]) -> Problem | None:
     """It lasts while the ratio is raised, because the OSDs are then as full as before."""
     osd_map, facts = look.view.osd_map, look.view.state(FullFacts)
-    raised, fills = facts.raised, facts.fills.value or {}
+    raised, figures = facts.raised, facts.figures.value
+    fills = figures.fills if figures else {}
     if not (blocked or raised):
         return None
     osds, ratio = headroom.full_osds(osd_map), raised.before if raised else osd_map.full_ratio
@@ -155,8 +173,8 @@ def _osd_sign(look: Look, blocked: Sequence[Pool]) -> Problem | None:
         )
         if raised.is_restoring:
             sign.title = f"The full ratio goes back to {percent(raised.before)}"
-    elif osds and not is_enough and (is_used_up or not raised):
-        steps.append(_offer_raise(look, sign, facts))
+    elif figures and osds and not is_enough and (is_used_up or not raised):
+        steps.append(_offer_raise(look, sign, figures))
     sign.step = " ".join(filter(None, steps))
     return sign
 
@@ -190,13 +208,13 @@ def _about_deadline(raised: Raised, is_used_up: bool) -> str:
     return f"{text} If there is no room by then, writes stop again."
 
 
-def _offer_raise(look: Look, sign: Problem, facts: FullFacts) -> str:
-    """Give the sign its fix, and return the sentences about it. Nothing while figures are missing."""
-    osd_map, fills, failsafe = look.view.osd_map, facts.fills.value, facts.failsafe.value
-    if fills is None or failsafe is None or look.view.manager_contact.doubt:
+def _offer_raise(look: Look, sign: Problem, figures: Figures) -> str:
+    """Give the sign its fix, and return the sentences about it. Nothing without a manager."""
+    osd_map = look.view.osd_map
+    if look.view.manager_contact.doubt:
         return ""
     try:
-        ratio = headroom.raised_ratio(osd_map, fills, failsafe)
+        ratio = headroom.raised_ratio(osd_map, *figures)
     except Conflict as refusal:
         return f"{refusal.detail}."
     if look.cluster.read_only:

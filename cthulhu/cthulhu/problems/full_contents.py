@@ -25,6 +25,7 @@ _NOT_LIVE = {
 }
 """The safest comes first."""
 _LIVE = {"rbd": "RBD images", "cephfs": "CephFS files", "s3": "S3 buckets"}
+_SERVICES = {"rbd": "RBD", "cephfs": "CephFS", "s3": "S3"}
 _SCOPES = {"rbd": Scope.RBD, "cephfs": Scope.CEPHFS, "s3": Scope.S3}
 _WRITTEN_BY_GATEWAY = "garbage", "old_versions"
 """To free these, the gateway first writes to its own pools. Uploads and whole buckets can go without."""
@@ -95,18 +96,22 @@ class Contents:
             objects.sort(key=lambda it: -(it.bytes or 0))
             if objects:
                 names = ", ".join(map(_named, objects[:MOST_NAMED]))
-                lines[_SCOPES[part.kind].value] = f"The largest of the {_LIVE[part.kind]}: {names}"
+                lines[_SCOPES[part.kind].value] = f"The largest in {_SERVICES[part.kind]}: {names}"
         return lines
 
 
 def growth_lines(growth: Mapping[int, Growth], pools: Sequence[Pool]) -> Iterator[str]:
-    """Yield a line for each pool that has a notable part in the growth."""
+    """Yield a line with the pools that have a notable part in the growth, if there are any."""
     grown = [(growth[pool.id], pool.name) for pool in pools if pool.id in growth]
     grown.sort(key=lambda pair: -pair[0].bytes)
-    for found, name in grown[:MOST_NAMED]:
-        if found.bytes >= max(MIB, grown[0][0].bytes / 10):
-            amount = rounded_size(round(found.bytes))
-            yield f"The pool {name} has grown by {amount} in {duration(found.seconds)}"
+    least = max(MIB, grown[0][0].bytes / 4) if grown else MIB
+    amounts = [
+        f"{name} by {rounded_size(round(found.bytes))} in {duration(found.seconds)}"
+        for found, name in grown[:MOST_NAMED]
+        if found.bytes >= least
+    ]
+    if amounts:
+        yield f"Pools that have grown: {', '.join(amounts)}"
 
 
 def _texts(parts: Sequence[_Part]) -> str:

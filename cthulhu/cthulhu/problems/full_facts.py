@@ -11,7 +11,7 @@ from calamari_api.resources.breakdown import ClusterBreakdown
 
 from ..incidents.evidence import Growth
 from ..rados.holds.full_ratio import Raised
-from ..rados.holds.headroom import Fills
+from ..rados.holds.headroom import Figures
 
 T = TypeVar("T")
 
@@ -35,15 +35,13 @@ class Recent(Generic[T]):
 @dataclass
 class FullFacts:
     raised: Raised | None = None
-    fills: Recent[Fills] = field(default_factory=lambda: Recent(60.0))
-    failsafe: Recent[float] = field(default_factory=lambda: Recent(60.0))
+    figures: Recent[Figures] = field(default_factory=lambda: Recent(60.0))
     breakdown: Recent[ClusterBreakdown] = field(default_factory=lambda: Recent(180.0))
     growth: Recent[dict[int, Growth]] = field(default_factory=lambda: Recent(300.0))
     """By the id of the pool."""
 
     def forget(self) -> None:
         """The figures of one full cluster say nothing of the next time."""
-        self.fills.note(None)
-        self.failsafe.note(None)
+        self.figures.note(None)
         self.breakdown.note(None)
         self.growth.note(None)

@@ -94,14 +94,11 @@ class FullWatch:
                 reader.begin_if_due(cluster)
 
     def _read_fills(self, cluster: ClusterMonitor, facts: FullFacts) -> None:
-        view = cluster.view
-        is_full = bool(headroom.full_osds(view.osd_map))
-        if not (is_full or facts.raised):  # a quota has nothing to do with the OSDs
-            return
-        fills = headroom.read_fills(view)
-        facts.fills.note(fills)
-        full_ratio.end_if_there_is_room(self._holds, cluster, fills)
-        facts.failsafe.note(headroom.read_failsafe(view, fills) if is_full else None)
+        # A quota has nothing to do with the OSDs
+        if facts.raised or headroom.full_osds(cluster.view.osd_map):
+            figures = headroom.read_figures(cluster.view)
+            facts.figures.note(figures)
+            full_ratio.end_if_there_is_room(self._holds, cluster, figures.fills)
 
     def _read_growth(self, cluster: ClusterMonitor, facts: FullFacts) -> None:
         pools = [pool.id for pool in cluster.view.osd_map.pools]

@@ -23,7 +23,7 @@ from ..work.claims import Work
 from ..work.objects import Objects
 from .causes import Causes
 from .checks import check_signs
-from .full import with_full_signs
+from .full import is_effect_of_full, with_full_signs
 from .look import TOGETHER_SECONDS, Look
 from .merging import DAMAGE, FULL, SLOW
 from .outages import outage_signs
@@ -53,6 +53,8 @@ def cluster_signs(
     of_checks = with_full_signs(look, [*check_signs(look, causes, covered)])
     repeating = repeating_findings(pg_signs, look.view)
     firing = [(rule, alert) for rule, alert in firing if not alert.object.startswith(repeating)]
+    full = [sign for sign in of_checks if sign.name == FULL]
+    firing = [pair for pair in firing if not (full and is_effect_of_full(look, *pair, full))]
     return [
         *_unusable_reply_signs(look),
         *outages,

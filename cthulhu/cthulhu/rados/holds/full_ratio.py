@@ -53,10 +53,9 @@ def next_ratio(holds: Holds, cluster: ClusterMonitor) -> str:
     view, is_raised = cluster.view, _in_effect(holds, cluster) is not None
     if not (is_raised or headroom.full_osds(view.osd_map)):
         raise Conflict("No OSD is full. The full ratio has no effect on the quota of a pool")
-    fills = headroom.read_fills(view)
+    fills, failsafe = headroom.read_figures(view)
     if is_raised and not headroom.is_used_up(view.osd_map, fills):
         return FullRatio.text_of(view.osd_map.full_ratio)
-    failsafe = headroom.read_failsafe(view, fills)
     return FullRatio.text_of(headroom.raised_ratio(view.osd_map, fills, failsafe))
 
 

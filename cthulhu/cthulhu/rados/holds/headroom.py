@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import heapq
 import math
 from collections.abc import Mapping
 from dataclasses import dataclass
+from typing import NamedTuple
 
 import msgspec
 
@@ -31,7 +31,7 @@ RESERVE_KIB = 1 << 20
 """BlueStore compacts its RocksDB when it starts. It keeps this much free, and the size of that
 database once more."""
 ASKED_OSDS = 5
-"""Of this many of the fullest OSDs, the running configuration is read. It includes their ceph.conf."""
+"""Of this many full OSDs, the running configuration is read. It includes their ceph.conf."""
 
 
 class Fill(msgspec.Struct, gc=False):
@@ -69,6 +69,12 @@ Fills = Mapping[int, Fill]
 """By id, of the OSDs that are up and have reported."""
 
 
+class Figures(NamedTuple):
+    fills: Fills
+    failsafe: float
+    """The lowest failsafe ratio that is configured."""
+
+
 @dataclass(frozen=True)
 class Limit:
     ratio: float
@@ -85,28 +91,25 @@ def full_osds(osd_map: OsdMap) -> list[int]:
     return [osd.id for osd in osd_map.osds if "full" in osd.state and osd.up and osd.in_]
 
 
-def read_fills(view: ClusterView) -> Fills:
-    """Raises ClusterUnavailable if the figures may be old, and what `view.ask` raises."""
+def read_figures(view: ClusterView) -> Figures:
+    """Raises ClusterUnavailable if they may be old, and what `view.ask` raises."""
     doubt = view.manager_contact.doubt
     if why := doubt.sentence if doubt else view.why_stale(SyncType.OSD_MAP):
         raise ClusterUnavailable(f"How full the OSDs are is not known. {why}")
-    (reply,) = view.asker.ask([("osd df", {})], resume=False)
-    found = replies.read(reply, _OsdDf, "osd df", Yielder())
+    serving = [osd.id for osd in view.osd_map.osds if osd.up and osd.in_]
+    asked = full_osds(view.osd_map)[:ASKED_OSDS] or serving[:1]
+    shows = [("config show", {"who": f"osd.{osd}", "__target__": ["mgr"]}) for osd in asked]
+    commands = [("osd df", {}), ("config dump", {}), *shows]
+    usage, stored, *shown = view.asker.ask(commands, resume=False)
+    found = replies.read(usage, _OsdDf, "osd df", Yielder())
     up = {osd.id for osd in view.osd_map.osds if osd.up}
     rows = yielding([*found.nodes, *found.stray])
-    return {row.id: row for row in rows if row.id in up and row.is_reported}
-
-
-def read_failsafe(view: ClusterView, fills: Fills) -> float:
-    """Return the lowest failsafe ratio that is configured. Raises what `view.ask` raises."""
-    fullest = heapq.nlargest(ASKED_OSDS, fills.values(), key=lambda fill: fill.ratio)
-    shows = [("config show", {"who": f"osd.{it.id}", "__target__": ["mgr"]}) for it in fullest]
-    stored, *shown = view.asker.ask([("config dump", {}), *shows], resume=False)
+    fills = {row.id: row for row in rows if row.id in up and row.is_reported}
     values = [option.value for option in options_in(stored) if option.name == FAILSAFE]
     for reply in shown:
         running = replies.read(reply, list[RunningOption], "config show")
         values += [option.value for option in running if option.name == FAILSAFE]
-    return min([DEFAULT_FAILSAFE, *map(_as_ratio, values)])
+    return Figures(fills, min([DEFAULT_FAILSAFE, *map(_as_ratio, values)]))
 
 
 def _as_ratio(value: Value) -> float:

@@ -97,19 +97,21 @@ function Item({ fsid, concern }: { fsid: string; concern: Concern }) {
   ].filter(Boolean);
   const isFull = isCurrent(concern) && concern.page.endsWith("?tab=contents");
   return (
-    <li
-      className={classes.concern}
-      data-testid="concern"
-      data-unclean={concern.unclean?.length ? true : undefined}
-      data-full={isFull || undefined}
-    >
+    <li className={classes.concern} data-testid="concern" data-unclean={concern.unclean?.length ? true : undefined}>
       <State concern={concern} />
       <div className={classes.text} title={[title, ...details].join("\n")}>
         <strong>{title}</strong>
         <p>
           {since && !folded && <time dateTime={since}>{t("concerns.since", { age: format.age(since, now) })}</time>}
-          {details.length > 0 && <span>{details.join(isFull ? "\n" : " · ").replaceAll("`", "")}</span>}
+          {details.length > 0 && !isFull && <span>{details.join(" · ").replaceAll("`", "")}</span>}
         </p>
+        {isFull && (
+          <ul className={classes.lines}>
+            {details.map((line) => (
+              <li key={String(line)}>{line}</li>
+            ))}
+          </ul>
+        )}
         {isCurrent(concern) && hasNextStep(concern) && (
           <div className={classes.nextStep}>
             <NextStepText of={concern} />
