@@ -73,9 +73,11 @@ class Contents:
 
     @property
     def spare_bytes(self) -> int:
-        """Return what is sure to be freed now, without deleting live data."""
+        """Return what can be freed now, without deleting live data. Of the upper bounds only that
+        of the trash counts, because it is close, and one purge shows the truth."""
         rows = (row for part in self._now for row in part.rows)
-        return sum(row.bytes for row in rows if row.accuracy in ("exact", "at_least"))
+        sure = "exact", "at_least"
+        return sum(row.bytes for row in rows if row.accuracy in sure or row.kind == "trash")
 
     def lines(self) -> Iterator[str]:
         """They name no image, subvolume or bucket."""
