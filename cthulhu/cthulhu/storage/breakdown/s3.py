@@ -190,6 +190,10 @@ def _versions(subject: Subject, sums: Sums | str) -> list[BreakdownRow]:
         return []
     row = _part_row(subject, "old_versions", sums.versions, not sums.unread, s3_steps.with_versions)
     row.step = s3_steps.VERSIONS
+    if garbage.why_blocked(subject.view):
+        row.step, row.fix = s3_steps.VERSIONS_WHILE_FULL, None
+        for named in row.largest:
+            named.fix = None
     return [row]
 
 

@@ -27,7 +27,7 @@ def measure(view: ClusterView, data: DataPool) -> Steps:
     if data.problem:
         raise S3Unavailable(data.problem)
     inventory, began = buckets.inventory(view), time.monotonic()
-    inventory.current()
+    inventory.read_names()
     listed = set[str]()
     yield from _within(0.0, 0.4, _list(inventory, data.targets, listed))
     old = [each for each in inventory.by_id if inventory.read_at.get(each, -inf) < began]

@@ -26,12 +26,17 @@ LIVE = (
 )
 UPLOADS = (
     "Abort the uploads of each bucket. Those that have got a part within a day are kept by default. "
-    "Aborted parts become garbage, so run the garbage collection afterwards."
+    "Aborted parts become garbage, so run the garbage collection afterwards. In a full cluster, "
+    "Ceph 20 deletes them at once instead."
 )
 VERSIONS = (
     "Give each bucket a lifecycle rule that deletes a version one day after it was replaced. This "
     "cannot be undone. The gateway applies rules once a day, by default between midnight and 6:00. "
     "Most of the space then becomes garbage."
+)
+VERSIONS_WHILE_FULL = (
+    "Delete them with an S3 client. A lifecycle rule would take at least a day, so it is offered "
+    "only when the cluster is no longer full."
 )
 
 

@@ -90,8 +90,7 @@ class BucketInventory(S3Inventory[BucketRow]):
 
     def _read_statistics(self) -> Iterator[tuple[int, int]]:
         began, found = time.time(), dict[str, BucketRow]()
-        if self._names(0).stale:
-            self._refresh()  # waits longer, and raises the reason
+        self.read_names()
         ids, at = list(self.by_id), iso(from_epoch(began))
         yield 0, len(ids)
         for parts, _ in self._scanned(only_statistics=True) if len(ids) > AT_ONCE else ():

@@ -104,6 +104,11 @@ class S3Inventory(BudgetedRows[R], ABC):
             self._work()
         return self.rows, cached.age
 
+    def read_names(self) -> None:
+        """Read the names now. It waits longer than a list does, and raises why that failed."""
+        if self._names(0).stale:
+            self._refresh()
+
     def measured(self, ids: Iterable[str]) -> list[R]:
         """Reads these rows now, and leaves out those that do not exist."""
         wanted = list(dict.fromkeys(ids)) if has_gateway(self._view) else []
@@ -170,8 +175,7 @@ class S3Inventory(BudgetedRows[R], ABC):
 
     def _read_all(self) -> Iterator[tuple[int, int]]:
         began = time.monotonic()
-        if self._names(0).stale:
-            self._refresh()  # waits longer, and raises the reason
+        self.read_names()
         steps = self._scan() if self.has_scan and len(self.by_id) > AT_ONCE else iter(())
         while ids := [each for each in self.by_id if self.read_at.get(each, -inf) < began]:
             yield len(self.by_id) - len(ids), len(self.by_id)
