@@ -136,7 +136,8 @@ def test_a_key_that_may_not_list_the_pool_is_not_told_that_it_is_empty(bare, lab
         lab.run("auth caps", entity="client.conn-read_only", caps=words)
         calamari.wait_for(lambda: "trash" in by_kind(calamari, lab, "vms"), 90)
         ended = measured(calamari, "tiny")
-        assert (ended["state"], "lacks the OSD caps" in ended["message"]) == ("failed", True)
+        assert ended["state"] == "failed"
+        assert "lacks the OSD caps" in ended["message"]
 
 
 def test_a_role_without_rbd_gets_the_sizes_but_no_names(bare, lab):

@@ -25,6 +25,7 @@ from .subject import Steps, Subject
 log = logging.getLogger(__name__)
 
 RESOURCES = ("measurement", "breakdown", "pool")
+STATISTICS_TIMEOUT = 60.0
 LISTING_SHARE = 0.6
 """Of the budget. A sample of the objects is a good estimate, so the other parts keep some time."""
 
@@ -90,7 +91,7 @@ class Measurements:
 def _measure(view: ClusterView, pool: Pool, measurement: Measurement) -> tuple[str, str | None]:
     """Return the final state and its message. A part that fails does not prevent the others."""
     deadline = time.monotonic() + measurement.seconds
-    figures = statistics.read(view)
+    figures = statistics.read(view, STATISTICS_TIMEOUT)
     if pool.id not in figures.pools:
         raise NotReady(f"Ceph has no figures for the pool {pool.name} yet")
     subject = Subject(view, pool, figures)

@@ -14,7 +14,7 @@ from ...cluster.view import ClusterView
 from ...errors import NotReady
 
 COMMANDS: list[Command] = [("df", {"detail": "detail"}), ("pg dump", {"dumpcontents": ["pools"]})]
-TIMEOUT = 8.0
+TIMEOUT = 15.0
 UNSETTLED = 0.01
 """The share of replicas that may be missing or misplaced before `stored` counts as imprecise."""
 
@@ -96,14 +96,14 @@ class Statistics:
     free_bytes: int = 0
 
 
-def read(view: ClusterView) -> Statistics:
+def read(view: ClusterView, timeout: float = TIMEOUT) -> Statistics:
     """Query both. Raises NotReady while the manager lacks the OSDs' reports, because it then counts
     too little; and BadReply, and what `view.ask` raises."""
     contact = view.manager_contact
     if contact.lacks_reports and contact.doubt:
         raise NotReady(contact.doubt.sentence)
     when = time.time()
-    df_reply, dump_reply = view.ask(COMMANDS, TIMEOUT)
+    df_reply, dump_reply = view.ask(COMMANDS, timeout)
     df = replies.read(df_reply, _Df, "df")
     dump = replies.read(dump_reply, _Dump, "pg dump")
     counts = {pool.poolid: pool.stat_sum for pool in dump.pool_stats}
