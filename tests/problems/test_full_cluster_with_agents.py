@@ -49,7 +49,7 @@ def test_images_and_subvolumes_are_deleted_and_the_ratio_is_raised_and_restored(
             )
             print(command_line("full-ratio", "raise", "--expires-in", "10m"))
             assert f"raised from 0.003 to {full_ratio()}" in command_line("work")
-            print(command_line("full-ratio", "show"))
+            assert "raised" in command_line("full-ratio", "list")
             calamari.wait_for(lambda: not is_full(), 90, 1)
             command_line("full-ratio", "restore")
             assert full_ratio() == 0.003

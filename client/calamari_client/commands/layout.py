@@ -198,6 +198,8 @@ OPTIONS = fields(
     default="default",
 )
 
+RATIO = argument("RATIO", "id", help="Only `full`, the default", nargs="?", default="full")
+
 # fmt: off
 SUBJECTS = (
     Subject("osd", "osd", help="OSDs: their state, weights, removal and replacement", id=OSDS, commands=[
@@ -244,9 +246,10 @@ SUBJECTS = (
             "FLAG", "id", help="The flag's id, such as noout or noout.host.node1", nargs="+"))]),
     Subject("flag osd-map", "osd_config"),
     Subject("full-ratio", "raised_ratio", id=False, help="Raise the full ratio for a while, to delete data", commands=[
-        command("show", "list", columns=fields("ratio", "before", "state", "set_by", "expires_at", "reason")),
+        command("list", "list", columns=fields("ratio", "before", "state", "set_by", "expires_at", "reason")),
+        command("show", "get", RATIO),
         command("raise", "create"),
-        command("restore", "delete", argument("RATIO", "id", help="Only `full`, the default", nargs="?", default="full"))]),
+        command("restore", "delete", RATIO)]),
     Subject("option", "config_option", help="Ceph's configuration options", commands=[
         command("list", "list", columns=OPTIONS),
         command("get", "list", argument("NAME", "name__eq", help="The name of the option"),
