@@ -122,7 +122,7 @@ def test_a_measurement_shows_its_progress_and_then_the_pool(scripted, typed, mon
     ran = typed("calamari usage measure vms --seconds 5 --detailed-exitcode")
     assert ran.status == 0
     assert json.loads(scripted.sent("POST")[0].body) == {"pool": "vms", "seconds": 5}
-    assert lines_of(ran)[:2] == ["0%", "50% Listing"]
+    assert lines_of(ran)[:2] == ["0% Starting", "50% Listing"]
     assert "used up its time" in lines_of(ran)[2]
     assert "trash: 120MiB" in lines_of(ran)
 

@@ -68,7 +68,7 @@ def measure(options: argparse.Namespace, calls: Calls) -> Any:
     pool, said, began = str(row["id"]), None, time.monotonic()
     try:
         while row["state"] == "running":
-            if said != (line := f"{row['progress']:4.0%}  {row['message'] or ''}".rstrip()):
+            if said != (line := f"{row['progress']:4.0%}  {row['message'] or 'Starting'}"):
                 calls.say(line)
             said = line
             if calls.timeout and time.monotonic() - began >= calls.timeout:
@@ -120,7 +120,7 @@ def _print_details(calls: Calls, row: Row, objects: Sequence[Row]) -> None:
     tell(f"\n{row['kind']}: {_amount(row)}")
     for text in texts:
         _print_sentences(text, 2)
-    if row["fix"]:
+    if row["fix"] and all(each["fix"] != row["fix"] for each in objects):
         print(printable(f"  $ {_line(calls, row['fix'])}"))
     for each in objects:
         size = "unknown" if each["bytes"] is None else _size(each["bytes"])

@@ -62,6 +62,7 @@ describe("a fix that frees space", () => {
     expect(mayFree(purge, onlyImages)).toBe(true);
     expect(mayFree(purge, noDeletion)).toBe(false);
     expect(mayFree(fix("bucket/a/command/abort_uploads"), onlyImages)).toBe(false);
+    expect(mayFree({ ...fix("bucket/a"), method: "PATCH" }, noDeletion)).toBe(true);
   });
 
   it("is warned of if it destroys more than by default", () => {

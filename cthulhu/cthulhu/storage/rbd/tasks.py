@@ -17,7 +17,7 @@ log = logging.getLogger(__name__)
 COMMAND = "rbd task list"
 MAX_AGE = 30.0
 """Seconds. The manager repeats a failed task at most this often."""
-TIMEOUT = 3.0
+TIMEOUT = 5.0
 """Seconds. The list of the trash waits for the reply, and is useful without it."""
 
 

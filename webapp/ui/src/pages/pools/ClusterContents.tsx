@@ -3,6 +3,7 @@ import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { PageLink } from "@/app/links";
 import { Card } from "@/components/Card";
+import { Hint } from "@/components/Hint";
 import { useFormat } from "@/format/useFormat";
 import classes from "@/storage/breakdown/Breakdown.module.css";
 import {
@@ -56,27 +57,34 @@ function PoolsOfKind({ kind, pools }: { kind: BreakdownRow["kind"]; pools: reado
   const amount = useAmount();
   const found = pools
     .flatMap((pool) => pool.breakdown.filter((row) => row.kind === kind).map((row) => ({ pool, row })))
+    .filter(({ row }) => row.bytes > 0 || row.accuracy !== "exact")
     .toSorted((a, b) => b.row.bytes - a.row.bytes);
+  if (found.length === 0) return null;
   return (
-    <p className={classes.step}>
+    <div>
       <b>{t("byPool")}</b>
-      {found.slice(0, NAMED).map(({ pool, row }) => (
-        <span key={pool.id}>
-          <PageLink page="pools" id={pool.id} search={{ tab: "contents", kind }}>
-            {pool.name}
-          </PageLink>{" "}
-          {amount(row)}
-        </span>
-      ))}
-      {found.length > NAMED && <span>{t("otherPools", { count: found.length - NAMED })}</span>}
-    </p>
+      <ul className={classes.objects} aria-label={t("byPool")}>
+        {found.slice(0, NAMED).map(({ pool, row }) => (
+          <li key={pool.id}>
+            <span className={classes.object}>
+              <PageLink page="pools" id={pool.id} search={{ tab: "contents", kind }}>
+                {pool.name}
+              </PageLink>
+            </span>
+            <span className={classes.amount}>{amount(row)}</span>
+          </li>
+        ))}
+      </ul>
+      {found.length > NAMED && <Hint>{t("otherPools", { count: found.length - NAMED })}</Hint>}
+    </div>
   );
 }
 
-/** Returns the kinds of a pool, within its span. */
-function piecesOf({ id, breakdown }: PoolBreakdown, within: Span): Piece[] {
-  return spansOf(breakdown.map(({ bytes }) => bytes)).map(({ from, length }, at) => ({
-    ...pieceOf(breakdown[at]!, { from: within.from + from * within.length, length: length * within.length }),
+/** Returns the kinds of a pool, within its span. The least width of a piece would overstate a tiny one. */
+function piecesOf({ id, breakdown, stored_bytes: stored }: PoolBreakdown, within: Span): Piece[] {
+  const rows = breakdown.filter(({ bytes }) => bytes >= stored / 100);
+  return spansOf(rows.map(({ bytes }) => bytes)).map(({ from, length }, at) => ({
+    ...pieceOf(rows[at]!, { from: within.from + from * within.length, length: length * within.length }),
     key: `${id} ${at}`,
   }));
 }

@@ -11,6 +11,7 @@ import { StateMark } from "@/components/StateMark";
 import { UsedByCard } from "@/components/UsedByCard";
 import { WithCode } from "@/components/WithCode";
 import { useFormat } from "@/format/useFormat";
+import classes from "@/storage/breakdown/Breakdown.module.css";
 import { breakdownQueries, sumOf } from "@/storage/breakdown/data";
 import { RawRows, StoredRows } from "@/storage/breakdown/Rows";
 import { MeasureButton, MeasurementNote } from "./Measuring";
@@ -47,9 +48,11 @@ export default function ContentsCard({ fsid, id, name }: { fsid: string; id: num
           <>
             {measurement && <MeasurementNote fsid={fsid} measurement={measurement} />}
             {message && (
-              <StateMark tone="quiet" wrap>
-                <WithCode text={message} />
-              </StateMark>
+              <p className={classes.status}>
+                <StateMark tone="quiet" wrap>
+                  <WithCode text={message} />
+                </StateMark>
+              </p>
             )}
             {sumOf(raw) > 0 && <RawRows title={t("rawOfPool", { ns: "breakdown" })} rows={raw} />}
             {breakdown.length > 0 && <StoredRows rows={breakdown} />}

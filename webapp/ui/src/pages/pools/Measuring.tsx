@@ -57,7 +57,7 @@ export function MeasurementNote({ fsid, measurement }: { fsid: string; measureme
   const { state, message, seconds, started_at: started, ended_at: ended } = measurement;
   if (state === "running") return <Running key={started} fsid={fsid} known={measurement} />;
   return (
-    <p className={classes.measurement}>
+    <p className={classes.status}>
       <StateMark tone={TONES[state]} wrap>
         {t(`measure.${state}`, { age: format.age(ended ?? started, now), budget: format.duration(seconds) })}{" "}
         {message && <WithCode text={message} />}
@@ -87,7 +87,7 @@ function Running({ fsid, known }: { fsid: string; known: Measurement }) {
     onError: (error) => toasts.show({ tone: "bad", text: t("measure.notCancelled"), detail: error.message }),
   });
   return (
-    <div className={classes.measurement}>
+    <div className={classes.status}>
       <Progress value={progress * 100} w="10rem" aria-label={t("measure.progress")} />
       <span>{t("measure.running", { percent: format.percent(progress), budget: format.duration(seconds) })}</span>
       {mayCancel && (

@@ -7,7 +7,7 @@ import { type Check, type Focus, openSheet } from "@/components/sheets";
 import { useCan } from "@/components/useCan";
 import { actionsOf } from "@/problems/fixes";
 import { breakdownKey, type LargeObject } from "./data";
-import { harshArgumentsOf, mayFree, snapshotOf, targetOf } from "./freeing";
+import { harshArgumentsOf, isSetting, mayFree, snapshotOf, targetOf } from "./freeing";
 
 interface Props {
   fix: Fix;
@@ -39,9 +39,9 @@ export function FreeButton({ fix, amount, object }: Props) {
     openSheet({
       actions: actionsOf(fsid, fix).map((action) => ({ ...action, refresh: [breakdownKey(fsid)] })),
       title: t("nextStep.fixTitle", { summary, ns: "common" }),
-      text: t("free.text"),
+      text: t(isSetting(fix) ? "free.laterText" : "free.text"),
       facts: facts.filter(({ value }) => value),
-      button: t("free.button"),
+      button: t(isSetting(fix) ? "free.laterButton" : "free.button"),
       danger: true,
       ...(checks.length > 0 && { checks: () => Promise.resolve(checks) }),
       typed: snapshotOf(fix) ?? object?.name ?? cluster.display_name,

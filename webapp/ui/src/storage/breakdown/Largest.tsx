@@ -8,33 +8,36 @@ import type { LargeObject } from "./data";
 import { FreeButton } from "./FreeButton";
 
 /** The objects that hold most of a row, with their owners. */
-export function Largest({ of, objects }: { of: string; objects: readonly LargeObject[] }) {
+export function Largest({ objects }: { objects: readonly LargeObject[] }) {
   const { t } = useTranslation("breakdown");
   const format = useFormat();
   return (
-    <ul className={classes.objects} aria-label={t("largest", { kind: of })}>
-      {objects.map((object) => {
-        const { resource, id, bytes, owner, message, fix } = object;
-        const amount = bytes === null ? t("notMeasured") : format.bytes(bytes);
-        return (
-          <li key={`${resource} ${id}`}>
-            <span className={classes.object}>
-              <Name object={object} />
-            </span>
-            <span className={classes.amount}>{amount}</span>
-            <span className={classes.about}>
-              {owner && <span>{t("owner", { owner })}</span>}
-              {message && (
-                <span>
-                  <WithCode text={message} />
-                </span>
-              )}
-            </span>
-            {fix && <FreeButton fix={fix} amount={amount} object={object} />}
-          </li>
-        );
-      })}
-    </ul>
+    <div>
+      <b>{t("largest")}</b>
+      <ul className={classes.objects} aria-label={t("largest")}>
+        {objects.map((object) => {
+          const { resource, id, bytes, owner, message, fix } = object;
+          const amount = bytes === null ? t("notMeasured") : format.bytes(bytes);
+          return (
+            <li key={`${resource} ${id}`}>
+              <span className={classes.object}>
+                <Name object={object} />
+              </span>
+              <span className={classes.amount}>{amount}</span>
+              <span className={classes.about}>
+                {owner && <span>{t("owner", { owner })}</span>}
+                {message && (
+                  <span>
+                    <WithCode text={message} />
+                  </span>
+                )}
+              </span>
+              {fix && <FreeButton fix={fix} amount={amount} object={object} />}
+            </li>
+          );
+        })}
+      </ul>
+    </div>
   );
 }
 

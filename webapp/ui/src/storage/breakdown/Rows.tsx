@@ -112,7 +112,9 @@ export function KindRow({ id, name, row, span, total, isBrief, children }: KindP
   const format = useFormat();
   const amount = useAmount()(row);
   const [{ kind: opened }, set] = useUrlState(SEARCH);
-  const { step, fix, largest, due_at: due } = row;
+  const { step, largest, due_at: due } = row;
+  // The button of the only object stands for that of its row.
+  const fix = largest.some((object) => object.fix?.summary === row.fix?.summary) ? null : row.fix;
   const open = opened.includes(id);
   const toggle = () => set({ kind: open ? opened.filter((one) => one !== id) : [...opened, id] });
   const lacking = missingCapIn(row.message ?? "");
@@ -148,7 +150,7 @@ export function KindRow({ id, name, row, span, total, isBrief, children }: KindP
           {fix && <FreeButton fix={fix} amount={amount} />}
         </p>
       )}
-      {largest.length > 0 && <Largest of={name} objects={largest} />}
+      {largest.length > 0 && <Largest objects={largest} />}
       {children}
     </LedgerRow>
   );

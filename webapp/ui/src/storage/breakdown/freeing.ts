@@ -10,9 +10,12 @@ const SCOPES: [RegExp, Scope][] = [
   [/^(bucket|garbage_collection)/, "s3"],
 ];
 
-/** Returns whether the role may send the fix: as on the object's own page, that takes the permission to delete. */
-export function mayFree({ path }: Fix, can: Can): boolean {
-  return can(SCOPES.find(([names]) => names.test(path))?.[1] ?? "pool", "delete");
+/** Returns whether the fix is a setting by which Ceph deletes the data later, such as a lifecycle rule. */
+export const isSetting = ({ method }: Fix) => method === "PATCH";
+
+/** Returns whether the role may send the fix. It takes the same permission as on the object's own page. */
+export function mayFree(fix: Fix, can: Can): boolean {
+  return can(SCOPES.find(([names]) => names.test(fix.path))?.[1] ?? "pool", isSetting(fix) ? "update" : "delete");
 }
 
 /** Returns the id of the object that the fix changes, which may be a snapshot of the one that is listed. */
