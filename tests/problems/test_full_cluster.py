@@ -17,6 +17,7 @@ from contextlib import contextmanager
 import pytest
 
 from calamari_demo import ports, storage
+from calamari_demo.api_client import ApiClient
 from calamari_demo.ceph_cluster import CephCluster
 from calamari_demo.cluster_spec import ClusterSpec, PoolSpec
 from tests.fixtures.changes import carried_out
@@ -34,17 +35,25 @@ LIMIT_SECONDS = 300
 class Site:
     def __init__(self, calamari, gateway) -> None:
         self.calamari, self.gateway, self.ceph = calamari, gateway, calamari.cluster
+        self.api = ApiClient(calamari.url, timeout=120)
+        self.api.cookies = dict(calamari.admin.cookies)
 
     def run(self, program: str, *words: str, seconds: int = 120) -> bool:
         line = ["timeout", "-k2", str(seconds), program, "-c", str(self.ceph.conf), *words]
         return subprocess.run(line, capture_output=True, check=False).returncode == 0
 
     def get(self, path: str):
-        return self.calamari.admin.get(self.calamari.cluster_path(path)).json()
+        return self.api.get(self.calamari.cluster_path(path)).json()
 
     def send(self, method: str, path: str, body=None) -> None:
-        print(method, path, body)
-        reply = self.calamari.admin.request(method, self.calamari.cluster_path(path), body)
+        """A busy machine may not answer in time, and a user then tries again. `body` can be a
+        function."""
+        for _ in range(4):
+            given = body() if callable(body) else body
+            reply = self.api.request(method, self.calamari.cluster_path(path), given)
+            print(method, path, given, reply.status_code)
+            if reply.status_code != 503 and reply.json().get("field") != "confirm":
+                break
         carried_out(self.calamari, reply, LIMIT_SECONDS)
 
     def apply(self, fix: dict) -> None:
@@ -71,9 +80,10 @@ class Site:
             return self.calamari.wait_for(found, 120, 2, pattern)
         finally:
             print(*map(text_of, self.rows()), sep="\n\n")
+            print([row["message"] for row in self.get("breakdown").get("breakdown", ())])
 
     def largest(self, kind: str) -> dict:
-        """Return the row of the breakdown to which the row of the full cluster leads."""
+        """Return a row of the breakdown, to which the row of the full cluster leads."""
 
         def found():
             rows = self.get("breakdown").get("breakdown", ())
@@ -188,9 +198,11 @@ def test_a_cluster_that_files_have_filled_takes_writes_after_their_subvolume_is_
         (found,) = [it for it in site.largest("cephfs")["largest"] if it["resource"] == "subvolume"]
         site.send("DELETE", f"subvolume_snapshot/{found['id']}/one")
         path = f"subvolume/{found['id']}"
-        site.send(
-            "POST", f"{path}/command/remove", {"confirm": site.get(f"{path}/deletion")["confirm"]}
-        )
+
+        def confirmation():
+            return {"confirm": site.get(f"{path}/deletion").get("confirm", "not known")}
+
+        site.send("POST", f"{path}/command/remove", confirmation)
 
 
 def test_a_cluster_that_s3_garbage_has_filled_takes_writes_after_the_ratio_was_raised(site):

@@ -66,10 +66,14 @@ class Contents:
             found = (_Part(kind, [row for row in rows if row.kind == kind]) for kind in kinds)
             return [part for part in found if part.bytes >= MIB]
 
-        blocked = _WRITTEN_BY_GATEWAY if are_writes_blocked else ()
+        blocked = {*_WRITTEN_BY_GATEWAY} if are_writes_blocked else set[str]()
+        # Without a list of the buckets, Calamari may first have to create its S3 user
+        if blocked and all(it.resource != "bucket" for row in rows for it in row.largest):
+            blocked |= {"uploads", "s3"}
+        live = sorted(parts(_LIVE), key=lambda part: -part.bytes)
         self._now = [part for part in parts(_NOT_LIVE) if part.kind not in blocked]
-        self._later = [part for part in parts(_NOT_LIVE) if part.kind in blocked]
-        self._live = sorted(parts(_LIVE), key=lambda part: -part.bytes)
+        self._live = [part for part in live if part.kind not in blocked]
+        self._later = [part for part in (*parts(_NOT_LIVE), *live) if part.kind in blocked]
 
     @property
     def spare_bytes(self) -> int:
