@@ -201,7 +201,7 @@ EXAMPLES = (
     *("p/a@s", "f/g/a", "p/a", "5", "1G", "1h", "1=2", "day", "on", "governance:1d", "iops_limit=5", "none"),
 )  # fmt: skip
 """An argument gets the first that it takes, unless it has choices or VALUES has its field."""
-IDS = "1", "a", "1.1", "osd.1", "A", "n1:sdb", "1.a", "1.a.a", "0123abcd"
+IDS = "1", "a", "1.1", "osd.1", "A", "n1:sdb", "1.a", "1.a.a", "0123abcd", "full"
 VALUES = {
     **dict.fromkeys(("start", "since", "until", "at"), "2030-01-31T02:00:00+00:00"),
     **dict.fromkeys(("items", "steps", "args"), "[]"),
