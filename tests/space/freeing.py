@@ -47,10 +47,13 @@ class Freed:
 
 def free_all(mix: Mix, calamari: Calamari, measured: Pools) -> Iterator[Freed]:
     """Free one kind after the other. `measured` is what was said after a measurement."""
-    lab, operator = mix.lab, Operator(mix, calamari)
+    lab, operator, at_first = mix.lab, Operator(mix, calamari), mix.lab.df()
     for kind in ORDER:
         pools = _look_again(operator, kind, measured)
         rows, before, results = _rows(pools, kind), lab.df(), []
+        for pool, row in _rows(measured, kind).items():
+            if pool not in rows and mix.truth(pool, at_first[pool]["stored"])[kind] >= MIB:
+                yield Freed(pool, kind, "no row", row["bytes"], fault=f"{kind} of {pool} is gone")
         for pool, row in rows.items():
             held = sum(it["bytes"] or 0 for it in row["largest"] if _is_held(it))
             results.append(freed := Freed(pool, kind, row["accuracy"], row["bytes"] - held))
@@ -58,7 +61,8 @@ def free_all(mix: Mix, calamari: Calamari, measured: Pools) -> Iterator[Freed]:
                 freed.way = operator.free(pool, row)
             except Refused as refusal:
                 freed.way, freed.fault = "a refused call", f"{kind} of {pool}: {refusal}"
-        operator.finish(kind)
+        if results:
+            operator.finish(kind)
         after = _after_the_fall(mix, before, results)
         for it in results:
             it.fell = before[it.pool]["stored"] - after[it.pool]["stored"]

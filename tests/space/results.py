@@ -15,6 +15,8 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
+from calamari_demo.api_client import ApiClient
+from calamari_demo.server import ADMIN
 from tests.fixtures.connected import Bare, connected
 from tests.fixtures.stack import Calamari
 
@@ -29,10 +31,10 @@ ACCURACIES = ("exact", "at_most", "at_least", "estimate", "no row")
 Record = dict[str, Any]
 
 
-def run_seed(seed: int, lab: Lab, bare: Bare) -> Record:
-    """Return the seed's record, and append it to the file that the environment names."""
-    mix, begun = Mix(lab, seed), time.monotonic()
-    record: Record = {"seed": seed, "done": mix.done, "looks": {}, "freed": [], "error": None}
+def run_seed(record: Record, lab: Lab, bare: Bare) -> None:
+    """Fill in the record of a `seed`, also after an error, and append it to the results' file."""
+    mix, begun = Mix(lab, record["seed"]), time.monotonic()
+    record |= {"done": mix.done, "looks": {}, "freed": [], "error": None}
     looks = record["looks"]
 
     def look_at(when: str, calamari: Calamari) -> Pools:
@@ -45,6 +47,8 @@ def run_seed(seed: int, lab: Lab, bare: Bare) -> Record:
         with connected(bare, lab.ceph, "read_only") as calamari:
             look_at("read-only key", calamari)
         with connected(bare, lab.ceph, "storage") as calamari:
+            calamari.admin = ApiClient(calamari.url, timeout=90)  # a change may take 70 s
+            calamari.admin.login(ADMIN, calamari.server.password())
             looks["first look"] = asdict(judge(mix, look(calamari, lab)))
             look_at("not measured", calamari)
             failures = measure(calamari, lab)
@@ -60,7 +64,6 @@ def run_seed(seed: int, lab: Lab, bare: Bare) -> Record:
             with Path(name).open("ab", buffering=0) as file:
                 file.write(f"{json.dumps(record)}\n".encode())
         mix.clear()
-    return record
 
 
 def faults(record: Record) -> list[str]:

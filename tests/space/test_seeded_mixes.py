@@ -15,7 +15,7 @@ from tests.fixtures.seeds import SEED
 from .lab import space_cluster
 from .results import faults, run_seed, story, summary
 
-pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(1800)]
 SEEDS = range(SEED, SEED + int(os.environ.get("CALAMARI_SPACE_CASES", 2)))
 
 
@@ -35,6 +35,9 @@ def records():
 
 @pytest.mark.parametrize("seed", SEEDS)
 def test_the_rows_say_what_was_planted_and_what_freeing_gives_back(lab, bare, records, seed):
-    records.append(record := run_seed(seed, lab, bare))
-    print(story(record))
+    records.append(record := {"seed": seed})
+    try:
+        run_seed(record, lab, bare)
+    finally:
+        print(story(record))
     assert not faults(record)
