@@ -73,7 +73,8 @@ def _take_over(
     sign: Problem, others: Sequence[Problem], codes: frozenset[str], related: Objects
 ) -> list[Problem]:
     """Add the signs of these checks about related objects to `sign`, and return the rest."""
-    rest, taken = [], []
+    rest: list[Problem] = []
+    taken: list[Problem] = []
     for other in others:
         is_related = not other.objects or other.objects.overlaps(related)
         (taken if is_related and other.checks <= codes else rest).append(other)
