@@ -13,6 +13,7 @@ from playwright.sync_api import expect
 from calamari_demo.storage import Gateway
 from tests.fixtures.changes import carried_out
 from tests.fixtures.release import ceph_release
+from tests.fixtures.s3 import foreign_user
 from tests.fixtures.stack import Calamari
 from tests.fixtures.storage import s3_client
 from tests.fixtures.ui.browser import PATIENCE
@@ -111,6 +112,30 @@ def test_a_new_user_uploads_to_a_new_bucket_and_both_are_deleted(ui: Ui) -> None
     ui.menu("anna", "Delete")
     type_and_delete(ui, "anna")
     expect(ui.row("anna")).to_be_hidden(timeout=PATIENCE)
+
+
+@pytest.mark.usefixtures("stored")
+def test_a_bucket_names_its_uploads_and_old_versions_and_aborts_the_uploads(
+    ui: Ui, radosgw: Gateway
+) -> None:
+    client = foreign_user(radosgw, "uploader")
+    client.create_bucket(Bucket="drafts")
+    client.put_bucket_versioning(Bucket="drafts", VersioningConfiguration={"Status": "Enabled"})
+    for size in (3072, 1024):
+        client.put_object(Bucket="drafts", Key="a", Body=bytes(size))
+    upload = client.create_multipart_upload(Bucket="drafts", Key="b")["UploadId"]
+    client.upload_part(Bucket="drafts", Key="b", UploadId=upload, PartNumber=1, Body=bytes(5120))
+
+    ui.open("buckets/drafts")
+    expect(ui.card("Summary")).to_contain_text("5 KiB in 1 upload", timeout=PATIENCE)
+    expect(ui.card("Summary")).to_contain_text("Old versions3 KiB")
+    ui.button("Abort uploads").click()
+    expect(ui.field("Hours since the last part")).to_have_value("24")
+    ui.field("Hours since the last part").fill("0")
+    ui.confirm("Abort")
+    ui.done("Abort unfinished uploads of drafts")
+    assert "Uploads" not in client.list_multipart_uploads(Bucket="drafts")
+    expect(ui.button("Abort uploads")).to_have_count(0, timeout=PATIENCE)
 
 
 @pytest.mark.usefixtures("stored")

@@ -77,7 +77,7 @@ def with_uploads(row: BucketRow, size: int | None, amounts: Amounts | None) -> L
         {"older_than": IDLE_SECONDS},
     )
     if size is None or amounts is None:
-        return named(row, size, amounts and amounts.error, fix)
+        return named(row, size, amounts.error if amounts else None, fix)
     is_recent = time.time() - amounts.when < IDLE_SECONDS
     young = amounts.uploads.total() - amounts.idle_bytes
     if not young or not is_recent:
@@ -92,7 +92,7 @@ def with_uploads(row: BucketRow, size: int | None, amounts: Amounts | None) -> L
 
 def with_versions(row: BucketRow, size: int | None, amounts: Amounts | None) -> LargeObject:
     if size is None:
-        return named(row, size, amounts and amounts.error)
+        return named(row, size, amounts.error if amounts else None)
     rules = list((row.lifecycle or {}).get("Rules", ()))
     if days := min(filter(None, map(_days_of_all_versions, rules)), default=None):
         wait = "1 day" if days == 1 else f"{days} days"

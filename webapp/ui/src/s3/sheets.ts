@@ -177,6 +177,22 @@ export function editDocument(context: Context, bucket: BucketRow, kind: Document
   });
 }
 
+function abortUploads({ t, fsid }: Context, name: string, returnTo: Focus): void {
+  openForm<{ hours: number }>({
+    title: t("abort.title", { name }),
+    text: t("abort.text"),
+    button: t("abort.button"),
+    danger: true,
+    fields: [
+      { name: "hours", label: t("abort.hours"), help: t("abort.hoursHelp"), kind: "integer", min: 0, required: true },
+    ],
+    initial: { hours: "24" },
+    action: ({ hours }) => command(fsid, "bucket", name, "abort_uploads", { older_than: hours * 3600 }),
+    headline: () => t("abort.title", { name }),
+    returnTo,
+  });
+}
+
 function deletionOf(fsid: string, id: string): Deletable {
   return {
     read: async () =>
@@ -207,6 +223,14 @@ export function bucketActions(context: Context, bucket: BucketRow, leave?: () =>
       icon: "lock",
       when: changeable && !!bucket.object_lock,
       run: (from) => editRetention(context, bucket, from),
+    },
+    {
+      key: "abort",
+      label: t("abort.menu"),
+      icon: "trash",
+      needs: "delete",
+      when: !!bucket.uploads,
+      run: (from) => abortUploads(context, bucket.id, from),
     },
     removeAction(t("remove.button"), (from) => void removeBucket(context, bucket.id, from, leave), { needs: "delete" }),
   ]);

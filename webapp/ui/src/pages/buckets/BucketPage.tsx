@@ -1,6 +1,7 @@
 import { Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useObjectId } from "@/app/links";
+import { Ago } from "@/components/Ago";
 import { CardButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { CodeBlock } from "@/components/CodeBlock";
@@ -31,6 +32,7 @@ export default function BucketPage() {
                   bucketColumns(context).filter(({ key }) => key !== "rules"),
                   bucket,
                 ),
+                ...amountFacts(context, bucket),
                 ...accessFacts(context, bucket),
               ]}
             />
@@ -43,6 +45,22 @@ export default function BucketPage() {
       )}
     </S3Object>
   );
+}
+
+/** The parts of the used space that an S3 client does not list as objects. */
+function amountFacts({ t, format }: Context, bucket: BucketRow) {
+  const { uploads: count, upload_bytes: inUploads, old_version_bytes: inVersions, listed_at: listed } = bucket;
+  if (!bucket.used_bytes && !count) return [];
+  const uploads = (count: number) =>
+    inUploads == null
+      ? t("amounts.unsized", { count })
+      : t("amounts.inUploads", { count, size: format.bytes(inUploads) });
+  const versions = inVersions == null ? t("amounts.unknown") : format.bytes(inVersions);
+  return [
+    { label: t("amounts.uploads"), value: count ? uploads(count) : null },
+    { label: t("amounts.versions"), value: inVersions === 0 && !bucket.versioning ? null : versions },
+    { label: t("amounts.listed"), value: listed && <Ago time={listed} never="" /> },
+  ];
 }
 
 function accessFacts({ t }: Context, { acl, public_access_block: block }: BucketRow) {
