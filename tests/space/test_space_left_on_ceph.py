@@ -68,6 +68,7 @@ def left_when(calamari: Calamari, is_there) -> dict[str, Any]:
     def found() -> dict[str, Any] | None:
         calamari.admin.get("fleet")  # as the overview does
         left = get(calamari, "df").get("space_left")
+        print(left)
         return left if left and is_there(left) else None
 
     return calamari.wait_for(found, WAIT, 2)
@@ -236,7 +237,9 @@ def test_one_osd_makes_it_nearfull_and_full_while_the_mean_is_below(
 
 
 def test_a_dead_osd_is_not_the_fullest_and_its_data_takes_room_before_it_has_moved(calamari):
-    before = left_when(calamari, lambda it: not it["reached"] and not it["estimated_from"])
+    if pool_of(calamari)["stats"]["stored"] < 400 * MIB:  # it runs alone
+        write(calamari, "big", 100, 4 * MIB)
+    before = left_when(calamari, lambda it: not it["reached"] and it["fullest_osd"])
     dead = before["fullest_osd"]["id"]
     calamari.ceph("osd", "set", "norecover")
     calamari.ceph("osd", "set", "nobackfill")
@@ -244,8 +247,12 @@ def test_a_dead_osd_is_not_the_fullest_and_its_data_takes_room_before_it_has_mov
     calamari.ceph("osd", "out", str(dead))
     # Each of the three others will hold a replica of everything
     expected = pytest.approx(0.95 * 5 * 1024 * MIB - 400 * MIB, rel=0.03)
-    after = left_when(calamari, lambda it: it["usable_bytes"] == expected and not it["stale"])
-    print(after, pool_of(calamari))
+
+    def is_analysed(left: dict[str, Any]) -> bool:
+        print(get(calamari, "capacity"))  # on a busy machine, the fleet asks for one only rarely
+        return not left["stale"] and left["usable_bytes"] == expected
+
+    after = left_when(calamari, is_analysed)
     assert after["fullest_osd"]["id"] != dead
 
 

@@ -87,13 +87,15 @@ def _shares(layout: Layout) -> dict[int, tuple[float, int | None]]:
     # The one PG of `.mgr` would otherwise limit a new cluster to the size of one OSD
     if layout.sample_weight < 1 or not layout.stored:
         return {}
-    now, after = layout.data_of(layout.home).tolist(), layout.data_of(layout.up).tolist()
-    overhead = layout.overhead.tolist()
+    # An OSD that recovers a PG serves it before it has the data, which is still to come
+    pools = (layout.dumps.pgs.pg_map or layout.dumps.pgs).pool_stats
+    has_allocations = any(pool.store_stats.allocated for pool in pools)
+    factor = layout.reported_bytes.sum() / layout.bytes.sum() if has_allocations else 1
+    now, after = layout.data_of(layout.home), layout.data_of(layout.up) * factor
+    used = (layout.overhead + after).round().astype(int).tolist()
+    changes = (abs(after - now) > 1).tolist()
     return {
-        osd: (
-            data / layout.written,
-            round(overhead[osd] + data) if abs(data - now[osd]) > 1 else None,
-        )
-        for osd, data in enumerate(after)
+        osd: (data / layout.written, used[osd] if changes[osd] else None)
+        for osd, data in enumerate(after.tolist())
         if data > 0
     }

@@ -159,6 +159,12 @@ class Layout:
         """Of one replica or shard of each PG."""
         if self.origin is not None:
             return self.origin.bytes
+        data = self.reported_bytes @ (self.sizes[self.home] > 0).sum(axis=1)
+        return self.reported_bytes * (self.used.sum() / data if data > self.used.sum() > 0 else 1)
+
+    @cached_property
+    def reported_bytes(self) -> Array:
+        """The same, even if the OSDs hold less in all, as while replicas are being recovered."""
         shards, held = self._shards()
         # Compression and the allocation unit change what a PG takes on a disk
         shards *= self.by_row(
@@ -167,9 +173,7 @@ class Layout:
             else 1
             for index, pool in enumerate(self.pools)
         )
-        sizes: Array = shards + self._omap
-        data = sizes @ (self.sizes[self.home] > 0).sum(axis=1)
-        return sizes * (self.used.sum() / data if data > self.used.sum() > 0 else 1)
+        return np.asarray(shards + self._omap)
 
     @cached_property
     def overhead(self) -> Array:
