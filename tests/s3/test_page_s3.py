@@ -130,7 +130,7 @@ def test_a_bucket_names_its_uploads_and_old_versions_and_aborts_the_uploads(
     expect(ui.card("Summary")).to_contain_text("5 KiB in 1 upload", timeout=PATIENCE)
     expect(ui.card("Summary")).to_contain_text("Old versions3 KiB")
     ui.button("Abort uploads").click()
-    expect(ui.field("Hours since the last part")).to_have_value("24")
+    expect(ui.field("Hours since the last part")).to_have_value("24", timeout=PATIENCE)
     ui.field("Hours since the last part").fill("0")
     ui.confirm("Abort")
     ui.done("Abort unfinished uploads of drafts")

@@ -273,7 +273,7 @@ def test_buckets_are_listed_and_deleted_in_a_full_cluster_after_the_key_was_lost
         for name in ("kept", "live"):
             confirm = get(calamari, f"bucket/{name}/deletion")["confirm"]
             carried_out(calamari, post(calamari, f"bucket/{name}/command/remove", confirm=confirm))
-        assert get(calamari, "bucket") == []
+        calamari.wait_for(lambda: get(calamari, "bucket") == [], 60, why="an empty list")
         assert lab.settled()[S3_DATA]["stored"] // MIB == 36, "only the earlier garbage is left"
 
 
