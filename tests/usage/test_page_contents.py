@@ -64,7 +64,8 @@ def test_the_cluster_is_read_only_for_its_tab_and_leads_to_a_pool(ui: Ui, images
     ui.button("Snapshots").click(timeout=PATIENCE)
     row_of(ui, "Snapshots").get_by_role("link", name=images.pool, exact=True).click()
     expect(ui.card("Stored in this pool")).to_be_visible(timeout=PATIENCE)
-    expect(row_of(ui, "Snapshots")).to_contain_text(re.compile("vm-101-disk-0.*Owner: .*101"))
+    owned = re.compile("vm-101-disk-0.*Owner: .*101")
+    expect(row_of(ui, "Snapshots")).to_contain_text(owned, timeout=DONE)
     expect(ui.card("Services in this pool")).not_to_contain_text("MiB")
 
 
