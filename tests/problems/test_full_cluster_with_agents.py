@@ -24,6 +24,9 @@ def test_images_and_subvolumes_are_deleted_and_the_ratio_is_raised_and_restored(
     doomed = images.create("doomed")
     images.write("doomed", b"x" * 4 * MIB)
     images.rbd("snap", "create", f"{doomed}@s")
+    images.rbd("pool", "init", images.pool)
+    images.rbd("namespace", "create", f"{images.pool}/new")
+    images.rbd("create", f"{images.pool}/new/first", "--size=4M")
     images.create("kept", size="32M")
     images.write("kept", b"x" * 32 * MIB)
     with Subvolumes.of(calamari, cephfs) as subvolumes:
@@ -40,6 +43,11 @@ def test_images_and_subvolumes_are_deleted_and_the_ratio_is_raised_and_restored(
             images.done(images.delete("rbd_snapshot", f"{doomed}@s"))
             command_line("rbd", "remove", doomed, "--skip-trash")
             assert "doomed" not in str(images.rbd("ls", images.pool))
+            first = f"{images.pool}/new/first"
+            assert "full-ratio raise" in command_line(
+                "rbd", "remove", first, "--skip-trash", status=1
+            )
+            images.rbd("info", first)
             snapshot = subvolumes.url(subvolumes.id, "before", resource="subvolume_snapshot")
             subvolumes.done(calamari.admin.delete(snapshot))
             assert subvolumes.ceph("snapshot ls") == []

@@ -21,6 +21,13 @@ from . import caps
 
 QUERY_LIMIT = 15.0
 READ_LIMIT = 60.0
+WITHOUT_TRASH = (
+    "The image is unchanged. Ceph deletes images through the trash, and cannot create that while "
+    "the pool is full. Raise the pool's quota, or else the full ratio with `calamari full-ratio raise`"
+)
+_NO_ROOM_FOR_TRASH = re.compile(
+    rf"failed to add image to trash: \(({errno.ENOSPC}|{errno.EDQUOT})\)"
+)
 _PROGRESS = re.compile(rb"(\d+)% complete")
 _LOG_PREFIX = re.compile(r"^\d{4}-\S+ \S+ +-?\d+ (librbd\S*: )?(0x\w+ \w+: )?")
 
@@ -124,6 +131,8 @@ def failure(client: MonClient, status: int, errors: str) -> CommandError:
     """Both programs exit with an errno, or with 1 and its text."""
     if status < 0 or status > 128:  # a signal, on the host or in a container
         return CommandError(errno.EINTR, "The program was killed")
+    if _NO_ROOM_FOR_TRASH.search(errors):  # its status is then that of a later step
+        return CommandError(errno.ENOSPC, WITHOUT_TRASH)
     named = re.findall(r": \((\d+)\) [A-Z]", errors)
     code = int(named[-1]) if status == 1 and named else status
     if code == errno.EPERM and os.strerror(code) not in errors:  # the status 1, for any reason
