@@ -179,14 +179,21 @@ class _Rows:
         sizes = [(usage.image, self._bytes_in_trash(usage)) for usage in self._trash]
         guess = sum(size or 0 for _, size in sizes)
         spare += max(most - guess, 0)  # written zeros were taken for holes
+        if with_snapshots and self._is_all_in_trash():
+            guess += round(self._unnamed_clones() * self._clone_size(with_snapshots))
         high += self._most_held_by(with_snapshots)
-        if self._subject.figures.clones and any(map(self._is_unmeasured, with_snapshots)):
+        is_mixed = self._subject.figures.clones and not self._is_all_in_trash()
+        if is_mixed and any(map(self._is_unmeasured, with_snapshots)):
             notes.append("Until a measurement, what their snapshots hold counts as `snapshots`.")
         row = self._row("trash", guess, FREE_TRASH, notes)
         errors = tasks.failing(self._subject.view)
         row.largest = [self._in_trash(image, size, errors) for image, size in _top(sizes)]
         firm = sum(size or 0 for image, size in sizes if self._is_sampled(image))
         return Claim(row, 0, high, spare, firm)
+
+    def _is_all_in_trash(self) -> bool:
+        """Return whether only images in the trash have snapshots."""
+        return all(usage.image.trash for usage in self._with_snapshots)
 
     def _bytes_in_trash(self, usage: _Usage) -> int | None:
         if usage.guess is None:
@@ -202,9 +209,9 @@ class _Rows:
     def _of_snapshots(self) -> Claim:
         figures = self._subject.figures
         live = [usage for usage in self._with_snapshots if not usage.image.trash]
-        unnamed = self._unnamed_clones()
         guess = sum(self._held_bytes(usage) or 0 for usage in live)
-        guess += round(unnamed * self._clone_size(self._with_snapshots))
+        if live:
+            guess += round(self._unnamed_clones() * self._clone_size(self._with_snapshots))
         high = max(self._most_held_by(live), guess)
         note = f"Ceph keeps {counted(figures.clones, 'object')} only for snapshots."
         if any(map(self._is_unmeasured, live)):

@@ -98,7 +98,7 @@ def _claims(subject: Subject) -> list[Claim]:
     services: dict[str, Callable[[Subject], list[Claim]]] = {
         "rbd": images.claims,
         "cephfs": files.claims,
-        "rgw": lambda subject: [Claim.of(row) for row in s3.rows(subject)],
+        "rgw": _of_gateway,
     }
     calls = {name: gevent.spawn(_or_why_not, read, subject) for name, read in services.items()}
     last = subject.view.state(_LastClaims)
@@ -116,6 +116,17 @@ def _claims(subject: Subject) -> list[Claim]:
             # In a pool of several services, each would claim all clones
             by_kind.setdefault(claim.row.kind, claim)
     return list(by_kind.values())
+
+
+def _of_gateway(subject: Subject) -> list[Claim]:
+    """Buckets count the bytes of their objects, but an erasure-coded pool stores whole stripes."""
+    stripe = raw.stripe_width(subject.view.osd_map, subject.pool)
+    padding = subject.figures.objects * (stripe - 1)
+    claims = [Claim.of(row) for row in s3.rows(subject)]
+    return [
+        Claim(each.row, each.low, each.high + padding, padding) if each.row.kind == "s3" else each
+        for each in claims
+    ]
 
 
 def _or_why_not(read: Callable[[Subject], list[Claim]], subject: Subject) -> list[Claim] | str:
