@@ -35,12 +35,12 @@ ALIKE = 1.25
 
 def run() -> Report:
     report = Report("connections", f"{SMALL + 1} connections to real monitors, without agents")
-    with scratch() as (directory, port), _without_agents(directory / "own", port) as server:
+    with scratch() as (directory, port), without_agents(directory / "own", port) as server:
         small = _small_clusters(directory)
-        _connect(server, small[0])
+        connect(server, small[0])
         cpu_of_one, memory_of_one = _at_rest(directory / "own")
         for cluster in small[1:]:
-            _connect(server, cluster)
+            connect(server, cluster)
         cpu, memory = _at_rest(directory / "own")
         each_cpu = (cpu - cpu_of_one) / (SMALL - 1)
         each_memory = (memory - memory_of_one) / (SMALL - 1)
@@ -57,7 +57,7 @@ def run() -> Report:
 
 
 @contextmanager
-def _without_agents(directory: Path, port: int) -> Iterator[CalamariServer]:
+def without_agents(directory: Path, port: int) -> Iterator[CalamariServer]:
     salt = SaltCluster(directory / "salt", [], port + SALT_OFFSET)
     salt.configure_master()
     salt.start_master()
@@ -88,8 +88,8 @@ def _small_clusters(directory: Path) -> list[CephCluster]:
         return list(pool.map(create, range(SMALL), bands))
 
 
-def _connect(server: CalamariServer, cluster: CephCluster) -> None:
-    caps = [word for pair in MANAGE.items() for word in pair]
+def connect(server: CalamariServer, cluster: CephCluster, profile: dict[str, str] = MANAGE) -> None:
+    caps = [word for pair in profile.items() for word in pair]
     (made,) = cluster.command("auth get-or-create", entity="client.bench", caps=caps)
     body = {"mon_host": cluster.spec.mon_address(0), "user": "client.bench", "key": made["key"]}
     reply = server.admin().post("connection", body)
@@ -122,7 +122,7 @@ def _big_one(report: Report, server: CalamariServer, small: CephCluster, directo
     port = ports.claim_band(PORTS).start
     big = create_big_cluster(directory / "big", port, say=print)
     began = time.monotonic()
-    _connect(server, big)
+    connect(server, big)
     report.rows["10,000 OSDs: from the POST to the OSD list, s"] = round(
         time.monotonic() - began, 1
     )
