@@ -200,6 +200,11 @@ def remove(target: Target, arguments: RbdImageRemove, *further: Risk) -> Plan:
 
 def _require_deletable(target: Target) -> None:
     """`rbd rm` would refuse only after the request has begun. Raises Conflict."""
+    if target.image.namespace and target.pool.flags & FULL:  # `rbd rm` waits for room there
+        raise Conflict(
+            f"Ceph cannot delete {target.spec} from its namespace while the pool is full. Raise the "
+            "pool's quota, or else the full ratio with `calamari full-ratio raise`"
+        )
     require_no_clones(target, None)
     if any(each.kind == "user" for each in target.image.snapshots):
         raise Conflict(f"{target.spec} has snapshots. Delete them first")
