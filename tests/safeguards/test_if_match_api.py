@@ -15,6 +15,7 @@ from axes.models import AccessAttempt
 from django.contrib.auth.models import User
 from django.test import Client
 
+from calamari_api.breakdown import Measurement
 from calamari_api.resources.movement import MovementCreate
 from calamari_api.resources.rolling_reboot import RollingRebootCreate
 from calamari_rest import remote
@@ -29,6 +30,7 @@ from cthulhu.rados.holds.hold import PERSON, Holder
 from cthulhu.rados.holds.keeper import new_hold
 from cthulhu.rados.holds.settings import FullRatio
 from cthulhu.rpc.client import RpcError, Sender
+from cthulhu.storage.breakdown.measuring import Measurements
 from tests.fixtures.service.fake_hosts import wait_for
 from tests.fixtures.web.two_clusters import MARK, OURS, THEIR_HOST, TwoClusters, call, get
 from tests.fixtures.writes import STALE, not_refused, tags_of, with_current_tag, writes
@@ -101,6 +103,9 @@ def test_every_write_refuses_a_stale_tag_and_takes_the_current_one(two: TwoClust
     ]
     ids["host_reservation"], ids["rolling_reboot"] = str(uuid4()), str(uuid4())
     ids["work_pause"] = OURS
+    ids["measurement"] = 2
+    ended = Measurement(id=2, state="complete", started_at=now().isoformat(), seconds=1)
+    two.manager.cluster(OURS).view.state(Measurements)._by_pool[2] = ended
     ids["raised_ratio"] = "full"
     raised = new_hold(OURS, FullRatio("0.95"))
     raised.before, raised.holders = "0.94", [Holder(PERSON, "a", "", False)]

@@ -44,6 +44,8 @@ class Image:
             if self.namespace and not rbd.RBD().namespace_exists(io, self.namespace):
                 rbd.RBD().namespace_create(io, self.namespace)
             if parent:
+                # It would inherit a stripe unit that can be larger than its own objects
+                options |= {"stripe_unit": 1 << self.order, "stripe_count": 1}
                 with parent._io() as source:
                     rbd.RBD().clone(source, parent.name, snap, io, self.name, **options)
             else:

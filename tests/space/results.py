@@ -31,7 +31,7 @@ ACCURACIES = ("exact", "at_most", "at_least", "estimate", "no row")
 Record = dict[str, Any]
 
 
-def run_seed(record: Record, lab: Lab, bare: Bare) -> None:
+def run_seed(record: Record, lab: Lab, bare: Bare, frees: bool = True) -> None:
     """Fill in the record of a `seed`, also after an error, and append it to the results' file."""
     mix, begun = Mix(lab, record["seed"]), time.monotonic()
     record |= {"done": mix.done, "looks": {}, "freed": [], "error": None}
@@ -39,7 +39,7 @@ def run_seed(record: Record, lab: Lab, bare: Bare) -> None:
 
     def look_at(when: str, calamari: Calamari) -> Pools:
         whole = steady_look(calamari, lab)
-        looks[when] = asdict(judge(mix, whole, contents(calamari, lab)))
+        looks[when] = asdict(judge(mix, whole, contents(calamari, lab) if frees else None))
         return by_pool(whole)
 
     try:
@@ -54,7 +54,8 @@ def run_seed(record: Record, lab: Lab, bare: Bare) -> None:
             failures = measure(calamari, lab)
             pools = look_at("measured", calamari)
             looks["measured"]["faults"] += failures
-            record["freed"].extend(map(asdict, free_all(mix, calamari, pools)))
+            if frees:
+                record["freed"].extend(map(asdict, free_all(mix, calamari, pools)))
     except BaseException as error:  # pytest's failures are no Exception
         record["error"] = repr(error)
         raise

@@ -17,6 +17,8 @@ from .results import faults, run_seed, story, summary
 
 pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(1800)]
 SEEDS = range(SEED, SEED + int(os.environ.get("CALAMARI_SPACE_CASES", 2)))
+FREED = int(os.environ.get("CALAMARI_SPACE_FREED", 1))
+"""So many of the seeds are also freed row by row, which takes twice as long as all the rest."""
 
 
 @pytest.fixture(scope="module")
@@ -37,7 +39,7 @@ def records():
 def test_the_rows_say_what_was_planted_and_what_freeing_gives_back(lab, bare, records, seed):
     records.append(record := {"seed": seed})
     try:
-        run_seed(record, lab, bare)
+        run_seed(record, lab, bare, frees=seed in SEEDS[:FREED])
     finally:
         print(story(record))
     assert not faults(record)

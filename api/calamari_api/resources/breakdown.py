@@ -22,6 +22,8 @@ class ClusterBreakdown(msgspec.Struct, kw_only=True):
     """The sums of the pools' rows. They add up to `stored_bytes`"""
     pools: list[PoolBreakdown]
     """The largest first"""
+    is_reading: bool = False
+    """These figures are old, and newer ones are being read. Call again in a few seconds"""
 
 
 RESOURCE = Resource(

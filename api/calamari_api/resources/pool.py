@@ -154,6 +154,8 @@ class PoolContents(msgspec.Struct):
     """The last one since the server was started"""
     message: str | None = None
     """Why the breakdown is missing or old"""
+    is_reading: bool = False
+    """These figures are old, and newer ones are being read. Call again in a few seconds"""
 
 
 class PrintableInput(Input):

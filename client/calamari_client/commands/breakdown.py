@@ -18,6 +18,8 @@ from .output import Row, age, cell, fields, print_rows, printable, tell
 
 PAUSE = 1.0
 """Seconds between two looks at a measurement."""
+PATIENCE = 60.0
+"""Seconds to wait for current figures."""
 WIDEST = 100
 """Columns of a sentence."""
 KINDS_OF_A_POOL = 3
@@ -31,7 +33,11 @@ ENDINGS = {
 
 
 def print_cluster(_options: argparse.Namespace, calls: Calls) -> Any:
-    reply = calls.send("breakdown", "list")
+    deadline = time.monotonic() + PATIENCE
+    while (reply := calls.send("breakdown", "list")).data.get("is_reading"):
+        if time.monotonic() > deadline:
+            break
+        time.sleep(PAUSE)
     calls.warn_if_stale(reply)
     found = reply.data
     _print_raw("Raw space", found["raw"])
@@ -85,9 +91,19 @@ def measure(options: argparse.Namespace, calls: Calls) -> Any:
         raise CommandError(ending)
     calls.say(f"{ending.rstrip('.')}.")
     print()
-    contents = calls.read("pool", pool, "contents")
+    contents = current_contents(calls, pool)
     print_pool(calls, contents)
     return contents
+
+
+def current_contents(calls: Calls, pool: str) -> Any:
+    """Return the contents of a pool. The server first answers with what it knows, if that is old."""
+    deadline = time.monotonic() + PATIENCE
+    while True:
+        found = calls.read("pool", pool, "contents")
+        if not found.get("is_reading") or time.monotonic() > deadline:
+            return found
+        time.sleep(PAUSE)
 
 
 def _print_raw(title: str, rows: Sequence[Row]) -> None:
@@ -102,7 +118,7 @@ def _print_stored(calls: Calls, rows: Sequence[Row], with_objects: bool = False)
     print(f"\nStored, before replication: {_size(_total(rows))}")
     columns = fields(
         "kind",
-        size="bytes",
+        size=lambda row: "unknown" if _is_unknown(row) else _size(row["bytes"]),
         share=_share(_total(rows)),
         accuracy=_accuracy,
         age=lambda row: age(row["measured_at"].replace("Z", "+00:00")),
@@ -157,11 +173,17 @@ def _largest_kinds(pool: Row) -> str:
 
 def _amount(row: Row) -> str:
     words = {"at_most": "at most ", "at_least": "at least ", "estimate": "about "}
+    if _is_unknown(row):
+        return "the size is unknown"
     return words.get(row["accuracy"], "") + _size(row["bytes"])
 
 
-def _accuracy(row: Row) -> str:
-    return str(row["accuracy"]).replace("_", " ")
+def _is_unknown(row: Row) -> bool:
+    return bool(row["accuracy"] == "at_least" and not row["bytes"])
+
+
+def _accuracy(row: Row) -> str | None:
+    return None if _is_unknown(row) else str(row["accuracy"]).replace("_", " ")
 
 
 def _share(total: int, field: str = "bytes") -> Callable[[Row], object]:

@@ -27,7 +27,7 @@ TASKS = (
     ),
     Task(
         "Plan capacity and move data",
-        "df usage capacity failure-domain movement",
+        "df usage measurement full-ratio capacity failure-domain movement",
         ("capacity -o yaml",),
     ),
     Task(

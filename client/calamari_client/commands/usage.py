@@ -70,8 +70,10 @@ def _quotas(options: argparse.Namespace, calls: Calls) -> Any:
 
 
 def _pool(options: argparse.Namespace, calls: Calls) -> Any:
-    found = calls.read("pool", calls.id_of("pool", options.id), "contents")
+    found = breakdown.current_contents(calls, calls.id_of("pool", options.id))
     breakdown.print_pool(calls, found)
+    if found.get("breakdown") and found["parts"]:
+        print("What uses the pool:")
     print_rows(found["parts"], PARTS)
     return found
 

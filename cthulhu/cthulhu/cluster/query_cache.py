@@ -69,6 +69,11 @@ class QueryCache(Generic[K, V]):
         entry = self._entries.get(key)
         return None if entry is None else entry.value
 
+    def unchanged(self, key: K) -> Cached[V] | None:
+        """The last answer, however old, unless its version has changed or a fetch has failed."""
+        entry = self._entries.get(key)
+        return entry if entry and not entry.stale and entry.version == self.version() else None
+
     def get(
         self, key: K, fetch: Callable[[], V], max_age: float, refresh_every: float | None = None
     ) -> Cached[V]:

@@ -12,17 +12,17 @@ from calamari_api.breakdown import KINDS, LARGEST, BreakdownRow, LargeObject, Po
 from calamari_api.resources.breakdown import ClusterBreakdown
 
 from ...cluster.query_cache import Cached
+from ...cluster.sync_objects import SyncType
 from ...cluster.view import ClusterView
-from ...errors import CalamariError
+from ...errors import CalamariError, listed
 from ...wire import HIDDEN_SCOPES
+from ..confirmation import rounded_size
+from . import known, raw, statistics
 from . import pool as pools
-from . import raw, statistics
 from .claims import EXACT_WITHIN, SLACK
 from .measuring import Measurements
 from .subject import Subject
 
-REFRESH_EVERY = 15.0
-MAX_AGE = 20.0
 SCOPE_OF_OBJECT = {
     "rbd_image": "rbd",
     "rbd_trash": "rbd",
@@ -39,8 +39,8 @@ Query = Mapping[str, Sequence[str]]
 def recent(view: ClusterView, query: Query) -> tuple[ClusterBreakdown, Cached[ClusterBreakdown]]:
     """Return what the caller may see, and the cached whole with its age. Raises a CalamariError."""
     measurements = view.state(Measurements)
-    cache = view.cache("breakdown", lambda: (measurements.ended, view.osd_map.pool_by_id.keys()))
-    cached: Cached[ClusterBreakdown] = cache.get(None, lambda: _read(view), MAX_AGE, REFRESH_EVERY)
+    cache = view.cache("breakdown", lambda: _version(view))
+    cached: Cached[ClusterBreakdown] = known.read(view, cache, None, lambda: _read(view))
     hidden = query.get(HIDDEN_SCOPES, ())
     shown = [
         replace(
@@ -50,7 +50,8 @@ def recent(view: ClusterView, query: Query) -> tuple[ClusterBreakdown, Cached[Cl
         )
         for pool in cached.value.pools
     ]
-    return replace(cached.value, breakdown=_sums(shown), pools=shown), cached
+    is_reading = known.is_old(cached) and not view.why_stale(SyncType.OSD_MAP)
+    return replace(cached.value, breakdown=_sums(shown), pools=shown, is_reading=is_reading), cached
 
 
 def breakdown_of(view: ClusterView, query: Query) -> ClusterBreakdown:
@@ -58,11 +59,16 @@ def breakdown_of(view: ClusterView, query: Query) -> ClusterBreakdown:
     return recent(view, query)[0]
 
 
+def _version(view: ClusterView) -> object:
+    """Return what calls for a new breakdown at once. A key that has got more caps is among that."""
+    return view.state(Measurements).ended, view.osd_map.pool_by_id.keys(), view.connection
+
+
 def _read(view: ClusterView) -> ClusterBreakdown:
     """The sums by kind are left out, because they depend on the caller."""
     figures = statistics.read(view)
-    known = [pool for pool in view.osd_map.pools if pool.id in figures.pools]
-    calls = [gevent.spawn(_of_pool, Subject(view, pool, figures)) for pool in known]
+    counted = [pool for pool in view.osd_map.pools if pool.id in figures.pools]
+    calls = [gevent.spawn(_of_pool, Subject(view, pool, figures)) for pool in counted]
     found = []
     for call in calls:
         result = call.get()
@@ -108,19 +114,31 @@ def _sum(parts: Sequence[tuple[PoolBreakdown, BreakdownRow]]) -> BreakdownRow:
     """The words are those of the pool that has the most of this kind."""
     rows = [row for _, row in parts]
     pool, first = max(parts, key=lambda part: (part[1].bytes, part[1].accuracy != "exact"))
-    is_one_of_several = len(parts) > 1 and first.message
     named = [large for part in parts for large in _named_in(*part)]
     return BreakdownRow(
         kind=first.kind,
         bytes=sum(row.bytes for row in rows),
         accuracy=_accuracy_of_sum(rows),
         measured_at=min(row.measured_at for row in rows),
-        message=f"Pool {pool.name}: {first.message}" if is_one_of_several else first.message,
+        message=_message_of(parts, pool, first.message),
         due_at=max((row.due_at for row in rows if row.due_at), default=None),
         largest=heapq.nlargest(LARGEST, named, key=lambda large: large.bytes or 0),
         step=first.step,
         fix=first.fix if all(row.fix == first.fix for row in rows) else None,
     )
+
+
+def _message_of(
+    parts: Sequence[tuple[PoolBreakdown, BreakdownRow]], first: PoolBreakdown, message: str | None
+) -> str | None:
+    """Return the message of the `first` pool, and which pools hold the kind."""
+    if message is None or len(parts) == 1:
+        return message
+    holding = [(pool.name, row.bytes) for pool, row in parts if row.bytes > SLACK]
+    holding.sort(key=lambda part: -part[1])
+    names = listed([f"{name} ({rounded_size(size)})" for name, size in holding], 3)
+    where = f"It is in {names}. " if len(holding) > 1 else ""
+    return f"{where}Pool {first.name}: {message}"
 
 
 def _named_in(pool: PoolBreakdown, row: BreakdownRow) -> list[LargeObject]:

@@ -15,8 +15,10 @@ from ...cluster.view import ClusterView
 from ...errors import CalamariError
 from ...wire import HIDDEN_SCOPES
 from ..usage.pool_contents import STALE, contents_of
-from . import cluster
+from . import cluster, known
 from .cluster import Query
+
+STILL_READING = "Newer figures are still being read; these are the last known ones"
 
 
 def with_breakdown(view: ClusterView, pool: Pool, query: Query) -> PoolContents:
@@ -24,6 +26,7 @@ def with_breakdown(view: ClusterView, pool: Pool, query: Query) -> PoolContents:
     reading = gevent.spawn(_breakdown_of, view, pool, query)
     contents = _parts_of(view, pool, query)
     found, contents.message = reading.get()
+    contents.is_reading = contents.message == STILL_READING
     if found is not None:
         contents.stored_bytes = found.stored_bytes
         contents.breakdown = found.breakdown
@@ -35,20 +38,28 @@ def with_breakdown(view: ClusterView, pool: Pool, query: Query) -> PoolContents:
 def _parts_of(view: ClusterView, pool: Pool, query: Query) -> PoolContents:
     """They are refreshed at the pace of the breakdown, so that an open page never waits."""
     hidden = {HIDDEN_SCOPES: sorted(query.get(HIDDEN_SCOPES, ()))}
-    cache = view.cache(f"parts of pool {pool.id}", lambda: view.version(SyncType.MDS_MAP))
-    cached: Cached[PoolContents] = cache.get(
+    cache = view.cache(
+        f"parts of pool {pool.id}", lambda: (view.version(SyncType.MDS_MAP), view.connection)
+    )
+    cached: Cached[PoolContents] = known.read(
+        view,
+        cache,
         (pool.name, *pool.application_metadata, *hidden[HIDDEN_SCOPES]),
         lambda: contents_of(view, pool, hidden),
-        cluster.MAX_AGE,
-        cluster.REFRESH_EVERY,
     )
     parts = cached.value.parts
-    if cached.stale:
+    if known.is_old(cached):
         parts = [
-            replace(part, state="incomplete", message=STALE) if part.state == "known" else part
+            replace(part, state="incomplete", message=_why_old(view))
+            if part.state == "known"
+            else part
             for part in parts
         ]
     return PoolContents(parts, cached.value.hidden)
+
+
+def _why_old(view: ClusterView) -> str:
+    return STALE if view.why_stale(SyncType.OSD_MAP) else STILL_READING
 
 
 def _breakdown_of(
@@ -61,5 +72,5 @@ def _breakdown_of(
         return None, str(error)
     for found in whole.pools:
         if found.id == pool.id:
-            return found, STALE if cached.stale else None
+            return found, _why_old(view) if known.is_old(cached) else None
     return None, "Ceph has no figures for this pool yet"

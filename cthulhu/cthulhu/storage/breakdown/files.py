@@ -29,7 +29,7 @@ from .subject import Subject
 
 OBJECT_SIZE = 4 << 20
 """That of the default layout."""
-SIZES_AGE = 5.0
+SIZES_AGE, SEARCH_AGE = 5.0, 120.0
 OWNERS_AGE = 600.0
 DELETED_SUBVOLUMES = "/volumes/_deleting"
 FREE_LIVE = "Delete the files or subvolumes that nobody needs. A snapshot keeps what it has seen."
@@ -47,10 +47,13 @@ class _Directory(msgspec.Struct):
     """That of its own layout."""
 
 
-class _Sizes(msgspec.Struct):
+class _Root(msgspec.Struct):
+    used_bytes: int
+
+
+class _Sizes(_Root):
     """The root of a file system, with the largest subvolumes and directories."""
 
-    used_bytes: int
     pool: str | None
     directories: list[_Directory]
     with_snapshots: list[_Directory]
@@ -146,7 +149,21 @@ def _sizes_of(subject: Subject, system: FileSystem) -> Cached[_Sizes]:
         answer = directories.ask(subject.view, "largest", filesystem=system.mdsmap.fs_name)
         return typed(answer, _Sizes)
 
-    return subject.view.cache(f"sizes in {system.id}").get(None, fetch, SIZES_AGE)
+    def fetch_size() -> _Root:
+        ranks.require_serving(system)
+        answer = directories.ask(subject.view, "content", filesystem=system.mdsmap.fs_name)
+        return typed(answer, _Root)
+
+    # The search costs the MDS some requests for each subvolume, and the root's size only a few
+    largest = subject.view.cache(f"largest in {system.id}")
+    pools = subject.statistics.pools
+    has_snapshots = any(pools[it].clones for it in system.mdsmap.data_pools if it in pools)
+    searched: Cached[_Sizes] = largest.get(has_snapshots, fetch, SEARCH_AGE)
+    if time.time() - searched.when < SIZES_AGE + searched.cost:
+        return searched
+    root = subject.view.cache(f"size of {system.id}").get(None, fetch_size, SIZES_AGE)
+    sizes = msgspec.structs.replace(searched.value, used_bytes=root.value.used_bytes)
+    return Cached(sizes, root.when, root.cost, root.version, root.stale)
 
 
 def _subvolumes(

@@ -213,7 +213,9 @@ class _Rows:
         if live:
             guess += round(self._unnamed_clones() * self._clone_size(self._with_snapshots))
         high = max(self._most_held_by(live), guess)
-        note = f"Ceph keeps {counted(figures.clones, 'object')} only for snapshots."
+        in_trash = [usage.image.key for usage in self._trash if usage.image.key in self._held]
+        clones = max(figures.clones - sum(self._held[key].objects for key in in_trash), 0)
+        note = f"Ceph keeps {counted(clones, 'object')} only for snapshots."
         if any(map(self._is_unmeasured, live)):
             note += " A measurement finds the part of each image."
         row = self._row("snapshots", guess, FREE_SNAPSHOTS, [note])
@@ -281,7 +283,9 @@ class _Rows:
         large = self._large("rbd_image", image, size)
         oldest = min(image.snapshots, key=lambda snapshot: snapshot.id)
         name = oldest.original_name or oldest.name
-        large.message = f"It has {counted(len(image.snapshots), 'snapshot')}, from {name} on."
+        large.message = f"It has {len(image.snapshots)} snapshots, and the oldest is {name}."
+        if len(image.snapshots) == 1:
+            large.message = f"Its only snapshot is {name}."
         if clones := self._inventory.clones_of(image):
             large.message += f" Clones need some of them: {listed([it.name for it in clones], 3)}."
         elif len(image.snapshots) == 1 and oldest.kind == "user" and not oldest.protected:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import re
 from collections.abc import Callable, Sequence
 from datetime import timedelta
 from math import inf
@@ -20,6 +21,7 @@ from ...errors import CalamariError
 from ...unclean.words import counted
 from . import files, images, listing, raw, s3
 from .claims import SLACK, Claim, fitted
+from .image_snapshots import DEFAULT_ORDER
 from .subject import Subject
 
 log = logging.getLogger(__name__)
@@ -33,6 +35,9 @@ KIND_OF_APPLICATION = {"rbd": "rbd", "cephfs": "cephfs", "rgw": "s3"}
 NOT_EXACT = "Ceph does not tell the holes of sparse objects, nor the sizes of clones."
 INCLUDED = {"rbd": "the trash and ", "cephfs": "", "rgw": "garbage, uploads, old versions and "}
 """What the live data of a service includes while it cannot be read."""
+_FIX = re.compile(r" \(fix: .*", re.DOTALL)
+CAPS_OF_CONNECTION = ". `calamari connection show` has the command that adds them."
+"""That command is long, and would be in most rows of a cluster with a read-only key."""
 UNSETTLED = "Replicas are missing or moving, and Ceph's own figure is imprecise until that ends."
 
 
@@ -70,17 +75,21 @@ def _rows(subject: Subject) -> list[BreakdownRow]:
     if subject.figures.clones and all(claim.row.kind != "snapshots" for claim in claims):
         claims.append(_snapshots(subject))
     rows = fitted(stored, claims, _rest(subject, claims))
-    if rows[-1].bytes <= SLACK and not rows[-1].largest and rows[-1].accuracy != "exact":
-        rows[
-            -1
-        ].message = "The other rows are not exact, so they may hide objects of other programs."
+    *named, rest = rows
+    if named and rest.bytes <= SLACK and not rest.largest:
+        # So few bytes are the service's own metadata
+        max(named, key=lambda row: row.bytes).bytes += rest.bytes
+        rest.bytes = 0
+        rest.message = "The other rows are not exact, so they may hide objects of other programs."
     for row in rows:
+        if row.message and subject.view.connection:
+            row.message = _FIX.sub(CAPS_OF_CONNECTION, row.message)
         if row.accuracy != "exact" and not row.message:
             row.message = NOT_EXACT
     if subject.figures.is_unsettled:
         for row in rows:
             row.accuracy = "estimate"
-        rows[-1].message = f"{UNSETTLED} {rows[-1].message or ''}".strip()
+        rest.message = f"{UNSETTLED} {rest.message or ''}".strip()
     return sorted(filter(_says_something, rows), key=lambda row: KINDS.index(row.kind))
 
 
@@ -100,18 +109,16 @@ def _claims(subject: Subject) -> list[Claim]:
         "cephfs": files.claims,
         "rgw": _of_gateway,
     }
-    calls = {name: gevent.spawn(_or_why_not, read, subject) for name, read in services.items()}
     last = subject.view.state(_LastClaims)
     seconds = TIMEOUT if (subject.pool.id, "rbd") in last else FIRST_TIMEOUT
+    calls = {name: gevent.spawn(_ask, subject, name, read) for name, read in services.items()}
     gevent.joinall([*calls.values()], seconds)
     by_kind: dict[str, Claim] = {}
     for application, call in calls.items():
-        key = subject.pool.id, application
-        found = call.get() if call.ready() else f"The service has not answered in {seconds:g} s."
-        if isinstance(found, str):
-            found = _as_old(last.setdefault(key, []), found) or _unread(subject, application, found)
-        else:
-            last[key] = found
+        why = call.get() if call.ready() else f"The service has not answered in {seconds:g} s."
+        found = last.setdefault((subject.pool.id, application), [])
+        if why is not None:
+            found = _as_old(found, why) or _unread(subject, application, why)
         for claim in found:
             # In a pool of several services, each would claim all clones
             by_kind.setdefault(claim.row.kind, claim)
@@ -129,12 +136,15 @@ def _of_gateway(subject: Subject) -> list[Claim]:
     ]
 
 
-def _or_why_not(read: Callable[[Subject], list[Claim]], subject: Subject) -> list[Claim] | str:
+def _ask(subject: Subject, application: str, read: Callable[[Subject], list[Claim]]) -> str | None:
+    """Keep the claims of a service, also if they come late. Return why there are none."""
     try:
-        return read(subject)
+        claims = read(subject)
     except CalamariError as error:
         log.info("The breakdown of pool %s: %s", subject.pool.name, error)
         return str(error)
+    subject.view.state(_LastClaims)[subject.pool.id, application] = claims
+    return None
 
 
 def _as_old(claims: Sequence[Claim], why: str) -> list[Claim]:
@@ -163,7 +173,7 @@ def _snapshots(subject: Subject) -> Claim:
         f"Ceph keeps {counted(figures.clones, 'object')} only for snapshots, which count like the "
         "pool's mean object. It removes those of deleted snapshots in the background."
     )
-    row = _row(subject, "snapshots", round(figures.clones * figures.mean_object_size), "", message)
+    row = _row(subject, "snapshots", _likely_size_of_clones(subject), "", message)
     row.step = "Delete the snapshots that nobody needs, the oldest first."
     if pool.pool_snaps:
         row.largest = [_with_pool_snapshots(subject)]
@@ -173,6 +183,16 @@ def _snapshots(subject: Subject) -> Claim:
         if heads < figures.stored:
             row.bytes = figures.stored - heads
     return Claim(row)
+
+
+def _likely_size_of_clones(subject: Subject) -> int:
+    figures = subject.figures
+    if "rbd" not in subject.pool.application_metadata:
+        return round(figures.clones * figures.mean_object_size)
+    # Each image has a header with omap, and two further objects that are almost empty
+    objects = figures.objects - figures.whiteouts - 3 * figures.omap_objects
+    size = figures.stored_data * figures.clones // max(objects, figures.clones + 1)
+    return min(size, figures.clones << DEFAULT_ORDER)
 
 
 def _with_pool_snapshots(subject: Subject) -> LargeObject:
@@ -202,7 +222,7 @@ def _rest(subject: Subject, claims: Sequence[Claim]) -> Claim:
     row = _row(subject, "unexplained", 0, "", _what_is_left(subject.pool))
     listed = listing.last(subject.view, subject.pool.id)
     if listed is None:
-        row.step = "Measure the pool, which lists its objects by prefix."
+        row.step = "Measure the pool, which lists its objects by prefix: `calamari usage measure`."
         return Claim(row)
     row.measured_at = iso(from_epoch(listed.when))
     row.largest = listed.largest_unknown()

@@ -15,6 +15,7 @@ from calamari_api.breakdown import LARGEST, BreakdownRow, LargeObject
 from calamari_api.resources.bucket import BucketRow
 
 from ...base.clock import from_epoch, iso
+from ...cluster.single_flight import is_unavailable
 from ...errors import CalamariError
 from ..s3 import buckets, garbage
 from ..s3.amounts import Amounts
@@ -73,9 +74,11 @@ def _sums(subject: Subject, targets: Targets) -> Sums | str:
     inventory = buckets.inventory(subject.view)
     try:
         if not is_in_use(subject.view):
-            return S3_NOT_IN_USE
+            return f"{S3_NOT_IN_USE}, or when the pool is measured"
         listed = inventory.current()
     except CalamariError as error:
+        if is_unavailable(error) and subject.pool.id in subject.view.state(_Memo).sums:
+            raise  # the caller has the last rows, which say more than the pool's statistics
         return error.detail
     memo, inputs = subject.view.state(_Memo).sums, (targets, inventory.listing_jobs)
     last = memo.get(subject.pool.id)

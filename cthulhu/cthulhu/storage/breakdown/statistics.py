@@ -47,6 +47,7 @@ class _Counts(msgspec.Struct):
     num_objects: Always[int] = 0
     num_object_clones: Always[int] = 0
     num_whiteouts: Descriptive[int] = 0
+    num_objects_omap: Descriptive[int] = 0
     num_object_copies: Descriptive[int] = 0
     num_objects_degraded: Descriptive[int] = 0
     num_objects_misplaced: Descriptive[int] = 0
@@ -71,6 +72,7 @@ class PoolStatistics:
     """With clones and whiteouts."""
     clones: int
     whiteouts: int
+    omap_objects: int = 0
     stored_raw: int = 0
     """`stored` with the replicas or parity that exist; 0 if Ceph has not told it."""
     used: int = 0
@@ -125,6 +127,7 @@ def _combined(space: _Space, counts: _Counts) -> PoolStatistics:
         objects=max(counts.num_objects, 0),
         clones=max(counts.num_object_clones, 0),
         whiteouts=max(counts.num_whiteouts, 0),
+        omap_objects=max(counts.num_objects_omap, 0),
         stored_raw=max(space.stored_raw, 0),
         used=max(space.bytes_used, 0),
         saved_by_compression=max(space.compress_under_bytes - space.compress_bytes_used, 0),
