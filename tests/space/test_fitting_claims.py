@@ -40,6 +40,12 @@ def test_upper_bounds_that_add_up_to_the_pool_are_exact():
     ]
 
 
+def test_a_row_that_may_include_other_kinds_stays_a_bound():
+    whole_pool = BreakdownRow(kind="s3", bytes=300 * MIB, accuracy="at_most", measured_at="")
+    found = rows(300, Claim.of(whole_pool), rest=claim("unexplained", 0, high=0))
+    assert found[0] == ("s3", 300, "at_most")
+
+
 def test_they_are_not_exact_if_the_pool_holds_much_more():
     listed = claim("unexplained", 10, high=10)
     assert rows(300, claim("rbd", 200, high=200), rest=listed) == [

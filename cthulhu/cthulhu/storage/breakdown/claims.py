@@ -33,13 +33,15 @@ class Claim:
     """How much it takes of the bytes that no guess explains."""
     firm: int = 0
     """How much of its guess it keeps, like `low`, if the guesses are too large together."""
+    is_mixed: bool = False
+    """It may include other kinds, so the sum gives it no lower bound."""
 
     @classmethod
     def of(cls, row: BreakdownRow) -> Claim:
         """Return the claim with the bounds that the row's own accuracy states."""
         low = row.bytes if row.accuracy in ("exact", "at_least") else 0
         high = row.bytes if row.accuracy in ("exact", "at_most") else inf
-        return cls(row, low, high)
+        return cls(row, low, high, is_mixed=row.accuracy != "exact")
 
 
 def fitted(stored: int, claims: Sequence[Claim], rest: Claim) -> list[BreakdownRow]:
@@ -92,7 +94,7 @@ def _narrowed(stored: int, claim: Claim, claims: Sequence[Claim]) -> tuple[float
     others = [each for each in claims if each is not claim]
     low = max(claim.low, stored - sum(each.high for each in others))
     high = min(claim.high, stored - sum(each.low for each in others))
-    return low, high
+    return claim.low if claim.is_mixed else low, high
 
 
 def _accuracy(amount: int, low: float, high: float) -> str:

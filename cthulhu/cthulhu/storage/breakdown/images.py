@@ -9,6 +9,8 @@ from dataclasses import dataclass
 from math import inf
 from urllib.parse import quote
 
+import gevent
+
 from calamari_agent.protocol import space as agent
 from calamari_api.breakdown import LARGEST, BreakdownRow, LargeObject
 from calamari_api.unclean_pgs import StepFix
@@ -28,6 +30,7 @@ from .image_snapshots import object_size
 from .listing import Listing, Prefix
 from .subject import Subject
 
+PAUSE = 2.0
 HEADER_BYTES = 256
 """The data of an image's small objects, without its object maps."""
 FREE_LIVE = (
@@ -70,8 +73,11 @@ def recognised(subject: Subject, prefixes: Sequence[Prefix]) -> set[Prefix]:
     if not data:
         return found
     images = cache.readable(subject.view, in_background=False)
-    if images.stale:  # the data of an image that could not be read would seem to have no owner
-        raise cache.Unreadable(images.cause or "Not all images can be read now")
+    while images.stale:  # the data of an image that was not read would seem to have no owner
+        if images.cause:
+            raise cache.Unreadable(images.cause)
+        gevent.sleep(PAUSE)  # the list is only late, and the measurement's budget ends the wait
+        images = cache.readable(subject.view, in_background=False)
     return found | (
         data & {prefix_of(image) for image in stored_in(images.inventory, subject.pool)}
     )
@@ -163,7 +169,8 @@ class _Rows:
             high = spare = inf
         row = self._row("rbd", guess + metadata, FREE_LIVE, notes)
         row.largest = [self._large("rbd_image", *each) for each in _largest(self._live)]
-        return Claim(row, subject.figures.stored_omap, high + metadata, spare)
+        low = subject.figures.stored_omap
+        return Claim(row, low, high + metadata, spare, is_mixed=self._found.stale)
 
     def _metadata_bytes(self) -> int:
         if self._listing:

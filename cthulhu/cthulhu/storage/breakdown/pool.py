@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import logging
 import re
 from collections.abc import Callable, Sequence
@@ -131,7 +132,9 @@ def _of_gateway(subject: Subject) -> list[Claim]:
     padding = subject.figures.objects * (stripe - 1)
     claims = [Claim.of(row) for row in s3.rows(subject)]
     return [
-        Claim(each.row, each.low, each.high + padding, padding) if each.row.kind == "s3" else each
+        dataclasses.replace(each, high=each.high + padding, spare=padding)
+        if each.row.kind == "s3"
+        else each
         for each in claims
     ]
 
@@ -152,7 +155,7 @@ def _as_old(claims: Sequence[Claim], why: str) -> list[Claim]:
     oldest = iso(now() - KEPT)
     message = f"It is the last known figure. {why}"
     return [
-        Claim(replace(claim.row, message=message), spare=claim.spare)
+        Claim(replace(claim.row, message=message), spare=claim.spare, is_mixed=True)
         for claim in claims
         if claim.row.measured_at > oldest
     ]
@@ -163,7 +166,8 @@ def _unread(subject: Subject, application: str, why: str) -> list[Claim]:
     if application not in subject.pool.application_metadata:
         return []
     message = f"It includes {INCLUDED[application]}any objects of other programs. {why}"
-    return [Claim(_row(subject, KIND_OF_APPLICATION[application], 0, "", message), spare=inf)]
+    row = _row(subject, KIND_OF_APPLICATION[application], 0, "", message)
+    return [Claim(row, spare=inf, is_mixed=True)]
 
 
 def _snapshots(subject: Subject) -> Claim:
