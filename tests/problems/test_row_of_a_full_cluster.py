@@ -91,7 +91,7 @@ def test_the_row_says_what_is_full_what_has_grown_and_what_can_be_freed_the_safe
         "Can be freed only while writes are possible: S3 garbage (50 GiB)",
         "Live data that can be deleted now: RBD images (800 GiB)",
     ]
-    assert sign.step.startswith("About 6.6 GiB must be freed.")
+    assert sign.step.startswith("About 6.6 GiB of stored data must be freed.")
     assert (sign.fix.path, "to 96.2 %" in sign.step) == ("raised_ratio", True)
 
 

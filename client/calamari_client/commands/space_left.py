@@ -46,7 +46,7 @@ def lines(left: Row | None) -> Iterator[str]:
         return
     if fullest := left["fullest_osd"]:
         yield f"the fullest OSD is osd.{fullest['id']}, at {fullest['fill']:.1%}"
-    if quota and quota["fill"] < 1:
+    if quota and quota["fill"] < 1 and not (reached and reached["object"] == quota["pool"]):
         yield f"the pool {quota['pool']} has used {quota['fill']:.0%} of its quota"
     if coming:
         is_rough = coming["kind"] != "quota" and left["history_seconds"] < DAY

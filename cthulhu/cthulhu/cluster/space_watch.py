@@ -54,6 +54,7 @@ class SpaceWatch:
         self._is_wanted = False
         self._read_for: object = None
         self._used_then: int | None = None
+        self._was_full: bool | None = None
         self._of_manager: gevent.Greenlet[..., None] | None = None
         self._quota_bytes: dict[int, int] = {}
         self._judged: tuple[Figures, object, SpaceLeft] | None = None
@@ -79,7 +80,7 @@ class SpaceWatch:
         if not view.sync_objects.peek(SyncType.OSD_MAP):
             return SpaceLeft(verdict=Verdict.unknown("There is no OSD map yet"))
         lost = view.why_stale(SyncType.OSD_MAP) or "The monitors do not answer" * is_stale
-        has_moved = self._change() > OUTDATED
+        has_moved = self._change() > OUTDATED or self._has_crossed(view)
         doubt = _doubt_of_manager(view) or self._failure or "The usage has changed" * has_moved
         key = view.version(SyncType.OSD_MAP), doubt, self._read_at
         if self._judged is None or self._judged[0] is not self.figures or self._judged[1] != key:
@@ -94,6 +95,8 @@ class SpaceWatch:
     def refresh_if_due(self, view: ClusterView, pause: float, *, for_reader: bool = False) -> None:
         """Read in the background if something has changed, at most once in `pause` seconds."""
         is_first = for_reader and not self._is_wanted and not self._read_at
+        if view.sync_objects.peek(SyncType.OSD_MAP) and self._has_crossed(view):
+            pause = LEAST_AGE
         if not is_first and time.time() - self._tried_at < max(pause, DUTY * self._cost):
             return
         if view.why_stale(SyncType.OSD_MAP) or not view.sync_objects.peek(SyncType.OSD_MAP):
@@ -122,6 +125,10 @@ class SpaceWatch:
         if self.last_known(view).verdict != before:
             view.announce(RESOURCES)
 
+    def _has_crossed(self, view: ClusterView) -> bool:
+        """Return whether a pool has become full since the figures were read, or has ceased to be."""
+        return self._was_full is not None and self._was_full != _is_full(view)
+
     def _change(self) -> float:
         """Return the share of the raw space by which the usage has changed since it was read."""
         used, total = (self.pgmap().get(name) for name in ("bytes_used", "bytes_total"))
@@ -141,7 +148,7 @@ class SpaceWatch:
         self._of_manager.join(max(0.0, self._wait_until - time.monotonic()))
 
     def _read_osds(self, view: ClusterView) -> None:
-        began, read_for = time.time(), _limits_of(view)
+        began, read_for, is_full = time.time(), _limits_of(view), _is_full(view)
         try:
             osds, self._quota_bytes = space.read_osds(view), space.read_quota_bytes(view)
         except CalamariError as error:
@@ -152,7 +159,8 @@ class SpaceWatch:
             classes = {node.device_class for node in view.osd_map.osd_node_by_id.values()}
             arguments = self.whisper_path, view.fsid, classes
             trends, self._trends_at = gevent.get_hub().threadpool.apply(_trends, arguments), began
-        was_unknown = bool(self._failure) or self._change() > OUTDATED
+        was_unknown = bool(self._failure) or self._change() > OUTDATED or self._has_crossed(view)
+        self._was_full = is_full
         self.figures = replace(self.figures, osds=osds, trends=trends)
         self._failure, self._read_at, self._cost, self._read_for = "", began, cost, read_for
         self._used_then = self.pgmap().get("bytes_used")
@@ -170,6 +178,10 @@ def _limits_of(view: ClusterView) -> object:
     osd_map = view.osd_map
     quotas = [(pool.quota_max_bytes, pool.quota_max_objects, pool.flags) for pool in osd_map.pools]
     return osd_map.placement_hash, quotas
+
+
+def _is_full(view: ClusterView) -> bool:
+    return any("full" in pool.flags for pool in view.osd_map.pools)
 
 
 def _doubt_of_manager(view: ClusterView) -> str:

@@ -158,10 +158,10 @@ def _osd_sign(look: Look, blocked: Sequence[Pool]) -> Problem | None:
     sign = _sign(look, "blocked full", "OSD_FULL", title, pools)
     sign.details = _fill_lines(look, osds, fills, ratio)
     if blocked:
-        sign.details.append(f"Clients of {listed([it.name for it in blocked], 4)} cannot write")
+        sign.details.append(f"Clients of {listed(_largest_first(facts, blocked), 4)} cannot write")
     contents = _add_contents(look, sign, pools)
     needed = _bytes_to_free(osds, fills, ratio, contents.stored_bytes) if contents else None
-    steps = [f"About {rounded_size(needed)} must be freed."] if needed else []
+    steps = [f"About {rounded_size(needed)} of stored data must be freed."] if needed else []
     steps.append(pool_advice.step_for_full_osds(osd_map, osds))
     is_used_up = bool(blocked) and headroom.is_used_up(osd_map, fills)
     if raised and not raised.is_restoring:
@@ -178,6 +178,12 @@ def _osd_sign(look: Look, blocked: Sequence[Pool]) -> Problem | None:
         steps.append(_offer_raise(look, sign, figures))
     sign.step = " ".join(filter(None, steps))
     return sign
+
+
+def _largest_first(facts: FullFacts, pools: Sequence[Pool]) -> list[str]:
+    breakdown = facts.breakdown.value
+    stored = {pool.id: pool.stored_bytes for pool in breakdown.pools} if breakdown else {}
+    return [pool.name for pool in sorted(pools, key=lambda pool: -stored.get(pool.id, 0))]
 
 
 def _fill_lines(look: Look, osds: Sequence[int], fills: Fills, ratio: float) -> list[str]:

@@ -77,11 +77,9 @@ class Contents:
 
     @property
     def spare_bytes(self) -> int:
-        """Return what can be freed now, without deleting live data. Of the upper bounds only that
-        of the trash counts, because it is close, and one purge shows the truth."""
-        rows = (row for part in self._now for row in part.rows)
-        sure = "exact", "at_least"
-        return sum(row.bytes for row in rows if row.accuracy in sure or row.kind == "trash")
+        """Return what can be freed now, without deleting live data. Upper bounds count too: if they
+        were too high, the row says so after the deletion."""
+        return sum(part.bytes for part in self._now)
 
     def lines(self) -> Iterator[str]:
         """They name no image, subvolume or bucket."""
@@ -92,7 +90,7 @@ class Contents:
         if self._live:
             yield f"Live data that can be deleted now: {_texts(self._live)}"
         if self._unexplained >= max(MIB, self.stored_bytes / 10):
-            yield f"It is not known what {rounded_size(self._unexplained)} belong to"
+            yield f"No image, file or bucket explains {rounded_size(self._unexplained)}"
 
     def largest_by_scope(self) -> dict[str, str]:
         """Return a line with the largest live objects of each service, by the scope that reads them."""
