@@ -6,8 +6,8 @@ from typing import Annotated
 
 import msgspec
 
-from calamari_api.common import AT
 from calamari_api.breakdown import BreakdownRow, Measurement, RawRow
+from calamari_api.common import AT
 from calamari_api.declaration import (
     CREATE,
     DELETE,
