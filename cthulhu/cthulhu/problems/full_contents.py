@@ -20,7 +20,7 @@ _NOT_LIVE = {
     "garbage": "S3 garbage",
     "uploads": "unfinished uploads",
     "trash": "the RBD trash",
-    "old_versions": "old S3 versions",
+    "old_versions": "old S3 versions, by a lifecycle rule within two days",
     "snapshots": "snapshots",
 }
 """The safest comes first."""
@@ -79,7 +79,7 @@ class Contents:
     def spare_bytes(self) -> int:
         """Return what can be freed now, without deleting live data. Upper bounds count too: if they
         were too high, the row says so after the deletion."""
-        return sum(part.bytes for part in self._now)
+        return sum(part.bytes for part in self._now if part.kind != "old_versions")
 
     def lines(self) -> Iterator[str]:
         """They name no image, subvolume or bucket."""

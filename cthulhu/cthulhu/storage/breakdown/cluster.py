@@ -61,7 +61,8 @@ def breakdown_of(view: ClusterView, query: Query) -> ClusterBreakdown:
 
 def _version(view: ClusterView) -> object:
     """Return what calls for a new breakdown at once. A key that has got more caps is among that."""
-    return view.state(Measurements).ended, view.osd_map.pool_by_id.keys(), view.connection
+    pools = {(pool.id, "full" in pool.flags) for pool in view.osd_map.pools}
+    return view.state(Measurements).ended, pools, view.connection
 
 
 def _read(view: ClusterView) -> ClusterBreakdown:
