@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from functools import cache
 from typing import Any
 
-from ..errors import CommandError, OutcomeUnknown
+from ..errors import CommandError, NotFound, OutcomeUnknown
 from .calls import Calls
 from .command import Command
 from .fix_lines import fix_line
@@ -82,7 +82,7 @@ def measure(options: argparse.Namespace, calls: Calls) -> Any:
                     "The measurement goes on in the background", code="still_running"
                 )
             time.sleep(PAUSE)
-            row = calls.read("measurement", pool)
+            row = _followed(calls, pool)
     except KeyboardInterrupt:
         calls.send("measurement", "delete", pool)
         row, calls.status = {"state": "cancelled", "message": None}, INTERRUPTED
@@ -94,6 +94,15 @@ def measure(options: argparse.Namespace, calls: Calls) -> Any:
     contents = current_contents(calls, pool)
     print_pool(calls, contents)
     return contents
+
+
+def _followed(calls: Calls, pool: str) -> Any:
+    try:
+        return calls.read("measurement", pool)
+    except NotFound:
+        raise CommandError(
+            "The measurement is lost, because the server has restarted or the pool is gone"
+        ) from None
 
 
 def current_contents(calls: Calls, pool: str) -> Any:

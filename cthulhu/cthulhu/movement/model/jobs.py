@@ -13,6 +13,7 @@ from ...errors import StateUnknown
 from .. import messages
 from ..messages import Reading, Surveyed, Task
 from . import balancing, failures, knowledge, pinning
+from .arrays import NONE
 from .dumps import CrushDump, Dumps, Load, OsdDf, OsdDump, PgDump
 from .evaluating import evaluate
 from .layout import Layout
@@ -86,6 +87,10 @@ def _survey(layout: Layout, ledger: Ledger, reading: Reading) -> Surveyed:
 def _shares(layout: Layout) -> dict[int, tuple[float, int | None]]:
     # The one PG of `.mgr` would otherwise limit a new cluster to the size of one OSD
     if layout.sample_weight < 1 or not layout.stored:
+        return {}
+    # A pool still counts the replicas that no OSD replaces, which would look like padding
+    sizes = layout.by_row(pool.size for pool in layout.pools)
+    if ((layout.up != NONE).sum(axis=1) < sizes).any():
         return {}
     # An OSD that recovers a PG serves it before it has the data, which is still to come
     pools = (layout.dumps.pgs.pg_map or layout.dumps.pgs).pool_stats

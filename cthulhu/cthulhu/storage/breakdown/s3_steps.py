@@ -107,7 +107,7 @@ def with_versions(row: BucketRow, size: int | None, amounts: Amounts | None) -> 
         "Filter": {"Prefix": ""},
         "NoncurrentVersionExpiration": {"NoncurrentDays": 1},
     }
-    summary = f"Let {row.id} delete each version one day after it was replaced"
+    summary = f"Let the bucket {row.id} delete each version one day after it was replaced"
     fix = StepFix(summary, "PATCH", _path(row), {"lifecycle": {"Rules": [*rules, rule]}})
     locked = "It has object lock: a locked version stays until its lock ends"
     return named(row, size, locked if row.object_lock else None, fix)
