@@ -47,7 +47,7 @@ def test_images_and_subvolumes_are_deleted_and_the_ratio_is_raised_and_restored(
             assert "full-ratio raise" in command_line(
                 "rbd", "remove", first, "--skip-trash", status=1
             )
-            images.rbd("info", first)
+            images.shown(first)  # even `rbd info` would wait for room in a namespace
             snapshot = subvolumes.url(subvolumes.id, "before", resource="subvolume_snapshot")
             subvolumes.done(calamari.admin.delete(snapshot))
             assert subvolumes.ceph("snapshot ls") == []
