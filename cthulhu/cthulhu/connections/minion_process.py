@@ -50,7 +50,8 @@ def _read(conf: Path) -> bytes | None:
 def _run(conf: Path, settings: bytes, stop: threading.Event) -> None:
     """Until the minion exits, or its settings change or stay away."""
     # Salt does not start while its pid file names any process, as after a container's restart
-    conf.with_name("minion.pid").unlink(missing_ok=True)
+    pid_file = conf.with_name("minion.pid")
+    pid_file.unlink(missing_ok=True)
     command = [sys.executable, str(PROGRAM), "-c", str(conf.parent)]
     minion: Forked | subprocess.Popen[bytes]
     if "salt.minion" in sys.modules:  # `calamari serve` has imported it for all its children
@@ -61,7 +62,8 @@ def _run(conf: Path, settings: bytes, stop: threading.Event) -> None:
     while minion.poll() is None and time.monotonic() - wanted_at < LINGER and not stop.wait(POLL):
         if (present := _read(conf)) == settings:
             wanted_at = time.monotonic()
-        elif present is not None:
+        elif present is not None or not pid_file.exists():
+            # One that has not read its settings yet would use Salt's defaults, and never connect
             break
     minion.terminate()
     with contextlib.suppress(subprocess.TimeoutExpired):
