@@ -61,7 +61,6 @@ def site(calamari, cephfs):
             calamari.admin.post(calamari.cluster_path(f"incident/{row['id']}/close"), {})
 
 
-@pytest.mark.smoke
 def test_lost_daemons_block_their_clients_and_the_report_counts_that(calamari, site, radosgw):
     causes = "file_system", "object_store"
     before = {cause: site.counted(cause) for cause in causes}

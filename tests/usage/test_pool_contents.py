@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+import rados
 
 from calamari_demo.storage import Gateway
 from tests.fixtures import load, nfs
@@ -53,6 +54,33 @@ def test_an_image_lives_in_its_pool_and_its_data_pool(calamari: Calamari) -> Non
             found = client.get(path_of(calamari, "data")).json()
             assert (found["parts"], found["hidden"]) == ([], hidden)
     assert calamari.admin.get(calamari.cluster_path("pool/9999/contents")).status_code == 404
+
+
+@pytest.mark.smoke
+def test_a_measurement_names_the_objects_of_another_program(calamari: Calamari) -> None:
+    path, measurements = path_of(calamari, "data"), calamari.cluster_path("measurement")
+
+    def is_counted() -> bool:
+        pools = calamari.cluster.command("df")["pools"]
+        return any(it["name"] == "data" and it["stats"]["stored"] >= MIB for it in pools)
+
+    def named() -> list[Any]:
+        found = calamari.admin.get(path).json()
+        assert sum(row["bytes"] for row in found["breakdown"]) == (found["stored_bytes"] or 0)
+        objects = (each for row in found["breakdown"] for each in row["largest"])
+        return [each["bytes"] for each in objects if each["id"] == "nightly_dump"]
+
+    with (
+        rados.Rados(conffile=str(calamari.cluster.conf)) as client,
+        client.open_ioctx("data") as io,
+    ):
+        io.write_full("nightly_dump.1", bytes(MIB))
+        try:
+            calamari.wait_for(is_counted, 30, 0.5)
+            assert calamari.admin.post(measurements, {"pool": "data"}).status_code == 201
+            calamari.wait_for(lambda: named() == [MIB], 60, 0.5)
+        finally:
+            io.remove_object("nightly_dump.1")
 
 
 def test_a_file_system_and_its_subvolumes(calamari: Calamari, cephfs: str) -> None:

@@ -51,10 +51,10 @@ export default function BucketPage() {
 function amountFacts({ t, format }: Context, bucket: BucketRow) {
   const { uploads: count, upload_bytes: inUploads, old_version_bytes: inVersions, listed_at: listed } = bucket;
   if (!bucket.used_bytes && !count) return [];
-  const uploads = (count: number) =>
+  const uploads = (number: number) =>
     inUploads == null
-      ? t("amounts.unsized", { count })
-      : t("amounts.inUploads", { count, size: format.bytes(inUploads) });
+      ? t("amounts.unsized", { count: number })
+      : t("amounts.inUploads", { count: number, size: format.bytes(inUploads) });
   const versions = inVersions == null ? t("amounts.unknown") : format.bytes(inVersions);
   return [
     { label: t("amounts.uploads"), value: count ? uploads(count) : null },
