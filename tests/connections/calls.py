@@ -29,6 +29,7 @@ NO_OBJECTS = {
     "disk": "node1:sdz",
     "incident": "1",
     "key": "node1",
+    "measurement": "0",
     "osd_removal": "0",
     "plugin": "none",
     "raised_ratio": "full",

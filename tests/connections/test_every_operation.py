@@ -39,14 +39,14 @@ LIMIT = 60
 
 STORAGE = (
     *("bucket", "cephx_", "filesystem", "fs_", "nfs_", "pool", "rbd_", "s3_", "subvolume"),
-    *("quota", "used_by", "owner_usage", "orphan_search"),
+    *("quota", "used_by", "owner_usage", "orphan_search", "garbage_collection"),
 )
 """Beginnings of the names of the resources for which `manage` is not always enough."""
 NEED_MORE = ("osd/{id}/counters", "pg/{id}/query", "mon/{id}/status", "cache_tier")
 """For these, no profile is always enough."""
 HARMLESS = (
     *("async_command", "cli", "cephx_key", "s3_key", "preview", "request"),
-    *("service_plan", "movement_plan", "finding", "incident", "orphan_search"),
+    *("service_plan", "movement_plan", "finding", "incident", "orphan_search", "measurement"),
 )
 """Writes below a cluster that a read-only key need not prevent."""
 ALONE = (

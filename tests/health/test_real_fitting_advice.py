@@ -157,8 +157,8 @@ def test_full_osds_are_named_and_the_alert_ends_when_there_is_room_again(site):
     try:
         for name, (low, _) in ratios.items():
             site.run(f"osd set-{name}-ratio {low}")
-        row = site.row("osd.0 on node1, .* have passed the full ratio of 0.3 %", "OSD_FULL")
-        assert row["step"].startswith("Add OSDs or delete data.")
+        row = site.row("osd.0 on node1 is at .*The full ratio is 0.3 %", "OSD_FULL|are full")
+        assert "Add OSDs or delete data." in row["step"]
 
         def has_alert():
             site.get("capacity")
@@ -168,7 +168,7 @@ def test_full_osds_are_named_and_the_alert_ends_when_there_is_room_again(site):
     finally:
         for name, (_, usual) in reversed(ratios.items()):
             site.run(f"osd set-{name}-ratio {usual}")
-    site.wait_until_gone(f"OSD_FULL|{TOO_FULL}", 240)
+    site.wait_until_gone(f"OSD_FULL|are full|{TOO_FULL}", 240)
     assert TOO_FULL not in str(site.calamari.admin.rows("alert"))
 
 
