@@ -63,7 +63,7 @@ def add_history(calamari: Calamari) -> None:
         ).fetchall():
             samples = json.loads(zlib.decompress(data))
             for sample in samples.values():
-                sample[-1] = [
+                sample[7] = [
                     [int(sample[0]) - (2 - day) * DAY, day * 2 * MIB, day] for day in (0, 1)
                 ]
             data = zlib.compress(json.dumps(samples).encode())
