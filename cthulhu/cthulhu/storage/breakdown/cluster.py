@@ -54,11 +54,6 @@ def recent(view: ClusterView, query: Query) -> tuple[ClusterBreakdown, Cached[Cl
     return replace(cached.value, breakdown=_sums(shown), pools=shown, is_reading=is_reading), cached
 
 
-def breakdown_of(view: ClusterView, query: Query) -> ClusterBreakdown:
-    """Return what the caller may see. Raises a CalamariError if nothing is known."""
-    return recent(view, query)[0]
-
-
 def _version(view: ClusterView) -> object:
     """Return what calls for a new breakdown at once. A key that has got more caps is among that."""
     pools = {(pool.id, "full" in pool.flags) for pool in view.osd_map.pools}

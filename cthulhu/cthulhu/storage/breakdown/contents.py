@@ -36,7 +36,7 @@ def with_breakdown(view: ClusterView, pool: Pool, query: Query) -> PoolContents:
 
 
 def _parts_of(view: ClusterView, pool: Pool, query: Query) -> PoolContents:
-    """They are refreshed at the pace of the breakdown, so that an open page never waits."""
+    """Return the parts. They are refreshed like the breakdown, so an open page never waits."""
     hidden = {HIDDEN_SCOPES: sorted(query.get(HIDDEN_SCOPES, ()))}
     cache = view.cache(
         f"parts of pool {pool.id}", lambda: (view.version(SyncType.MDS_MAP), view.connection)
@@ -65,7 +65,7 @@ def _why_old(view: ClusterView) -> str:
 def _breakdown_of(
     view: ClusterView, pool: Pool, query: Query
 ) -> tuple[PoolBreakdown | None, str | None]:
-    """Return it, and why it is missing or old."""
+    """Return the pool's breakdown, and why it is missing or old."""
     try:
         whole, cached = cluster.recent(view, query)
     except CalamariError as error:

@@ -140,7 +140,7 @@ def _of_gateway(subject: Subject) -> list[Claim]:
 
 
 def _ask(subject: Subject, application: str, read: Callable[[Subject], list[Claim]]) -> str | None:
-    """Keep the claims of a service, also if they come late. Return why there are none."""
+    """Keep the claims of a service, even if they come late. Return why there are none."""
     try:
         claims = read(subject)
     except CalamariError as error:

@@ -68,7 +68,7 @@ interface RowProps {
   pieces: readonly Piece[];
   /** A few words at the end of the line. */
   aside?: ReactNode;
-  /** Below the line, also while the row is closed. */
+  /** It is shown below the line, even while the row is closed. */
   note?: ReactNode;
   /** With it, the name is a button that shows the children. */
   fold?: { open: boolean; toggle: () => void };
