@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import errno
 
+import gevent
 import pytest
 
 from cthulhu.maintenance import reserving
@@ -50,6 +51,25 @@ def test_after_a_refusal_it_is_queued_again_and_claims_nothing(cephadm, reserve,
     assert " UTC: " in reserve()["status"]
     assert len(cephadm.sent) == 1
     assert cephadm.manager.work.claims(FSID).work == []
+
+
+def test_a_refusal_is_told_although_the_database_is_slow(cephadm, reserve, monkeypatch):
+    """A pass runs while the request has failed, and its end is not committed yet."""
+    requests, statuses = cephadm.manager.requests, []
+    commit = requests._commit
+
+    def commit_after_a_pass(request, changes):
+        if request.finished:
+            gevent.sleep(0.1)
+            statuses.append(reserve()["status"])
+        commit(request, changes)
+
+    monkeypatch.setattr(requests, "_commit", commit_after_a_pass)
+    monkeypatch.setattr(cephadm, "_change", lambda *_: (-errno.EINVAL, "", "It is not safe"))
+    while not requests.under_way(FSID):
+        reserve()
+    wait_for(lambda: statuses and not requests.under_way(FSID))
+    assert "It is not safe" in reserve()["status"]
 
 
 def test_a_passing_objection_of_our_own_check_costs_no_pause(cephadm, reserve):

@@ -15,6 +15,8 @@ from ..foreign_orchestrator import state
 from ..foreign_orchestrator.cluster import ForeignCluster
 from ..foreign_orchestrator.host_steps import EnterMaintenance
 from ..foreign_orchestrator.hosts import ForeignHosts
+from ..foreign_orchestrator.steps import KIND
+from ..foreign_orchestrator.stored_steps import step_of
 from ..orchestrator.refusal import Objection
 from ..requests.caller import Caller
 from ..requests.user_request import UserRequest
@@ -42,9 +44,11 @@ class UnderCephadm:
             yield self.cluster.objections(check, step)
 
     def request_on(self, host: str) -> UserRequest | None:
-        """Return the unfinished request that is about this host."""
-        for request, step in self.cluster.steps():
-            if request.plan.about[0] == "host" and is_same_host(step.host, host):
+        """Return the request that is about this host, until its end is committed. Before that,
+        its row does not show the outcome."""
+        for request in self.cluster.engine.requests.under_way(self.cluster.fsid):
+            is_about_a_host = request.plan.kind == KIND and request.plan.about[0] == "host"
+            if is_about_a_host and is_same_host(step_of(request.plan).host, host):
                 return request
         return None
 
