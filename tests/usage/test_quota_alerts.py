@@ -90,9 +90,9 @@ def test_growth_survives_a_restart_and_its_end_clears_the_alert(
     calls: Service, lists: Lists, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("cthulhu.storage.usage.quotas.SAVE_EVERY", 0)
-    assert lists(bucket(100, age=2 * DAY)) == lists(bucket(300, age=DAY)) == set()
+    assert lists(bucket(550, age=2 * DAY)) == lists(bucket(650, age=DAY)) == set()
     calls.manager.quotas.restore()
-    assert lists(bucket(500)) == {"Days"}
+    assert lists(bucket(750, age=60)) == {"Days"}
     assert calls.get("quota", FSID)[0]["days_until_full"] == 2.5
     assert calls.get("quota", FSID, hidden_scope="s3") == []
     calls.manager.quotas.restore()
