@@ -76,13 +76,14 @@ def with_uploads(row: BucketRow, size: int | None, amounts: Amounts | None) -> L
         f"{_path(row)}/command/abort_uploads",
         {"older_than": IDLE_SECONDS},
     )
+    line = f"calamari s3 bucket abort-uploads {shlex.quote(row.id)} --older-than 0"
     if size is None or amounts is None:
-        return named(row, size, amounts.error if amounts else None, fix)
+        unknown = f"Uploads that have got a part within a day are kept. `{line}` aborts them too"
+        return named(row, size, (amounts and amounts.error) or unknown, fix)
     is_recent = time.time() - amounts.when < IDLE_SECONDS
     young = amounts.uploads.total() - amounts.idle_bytes
     if not young or not is_recent:
         return named(row, size, None, fix)
-    line = f"calamari s3 bucket abort-uploads {shlex.quote(row.id)} --older-than 0"
     message = (
         f"Uploads of {rounded_size(young)} have got a part within a day, and may be in progress. "
         f"`{line}` aborts them too"
