@@ -243,3 +243,9 @@ def listed(names: Sequence[str], most: int) -> str:
     """For a message: `a, b and 3 more`."""
     more = f" and {len(names) - most} more" if len(names) > most else ""
     return ", ".join(names[:most]) + more
+
+
+def split_fix(message: str) -> tuple[str, str]:
+    """Return a message of the agent without its fix, and the rest, which may be empty."""
+    problem, _, fix = message.partition(" (fix: ")
+    return problem, fix

@@ -10,12 +10,14 @@ from typing import Any
 
 import pytest
 
+from calamari_agent import cap_fixes
 from calamari_agent.protocol.packing import packed
+from calamari_agent.s3.own_user import PoolFull
 from calamari_api.breakdown import BreakdownRow
 from cthulhu.cluster.sync_objects import SyncObjects
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import CommandRefused
-from cthulhu.storage.breakdown import s3, s3_sums
+from cthulhu.storage.breakdown import pool, s3, s3_sums
 from cthulhu.storage.breakdown.statistics import PoolStatistics
 from cthulhu.storage.breakdown.subject import Subject
 from cthulhu.storage.s3 import buckets
@@ -74,8 +76,8 @@ class Cluster(ClusterView):
             1: PoolStatistics(1, 1, 0, 3, 0, 0),
         }
         statistics: Any = SimpleNamespace(pools=figures, when=time.time())
-        pool: Any = POOLS[0]
-        return Subject(self, pool, statistics)
+        data_pool: Any = POOLS[0]
+        return Subject(self, data_pool, statistics)
 
     def rows(self, stored: int) -> dict[str, BreakdownRow]:
         return {row.kind: row for row in s3.rows(self.subject(stored))}
@@ -106,6 +108,14 @@ def test_a_key_without_caps_gets_a_bound_and_causes_one_query(view: Cluster) -> 
     assert "The key lacks the cap" in str(rows["s3"].message)
     assert "3 uploads" in str(rows["uploads"].message)
     assert len(view.asked) == 1
+
+
+def test_a_fix_that_is_not_about_caps_stays_in_the_message() -> None:
+    full = PoolFull("z.rgw.meta", "the S3 user cannot be created").message
+    assert pool._without_command_for_caps(full) == full
+    lacking = f"The key lacks a cap (fix: {cap_fixes.grant('client.a', None, {'osd': 'allow r'})})"
+    shortened = pool._without_command_for_caps(lacking)
+    assert shortened == f"The key lacks a cap. {pool.CAPS_OF_CONNECTION}"
 
 
 def test_looking_does_not_create_the_agents_user(view: Cluster) -> None:
@@ -185,6 +195,13 @@ def test_the_offered_abort_spares_uploads_that_may_be_in_progress(
     if named.fix:
         call = "bucket/t%2Fa/command/abort_uploads", {"older_than": 86400}
         assert (named.fix.path, named.fix.body) == call
+
+
+def test_the_abort_of_unmeasured_uploads_says_which_it_keeps(view: Cluster) -> None:
+    view.buckets = {"a": bucket(500, uploads=2, upload_bytes=None)}
+    (named,) = view.rows(500)["uploads"].largest
+    assert named.fix
+    assert "within a day are kept" in str(named.message)
 
 
 def test_the_offered_lifecycle_keeps_the_rules_and_is_offered_once(view: Cluster) -> None:

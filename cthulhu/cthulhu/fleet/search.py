@@ -14,7 +14,7 @@ from ..base.yielding import Yielder, yielding
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.sync_objects import SyncType
 from ..cluster.view import ClusterView
-from ..errors import CalamariError
+from ..errors import CalamariError, split_fix
 from ..rados.flags.scopes import CLUSTER_FLAGS
 
 MOST_HITS = 50
@@ -143,7 +143,8 @@ class Search:
             self._hits.append(Hit(view.fsid, view.name, resource, entry.id, entry.name, entry.hint))
 
     def _gap(self, view: ClusterView, resource: str | None, reason: str) -> None:
-        self._gaps.append(SearchGap(view.fsid, view.name, resource, reason.partition(" (fix: ")[0]))
+        problem, _ = split_fix(reason)
+        self._gaps.append(SearchGap(view.fsid, view.name, resource, problem))
 
     def _rank(self, hit: Hit) -> tuple[bool, bool, bool, int]:
         """Hundreds of options have `osd` or `pool` in their names, so they come after the objects."""

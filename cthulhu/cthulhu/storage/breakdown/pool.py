@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import dataclasses
 import logging
-import re
 from collections.abc import Callable, Sequence
 from datetime import timedelta
 from math import inf
@@ -18,7 +17,7 @@ from calamari_api.unclean_pgs import StepFix
 
 from ...base.clock import from_epoch, iso, now
 from ...cluster.osd_map import ERASURE, Pool
-from ...errors import CalamariError
+from ...errors import CalamariError, split_fix
 from ...unclean.words import counted
 from . import files, images, listing, raw, s3
 from .claims import SLACK, Claim, fitted
@@ -36,9 +35,7 @@ KIND_OF_APPLICATION = {"rbd": "rbd", "cephfs": "cephfs", "rgw": "s3"}
 NOT_EXACT = "Ceph does not tell the holes of sparse objects, nor the sizes of clones."
 INCLUDED = {"rbd": "the trash and ", "cephfs": "", "rgw": "garbage, uploads, old versions and "}
 """What the live data of a service includes while it cannot be read."""
-_FIX = re.compile(r" \(fix: .*", re.DOTALL)
-CAPS_OF_CONNECTION = ". `calamari connection show` has the command that adds them."
-"""That command is long, and would be in most rows of a cluster with a read-only key."""
+CAPS_OF_CONNECTION = "`calamari connection show` has the command that adds them."
 UNSETTLED = "Replicas are missing or moving, and Ceph's own figure is imprecise until that ends."
 
 
@@ -84,7 +81,7 @@ def _rows(subject: Subject) -> list[BreakdownRow]:
         rest.message = "The other rows are not exact, so they may hide objects of other programs."
     for row in rows:
         if row.message and subject.view.connection:
-            row.message = _FIX.sub(CAPS_OF_CONNECTION, row.message)
+            row.message = _without_command_for_caps(row.message)
         if row.accuracy != "exact" and not row.message:
             row.message = NOT_EXACT
     if subject.figures.is_unsettled:
@@ -92,6 +89,13 @@ def _rows(subject: Subject) -> list[BreakdownRow]:
             row.accuracy = "estimate"
         rest.message = f"{UNSETTLED} {rest.message or ''}".strip()
     return sorted(filter(_says_something, rows), key=lambda row: KINDS.index(row.kind))
+
+
+def _without_command_for_caps(message: str) -> str:
+    """Return the message with a reference instead of that command, which is long, and would be in
+    most rows of a cluster with a read-only key. Any other fix stays."""
+    problem, fix = split_fix(message)
+    return f"{problem}. {CAPS_OF_CONNECTION}" if " auth get " in fix else message
 
 
 def _says_something(row: BreakdownRow) -> bool:
