@@ -12,7 +12,6 @@ from calamari_api.breakdown import KINDS, LARGEST, BreakdownRow, LargeObject, Po
 from calamari_api.resources.breakdown import ClusterBreakdown
 
 from ...cluster.query_cache import Cached
-from ...cluster.sync_objects import SyncType
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, listed
 from ...wire import HIDDEN_SCOPES
@@ -50,7 +49,7 @@ def recent(view: ClusterView, query: Query) -> tuple[ClusterBreakdown, Cached[Cl
         )
         for pool in cached.value.pools
     ]
-    is_reading = known.is_old(cached) and not view.why_stale(SyncType.OSD_MAP)
+    is_reading = known.is_reading(view, cached)
     return replace(cached.value, breakdown=_sums(shown), pools=shown, is_reading=is_reading), cached
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import gevent
 from msgspec.structs import replace
 
@@ -48,18 +50,18 @@ def _parts_of(view: ClusterView, pool: Pool, query: Query) -> PoolContents:
         lambda: contents_of(view, pool, hidden),
     )
     parts = cached.value.parts
-    if known.is_old(cached):
+    if why := _why_old(view, cached):
         parts = [
-            replace(part, state="incomplete", message=_why_old(view))
-            if part.state == "known"
-            else part
+            replace(part, state="incomplete", message=why) if part.state == "known" else part
             for part in parts
         ]
     return PoolContents(parts, cached.value.hidden)
 
 
-def _why_old(view: ClusterView) -> str:
-    return STALE if view.why_stale(SyncType.OSD_MAP) else STILL_READING
+def _why_old(view: ClusterView, cached: Cached[Any]) -> str | None:
+    if known.is_reading(view, cached):
+        return STILL_READING
+    return STALE if known.is_old(cached) else None
 
 
 def _breakdown_of(
@@ -72,5 +74,5 @@ def _breakdown_of(
         return None, str(error)
     for found in whole.pools:
         if found.id == pool.id:
-            return found, _why_old(view) if known.is_old(cached) else None
+            return found, _why_old(view, cached)
     return None, "Ceph has no figures for this pool yet"

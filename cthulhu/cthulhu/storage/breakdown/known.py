@@ -9,6 +9,7 @@ from typing import Any, TypeVar
 import gevent
 
 from ...cluster.query_cache import Cached, QueryCache
+from ...cluster.sync_objects import SyncType
 from ...cluster.view import ClusterView
 from ...errors import CalamariError
 
@@ -23,6 +24,11 @@ OLDEST = 3600.0
 
 def is_old(cached: Cached[Any]) -> bool:
     return cached.stale or time.time() - cached.when >= MAX_AGE + cached.cost
+
+
+def is_reading(view: ClusterView, cached: Cached[Any]) -> bool:
+    """Return whether newer figures will follow. None do while the cluster does not report."""
+    return is_old(cached) and not view.why_stale(SyncType.OSD_MAP)
 
 
 def read(
