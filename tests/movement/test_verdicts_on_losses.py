@@ -67,6 +67,12 @@ def test_the_data_of_an_osd_that_is_down_counts_once(healthy, tmp_path):
     assert fills[0] == fills[1]
 
 
+def test_while_pgs_lack_an_osd_the_space_is_left_to_cephs_estimate(healthy, tmp_path):
+    lost = {2: Osd(reweight=0, state=EXISTS)}
+    assert survey(healthy.reading()).shares
+    assert survey(case_of(tmp_path, [[1] * 3], states=lost).reading()).shares == {}
+
+
 def test_omap_is_stored_data_and_an_empty_cluster_has_no_usable_figure(healthy):
     omap, empty = healthy.reading(), healthy.reading()
     with editing(omap, "pgs") as pgs:

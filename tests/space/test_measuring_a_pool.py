@@ -2,14 +2,25 @@
 
 from __future__ import annotations
 
+import functools
+from unittest.mock import Mock
+
 import pytest
 
+from calamari_agent import ceph_conf, mon_client
 from calamari_agent.protocol.caps import TO_LIST_STORAGE
+from calamari_agent.settings import Settings
+from calamari_agent.usage import measuring
+from cthulhu.cluster.osd_map import Pool
+from cthulhu.storage.breakdown import listing
+from cthulhu.storage.breakdown.statistics import PoolStatistics, Statistics
+from cthulhu.storage.breakdown.subject import Subject
 from tests.fixtures import load
+from tests.fixtures.changes import carried_out
 from tests.fixtures.connected import connected
 
 from . import files, images
-from .lab import FS_DATA, MIB, filling, space_cluster
+from .lab import FS_DATA, KIB, MIB, filling, space_cluster
 
 pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 TINY_OBJECTS = 6000
@@ -124,11 +135,46 @@ def test_one_runs_at_a_time_and_can_be_cancelled(bare, lab):
         assert (prefix["id"], prefix["bytes"]) == ("sensor", TINY_OBJECTS * 100)
 
 
+def test_a_listing_that_ends_early_is_extrapolated(lab, tmp_path, monkeypatch):
+    """The agent's code runs in this process, so that the test can end the listing after one job."""
+    monkeypatch.setattr(listing, "JOB_SECONDS", 0)
+    settings = Settings((str(lab.ceph.conf),), client_name="client.admin", state_dir=tmp_path)
+    stats = lab.df()["tiny"]
+    figures = PoolStatistics(stats["stored"], stats["stored"], 0, stats["objects"], 0, 0)
+    view = Mock(state=functools.cache(lambda kind: kind()))
+    subject = Subject(view, Pool(stats["id"], "tiny"), Statistics({stats["id"]: figures}, 0))
+    with mon_client.connect(settings, ceph_conf.resolve(settings, "ceph")) as client:
+        view.asker.ask = lambda jobs, *_, **__: [measuring.list_objects(client, jobs[0][1])]
+        steps = listing.measure(subject, lambda _: set())
+        assert [round(next(steps).fraction * 7) for _ in range(2)] == [0, 1]
+    (prefix,) = listing.last(view, stats["id"]).largest_unknown()
+    assert prefix.bytes == pytest.approx(TINY_OBJECTS * 100, rel=0.1)
+
+
+def test_deleting_the_only_snapshot_of_a_pool_frees_what_its_row_says(bare, lab):
+    lab.create_pool("archive", "backups")
+    lab.write_objects("archive", "tape-", 6, filling(4 * MIB))
+    lab.run("osd pool mksnap", pool="archive", snap="before 1.0")
+    lab.client.wait_for_latest_osdmap()
+    lab.write_objects("archive", "tape-", 4, filling(4 * MIB))
+    assert lab.settled()["archive"]["stored"] == 40 * MIB
+    with connected(bare, lab.ceph) as calamari:
+        row = by_kind(calamari, lab, "archive")["snapshots"]
+        assert row["bytes"] == 16 * MIB
+        fix = row["largest"][0]["fix"]
+        path = calamari.cluster_path(fix["path"])
+        carried_out(calamari, calamari.admin.request(fix["method"], path, fix["body"]))
+        lab.until(lambda: lab.df()["archive"]["stored"] == 24 * MIB, "the snapshot is trimmed")
+
+
 def test_a_key_that_may_not_list_the_pool_is_not_told_that_it_is_empty(bare, lab):
     with connected(bare, lab.ceph, "read_only") as calamari:
         rows = by_kind(calamari, lab, "vms")
         assert rows["snapshots"]["accuracy"] == "estimate"
-        assert sum(row["bytes"] for row in rows.values()) == lab.df()["vms"]["stored"]
+        assert "`calamari connection show` has the command" in rows["rbd"]["message"]
+        # Ceph's figure for omap changes by some bytes from one report to the next
+        stored = pytest.approx(lab.df()["vms"]["stored"], abs=16 * KIB)
+        assert sum(row["bytes"] for row in rows.values()) == stored
         assert "profile rbd-read-only" in measured(calamari, "tiny")["message"]
 
         caps = {"mon": "allow r", "mgr": "allow r", **TO_LIST_STORAGE}
