@@ -24,7 +24,7 @@ from tests.fixtures.changes import carried_out
 from tests.fixtures.connected import connected
 from tests.fixtures.storage import fuse_mount, s3_client
 
-pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(1200)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20"), pytest.mark.timeout(1200)]
 
 MIB = 1 << 20
 PIECE = 40 * MIB

@@ -9,7 +9,7 @@ import pytest
 from calamari_api.breakdown import BreakdownRow, LargeObject, PoolBreakdown
 from calamari_api.resources.blocked_io import BlockedIoRow, BlockedPool
 from calamari_api.resources.breakdown import ClusterBreakdown
-from cthulhu.cluster.osd_map import Osd, OsdMap, Pool
+from cthulhu.cluster.osd_map import Osd, OsdMap, OsdMetadata, Pool
 from cthulhu.errors import Conflict
 from cthulhu.incidents.evidence import Growth
 from cthulhu.monitoring.notifications.problem import Problem
@@ -34,7 +34,7 @@ class TwoRules(OsdMap):
         return {0: frozenset({0, 1}), 1: frozenset({2})}
 
 
-def full_map():
+def full_map(version="20.2.4"):
     """osd.0 is full, and osd.2 serves only the pool `fast`."""
     osds = [Osd(osd, "", 1, 1, state=("full",) * (osd == 0)) for osd in range(3)]
     pools = [
@@ -42,7 +42,10 @@ def full_map():
         Pool(2, "default.rgw.log", size=2, flags_names="full", crush_rule=0),
         Pool(3, "fast", size=1, crush_rule=1),
     ]
-    return TwoRules(epoch=1, osds=osds, pools=pools)
+    text = f"ceph version {version} (7f7937) name (stable)"
+    metadata = [OsdMetadata(osd.id, ceph_version=text) for osd in osds]
+    metadata.append(OsdMetadata(9, ceph_version="ceph version 14.2.1"))  # it has long been dead
+    return TwoRules(epoch=1, osds=osds, pools=pools, osd_metadata=metadata)
 
 
 def fills(**others):
@@ -51,9 +54,10 @@ def fills(**others):
     }
 
 
-def signs_of(checks=(), read_only=None, are_figures_known=True, **gib_by_kind):
-    osd_map, facts = full_map(), FullFacts()
-    large = [LargeObject(resource="rbd_image", id="rbd/payroll", name="rbd/payroll", bytes=GIB)]
+def signs_of(checks=(), read_only=None, are_figures_known=True, version="20.2.4", **gib_by_kind):
+    osd_map, facts = full_map(version), FullFacts()
+    resource = "bucket" if "uploads" in gib_by_kind else "rbd_image"
+    large = [LargeObject(resource=resource, id="rbd/payroll", name="rbd/payroll", bytes=GIB)]
     rows = [
         BreakdownRow(kind=kind, bytes=gib * GIB, accuracy="exact", measured_at="", largest=large)
         for kind, gib in gib_by_kind.items()
@@ -98,6 +102,24 @@ def test_the_row_says_what_is_full_what_has_grown_and_what_can_be_freed_the_safe
 def test_no_higher_ratio_is_offered_if_the_trash_is_enough_or_if_the_figures_are_missing():
     for (sign,) in (signs_of(trash=10), signs_of(are_figures_known=False)):
         assert (sign.fix, "ratio" in sign.step) == (None, False)
+
+
+@pytest.mark.parametrize(
+    ("version", "can_delete"),
+    [
+        ("17.2.9", False),
+        ("18.2.7", False),
+        ("18.2.8-1.el9", True),
+        ("19.2.2", False),
+        ("19.2.3", True),
+        ("20.2.0", True),
+    ],
+)
+def test_an_old_gateway_can_abort_uploads_only_with_a_higher_ratio(version, can_delete):
+    (sign,) = signs_of(version=version, uploads=50)
+    when = "now, the safest first" if can_delete else "only while writes are possible"
+    assert sign.details[-1] == f"Can be freed {when}: unfinished uploads (50 GiB)"
+    assert (sign.fix is None) == can_delete
 
 
 def test_a_read_only_key_gets_the_command_and_no_button():

@@ -43,7 +43,7 @@ def page(after: list[str] | None = None, **sums: Any) -> dict[str, Any]:
 
 
 class Cluster(ClusterView):
-    osd_map: Any = SimpleNamespace(pools=POOLS)
+    osd_map: Any = SimpleNamespace(pools=POOLS, is_at_least=lambda _: True)
 
     def __init__(self) -> None:
         nothing: Any = None

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from datetime import datetime
 from pathlib import Path
@@ -25,7 +25,7 @@ from tests.fixtures.stack import Calamari
 from .buckets import Bucket, remove_all
 from .lab import MIB, S3_DATA, S3_EC, S3_INDEX, Lab, space_cluster
 
-pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20"), pytest.mark.timeout(900)]
 
 ODD_KEY = "a b+c%41/é//"
 
@@ -86,12 +86,18 @@ def measure(calamari: Calamari, lab: Lab, pool: str) -> None:
     assert get(calamari, path)["state"] == "complete", get(calamari, path)["message"]
 
 
+def release_of(lab: Lab) -> int:
+    return int(lab.run("mon dump")["min_mon_release"])
+
+
 def largest(row: dict[str, Any]) -> list[tuple[str, str, int | None]]:
     return [(it["id"], it["owner"], it["bytes"] and it["bytes"] // MIB) for it in row["largest"]]
 
 
 @contextmanager
-def full(calamari: Calamari, lab: Lab) -> Iterator[None]:
+def full(calamari: Calamari, lab: Lab) -> Iterator[Callable[[], None]]:
+    """It gives a function that ends the state early."""
+
     def set_ratios(**ratios: float) -> None:
         for name, ratio in ratios.items():
             lab.run(f"osd set-{name}-ratio", ratio=ratio)
@@ -99,14 +105,17 @@ def full(calamari: Calamari, lab: Lab) -> Iterator[None]:
     def full_pools() -> list[bool]:
         return ["full" in it["flags_names"].split(",") for it in lab.run("osd dump")["pools"]]
 
+    def end() -> None:
+        set_ratios(full=0.95, backfillfull=0.9, nearfull=0.85)
+        lab.until(lambda: not any(full_pools()), "no pool is full")
+
     set_ratios(nearfull=0.001, backfillfull=0.002, full=0.003)
     try:
         lab.until(lambda: all(full_pools()), "all pools are full")
         calamari.wait_for(lambda: "POOL_FULL" in str(get(calamari, "sync_object/health")), 60)
-        yield
+        yield end
     finally:
-        set_ratios(full=0.95, backfillfull=0.9, nearfull=0.85)
-        lab.until(lambda: not any(full_pools()), "no pool is full")
+        end()
 
 
 def plant(lab: Lab, placement: str) -> None:
@@ -162,8 +171,9 @@ def test_each_row_is_exact_after_a_measurement_and_is_freed_by_its_way(
     assert 6600 < due_in < 7200
     assert rows["uploads"]["message"].startswith("2 uploads are unfinished")
     assert largest(rows["garbage"]) == [("live", "ann", 36)]
-    index = get(calamari, f"pool/{lab.df()[S3_INDEX]['id']}/contents")["breakdown"]
-    assert [(it["kind"], it["accuracy"]) for it in index] == [("s3", "exact")]
+    index = get(calamari, f"pool/{lab.df()[S3_INDEX]['id']}/contents")
+    expected = [("s3", "exact")] if index["stored_bytes"] else []  # Ceph 18 counts no new omap
+    assert [(it["kind"], it["accuracy"]) for it in index["breakdown"]] == expected
 
     rule = {"ID": "logs", "Status": "Enabled", "Filter": {"Prefix": "logs/"}}
     rule["Expiration"] = {"Days": 30}
@@ -208,6 +218,10 @@ def test_storage_classes_are_measured_and_shared_or_compressed_data_is_not_count
     cold.upload("c", 2)
     get(calamari, "bucket")
     measure(calamari, lab, S3_EC)
+    if release_of(lab) < 18:
+        rows = get(calamari, f"pool/{lab.df()[S3_DATA]['id']}/contents")["breakdown"]
+        assert all(row["accuracy"] == "estimate" for row in rows if row["kind"] == "uploads")
+        pytest.xfail("The gateway lists each upload with the storage class STANDARD")
     rows_once(
         calamari, lab, S3_EC, s3=(7, "exact"), old_versions=(12, "exact"), uploads=(10, "exact")
     )
@@ -253,7 +267,7 @@ def test_buckets_are_listed_and_deleted_in_a_full_cluster_after_the_key_was_lost
 ) -> None:
     plant(lab, "default-placement")
     get(calamari, "bucket")
-    with full(calamari, lab):
+    with full(calamari, lab) as end_fullness:
         # As after a restart, which empties the run directory
         (kept,) = Path(bare.server.directory).rglob("s3-*.json")
         for path in (kept, *kept.parent.glob("zone-*.json")):
@@ -268,7 +282,21 @@ def test_buckets_are_listed_and_deleted_in_a_full_cluster_after_the_key_was_lost
         rows = rows_once(calamari, lab, S3_DATA, **{it: (sizes[it], "exact") for it in sizes})
         assert rows["garbage"]["fix"] is rows["old_versions"]["fix"] is None
         assert refusal(post(calamari, "garbage_collection")) == (409, "cluster_full", None)
-        carried_out(calamari, post(calamari, "bucket/live/command/abort_uploads", older_than=0))
+        aborted = post(calamari, "bucket/live/command/abort_uploads", older_than=0)
+        if release_of(lab) < 19:
+            assert refusal(aborted) == (409, "cluster_full", None)
+            assert aborted.json()["detail"] in rows["uploads"]["step"]
+            confirm = get(calamari, "bucket/kept/deletion")["confirm"]
+            path, body = calamari.cluster_path("bucket/kept/command/remove"), {"confirm": confirm}
+            change = {"method": "POST", "path": path, "body": body}
+            preview = calamari.admin.post("preview/commands", {"changes": [change]}).json()
+            assert "cannot delete while" in str(preview["warnings"])
+            removal = calamari.admin.post(path, body)
+            time.sleep(5)
+            end_fullness()
+            carried_out(calamari, removal, 120)
+            return
+        carried_out(calamari, aborted)
         assert lab.settled()[S3_DATA]["stored"] // MIB == 131 - 25
         for name in ("kept", "live"):
             confirm = get(calamari, f"bucket/{name}/deletion")["confirm"]

@@ -9,12 +9,15 @@ from typing import Any
 from calamari_agent.protocol.service_map import gateways_by_key
 
 from .osd_map import OsdMap, Pool
+from .releases import numbers
 from .view import ClusterView
 
 RETIRED_AFTER = 86400.0
 """Seconds after which a gateway that no orchestrator lists counts as removed on purpose."""
 SILENCE_HOLDS = 20.0
 """Seconds for which reports that have no sample of the beacons leave the last one in force."""
+DELETES_WHILE_FULL_SINCE = {18: (18, 2, 8), 19: (19, 2, 3)}
+"""By release; all later releases do (https://tracker.ceph.com/issues/69723)."""
 
 
 class S3Gateways:
@@ -103,6 +106,25 @@ def pools_of(osd_map: OsdMap) -> list[Pool]:
     """Return the pools of object stores, without `.rgw.root`, which outlasts the zones' pools."""
     pools = (pool for pool in osd_map.pools if not pool.name.endswith(".rgw.root"))
     return [pool for pool in pools if "rgw" in pool.application_metadata or ".rgw." in pool.name]
+
+
+def why_deletions_wait(osd_map: OsdMap) -> str | None:
+    """Return why the gateway cannot even delete now. An old one waits until no pool is full.
+
+    The versions of the running OSDs stand for those of the gateways, which are upgraded later.
+    """
+    full = [pool.name for pool in pools_of(osd_map) if "full" in pool.flags]
+    if not full:
+        return None
+    up = {osd.id for osd in osd_map.osds if osd.up}
+    texts = {each.ceph_version for each in osd_map.osd_metadata if each.id in up}
+    oldest = min(filter(None, map(numbers, texts)), default=None)
+    if oldest is None or oldest >= DELETES_WHILE_FULL_SINCE.get(oldest[0], (20,)):
+        return None
+    return (
+        f"A gateway of Ceph {'.'.join(map(str, oldest))} cannot delete while the pool {max(full)} "
+        "is full. First free other space, or raise the full ratio or the pool's quota for a while"
+    )
 
 
 def _is_for_data(pool: Pool) -> bool:

@@ -125,7 +125,8 @@ def _add_contents(look: Look, sign: Problem, pools: Sequence[Pool]) -> Contents 
     is_gateway_blocked = any(
         "full" in it.flags for it in of_gateway if not it.name.endswith(".data")
     )
-    contents = Contents(breakdown, pools, is_gateway_blocked)
+    are_deletions_blocked = bool(s3_gateways.why_deletions_wait(look.view.osd_map))
+    contents = Contents(breakdown, pools, is_gateway_blocked, are_deletions_blocked)
     sign.details += contents.lines()
     sign.details_by_scope = contents.largest_by_scope()
     return contents

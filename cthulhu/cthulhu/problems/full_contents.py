@@ -51,10 +51,15 @@ class _Part:
 
 
 class Contents:
-    """Of some pools. `are_writes_blocked`: the gateway cannot write to its own pools either."""
+    """Of some pools. `are_writes_blocked`: the gateway cannot write to its own pools either.
+    `are_deletions_blocked`: it is too old to delete while a pool is full."""
 
     def __init__(
-        self, breakdown: ClusterBreakdown, pools: Sequence[Pool], are_writes_blocked: bool
+        self,
+        breakdown: ClusterBreakdown,
+        pools: Sequence[Pool],
+        are_writes_blocked: bool,
+        are_deletions_blocked: bool,
     ) -> None:
         ids = {pool.id for pool in pools}
         own = [pool for pool in breakdown.pools if pool.id in ids]
@@ -68,8 +73,9 @@ class Contents:
 
         blocked = {*_WRITTEN_BY_GATEWAY} if are_writes_blocked else set[str]()
         # Without a list of the buckets, Calamari may first have to create its S3 user
-        if blocked and all(it.resource != "bucket" for row in rows for it in row.largest):
-            blocked |= {"uploads", "s3"}
+        has_buckets = any(it.resource == "bucket" for row in rows for it in row.largest)
+        if are_deletions_blocked or (blocked and not has_buckets):
+            blocked = {*_WRITTEN_BY_GATEWAY, "uploads", "s3"}
         live = sorted(parts(_LIVE), key=lambda part: -part.bytes)
         self._now = [part for part in parts(_NOT_LIVE) if part.kind not in blocked]
         self._live = [part for part in live if part.kind not in blocked]

@@ -15,6 +15,7 @@ from calamari_api.breakdown import LARGEST, BreakdownRow, LargeObject
 from calamari_api.resources.bucket import BucketRow
 
 from ...base.clock import from_epoch, iso
+from ...cluster import s3_gateways
 from ...cluster.single_flight import is_unavailable
 from ...errors import CalamariError
 from ..s3 import buckets, garbage
@@ -30,6 +31,7 @@ TOLERANCE = 0.02
 OUTDATED = 120.0
 """Seconds after which a bucket's statistics are the likely cause of a difference to the pool."""
 MEASURE = "A measurement of the pool tells the size"
+WITHOUT_CLASSES = "An old gateway does not tell their storage class, so some may be in another pool"
 
 
 @dataclass
@@ -48,6 +50,9 @@ def rows(subject: Subject) -> list[BreakdownRow]:
     waste = _garbage(subject, data, sums)
     others = [*waste, *_uploads(subject, data, sums), *_versions(subject, sums)]
     live = _live(subject, sums, others)
+    if reason := s3_gateways.why_deletions_wait(subject.view.osd_map):
+        for row in (live, *others):
+            _without_fixes(row, f"{reason}.")
     return [live, *others] if live.bytes or live.accuracy != "exact" else others
 
 
@@ -180,6 +185,8 @@ def _uploads(subject: Subject, data: DataPool, sums: Sums | str) -> list[Breakdo
     else:
         is_complete = True
     row = _part_row(subject, "uploads", part, is_complete, s3_steps.with_uploads)
+    if row.bytes and any(data.targets.values()) and not subject.view.osd_map.is_at_least("reef"):
+        row.accuracy, row.message = "estimate", WITHOUT_CLASSES
     counted = "1 upload is unfinished" if count == 1 else f"{count} uploads are unfinished"
     if isinstance(sums, str):
         row.message = "The size is not known, and is part of the live data"
@@ -194,10 +201,14 @@ def _versions(subject: Subject, sums: Sums | str) -> list[BreakdownRow]:
     row = _part_row(subject, "old_versions", sums.versions, not sums.unread, s3_steps.with_versions)
     row.step = s3_steps.VERSIONS
     if garbage.why_blocked(subject.view):
-        row.step, row.fix = s3_steps.VERSIONS_WHILE_FULL, None
-        for named in row.largest:
-            named.fix = None
+        _without_fixes(row, s3_steps.VERSIONS_WHILE_FULL)
     return [row]
+
+
+def _without_fixes(row: BreakdownRow, step: str) -> None:
+    row.step, row.fix = step, None
+    for named in row.largest:
+        named.fix = None
 
 
 def _part_row(

@@ -17,7 +17,7 @@ from calamari_api.resources.bucket import BucketRow, BucketUpdate
 from calamari_api.resources.preview import Warned
 from calamari_api.resources.s3_user import S3Restriction, S3UserRow
 
-from ...cluster import dependents
+from ...cluster import dependents, s3_gateways
 from ...cluster.command_output import typed
 from ...cluster.view import ClusterView
 from ...errors import Conflict, Invalid, NotFound, listed
@@ -25,6 +25,7 @@ from ...requests.factory import RequestFactory
 from ...requests.plan import Command, Opening, Plan
 from ..confirmation import deletion_of, require_confirmed
 from . import buckets, documents, lifecycle_changes, policy_changes, users
+from .garbage import ClusterFull
 from .gateways import require_gateway
 from .plans import command, plan, quota_changes, quota_warnings, quota_words, require
 from .user_changes import unprotected
@@ -107,13 +108,18 @@ class BucketRequestFactory(RequestFactory):
         removal = command(
             "bucket rm", line, bucket=identifier, instance=found.instance, purge=purge
         )
-        return _plan(f"Deleting the bucket {identifier}", identifier, [removal], found.owner)
+        made = _plan(f"Deleting the bucket {identifier}", identifier, [removal], found.owner)
+        if reason := s3_gateways.why_deletions_wait(self.view.osd_map):
+            made.warnings = [Warned("confirm", reason)]
+        return made
 
     def abort_uploads(self, identifier: str, arguments: api.BucketAbortUploads) -> Plan | None:
         row = buckets.inventory(self.view).get(identifier)
         require(identifier, row.restrictions, "update")
         if row.uploads == 0:
             return None
+        if reason := s3_gateways.why_deletions_wait(self.view.osd_map):
+            raise ClusterFull(reason)
         line = _aws("abort-multipart-upload", row, "--key", "KEY", "--upload-id", "UPLOAD_ID")
         # A time instead of an age, so that a repeated attempt spares uploads that began since
         idle_before = time.time() - arguments.older_than
