@@ -217,6 +217,8 @@ def test_a_cluster_that_s3_garbage_has_filled_takes_writes_after_the_ratio_was_r
         assert "Can be freed now" not in text_of(row)
         site.apply(row["fix"])
         assert site.ratios()["full"] > site.fullest()
+        pools = site.ceph.command("osd dump")["pools"]
+        assert all("full" not in pool["flags_names"].split(",") for pool in pools)
         site.calamari.kill("cthulhu")
         site.calamari.start("cthulhu")
         site.calamari.server.wait_for_cluster(site.ceph.fsid)

@@ -31,6 +31,7 @@ from ...work.register import Register, Source
 from ...work.table import Table
 from ..flags.scopes import ScopedFlag
 from .hold import PERSON, Hold, Holder, why_pending
+from .raising import RatioRaising
 from .settings import SET, UNSET, Flag, FullRatio, Setting
 from .writer import Writer
 
@@ -63,6 +64,7 @@ class Holds:
         source = Source(Kind.SETTING, self._list, self.table.fsids, [self.table.load], False)
         self.work.sources.append(source)
         hooks.on_start.append(self._resume)
+        self._requests.register(RatioRaising())
         self._requests.on_end.append(lambda request: self._wake(request.record.fsid or ""))
 
     def find(self, fsid: str, setting: Setting) -> Hold | None:

@@ -10,7 +10,8 @@ from ...cluster.sync_objects import SyncType
 from ...errors import listed
 from ...requests.plan import Plan
 from .hold import Hold
-from .settings import SET, Flag
+from .raising import RatioRaising
+from .settings import SET, Flag, FullRatio
 
 Write = tuple[Hold, str]
 """A hold with the value to send."""
@@ -40,8 +41,9 @@ def plan_of(batch: Sequence[Write], cluster: str) -> Plan:
         commands = [(TOGETHER, {"commands": commands, "osds": {}})]
     elif value:
         what += f" to {value}"
+    is_raise = isinstance(setting, FullRatio) and hold.holders
     return Plan(
-        kind=str(setting.source or "rados"),
+        kind=RatioRaising.name if is_raise else str(setting.source or "rados"),
         headline=f"{'Setting' if hold.holders else 'Restoring'} {what} in {cluster}",
         commands=commands,
         about=["work"],
