@@ -190,7 +190,8 @@ def test_each_row_is_exact_after_a_measurement_and_is_freed_by_its_way(
     assert "--older-than 0" in rows["uploads"]["largest"][0]["message"]
 
     carried_out(calamari, post(calamari, "garbage_collection"))
-    carried_out(calamari, post(calamari, "bucket/live/command/abort_uploads"))
+    sparing = carried_out(calamari, post(calamari, "bucket/live/command/abort_uploads"))
+    assert "0 aborted, 2 kept" in sparing["status"]
     assert lab.settled()[pool]["stored"] // MIB == 131, "nothing was due or old enough"
     send(calamari, rows["garbage"]["fix"])
     assert lab.settled()[pool]["stored"] // MIB == 95

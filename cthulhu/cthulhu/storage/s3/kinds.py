@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
+from ...cluster.view import ClusterView
 from ...requests.collection import RequestCollection
-from ...requests.kind import Kind
+from ...requests.kind import Done, Kind, Verdict
 from ...requests.separate_runner import SeparateRunner
-from ...requests.user_request import TRANSITIONS, State
+from ...requests.user_request import TRANSITIONS, State, UserRequest
 from . import buckets, users
 
 
@@ -21,6 +22,13 @@ class LongS3Change(Kind):
     """A change that touches each object of a bucket. It has job slots of its own."""
 
     name = "s3_long"
+
+    def verdict(self, request: UserRequest, view: ClusterView) -> Verdict:
+        for result in request.results:
+            if isinstance(result, dict) and "aborted" in result:
+                kept = f"{result['kept']} kept because of a recent part"
+                return Done(f"uploads: {result['aborted']} aborted, {kept}")
+        return Done()
 
 
 class S3Runner(SeparateRunner):

@@ -54,10 +54,12 @@ def measure(admin: Admin, arguments: Arguments) -> dict[str, Any]:
     return {"buckets": found, "after": None}
 
 
-def abort_uploads(admin: Admin, arguments: Arguments) -> None:
-    """Abort the uploads that have got no part since `idle_before`."""
+def abort_uploads(admin: Admin, arguments: Arguments) -> dict[str, int]:
+    """Abort the uploads that have got no part since `idle_before`. Return how many were aborted,
+    and how many were kept."""
     bucket = buckets.planned(admin, arguments)
     total, seen = bucket.uploads or 1, 0
+    counts = {"aborted": 0, "kept": 0}
     for page in _pages(admin, bucket.name, "uploads", None):
         for _, entry in page:
             try:
@@ -65,11 +67,15 @@ def abort_uploads(admin: Admin, arguments: Arguments) -> None:
                 if upload and upload.active_at <= arguments["idle_before"]:
                     query = {"uploadId": entry["UploadId"]}
                     admin.s3("DELETE", bucket.name, query, key=entry["Key"])
+                    counts["aborted"] += 1
+                elif upload:
+                    counts["kept"] += 1
             except Refused as error:
                 if error.code != errno.ENOENT:  # else its client has just ended it
                     raise
         seen += len(page)
         admin.client.on_progress(min(100, 100 * seen // total))
+    return counts
 
 
 def _add_up(
