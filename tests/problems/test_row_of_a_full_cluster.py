@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from types import SimpleNamespace
 
 import pytest
@@ -11,10 +12,10 @@ from calamari_api.resources.blocked_io import BlockedIoRow, BlockedPool
 from calamari_api.resources.breakdown import ClusterBreakdown
 from cthulhu.cluster.osd_map import Osd, OsdMap, OsdMetadata, Pool
 from cthulhu.errors import Conflict
-from cthulhu.incidents.evidence import Growth
 from cthulhu.monitoring.notifications.problem import Problem
 from cthulhu.problems.full import with_full_signs
 from cthulhu.problems.full_facts import FullFacts
+from cthulhu.rados.holds.full_ratio import Raised
 from cthulhu.rados.holds.headroom import Figures, Fill, raised_ratio
 from cthulhu.work.objects import Objects
 
@@ -67,7 +68,7 @@ def signs_of(checks=(), read_only=None, are_figures_known=True, version="20.2.4"
         whole = {"total_bytes": 0, "raw": [], "stored_bytes": 0, "breakdown": []}
         facts.breakdown.note(ClusterBreakdown(**whole, pools=[pool]))
         facts.figures.note(Figures(fills(), 0.97))
-        facts.growth.note({1: Growth(40 * GIB, 600, 0), 3: Growth(90 * GIB, 600, 0)})
+        facts.lowest.note({1: (time.time() - 600, 860 * GIB), 3: (time.time() - 600, 0)})
     pools = [BlockedPool(pool.id, pool.name, 1, 1) for pool in osd_map.pools[:2]]
     client_io = SimpleNamespace(blocked=[BlockedIoRow("full", False, True, pools, reason="")])
     contact = SimpleNamespace(doubt=None)
@@ -120,6 +121,22 @@ def test_an_old_gateway_can_abort_uploads_only_with_a_higher_ratio(version, can_
     when = "now, the safest first" if can_delete else "only while writes are possible"
     assert sign.details[-1] == f"Can be freed {when}: unfinished uploads (50 GiB)"
     assert (sign.fix is None) == can_delete
+
+
+@pytest.mark.parametrize(("state", "advises"), [(("backfillfull",), True), ((), False)])
+def test_a_raised_ratio_needs_no_advice_once_the_osd_map_shows_room(state, advises):
+    """The fills are older than the map, and still have osd.0 above the usual ratio."""
+    facts, osd_map = FullFacts(Raised(0.962, 0.95, "ann", "", 0, 3600, False)), full_map()
+    facts.figures.note(Figures(fills(), 0.97))
+    osd_map.osds[0] = Osd(0, "", 1, 1, state=state)
+    look = SimpleNamespace(
+        view=SimpleNamespace(osd_map=osd_map, state=lambda _: facts),
+        cluster=SimpleNamespace(client_io=SimpleNamespace(blocked=[])),
+        since=lambda *_: 1.0,
+    )
+    (sign,) = with_full_signs(look, [])
+    assert "Calamari restores the full ratio" in sign.step
+    assert ("dd OSDs" in sign.step, "osd.0" in str(sign.details)) == (advises, advises)
 
 
 def test_a_read_only_key_gets_the_command_and_no_button():

@@ -73,19 +73,27 @@ def fills_of(osds: Collection[int], rows: Collection[Usage]) -> dict[int, Fill]:
     return fills
 
 
-def growth_of(
-    metrics: Path, fsid: str, pools: Collection[int], now: int, span: int = GROWTH_SPAN_SECONDS
-) -> dict[int, Growth]:
+def growth_of(metrics: Path, fsid: str, pools: Collection[int], now: int) -> dict[int, Growth]:
     """Read from the metrics store which of these pools have lately grown. It blocks its thread."""
     growth = {}
+    for pool, points in since_lowest(metrics, fsid, pools, now, GROWTH_SPAN_SECONDS).items():
+        since, least = points[0]
+        until, stored = max(points, key=lambda point: point[1])
+        if stored > least:
+            growth[pool] = Growth(stored - least, until - since, stored)
+    return growth
+
+
+def since_lowest(
+    metrics: Path, fsid: str, pools: Collection[int], now: int, span: int
+) -> dict[int, list[tuple[int, float]]]:
+    """Read the times and stored bytes of each pool, from its last minimum within the span on. It
+    blocks its thread."""
+    found = {}
     with suppress(StoreUnavailable):
         for pool in pools:
             name = f"ceph.cluster.{component(fsid)}.pool.{pool}.stored"
             if points := read_points(metrics, name, span, now):
-                since, least = min(reversed(points), key=lambda point: point[1])
-                until, stored = max(
-                    (point for point in points if point[0] >= since), key=lambda point: point[1]
-                )
-                if stored > least:
-                    growth[pool] = Growth(stored - least, until - since, stored)
-    return growth
+                since, _ = min(reversed(points), key=lambda point: point[1])
+                found[pool] = [point for point in points if point[0] >= since]
+    return found

@@ -9,7 +9,7 @@ from calamari_api.unclean_pgs import StepFix
 
 from ..base.clock import from_epoch
 from ..cluster import s3_gateways
-from ..cluster.osd_map import Pool
+from ..cluster.osd_map import OsdMap, Pool
 from ..errors import Conflict, listed
 from ..events.event import Severity
 from ..monitoring.alerts import messages
@@ -118,7 +118,7 @@ def _sign(look: Look, subject: str, check: str, title: str, pools: Sequence[Pool
 def _add_contents(look: Look, sign: Problem, pools: Sequence[Pool]) -> Contents | None:
     """Add what has grown and what can be freed, as far as that is known."""
     facts = look.view.state(FullFacts)
-    sign.details += growth_lines(facts.growth.value or {}, pools)
+    sign.details += growth_lines(facts.growth(), pools)
     if (breakdown := facts.breakdown.value) is None:
         return None
     of_gateway = s3_gateways.pools_of(look.view.osd_map)
@@ -153,17 +153,19 @@ def _osd_sign(look: Look, blocked: Sequence[Pool]) -> Problem | None:
         return None
     osds, ratio = headroom.full_osds(osd_map), raised.before if raised else osd_map.full_ratio
     if raised and not blocked:
-        osds = [osd for osd, fill in fills.items() if fill.ratio >= ratio - headroom.MARGIN]
+        osds = _still_too_full(osd_map, fills, ratio)
     pools = blocked or _pools_on(look, osds) or osd_map.pools
     title = f"{named_osds(osds)} {is_or_are(len(osds))} full" if osds else "an OSD is full"
     sign = _sign(look, "blocked full", "OSD_FULL", title, pools)
     sign.details = _fill_lines(look, osds, fills, ratio)
     if blocked:
         sign.details.append(f"Clients of {listed(_largest_first(facts, blocked), 4)} cannot write")
-    contents = _add_contents(look, sign, pools)
+    has_room = figures and not (blocked or osds)
+    contents = None if has_room else _add_contents(look, sign, pools)
     needed = _bytes_to_free(osds, fills, ratio, contents.stored_bytes) if contents else None
     steps = [f"About {rounded_size(needed)} of stored data must be freed."] if needed else []
-    steps.append(pool_advice.step_for_full_osds(osd_map, osds))
+    if not has_room:
+        steps.append(pool_advice.step_for_full_osds(osd_map, osds))
     is_used_up = bool(blocked) and headroom.is_used_up(osd_map, fills)
     if raised and not raised.is_restoring:
         steps.append(_about_deadline(raised, is_used_up))
@@ -179,6 +181,17 @@ def _osd_sign(look: Look, blocked: Sequence[Pool]) -> Problem | None:
         steps.append(_offer_raise(look, sign, figures))
     sign.step = " ".join(filter(None, steps))
     return sign
+
+
+def _still_too_full(osd_map: OsdMap, fills: Fills, usual_ratio: float) -> list[int]:
+    """Return the OSDs that keep the ratio from being restored. The fills are some seconds old, so
+    one that the OSD map no longer calls nearfull is left out."""
+    least = usual_ratio - headroom.MARGIN
+    osds = [osd for osd, fill in fills.items() if fill.ratio >= least]
+    if osd_map.nearfull_ratio > least:
+        return osds
+    marked = {osd.id for osd in osd_map.osds if any(it.endswith("full") for it in osd.state)}
+    return [osd for osd in osds if osd in marked]
 
 
 def _largest_first(facts: FullFacts, pools: Sequence[Pool]) -> list[str]:

@@ -20,7 +20,7 @@ _NOT_LIVE = {
     "garbage": "S3 garbage",
     "uploads": "unfinished uploads",
     "trash": "the RBD trash",
-    "old_versions": "old S3 versions, by a lifecycle rule within two days",
+    "old_versions": "old S3 versions",
     "snapshots": "snapshots",
 }
 """The safest comes first."""
@@ -77,7 +77,9 @@ class Contents:
         if are_deletions_blocked or (blocked and not has_buckets):
             blocked = {*_WRITTEN_BY_GATEWAY, "uploads", "s3"}
         live = sorted(parts(_LIVE), key=lambda part: -part.bytes)
-        self._now = [part for part in parts(_NOT_LIVE) if part.kind not in blocked]
+        possible = [part for part in parts(_NOT_LIVE) if part.kind not in blocked]
+        self._now = [part for part in possible if part.kind != "old_versions"]
+        self._by_rule = [part for part in possible if part.kind == "old_versions"]
         self._live = [part for part in live if part.kind not in blocked]
         self._later = [part for part in (*parts(_NOT_LIVE), *live) if part.kind in blocked]
 
@@ -85,12 +87,14 @@ class Contents:
     def spare_bytes(self) -> int:
         """Return what can be freed now, without deleting live data. Upper bounds count too: if they
         were too high, the row says so after the deletion."""
-        return sum(part.bytes for part in self._now if part.kind != "old_versions")
+        return sum(part.bytes for part in self._now)
 
     def lines(self) -> Iterator[str]:
         """They name no image, subvolume or bucket."""
         if self._now:
             yield f"Can be freed now, the safest first: {_texts(self._now)}"
+        if self._by_rule:
+            yield f"Can be freed within two days, by a lifecycle rule: {_texts(self._by_rule)}"
         if self._later:
             yield f"Can be freed only while writes are possible: {_texts(self._later)}"
         if self._live:

@@ -37,11 +37,22 @@ class FullFacts:
     raised: Raised | None = None
     figures: Recent[Figures] = field(default_factory=lambda: Recent(60.0))
     breakdown: Recent[ClusterBreakdown] = field(default_factory=lambda: Recent(180.0))
-    growth: Recent[dict[int, Growth]] = field(default_factory=lambda: Recent(300.0))
-    """By the id of the pool."""
+    lowest: Recent[dict[int, tuple[int, float]]] = field(default_factory=lambda: Recent(300.0))
+    """By the id of the pool: when it lately stored the least, and how many bytes that was."""
+
+    def growth(self) -> dict[int, Growth]:
+        """Return each pool's growth up to the breakdown, which is newer than the metrics."""
+        breakdown, lowest = self.breakdown.value, self.lowest.value or {}
+        growth = {}
+        for pool in breakdown.pools if breakdown else ():
+            if pool.id in lowest:
+                since, least = lowest[pool.id]
+                grown = pool.stored_bytes - least
+                growth[pool.id] = Growth(grown, time.time() - since, pool.stored_bytes)
+        return growth
 
     def forget(self) -> None:
         """The figures of one full cluster say nothing of the next time."""
         self.figures.note(None)
         self.breakdown.note(None)
-        self.growth.note(None)
+        self.lowest.note(None)

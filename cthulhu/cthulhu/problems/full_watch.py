@@ -17,7 +17,7 @@ from ..base.yielding import yielding
 from ..cluster.clusters import Clusters
 from ..cluster.monitor import ClusterMonitor
 from ..errors import CalamariError
-from ..incidents.space import MAX_POOLS, growth_of
+from ..incidents.space import MAX_POOLS, since_lowest
 from ..rados.holds import full_ratio, headroom
 from ..rados.holds.keeper import Holds
 from ..storage.breakdown.cluster import recent
@@ -88,7 +88,7 @@ class FullWatch:
             self._readers[cluster] = former.get(cluster) or [
                 _Reader(self._read_fills, FILL_SECONDS),
                 _Reader(_read_breakdown, CONTENTS_SECONDS),
-                _Reader(self._read_growth, GROWTH_SECONDS),
+                _Reader(self._read_lowest, GROWTH_SECONDS),
             ]
             for reader in self._readers[cluster]:
                 reader.begin_if_due(cluster)
@@ -100,13 +100,14 @@ class FullWatch:
             facts.figures.note(figures)
             full_ratio.end_if_there_is_room(self._holds, cluster, figures.fills)
 
-    def _read_growth(self, cluster: ClusterMonitor, facts: FullFacts) -> None:
+    def _read_lowest(self, cluster: ClusterMonitor, facts: FullFacts) -> None:
         pools = [pool.id for pool in cluster.view.osd_map.pools]
         if breakdown := facts.breakdown.value:
             pools = [pool.id for pool in breakdown.pools]  # the largest first
         now = int(time.time())
         arguments = self._metrics, cluster.fsid, pools[:MAX_POOLS], now, GROWTH_SPAN_SECONDS
-        facts.growth.note(gevent.get_hub().threadpool.apply(growth_of, arguments))
+        by_pool = gevent.get_hub().threadpool.apply(since_lowest, arguments)
+        facts.lowest.note({pool: points[0] for pool, points in by_pool.items()})
 
 
 def _read_breakdown(cluster: ClusterMonitor, facts: FullFacts) -> None:

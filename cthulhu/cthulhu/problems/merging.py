@@ -175,6 +175,8 @@ def _with_impact(impact: Impact, cause: str) -> str:
 
 def _lines(sign: Problem) -> list[str]:
     """Return what a problem says of a further sign."""
+    if sign.name == FULL and sign.topic == "alert":
+        return []  # it would say that the pool is only near the quota that it has reached
     if sign.impact is Impact.BLOCKED and not sign.checks and sign.details:
         if sign.objects.pools:
             return sign.details
