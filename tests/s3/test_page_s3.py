@@ -134,6 +134,7 @@ def test_a_bucket_names_its_uploads_and_old_versions_and_aborts_the_uploads(
     ui.field("Hours since the last part").fill("0")
     ui.confirm("Abort")
     ui.done("Abort unfinished uploads of drafts")
+    expect(ui.toast("1 aborted, 0 kept")).to_be_visible()
     assert "Uploads" not in client.list_multipart_uploads(Bucket="drafts")
     expect(ui.button("Abort uploads")).to_have_count(0, timeout=PATIENCE)
 

@@ -12,7 +12,11 @@ export function ToastRegion() {
 
   useEffect(() => {
     toasts.setDescribe((row, { headline, requestIds: { length: total } }, failed) => {
-      if (!row.error) return { tone: "ok", text: t("toast.done", { headline }) };
+      if (!row.error) {
+        // The status ends with a remark in parentheses if the effect may not be the expected one
+        const detail = total === 1 && row.status.endsWith(")") ? row.status : undefined;
+        return { tone: "ok", text: t("toast.done", { headline }), detail };
+      }
       const reason = row.error_message;
       return {
         tone: "bad",
