@@ -97,7 +97,7 @@ FAILURES = {
     "I/O is blocked: the pool .* has reached its quota": quota_reached,
     "nearfull osd": nearly_full,
     "A file system is down: mds.a": lambda ceph: killed(ceph, "mds.a"),
-    "of the pool spare (is|are) degraded": too_many_replicas,
+    "of the pool spare is not clean, because the rule": too_many_replicas,
     "The cluster is out of contact": frozen_monitors,
 }
 """By a pattern for the title of each."""

@@ -96,6 +96,11 @@ class MadeUp:
         self.view.sync_objects.accept(held)
         self.view.placement_groups._cache._entries.clear()
 
+    def take_maps_of(self, other):
+        """Let the monitors report the OSD map and the health of another cluster from now on."""
+        for kind in (SyncType.OSD_MAP, SyncType.HEALTH):
+            self.view.sync_objects._held[kind] = other.view.sync_objects.peek(kind)
+
     def call(self, *_arguments, **_keywords):
         return {"fields": list(placement_groups.FIELDS), "pools": self.packed}
 

@@ -142,6 +142,33 @@ def test_an_osd_that_is_long_overdue_is_not_promised_to_be_marked_out(after) -> 
     assert reason.cause.ends_by_itself is None
 
 
+def test_blocked_io_is_blamed_on_the_osd_that_has_failed_last(tmp_path) -> None:
+    report = report_of(racks=FOUR_HOSTS)
+    before = placements(report)
+    dead, failing, _ = before["1.0"]
+    report["osdmap"]["osds"][dead]["state"] = ["exists", "noout"]
+    stop(report, dead)
+    reports.raise_check(report, "PG_DEGRADED", "Degraded data redundancy")
+    cluster = MadeUp(report, rows_after(before, report), tmp_path)
+    for later in range(0, 100, 5):
+        cluster.first_screen(later)
+
+    stop(report, dead, failing)
+    report["osdmap"]["epoch"] += 1
+    rows = rows_after(before, report)
+    for pg in rows:
+        if len(pg["acting"]) == 1:
+            pg["state"] = "undersized+degraded+peered"
+    reports.raise_check(report, "PG_AVAILABILITY", "Reduced data availability")
+    cluster.take_maps_of(MadeUp(report, rows, tmp_path))
+    cluster.show(rows)
+    cluster.cluster.client_io.update(stale=False, has_lasted=True)
+    for later in range(100, 300, 5):
+        titles = [it.title.partition(" on ")[0] for it in cluster.first_screen(later)]
+        assert f"I/O is blocked: osd.{failing}" in titles
+        assert f"Redundancy is reduced: osd.{dead}" in titles
+
+
 def test_a_split_waits_for_degraded_pgs_that_cannot_recover(after) -> None:
     splitting = pool(pg_num=16, pg_placement_num=9, pg_placement_num_target=16)
     cluster = after(lambda it: stop(it, 0, flags="noout"), racks=FOUR_HOSTS, pools=[splitting])

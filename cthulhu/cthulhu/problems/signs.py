@@ -47,7 +47,7 @@ def cluster_signs(
     pg_signs = pgs.signs(look, unclean)
     outages = outage_signs(look, pgs)
     causes = Causes(look, pgs)
-    pg_signs += unclean.signs(pgs.lacking[DEGRADED] | pgs.lacking[INACTIVE])
+    pg_signs += unclean.signs(pgs.lacking[DEGRADED] | pgs.lacking[INACTIVE], pgs.blocking)
     covered = {code for sign in (*outages, *pg_signs) for code in sign.checks}
     stuck_work = [*_work_signs(look, outages)]
     of_checks = with_full_signs(look, [*check_signs(look, causes, covered)])

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from msgspec.structs import replace
@@ -87,14 +87,17 @@ class UncleanPgs:
         lasting = [it for it in self.reasons if it.cause.kind is not ReasonKind.PEERING]
         return any(_having(reason, code)[pool] for reason in lasting)
 
-    def signs(self, recovering: set[int]) -> list[Problem]:
-        """`recovering` are the OSDs whose outage has made PGs degraded or inactive."""
+    def signs(self, recovering: set[int], blocking: Mapping[int, set[int]]) -> list[Problem]:
+        """`recovering` are the OSDs whose outage has made PGs degraded or inactive. `blocking` has
+        those whose outage has stopped the I/O, by the id of the pool."""
         if self._is_last_known:
             return [*map(_as_last_known, self._last.signs)]
-        self._last.signs = [*self._current_signs(recovering)]
+        self._last.signs = [*self._current_signs(recovering, blocking)]
         return self._last.signs
 
-    def _current_signs(self, recovering: set[int]) -> Iterator[Problem]:
+    def _current_signs(
+        self, recovering: set[int], blocking: Mapping[int, set[int]]
+    ) -> Iterator[Problem]:
         look = self._look
         waited_for = {osd for reason in self.reasons for osd in self._down_osds(reason)}
         for reason in self.reasons:
@@ -104,7 +107,22 @@ class UncleanPgs:
             osds = self._down_osds(reason)
             if reason.cause.kind in _OF_RECOVERY and (reason.degraded or reason.inactive):
                 osds = sorted(recovering - waited_for or recovering)
-            yield self._sign(reason, [look.daemon(f"osd.{osd}") for osd in osds])
+            sign = self._sign(reason, [look.daemon(f"osd.{osd}") for osd in osds])
+            if self._blocks_io(reason, blocking):
+                sign.impact = Impact.BLOCKED
+                sign.severity = Severity.CRITICAL
+                sign.planned = None
+            yield sign
+
+    def _blocks_io(self, reason: Reason, blocking: Mapping[int, set[int]]) -> bool:
+        """Return whether its inactive PGs count against it. PGs that have long lacked its OSDs
+        served I/O until another OSD failed, so the row of that one tells of them."""
+        rows = [row for row in self._look.cluster.client_io.blocked if row.id == "inactive"]
+        pools = [pool.id for row in rows for pool in row.pools if reason.inactive[pool.id]]
+        own = self._down_osds(reason) if reason.cause.kind is ReasonKind.OSD_STAYS_IN else ()
+        if not own:
+            return bool(pools)
+        return any(not blocking.get(pool) or blocking[pool].intersection(own) for pool in pools)
 
     def _still_holds(self, reason: Reason) -> bool:
         view = self._look.view
@@ -138,7 +156,7 @@ class UncleanPgs:
             row = replace(row, ends_by_itself=None, step=None, fix=None)
         title, _, rest = _title(reason, [*row.pgs], planned).partition(". ")
         targets = [f"osd.{osd}" for osd in cause.osds if cause.kind is ReasonKind.NO_ROOM]
-        sign = Problem(
+        return Problem(
             name=_NAMES.get(cause.kind, f"{REASON}{cause.kind}"),
             topic="service",
             severity=Severity.INFO if _is_harmless(reason, checks, planned) else Severity.WARNING,
@@ -158,12 +176,6 @@ class UncleanPgs:
             fix=row.fix,
             unclean=[row],
         )
-        blocked = [each for each in look.cluster.client_io.blocked if each.id == "inactive"]
-        if any(reason.inactive[pool.id] for each in blocked for pool in each.pools):
-            sign.impact = Impact.BLOCKED
-            sign.severity = Severity.CRITICAL
-            sign.planned = None
-        return sign
 
     def _work_behind(self, reason: Reason, causes: Sequence[Objects], since: float) -> str | None:
         look = self._look
