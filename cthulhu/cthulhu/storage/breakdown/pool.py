@@ -12,6 +12,7 @@ from urllib.parse import quote
 import gevent
 from msgspec.structs import replace
 
+from calamari_agent.protocol.space import IMAGE_DATA
 from calamari_api.breakdown import KINDS, BreakdownRow, LargeObject, PoolBreakdown
 from calamari_api.unclean_pgs import StepFix
 
@@ -249,4 +250,7 @@ def _rest(subject: Subject, claims: Sequence[Claim]) -> Claim:
     row.bytes = size
     if not claims:
         row.bytes += subject.figures.stored_omap
-    return Claim(row, 0, listed.upper_bound(row.bytes, subject))
+    # If the listed sizes exceed the pool's, the holes are most likely in the objects of images
+    others = (each for each in listed.unknown() if not each.text.startswith(IMAGE_DATA))
+    firm = sum(map(listed.bytes_of, others))
+    return Claim(row, 0, listed.upper_bound(row.bytes, subject), firm=firm)
