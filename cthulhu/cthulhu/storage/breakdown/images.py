@@ -230,8 +230,10 @@ class _Rows:
         held = [(image, size) for image, size in sizes if size != 0]
         row.largest = [self._with_its_snapshots(image, size) for image, size in _top(held)]
         firm = sum(size or 0 for image, size in sizes if self._is_sampled(image))
+        # An outdated listing no longer claims the objects of other programs, which are no snapshots
+        is_outdated = self._listing and self._listing.has_shrunk(self._subject)
         is_sampled = all(self._is_sampled(usage.image) for usage in live)
-        return Claim(row, 0, high, 0 if is_sampled else high - guess, firm)
+        return Claim(row, 0, high, 0 if is_outdated and is_sampled else high - guess, firm)
 
     def _is_unmeasured(self, usage: _Usage) -> bool:
         return usage.image.key not in self._held
