@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import shlex
+from types import SimpleNamespace
 from urllib.parse import unquote
 
 import pytest
@@ -143,3 +144,12 @@ def test_a_failed_measurement_fails_the_command(scripted, typed):
     scripted.listen(CLUSTERS, (201, measurement("failed", message="The key may not list")))
     ran = typed("calamari usage measure vms")
     assert (ran.status, "The key may not list" in ran.err) == (1, True)
+
+
+@pytest.mark.parametrize(("patience", "age"), [(60, "new"), (-1, "old")])
+def test_old_figures_are_read_again_until_the_patience_ends(monkeypatch, patience, age):
+    monkeypatch.setattr(breakdown, "PAUSE", 0)
+    monkeypatch.setattr(breakdown, "PATIENCE", patience)
+    replies = iter([{"is_reading": True, "age": "old"}, {"is_reading": False, "age": "new"}])
+    calls = SimpleNamespace(send=lambda *_: SimpleNamespace(data=next(replies)))
+    assert breakdown.current_contents(calls, "1")["age"] == age

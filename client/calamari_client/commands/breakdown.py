@@ -10,6 +10,7 @@ from collections.abc import Callable, Sequence
 from functools import cache
 from typing import Any
 
+from ..connection import Reply
 from ..errors import CommandError, NotFound, OutcomeUnknown
 from .calls import Calls
 from .command import Command
@@ -33,11 +34,7 @@ ENDINGS = {
 
 
 def print_cluster(_options: argparse.Namespace, calls: Calls) -> Any:
-    deadline = time.monotonic() + PATIENCE
-    while (reply := calls.send("breakdown", "list")).data.get("is_reading"):
-        if time.monotonic() > deadline:
-            break
-        time.sleep(PAUSE)
+    reply = _once_current(lambda: calls.send("breakdown", "list"))
     calls.warn_if_stale(reply)
     found = reply.data
     _print_raw("Raw space", found["raw"])
@@ -82,7 +79,7 @@ def measure(options: argparse.Namespace, calls: Calls) -> Any:
                     "The measurement goes on in the background", code="still_running"
                 )
             time.sleep(PAUSE)
-            row = _followed(calls, pool)
+            row = _read_measurement(calls, pool)
     except KeyboardInterrupt:
         calls.send("measurement", "delete", pool)
         row, calls.status = {"state": "cancelled", "message": None}, INTERRUPTED
@@ -96,7 +93,7 @@ def measure(options: argparse.Namespace, calls: Calls) -> Any:
     return contents
 
 
-def _followed(calls: Calls, pool: str) -> Any:
+def _read_measurement(calls: Calls, pool: str) -> Any:
     try:
         return calls.read("measurement", pool)
     except NotFound:
@@ -106,12 +103,16 @@ def _followed(calls: Calls, pool: str) -> Any:
 
 
 def current_contents(calls: Calls, pool: str) -> Any:
-    """Return the contents of a pool. The server first answers with what it knows, if that is old."""
+    return _once_current(lambda: calls.send("pool", "get contents", pool)).data
+
+
+def _once_current(read: Callable[[], Reply]) -> Reply:
+    """Repeat a call while the server answers with old figures, and is reading newer ones."""
     deadline = time.monotonic() + PATIENCE
     while True:
-        found = calls.read("pool", pool, "contents")
-        if not found.get("is_reading") or time.monotonic() > deadline:
-            return found
+        reply = read()
+        if not reply.data.get("is_reading") or time.monotonic() > deadline:
+            return reply
         time.sleep(PAUSE)
 
 

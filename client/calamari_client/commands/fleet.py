@@ -81,12 +81,12 @@ def lines_of(concern: Row) -> Iterator[str]:
     planned = f" (planned: {concern['planned']})" if concern["planned"] else ""
     silenced = " (silenced)" if concern["silence"] else ""
     yield f"{concern['urgency']:<9}{concern['title']}{planned}{silenced}"
-    details = [] if concern.get("is_risk") else _first_details(concern)
+    details = [] if concern.get("is_risk") else _shown_details(concern)
     yield from (f"{'':<11}{line}" for line in (*details, *next_step_lines(concern)))
 
 
-def _first_details(concern: Row) -> list[str]:
-    """The last details of a full cluster say what can be freed, so it keeps all of them."""
+def _shown_details(concern: Row) -> list[str]:
+    """Return the first details. A full cluster keeps all, because the last say what can be freed."""
     details: list[str] = concern["details"]
     is_about_space = concern.get("id", "").split("/")[1:2] == ["full"]
     if is_about_space or len(details) <= MOST_DETAILS + 1:
