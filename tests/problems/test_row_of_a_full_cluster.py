@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from datetime import timedelta
 from types import SimpleNamespace
 
 import pytest
@@ -10,13 +11,17 @@ import pytest
 from calamari_api.breakdown import BreakdownRow, LargeObject, PoolBreakdown
 from calamari_api.resources.blocked_io import BlockedIoRow, BlockedPool
 from calamari_api.resources.breakdown import ClusterBreakdown
+from cthulhu.base.clock import now
 from cthulhu.cluster.osd_map import Osd, OsdMap, OsdMetadata, Pool
 from cthulhu.errors import Conflict
 from cthulhu.monitoring.notifications.problem import Problem
 from cthulhu.problems.full import with_full_signs
+from cthulhu.problems.full_contents import Contents
 from cthulhu.problems.full_facts import FullFacts
 from cthulhu.rados.holds.full_ratio import Raised
 from cthulhu.rados.holds.headroom import Figures, Fill, raised_ratio
+from cthulhu.rados.holds.raising import RatioRaising
+from cthulhu.requests.kind import Done, Waiting
 from cthulhu.work.objects import Objects
 
 GIB = 1 << 30
@@ -137,6 +142,26 @@ def test_a_raised_ratio_needs_no_advice_once_the_osd_map_shows_room(state, advis
     (sign,) = with_full_signs(look, [])
     assert "Calamari restores the full ratio" in sign.step
     assert ("dd OSDs" in sign.step, "osd.0" in str(sign.details)) == (advises, advises)
+
+
+def test_old_versions_do_not_count_as_freed_now():
+    row = BreakdownRow(kind="old_versions", bytes=GIB, accuracy="exact", measured_at="")
+    pool = PoolBreakdown(id=1, name="rbd", stored_bytes=GIB, breakdown=[row], raw=[])
+    whole = ClusterBreakdown(total_bytes=0, raw=[], stored_bytes=0, breakdown=[], pools=[pool])
+    contents = Contents(whole, full_map().pools, False, False)
+    (line,) = contents.lines()
+    assert line == "Can be freed within two days, by a lifecycle rule: old S3 versions (1 GiB)"
+    assert contents.spare_bytes == 0
+
+
+def test_a_raise_waits_for_writes_and_says_so_if_they_do_not_come():
+    def verdict_after(seconds):
+        record = SimpleNamespace(submitted_at=now() - timedelta(seconds=seconds))
+        view = SimpleNamespace(osd_map=full_map())
+        return RatioRaising().in_map(SimpleNamespace(record=record), view)
+
+    assert verdict_after(5) == Waiting("Waiting until the pools take writes")
+    assert verdict_after(40) == Done("but some pools are still full")
 
 
 def test_a_read_only_key_gets_the_command_and_no_button():
