@@ -246,6 +246,6 @@ def listed(names: Sequence[str], most: int) -> str:
 
 
 def split_fix(message: str) -> tuple[str, str]:
-    """Return a message of the agent without its fix, and the rest, which may be empty."""
+    """Split a message of the agent at ` (fix: `. The second part is empty if it has no fix."""
     problem, _, fix = message.partition(" (fix: ")
     return problem, fix

@@ -38,7 +38,7 @@ Query = Mapping[str, Sequence[str]]
 def recent(view: ClusterView, query: Query) -> tuple[ClusterBreakdown, Cached[ClusterBreakdown]]:
     """Return what the caller may see, and the cached whole with its age. Raises a CalamariError."""
     measurements = view.state(Measurements)
-    cache = view.cache("breakdown", lambda: _version(view))
+    cache = view.cache("breakdown", lambda: _cache_version(view))
     cached: Cached[ClusterBreakdown] = known.read(view, cache, None, lambda: _read(view))
     hidden = query.get(HIDDEN_SCOPES, ())
     shown = [
@@ -53,8 +53,8 @@ def recent(view: ClusterView, query: Query) -> tuple[ClusterBreakdown, Cached[Cl
     return replace(cached.value, breakdown=_sums(shown), pools=shown, is_reading=is_reading), cached
 
 
-def _version(view: ClusterView) -> object:
-    """Return what calls for a new breakdown at once. A key that has got more caps is among that."""
+def _cache_version(view: ClusterView) -> object:
+    """Return a value that changes when the cached breakdown must not be served any more."""
     pools = {(pool.id, "full" in pool.flags) for pool in view.osd_map.pools}
     return view.state(Measurements).ended, pools, view.connection
 

@@ -59,6 +59,7 @@ def _parts_of(view: ClusterView, pool: Pool, query: Query) -> PoolContents:
 
 
 def _why_old(view: ClusterView, cached: Cached[Any]) -> str | None:
+    """Return the message for cached figures that are old; None while they are current."""
     if known.is_reading(view, cached):
         return STILL_READING
     return STALE if known.is_old(cached) else None

@@ -93,8 +93,8 @@ def _rows(subject: Subject) -> list[BreakdownRow]:
 
 
 def _without_command_for_caps(message: str) -> str:
-    """Return the message with a reference instead of that command, which is long, and would be in
-    most rows of a cluster with a read-only key. Any other fix stays."""
+    """Replace the `ceph auth` command in a message with a hint where to find it. That command is
+    long, and would be in most rows of a cluster with a read-only key. Any other fix stays."""
     problem, fix = split_fix(message)
     return f"{problem}. {CAPS_OF_CONNECTION}" if " auth get " in fix else message
 
