@@ -7,7 +7,7 @@ import signal
 import threading
 import time
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
@@ -116,14 +116,14 @@ class Filled:
         self.wait_until(is_clean)
 
     @contextmanager
-    def writing(self) -> Iterator[list[float]]:
+    def writing(self, pools: Sequence[str] = tuple(POOLS)) -> Iterator[list[float]]:
         """A client overwrites small objects. The list gets the seconds of each write."""
         seconds: list[float] = []
         ended = threading.Event()
 
         def write() -> None:
             while not ended.wait(0.05):
-                began, pool = time.monotonic(), [*POOLS][len(seconds) % 2]
+                began, pool = time.monotonic(), pools[len(seconds) % len(pools)]
                 self.write(pool, f"client {len(seconds) % 194}", str(began).encode() * 100)
                 seconds.append(time.monotonic() - began)
 

@@ -229,9 +229,10 @@ class Small(Filled):
 
 
 @contextmanager
-def small(directory: Path) -> Iterator[Small]:
+def small(directory: Path, **osd_options: str) -> Iterator[Small]:
     band = ports.claim_band(600)
-    spec = ClusterSpec(band.start, 1, OSDS, HOSTS, osd_size=OSD_SIZE, pools=(), extra_conf=CONF)
+    conf = CONF | {"osd": CONF["osd"] | osd_options}
+    spec = ClusterSpec(band.start, 1, OSDS, HOSTS, osd_size=OSD_SIZE, pools=(), extra_conf=conf)
     ceph = CephCluster.create(directory, spec)
     try:
         options = {"rados_osd_op_timeout": "120"}

@@ -48,6 +48,8 @@ class OsdPace(msgspec.Struct, kw_only=True):
     """Its mean commit latency in the last seconds; null if it has committed nothing"""
     usual_latency_ms: float | None
     """The same with clients and without a backfill; null until that has been seen"""
+    share_percent: int | None = None
+    """With `spare_clients`: the share of its capacity that backfills may take; null without a limit"""
 
 
 class AutomaticPace(msgspec.Struct, kw_only=True):
@@ -106,6 +108,8 @@ class MovementRow(msgspec.Struct, kw_only=True):
     """`automatic` sets the number of backfills for each OSD by its latency"""
     automatic: AutomaticPace | None = None
     """It is null at the fixed pace, and outside the stage `moving`"""
+    spare_clients: bool = False
+    """Each backfill is slowed as far as the clients' latency needs it"""
     windows: list[str]
     """When PGs are released, such as `Mon-Fri 20:00-06:00` or `Sat,Sun`. Empty: always"""
     time_zone: str
@@ -134,6 +138,9 @@ class MovementCreate(Goal, kw_only=True):
     windows: Windows = []
     time_zone: Name = "UTC"
     max_latency_ms: Milliseconds | None = None
+    spare_clients: bool = False
+    """Slow each backfill until clients hardly feel it, which can take four times as long. Under
+    mClock this also slows scrubs and snapshot trimming. It needs the automatic pace"""
     force: bool = False
     """Accept every risk of the plan"""
     accept_risks: AcceptedRisks = []
@@ -147,7 +154,7 @@ class MovementCreate(Goal, kw_only=True):
     def check(self) -> None:
         AcceptsRisks(accept_risks=self.accept_risks).check()  # a Struct has one base with fields
         self.check_kind(new_osds=self.new_osds)
-        _check_pace(self.pace, self.backfills_per_osd)
+        _check_pace(self.pace, self.backfills_per_osd, self.spare_clients)
         if self.continuous and self.kind != BALANCE:
             raise InvalidInput.of("continuous", "This needs the kind balance")
 
@@ -158,12 +165,15 @@ class MovementUpdate(Input):
     windows: Windows | Unset = UNSET
     time_zone: Name | Unset = UNSET
     max_latency_ms: Milliseconds | Unset | None = UNSET
+    spare_clients: bool | Unset = UNSET
 
     def check(self) -> None:
-        _check_pace(self.pace, self.backfills_per_osd)
+        _check_pace(self.pace, self.backfills_per_osd, self.spare_clients)
 
 
-def _check_pace(pace: object, backfills_per_osd: object) -> None:
+def _check_pace(pace: object, backfills_per_osd: object, spare_clients: object) -> None:
+    if spare_clients is True and (pace == FIXED or isinstance(backfills_per_osd, int)):
+        raise InvalidInput.of("spare_clients", "This needs the automatic pace")
     if pace == AUTOMATIC and isinstance(backfills_per_osd, int):
         raise InvalidInput.of("backfills_per_osd", "The automatic pace sets this by itself")
 

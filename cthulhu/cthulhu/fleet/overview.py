@@ -122,7 +122,7 @@ class Fleet:
             if capacity.RESOURCE.scope in hidden
             else self.surveys.last_known(view)
         )
-        analysis = None if isinstance(survey, str) else survey.capacity
+        analysis = None if isinstance(survey, str) else survey
         space = view.state(SpaceWatch)
         space.refresh_if_due(view, SPACE_PAUSE, for_reader=True)
         return FleetRow(

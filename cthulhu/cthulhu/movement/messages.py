@@ -91,6 +91,17 @@ class Remembered(msgspec.Struct):
     """The map puts every PG where its data is."""
 
 
+class Spared(msgspec.Struct):
+    """The shares of the OSDs' capacity that backfills may take, in percent."""
+
+    percent: dict[int, int]
+    """Of the OSDs that need a limit now, for their own clients or for those of their targets."""
+    of_targets: dict[int, int]
+    """By primary, the lowest share of the OSDs to which it sends."""
+    involved: list[int]
+    """The OSDs that a PG is leaving or reaching, or is yet to, and the primaries."""
+
+
 class Paced(msgspec.Struct):
     """What the automatic pace has found in one pass."""
 
@@ -100,6 +111,7 @@ class Paced(msgspec.Struct):
     seconds_of_work: float | None
     next_place_in: float
     """Seconds until a backfill is expected to be so near its end that the next may be released."""
+    spared: Spared | None = None
 
 
 class Writes(msgspec.Struct, kw_only=True):
@@ -181,6 +193,8 @@ class Release(msgspec.Struct, tag=True, kw_only=True):
     """If given, the pace is automatic, and `per_osd` does not count. It is empty at first."""
     clock: float = 0.0
     """Monotonic seconds at the time of the reading."""
+    limited: list[int] | None = None
+    """If given, the clients are spared, and these OSDs have a limit now."""
 
 
 class Locate(msgspec.Struct, tag=True):

@@ -21,6 +21,7 @@ from ..cluster.osd_map import OsdMap
 from ..cluster.sync_objects import SyncType
 from ..config import Config
 from ..errors import CalamariError, Conflict, Invalid, NotFound, listed
+from ..rados.holds.backfill_limit import BackfillLimit
 from ..rados.holds.hold import Hold
 from ..rados.holds.keeper import Holds
 from ..rados.holds.settings import Autoscaler, Flag, Option, Setting, active_autoscalers
@@ -35,6 +36,7 @@ from .client_latency import ClientLatency
 from .messages import Changes, Evaluation, Released, Task, Writes
 from .record import Record
 from .sender import NotExecuted, Sender
+from .sparing import Sparing
 from .time_limit import PATIENCE, TimeLimit
 
 log = logging.getLogger(__name__)
@@ -78,6 +80,7 @@ class Movement:
             record, dependencies.requests, dependencies.guard, lambda: self._cluster
         )
         self._latency = ClientLatency(dependencies.config)
+        self._sparing = Sparing(record)
         self._was_held = False
         """Whether the last pass could release nothing, whatever the limits were."""
         self._pace_memory = b""
@@ -110,6 +113,7 @@ class Movement:
                 # With the flag set, the map may have changed: without pins, all would move at once
                 must_pin = record.stage is Stage.PINNING and holds.NOREBALANCE in self._settings
                 if why := self._why_paused(must_pin):
+                    self._lift_finished_limits()
                     self._wait(why, LONGEST_PAUSE)
                     continue
                 if record.ending and record.stage is not Stage.RESTORING and not must_pin:
@@ -255,14 +259,18 @@ class Movement:
             added=outcome.filled(record.wanted),
             pools=list(record.wanted.rules),
             absent=sorted(absent),
+            limited=[*holds.limits_in(self._holds)] if given.spare_clients else None,
         )
         found = calculator.run(
             Task(job, reading, self._dependencies.ledger_of(record.fsid)), Released
         )
+        cost = time.monotonic() - began
+        # The limits come first, so that no PG is released without them
+        spared = found.paced.spared if found.paced else None
+        self._keep(self._with_limits(self._sparing.limits(view, spared, self._holds)))
         if record.ending or held != self._why_held() or self._sender.absent_osds() - absent:
             # An operator has stepped in meanwhile
             return
-        cost = time.monotonic() - began
         self._was_held = bool(held or found.hindrance)
         self._count(found)
         self._save(found.ledger)
@@ -293,7 +301,9 @@ class Movement:
             can_wait = not found.entries and not is_usual and bool(waits or found.bytes_moving)
             longest = LONGEST_PAUSE if can_wait else RETRY
             if found.paced and not waits:
-                longest = min(longest, found.paced.next_place_in, max(LATENCY_PAUSE, 10 * cost))
+                longest = min(longest, found.paced.next_place_in)
+            if found.paced and (not waits or holds.limits_in(self._holds)):
+                longest = min(longest, max(LATENCY_PAUSE, 10 * cost))
             self._await_change(states, cost if found.paced else time.monotonic() - began, longest)
 
     def _arrive(self, found: Released) -> None:
@@ -442,9 +452,9 @@ class Movement:
 
     def _progress(self) -> str:
         moving = f"{self.record.pgs_moving} PGs are moving, and {self.record.pgs_left} wait"
-        if self._latency.most is None:
-            return moving
-        return f"{moving}; the clients' latency limits it to {self._latency.most} at once"
+        if self._latency.most is not None:
+            moving += f"; the clients' latency limits it to {self._latency.most} at once"
+        return f"{moving}. {self._sparing.remark}" if self._sparing.remark else moving
 
     def _await_change(self, states: object, cost: float, longest: float) -> None:
         """Until a PG or the OSD map changes. Passes take at most half of the time."""
@@ -465,6 +475,18 @@ class Movement:
     @property
     def _settings(self) -> list[Setting]:
         return self._dependencies.holds.settings_of(self.record.fsid, self.record.holder.work)
+
+    def _with_limits(self, limits: list[BackfillLimit]) -> list[Setting]:
+        others = [setting for setting in self._settings if not isinstance(setting, BackfillLimit)]
+        return [*others, *limits]
+
+    def _lift_finished_limits(self) -> None:
+        """It does not wait for Ceph, because a paused cluster may get no commands."""
+        if holds.limits_in(self._holds):
+            settings = self._with_limits(
+                self._sparing.while_paused(self._cluster.view, self._holds)
+            )
+            self._dependencies.holds.keep(self.record.fsid, self.record.holder, settings)
 
     def _take(self, wanted: list[Setting]) -> None:
         self._keep([*self._settings, *wanted])

@@ -31,7 +31,7 @@ from ..base.clock import now
 from ..base.hooks import Hooks
 from ..cluster.monitor import ClusterMonitor
 from ..config import Config
-from ..errors import CalamariError, Conflict, NotFound, listed
+from ..errors import CalamariError, Conflict, Invalid, NotFound, listed
 from ..events.eventer import Eventer, Severity
 from ..persistence import movements as table
 from ..persistence.store import Store
@@ -40,7 +40,7 @@ from ..requests.caller import Caller
 from ..requests.collection import RequestCollection
 from ..work.claims import OSD, Claim, HeldByWork, Work
 from ..work.register import Source
-from . import calculator, outcome, surveys, windows
+from . import calculator, outcome, sparing, surveys, windows
 from .adopting import adopt, plan_input
 from .listed_work import work_of
 from .messages import Evaluate, Evaluation
@@ -162,10 +162,14 @@ class Movements:
         cluster = self._cluster_of(fsid)
         cluster.require_writable()
         windows.is_open(given.windows, given.time_zone, now())
-        if not (given.pace or given.backfills_per_osd or given.max_latency_ms):
+        if given.spare_clients or not (
+            given.pace or given.backfills_per_osd or given.max_latency_ms
+        ):
             given = msgspec.structs.replace(given, pace=AUTOMATIC)
         with self._starting[fsid]:
             self._require_none(fsid)
+            if given.spare_clients:
+                sparing.require_possible(cluster.view)
             record = Record(
                 id=str(uuid4()),
                 fsid=fsid,
@@ -207,9 +211,16 @@ class Movements:
 
     def update(self, record: Record, change: MovementUpdate) -> None:
         """Raises Invalid, Conflict."""
+        if change.spare_clients is True and not (record.given.spare_clients or record.has_ended):
+            sparing.require_possible(self._cluster_of(record.fsid).view)
         given = msgspec.structs.replace(record.given, **change.given())
         if "backfills_per_osd" in change.given():
             given.pace = FIXED
+        if change.spare_clients is True:
+            given.pace = AUTOMATIC
+        if given.spare_clients and given.pace != AUTOMATIC:
+            text = "A fixed pace cannot spare the clients, so set spare_clients to false as well"
+            raise Invalid(text, field="spare_clients")
         windows.is_open(given.windows, given.time_zone, now())
         self._alter(record, given=given)
 

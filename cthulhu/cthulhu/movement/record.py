@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Final
 
 import msgspec
+from msgspec.structs import replace
 
 from calamari_api.resources.movement import (
     AUTOMATIC,
@@ -24,10 +25,14 @@ from ..base.clock import iso, now
 from ..rados.holds.hold import Hold, Holder
 from ..work.claims import work_id
 from . import windows
-from .holds import label_of, turns_balancer_on
+from .holds import labels_of, limits_in, turns_balancer_on
 from .messages import MOST_NAMED, Changes
 
 ENDS: Final = frozenset({Stage.COMPLETE, Stage.FAILED, Stage.CANCELLED})
+SLOWS_SCRUBS: Final = (
+    "Under mClock, the limit that spares the clients also slows scrubs, snapshot trimming and the "
+    "deletion of PGs. It is lifted when scrubs or trimming fall behind, or an OSD is nearly full"
+)
 NEXT: Final = {
     Stage.STARTING: {Stage.AWAITING_OSDS, Stage.PINNING, Stage.MOVING, Stage.RESTORING},
     Stage.AWAITING_OSDS: {Stage.PINNING, Stage.RESTORING},
@@ -109,6 +114,10 @@ class Record(msgspec.Struct, kw_only=True):
     """As the automatic pace expects them."""
     needs_person: bool = False
     """What it waits for does not end by itself."""
+    changed_by_hand: list[int] = []
+    """The OSDs whose limit somebody has changed. They get none again."""
+    fewest_late_scrubs: dict[str, int] = {}
+    """By health check, the lowest number of PGs since the clients were first spared."""
 
     @property
     def holder(self) -> Holder:
@@ -162,10 +171,19 @@ class Record(msgspec.Struct, kw_only=True):
             return None
         return round(windows.time_to_work(self.given.windows, self.given.time_zone, now(), work))
 
+    def _automatic_with(self, holds: Sequence[Hold]) -> AutomaticPace | None:
+        """Return the pace with the shares that Ceph has, which are not always the wanted ones."""
+        if not (self.automatic and self.is_automatic and self.stage is Stage.MOVING):
+            return None
+        shares = limits_in(holds)
+        osds = [replace(each, share_percent=shares.get(each.osd)) for each in self.automatic.osds]
+        return replace(self.automatic, osds=osds)
+
     def row(self, holds: Sequence[Hold] = (), is_cluster_paused: bool = False) -> MovementRow:
         given = self.given
         moved = max(0, self.bytes_released - (self.bytes_moving - self.bytes_of_others))
         left = self.bytes_left + self.bytes_moving
+        is_sparing = given.spare_clients and not self.has_ended
         return MovementRow(
             id=self.id,
             kind=given.kind,
@@ -189,12 +207,13 @@ class Record(msgspec.Struct, kw_only=True):
             unpinned=self.unpinned,
             backfills_per_osd=self.backfills_per_osd,
             pace=given.pace or FIXED,
-            automatic=self.automatic if self.is_automatic and self.stage is Stage.MOVING else None,
+            automatic=self._automatic_with(holds),
+            spare_clients=given.spare_clients,
             windows=given.windows,
             time_zone=given.time_zone,
             max_latency_ms=given.max_latency_ms,
             latency_ms=self.latency_ms,
-            holds=[label_of(hold) for hold in holds if hold.has_changed_value],
+            holds=labels_of(holds),
             turns_balancer_on=turns_balancer_on(holds),
-            warnings=self.warnings,
+            warnings=[*self.warnings, *([SLOWS_SCRUBS] if is_sparing else [])],
         )

@@ -13,6 +13,8 @@ import gevent
 import msgspec
 from gevent.lock import Semaphore
 
+from calamari_api.resources.capacity import CapacityRow
+
 from ..base.clock import from_epoch, iso, now
 from ..base.hooks import Hooks
 from ..cluster.command_output import noting_unusable
@@ -124,8 +126,9 @@ class Surveys:
             return _outdated(latest.found, MAP_HAS_CHANGED), True
         return latest.found, False
 
-    def last_known(self, view: ClusterView) -> Surveyed | str:
-        """Never blocks: one that is missing or outdated is made meanwhile. A text says why there is none."""
+    def last_known(self, view: ClusterView) -> CapacityRow | str:
+        """Return the capacity without waiting, or why it is not known. One that is missing or
+        outdated is made meanwhile."""
         latest, doubt = view.state(Latest), _doubt(view)
         pause = max(FOR_READERS, DUTY * latest.cost)
         has_moved = latest.placement != _placement(view)
@@ -138,7 +141,7 @@ class Surveys:
         if latest.found is None:
             return doubt or latest.failure or "The capacity has not been analysed yet"
         why = doubt or latest.failure or (MAP_HAS_CHANGED if has_moved else "")
-        return _outdated(latest.found, why) if why else latest.found
+        return _outdated_capacity(latest.found.capacity, why) if why else latest.found.capacity
 
     def days_until_unsafe(self, view: ClusterView) -> Forecast:
         if (latest := view.state(Latest)).found is None:
@@ -242,14 +245,16 @@ def _doubt(view: ClusterView) -> str:
     return view.why_stale(SyncType.OSD_MAP) or calculator.doubt_of(view)
 
 
+def _outdated_capacity(capacity: CapacityRow, why: str) -> CapacityRow:
+    verdict = capacity.host_verdict.outdated(why)
+    return msgspec.structs.replace(
+        capacity, host_verdict=verdict, survives_host=None, heals_host=None
+    )
+
+
 def _outdated(found: Surveyed, why: str) -> Surveyed:
     """The figures are the last known ones. Nothing in it says that all is well."""
-    capacity = msgspec.structs.replace(
-        found.capacity,
-        host_verdict=found.capacity.host_verdict.outdated(why),
-        survives_host=None,
-        heals_host=None,
-    )
+    capacity = _outdated_capacity(found.capacity, why)
     domains = [
         msgspec.structs.replace(row, verdict=row.verdict.outdated(why)) for row in found.domains
     ]

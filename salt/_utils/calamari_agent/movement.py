@@ -205,13 +205,18 @@ def _upmaps(client: MonClient, arguments: Arguments) -> int:
 
 
 def _together(client: MonClient, arguments: Arguments) -> None:
-    osds = read(client.json, "osd dump", {"osds": [{"osd": int, "uuid": str}]})["osds"]
-    uuids = {str(osd["osd"]): osd["uuid"] for osd in osds}
-    for osd, uuid in arguments["osds"].items():
-        if uuids.get(osd) != uuid:
-            raise CommandError(errno.ESTALE, f"osd.{osd} has been removed or replaced")
+    if arguments["osds"]:
+        _require_same_osds(client, arguments["osds"])
     if errors := _at_once(client, arguments["commands"]):
         raise errors[0]
+
+
+def _require_same_osds(client: MonClient, expected: Mapping[str, str]) -> None:
+    osds = read(client.json, "osd dump", {"osds": [{"osd": int, "uuid": str}]})["osds"]
+    uuids = {str(osd["osd"]): osd["uuid"] for osd in osds}
+    for osd, uuid in expected.items():
+        if uuids.get(osd) != uuid:
+            raise CommandError(errno.ESTALE, f"osd.{osd} has been removed or replaced")
 
 
 def _at_once(client: MonClient, commands: Sequence[Sequence[Any]]) -> list[CommandError]:

@@ -7,12 +7,14 @@ import numpy as np
 
 from calamari_api.resources.movement import AutomaticPace, OsdPace
 
-from ..messages import Paced
+from ..latency_controller import UNLIMITED
+from ..messages import Paced, Spared
 from .arrays import NONE, Array
 from .backfills import BackfillMemory, Backfills
 from .dumps import Load
 from .latency_limits import LatencyLimits, OsdMemory
 from .layout import Layout
+from .shares import ShareMemory, Shares
 
 LEAD = 8.0
 """Seconds from an OSD's report until a PG that is released because of it has peered. A backfill
@@ -26,17 +28,30 @@ SENDS, RECEIVES = 0, 1
 class _Memory(msgspec.Struct):
     backfills: BackfillMemory = msgspec.field(default_factory=BackfillMemory)
     osds: dict[int, OsdMemory] = {}
+    shares: dict[int, ShareMemory] = {}
 
 
 class Pacer:
     """Ceph reserves a place on a PG's primary, and keeps it while it waits for one on each target.
     A PG is therefore released only when it gets all of them, and then it holds up no other."""
 
-    def __init__(self, layout: Layout, load: Load | None, memory: bytes, now: float) -> None:
+    def __init__(
+        self,
+        layout: Layout,
+        load: Load | None,
+        memory: bytes,
+        now: float,
+        limited: list[int] | None,
+    ) -> None:
+        """`limited` is that of the job."""
         known = msgspec.msgpack.decode(memory, type=_Memory) if memory else _Memory()
         self._layout, self._load, self._now, self._osds = layout, load, now, known.osds
         self.backfills = Backfills(layout, known.backfills, now)
         self._limits = LatencyLimits(layout, load, known.osds)
+        self._spares, self._limited = limited is not None, set(limited or ())
+        self._shares = Shares(self._limits, known.shares, self._limited)
+        self._targets: dict[int, list[int]] = {}
+        """Of the backfills that run or are released now, by row."""
         self._taken, self._work = np.zeros((2, 2, len(layout.sizes)))
         """Places, and the seconds of all that is left to copy, by direction and OSD."""
         self._counts = np.zeros(len(layout.sizes), int)
@@ -59,12 +74,22 @@ class Pacer:
             self._work[RECEIVES, osds] += seconds
             self._speed += speeds[row] * len(osds) * each.is_copying
         self._limits.update(self._counts, self._now)
+        # A share holds for all backfills of an OSD together. One each way makes full use of it
+        is_limited = np.isin(np.arange(len(self._counts)), list(self._limited))
+        self._limits.limits = np.maximum(self._limits.limits, 2 * is_limited)
+        self._placed = dict(zip(rows.tolist(), placed.tolist(), strict=True))
+        self._placed |= {row: self._layout.up[row].tolist() for row in moving}
         self._primaries = {
             row: self.backfills.primary_towards(row, osds)
             for row, osds in zip(rows.tolist(), placed.tolist(), strict=True)
         }
         primaries = np.array(list(self._primaries.values()), int)
-        costs = self._seconds[rows] * (targets != NONE).any(axis=1)
+        acting = self._layout.acting[rows]
+        sources = acting[self._layout.new_in(acting, placed, rows)]
+        has_data = (targets != NONE).any(axis=1)
+        self._awaited = np.concatenate([primaries[has_data], targets.ravel(), sources])
+        """The OSDs that the waiting PGs will need or leave."""
+        costs = self._seconds[rows] * has_data
         np.add.at(self._work[SENDS], primaries, costs)
         np.add.at(self._work[RECEIVES], targets, costs[:, None])
         self._work[:, NONE] = 0
@@ -111,16 +136,48 @@ class Pacer:
                 for osd in longest[:MOST_SHOWN]
             ],
         )
-        memory = msgspec.msgpack.encode(_Memory(self.backfills.memory(), self._osds))
-        return Paced(
-            shown, memory, float(seconds) if is_measured else None, float(self._next_place_in)
-        )
+        spared = self._spared() if self._spares else None
+        shares = self._shares.memory if spared else {}
+        memory = msgspec.msgpack.encode(_Memory(self.backfills.memory(), self._osds, shares))
+        seconds_of_work = float(seconds) if is_measured else None
+        return Paced(shown, memory, seconds_of_work, float(self._next_place_in), spared)
+
+    def _spared(self) -> Spared:
+        """An OSD keeps its limit between two of its backfills. Degraded PGs cause no new one."""
+        is_degraded = self._layout.has_state("degraded", "undersized")
+        running = {row: osds for row, osds in self._targets.items() if not is_degraded[row]}
+        busy = {osd for row in running for osd in self._osds_of(row)}
+        involved = {osd for row in self._targets for osd in self._osds_of(row)}
+        involved |= {*self._awaited.tolist()} - {NONE}
+        self._shares.update(involved, busy, self._now)
+        of_targets: dict[int, int] = {}
+        for row, targets in running.items():
+            primary = self.backfills.by_row[row].primary
+            lowest = min(map(self._shares.percent_of, targets))
+            of_targets[primary] = min(lowest, of_targets.get(primary, lowest))
+        is_moving = bool(self._targets or self.backfills.peering())
+        needing = busy | (involved & self._limited if is_moving else set())
+        percent = {
+            osd: self._shares.percent_of(osd)
+            for osd in sorted(needing)
+            if min(self._shares.percent_of(osd), of_targets.get(osd, UNLIMITED)) < UNLIMITED
+        }
+        return Spared(percent, of_targets, sorted(involved))
+
+    def _osds_of(self, row: int) -> set[int]:
+        """Return the primary and the targets of a backfill, and the OSDs that will delete the PG."""
+        each = self.backfills.by_row[row]
+        leaving = {*each.acting} - {*self._placed[row], NONE}
+        return {each.primary, *self._targets[row], *leaving}
 
     def _occupy(self, row: int, targets: list[int]) -> float:
         """Returns the seconds that the backfill still takes."""
         primary = self.backfills.by_row[row].primary
+        self._targets[row] = targets
         seconds = self.backfills.seconds_left(row, float(self._seconds[row]))
         share = min(1.0, max(LEAST_SHARE, seconds / LEAD))
+        if self._spares and self._limits.has_clients[primary] and not self.backfills.is_measured:
+            share = 1.0  # under a limit, it is much slower than the first guess
         self._taken[SENDS, primary] += share
         self._taken[RECEIVES, targets] += share
         self._counts[[primary, *targets]] += 1

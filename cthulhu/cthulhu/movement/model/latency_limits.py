@@ -88,6 +88,10 @@ class LatencyLimits:
             return known.usual_ms
         return self._usual_of_class.get(self._class_of.get(osd))
 
+    def is_high(self, osd: int, latency: float | None) -> bool:
+        usual = self.usual_ms(osd)
+        return latency is None or usual is None or latency > FACTOR * usual + LEEWAY_MS
+
     def _learn(self, osd: int, now: float) -> None:
         known, latency = self._memory[osd], self.latency_ms(osd)
         known.sampled_at = now
@@ -96,13 +100,12 @@ class LatencyLimits:
             known.usual_ms += (latency - known.usual_ms) / min(known.samples, REMEMBERED)
 
     def _adjust(self, osd: int, backfills: int, now: float) -> None:
-        known, latency, usual = self._memory[osd], self.latency_ms(osd), self.usual_ms(osd)
+        known = self._memory[osd]
         most = 2 * int(self.each_way[osd])
         if not self.has_clients[osd]:
             known.limit = most
             return
-        is_high = latency is None or usual is None or latency > FACTOR * usual + LEEWAY_MS
-        known.follow(is_high, backfills, now)
+        known.follow(self.is_high(osd, self.latency_ms(osd)), backfills, now)
         known.limit = min(known.limit, most)
 
 

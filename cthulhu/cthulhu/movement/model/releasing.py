@@ -62,7 +62,9 @@ def release(layout: Layout, ledger: Ledger, job: Release, load: Load | None = No
         for row, pairs in ledger.goal.items()
         if pairs != ledger.live(row) and not ledger.is_refused(row)
     }
-    pacer = None if job.pace_memory is None else Pacer(layout, load, job.pace_memory, job.clock)
+    pacer = None
+    if job.pace_memory is not None:
+        pacer = Pacer(layout, load, job.pace_memory, job.clock, job.limited)
     peering = pacer.backfills.peering() if pacer else {}
     # Each backfill begins and ends with peering. Waiting for that would leave other OSDs idle
     if is_planned and waits == why_unsettled(layout) and len(peering) == unsettled(layout).sum():

@@ -6,7 +6,7 @@ Work says which settings it needs now, and repeats that as often as it likes:
     holds.why_pending(fsid, work_id)    # empty once Ceph has these values
     holds.release(fsid, work_id)
 
-A flag that a user sets through Calamari is one more holder. `settings` has what can be held, `hold`
-the rules, and `keeper` stores the holds and sends their commands. `full_ratio` raises that ratio for a
-user, as far as `headroom` allows.
+A flag that a user sets through Calamari is one more holder. `settings` and `backfill_limit` have what
+can be held, `hold` the rules, and `keeper` stores the holds and sends their commands. `full_ratio` raises
+that ratio for a user, as far as `headroom` allows.
 """

@@ -11,6 +11,7 @@ import msgspec
 from ...cluster.osd_map import OsdMap
 from ...work.claims import Claim
 from ...work.table import Stored
+from .backfill_limit import BackfillLimit
 from .settings import Flag, Reading, Setting
 
 PERSON = ""
@@ -56,6 +57,8 @@ class Hold(Stored, kw_only=True):
     """The id of the request that sets or restores it. It is stored before that is submitted."""
     is_restoring: bool = False
     failure: str = ""
+    is_changing: bool = False
+    """Its holder wants another value than the one that is in effect."""
 
     @property
     def claim(self) -> Claim:
@@ -82,7 +85,8 @@ class Hold(Stored, kw_only=True):
 
     @property
     def is_pending(self) -> bool:
-        return not (self.holders and (self.is_in_effect or self.is_contested))
+        is_done = self.is_in_effect and not self.is_changing
+        return not (self.holders and (is_done or self.is_contested))
 
     @property
     def status(self) -> str:
@@ -115,6 +119,15 @@ class Hold(Stored, kw_only=True):
             self.last_holder = holders[-1]
             self.holders = [holder for holder in self.holders if holder not in holders]
 
+    def follow_holder(self, wanted: Setting) -> None:
+        """Take over another share for a limit, unless a request is writing the last one."""
+        held = self.setting
+        if not (isinstance(held, BackfillLimit) and isinstance(wanted, BackfillLimit)):
+            return
+        if held.percent != wanted.percent and not self.request:
+            self.setting = held.changed_to(wanted.percent, is_written=not self.is_pending)
+            self.is_changing = True
+
     def follow_bucket(self, osd_map: OsdMap) -> None:
         """Take over the new name of a flag's bucket."""
         if not isinstance(self.setting, Flag) or not self.setting.scoped.is_of_bucket:
@@ -134,8 +147,10 @@ class Hold(Stored, kw_only=True):
         serves = reading.value in self.setting.values
         is_overridden = self.is_in_effect and not serves and bool(self.holders)
         self.is_in_effect = serves
-        if self.before is None or not self.setting.is_own(reading.value):
-            self.before = reading.value  # the newest choice of somebody else is what stays
+        self.is_changing &= reading.value != self.setting.values[0]
+        if self.before is None:
+            self.before = reading.value
+        self.before = self.setting.chosen_by_others(self.before, reading.value)
         if is_overridden:
             self.overridden_at = [*self.overridden_at, time.time()][-MAX_OVERRIDES:]
         if not serves:
@@ -145,11 +160,12 @@ class Hold(Stored, kw_only=True):
     def next_value(self, reading: Reading) -> str | None:
         """Return the value to send, after `observe`. Without one and without holders, it has ended."""
         if self.holders:
-            return self.setting.values[0] if self.is_pending else None
+            wanted = self.setting.values[0]
+            return self.setting.to_send(wanted, reading) if self.is_pending else None
         if self.before is None:
             return None
         value = self.setting.to_restore(self.before, reading)
-        return None if reading.value == value else value
+        return None if reading.value == value else self.setting.to_send(value, reading)
 
 
 def why_pending(holds: Sequence[Hold]) -> str:

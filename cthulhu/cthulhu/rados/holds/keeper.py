@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import logging
 import time
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from copy import copy
 from datetime import datetime
@@ -68,7 +68,8 @@ class Holds:
         self._requests.on_end.append(lambda request: self._wake(request.record.fsid or ""))
 
     def find(self, fsid: str, setting: Setting) -> Hold | None:
-        return next((hold for hold in self.table.of(fsid) if hold.setting == setting), None)
+        holds = self.table.of(fsid)
+        return next((hold for hold in holds if hold.setting.identity == setting.identity), None)
 
     def flags(self, fsid: str) -> dict[ScopedFlag, Hold]:
         holds = self.table.of(fsid)
@@ -95,16 +96,17 @@ class Holds:
 
     def keep(self, fsid: str, holder: Holder, settings: Iterable[Setting]) -> None:
         """Let the holder have exactly these settings."""
-        wanted = dict.fromkeys(settings)
+        wanted = {setting.identity: setting for setting in settings}
         with self.lock:
             holds = self._current(fsid)
-            for setting in wanted:
-                hold = holds.get(setting) or new_hold(fsid, setting)
+            for identity, setting in wanted.items():
+                hold = holds.get(identity) or new_hold(fsid, setting)
+                hold.follow_holder(setting)
                 former = hold.holder(holder.work)
                 hold.add(replace(holder, since=former.since if former else time.time()))
                 self.table.save(hold)
-            for setting, hold in holds.items():
-                if setting not in wanted and (former := hold.holder(holder.work)):
+            for identity, hold in holds.items():
+                if identity not in wanted and (former := hold.holder(holder.work)):
                     hold.remove([former])
                     self.table.save(hold)
         self._wake(fsid)
@@ -220,12 +222,12 @@ class Holds:
 
     # Passes
 
-    def _current(self, fsid: str) -> dict[Setting, Hold]:
+    def _current(self, fsid: str) -> dict[Hashable, Hold]:
         holds = self.table.of(fsid)
         with suppress(CalamariError):
             for hold in holds:
                 hold.follow_bucket(self._cluster_of(fsid).view.osd_map)
-        return {hold.setting: hold for hold in holds}
+        return {hold.setting.identity: hold for hold in holds}
 
     def _resume(self) -> None:
         for fsid in self.table.fsids():

@@ -9,6 +9,7 @@ from calamari_agent.protocol.movement import TOGETHER
 from ...cluster.sync_objects import SyncType
 from ...errors import listed
 from ...requests.plan import Plan
+from .backfill_limit import BackfillLimit, steps_of
 from .hold import Hold
 from .raising import RatioRaising
 from .settings import SET, Flag, FullRatio
@@ -21,8 +22,9 @@ def batches(writes: Sequence[Write]) -> Iterator[list[Write]]:
     """Group the writes by request. The monitors need a second for each change that comes alone."""
     groups: dict[object, list[Write]] = {}
     for hold, value in writes:
-        if hold.setting.source is SyncType.OSD_MAP:
-            key = bool(hold.holders), hold.owner.work if hold.owner else ""
+        source = hold.setting.source
+        if source is SyncType.OSD_MAP or isinstance(hold.setting, BackfillLimit):
+            key = source, bool(hold.holders), hold.owner.work if hold.owner else ""
             groups.setdefault(key, []).append((hold, value))
         else:
             yield [(hold, value)]
@@ -35,6 +37,8 @@ def plan_of(batch: Sequence[Write], cluster: str) -> Plan:
     if len(batch) == 1 and isinstance(setting, Flag):
         reason = hold.owner.reason if hold.owner and hold.holders else ""
         return setting.scoped.plan(value == SET, cluster, reason)
+    if isinstance(setting, BackfillLimit):
+        return _plan_of_limits(batch, cluster)
     commands = [hold.setting.command(hold.name, value) for hold, value in batch]
     what = listed([str(hold.claim) for hold, _ in batch], 3)
     if len(batch) > 1:
@@ -47,4 +51,17 @@ def plan_of(batch: Sequence[Write], cluster: str) -> Plan:
         headline=f"{'Setting' if hold.holders else 'Restoring'} {what} in {cluster}",
         commands=commands,
         about=["work"],
+    )
+
+
+def _plan_of_limits(batch: Sequence[Write], cluster: str) -> Plan:
+    writes = [(hold.setting, it) for hold, it in batch if isinstance(hold.setting, BackfillLimit)]
+    osds = listed([f"osd.{limit.osd}" for limit, _ in writes], 3)
+    verb = "Setting" if batch[0][0].holders else "Lifting"
+    return Plan(
+        kind="rados",
+        headline=f"{verb} the limit on the backfills of {osds} in {cluster}",
+        commands=[(TOGETHER, {"commands": step, "osds": {}}) for step in steps_of(writes)],
+        about=["work"],
+        is_routine=True,
     )

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from typing import Any, ClassVar, NamedTuple
+from typing import Any
 
 import msgspec
 
@@ -18,49 +18,15 @@ from ...work import claims
 from ...work.claims import Claim
 from ...work.objects import Objects, flag_name
 from ..flags.scopes import ScopedFlag
+from .backfill_limit import BackfillLimit
+from .setting import BaseSetting
+from .setting import Reading as Reading
 
 SET = "true"
 UNSET = "false"
 
 
-class Reading(NamedTuple):
-    value: str
-    name: str = ""
-    """The present name of the pool or file system."""
-    least: float = 0.0
-    """Of a ratio: the lowest value that keeps the ratios in order."""
-
-
-class _Setting(msgspec.Struct, frozen=True):
-    source: ClassVar[SyncType | None] = SyncType.OSD_MAP
-    """The map that shows it; None if it needs a query."""
-    is_set_again: ClassVar[bool] = True
-    """Whether Calamari undoes a change by somebody else."""
-
-    @property
-    def values(self) -> tuple[str, ...]:
-        """Return the value that Calamari sets, and then others that serve as well."""
-        raise NotImplementedError
-
-    def is_own(self, value: str) -> bool:
-        """Return whether Calamari sets this value. Any other is somebody's choice, and is restored."""
-        return value == self.values[0]
-
-    def to_restore(self, before: str, reading: Reading) -> str:
-        return before
-
-    def read(self, view: ClusterView) -> Reading | None:
-        """Return what Ceph has; None if the object is gone. Raises CalamariError."""
-        raise NotImplementedError
-
-    def command(self, name: str, value: str) -> Command:
-        raise NotImplementedError
-
-    def claim(self, name: str) -> Claim:
-        raise NotImplementedError
-
-
-class Flag(_Setting, frozen=True, tag="flag"):
+class Flag(BaseSetting, frozen=True, tag="flag"):
     scoped: ScopedFlag
 
     @property
@@ -87,7 +53,7 @@ class Flag(_Setting, frozen=True, tag="flag"):
         return Claim(claims.FLAG, scoped.label, acts_on=flags)
 
 
-class Autoscaler(_Setting, frozen=True, tag="autoscaler"):
+class Autoscaler(BaseSetting, frozen=True, tag="autoscaler"):
     """That of one pool, because the flag noautoscale of some releases overwrites all pools' modes."""
 
     pool_id: int
@@ -107,7 +73,7 @@ class Autoscaler(_Setting, frozen=True, tag="autoscaler"):
         return Claim(claims.POOL, name or str(self.pool_id), "pg_autoscale_mode")
 
 
-class OfFileSystem(_Setting, frozen=True, tag="fs"):
+class OfFileSystem(BaseSetting, frozen=True, tag="fs"):
     """`max_mds` or `allow_standby_replay`, held so that one MDS serves the file system."""
 
     source = SyncType.MDS_MAP
@@ -136,7 +102,7 @@ class OfFileSystem(_Setting, frozen=True, tag="fs"):
         return Claim(claims.FILE_SYSTEM, name or str(self.fs_id), self.name)
 
 
-class Option(_Setting, frozen=True, tag="option"):
+class Option(BaseSetting, frozen=True, tag="option"):
     """An option in the monitors' database. The empty value stands for none."""
 
     source = None
@@ -172,7 +138,7 @@ class _BalancerStatus(msgspec.Struct):
     active: bool
 
 
-class Balancer(_Setting, frozen=True, tag="balancer"):
+class Balancer(BaseSetting, frozen=True, tag="balancer"):
     source = None
     is_set_again = False
     """It may have removed pins by then, so its movement has to notice it."""
@@ -192,7 +158,7 @@ class Balancer(_Setting, frozen=True, tag="balancer"):
         return claims.BALANCER
 
 
-class FullRatio(_Setting, frozen=True, tag="full_ratio"):
+class FullRatio(BaseSetting, frozen=True, tag="full_ratio"):
     """A cluster has at most one hold of it (`full_ratio.py`)."""
 
     is_set_again = False
@@ -227,7 +193,7 @@ class FullRatio(_Setting, frozen=True, tag="full_ratio"):
         return claims.FULL_RATIO
 
 
-Setting = Flag | Autoscaler | OfFileSystem | Option | Balancer | FullRatio
+Setting = Flag | Autoscaler | OfFileSystem | Option | Balancer | FullRatio | BackfillLimit
 
 
 def _ask(view: ClusterView, prefix: str) -> Any:

@@ -12,12 +12,14 @@ from msgspec.structs import replace
 
 from ...cluster.monitor import ClusterMonitor
 from ...cluster.sync_objects import SyncType
+from ...cluster.view import ClusterView
 from ...errors import CalamariError, NotFound
 from ...events.eventer import Eventer, Severity
 from ...requests.caller import Caller
 from ...requests.collection import RequestCollection
 from ...work.register import Register
 from ...work.table import Table
+from .backfill_limit import BackfillLimit, stored_options
 from .hold import PERSON, Hold
 from .plans import Write, batches, plan_of
 from .settings import Flag, FullRatio, Reading
@@ -81,6 +83,7 @@ class Writer:
         if request and request.phase == "complete":
             hold.failure = ""
             hold.is_in_effect = not hold.is_restoring
+            hold.is_changing = False
             if hold.is_restoring and not hold.holders:
                 self._drop(hold)
                 return
@@ -96,20 +99,31 @@ class Writer:
 
     def _query(self, cluster: ClusterMonitor) -> dict[str, Reading | None]:
         """Read the settings that no map shows. It waits for the cluster, so it has no lock."""
-        readings = {}
-        for hold in self.table.of(cluster.fsid):
-            if hold.setting.source or hold.request or self._is_backing_off(hold):
-                continue
-            is_urgent = hold.is_pending and self._may_write(cluster, hold)
-            if not is_urgent and time.monotonic() < self._query_at.get(hold.id, 0.0):
+        holds = [
+            hold
+            for hold in self.table.of(cluster.fsid)
+            if not (hold.setting.source or hold.request or self._is_backing_off(hold))
+        ]
+        # There can be thousands of limits, and one query reads them all
+        limits = [hold for hold in holds if isinstance(hold.setting, BackfillLimit)]
+        others = [[hold] for hold in holds if not isinstance(hold.setting, BackfillLimit)]
+        readings: dict[str, Reading | None] = {}
+        for group in (limits, *others):
+            if not any(self._is_due(cluster, hold) for hold in group):
                 continue
             try:
-                readings[hold.id] = hold.setting.read(cluster.view)
-                self._query_at[hold.id] = time.monotonic() + QUERY_INTERVAL_SECONDS
+                readings |= _read(cluster.view, group)
+                for hold in group:
+                    self._query_at[hold.id] = time.monotonic() + QUERY_INTERVAL_SECONDS
             except CalamariError as error:
-                hold.failure = error.detail
-                self._retry_at[hold.id] = time.monotonic() + QUERY_RETRY_SECONDS
+                for hold in group:
+                    hold.failure = error.detail
+                    self._retry_at[hold.id] = time.monotonic() + QUERY_RETRY_SECONDS
         return readings
+
+    def _is_due(self, cluster: ClusterMonitor, hold: Hold) -> bool:
+        is_urgent = hold.is_pending and self._may_write(cluster, hold)
+        return is_urgent or time.monotonic() >= self._query_at.get(hold.id, 0.0)
 
     def _advance(
         self, cluster: ClusterMonitor, hold: Hold, queried: dict[str, Reading | None]
@@ -186,6 +200,8 @@ class Writer:
         change = f"set to {reading.value}"
         if isinstance(hold.setting, Flag) or not reading.value:
             change = "unset"
+        if isinstance(hold.setting, BackfillLimit):
+            change = "changed"
         if not hold.holders:
             self.emit(cluster, hold, f"was {change} by hand")
             return
@@ -202,6 +218,9 @@ class Writer:
         is_ratio = isinstance(hold.setting, FullRatio)
         subject = "The raised full ratio" if is_ratio else str(hold.claim)
         osd = None
+        if isinstance(hold.setting, BackfillLimit):
+            osd = str(hold.setting.osd)
+            subject = f"The limit on the backfills of osd.{osd}"
         if isinstance(hold.setting, Flag):
             scoped = hold.setting.scoped
             subject = f"Flag {scoped.label}"
@@ -219,6 +238,14 @@ class Writer:
         self._retry_at.pop(hold.id, None)
         self._query_at.pop(hold.id, None)
         self.work.on_change(hold.fsid)
+
+
+def _read(view: ClusterView, holds: Sequence[Hold]) -> dict[str, Reading | None]:
+    limits = {hold.id: hold.setting for hold in holds if isinstance(hold.setting, BackfillLimit)}
+    if not limits:
+        return {hold.id: hold.setting.read(view) for hold in holds}
+    stored = stored_options(view)
+    return {identifier: limit.read_stored(stored) for identifier, limit in limits.items()}
 
 
 def _is_current(cluster: ClusterMonitor, source: SyncType) -> bool:

@@ -68,7 +68,7 @@ export function Progress({ query, mayChange }: { query: Query<Movement[]>; mayCh
             value: row.seconds_left === null ? null : format.duration(row.seconds_left),
           },
           row.pace === "automatic"
-            ? { label: t("pace.mode"), value: t("pace.automatic") }
+            ? { label: t("pace.mode"), value: t(row.spare_clients ? "pace.sparing" : "pace.automatic") }
             : { label: t("pace.perOsd"), value: format.number(row.backfills_per_osd) },
           {
             label: t("automatic.speed"),

@@ -13,6 +13,7 @@ type Body = Creation<"movement">;
 interface Pace {
   pace: string;
   backfills_per_osd?: number;
+  spare_clients?: boolean;
   /** Separated by semicolons. */
   windows?: string;
   time_zone: string;
@@ -37,17 +38,25 @@ function paceFields(t: T): FormField<Pace>[] {
       required: true,
       when: ({ pace }) => pace === "fixed",
     },
+    {
+      name: "spare_clients",
+      label: t("pace.spare"),
+      help: t("pace.spareHelp"),
+      kind: "switch",
+      when: ({ pace }) => pace === "automatic",
+    },
     { name: "windows", label: t("pace.windows"), help: t("pace.windowsHelp"), advanced: true },
     { name: "time_zone", label: t("pace.zone"), required: true, advanced: true },
     { name: "max_latency_ms", label: t("pace.latency"), help: t("pace.latencyHelp"), kind: "number", advanced: true },
   ];
 }
 
-function paceOf({ pace, backfills_per_osd, windows = "", time_zone, max_latency_ms }: Pace) {
+function paceOf({ pace, backfills_per_osd, spare_clients, windows = "", time_zone, max_latency_ms }: Pace) {
   const listed = windows.split(";").filter((text) => text.trim());
   return {
     pace: pace as Movement["pace"],
     backfills_per_osd,
+    spare_clients: spare_clients ?? false,
     time_zone,
     windows: listed,
     max_latency_ms: max_latency_ms ?? null,
@@ -74,6 +83,7 @@ function starting<V extends Pace>(
       pace: "automatic",
       backfills_per_osd: "2",
       time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
+      spare_clients: false,
       continuous: false,
       mark_out: false,
     },
@@ -167,6 +177,7 @@ export function actionsOf(fsid: string, row: Movement, t: T): RowAction[] {
       initial: {
         pace: row.pace ?? "fixed",
         backfills_per_osd: String(row.backfills_per_osd),
+        spare_clients: row.spare_clients ?? false,
         windows: row.windows.join("; "),
         time_zone: row.time_zone,
         max_latency_ms: String(row.max_latency_ms ?? ""),
