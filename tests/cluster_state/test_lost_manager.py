@@ -9,10 +9,12 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
+import gevent
 import pytest
 
 from calamari_agent import maps, reporter
 from calamari_agent.protocol.problems import CommandError
+from cthulhu.cluster import monitor
 from cthulhu.cluster.placement_groups import FIELDS
 from cthulhu.errors import ClusterUnavailable
 from tests.fixtures.service.rpc_calls import Service
@@ -36,9 +38,9 @@ class Watch:
         monkeypatch.setattr(maps, "config", lambda *_: None)
         monkeypatch.setattr(reporter.Reporter, "_map", lambda *_: None)
         settings: Any = SimpleNamespace(pulse_period=5.0)
-        monitor: Any = SimpleNamespace(fsid=FSID, leads=True, socket=Path())
+        leader: Any = SimpleNamespace(fsid=FSID, leads=True, socket=Path())
         client: Any = self
-        self._reporter = reporter.Reporter(settings, "ceph", client, lambda: monitor)
+        self._reporter = reporter.Reporter(settings, "ceph", client, lambda: leader)
 
     def json(self, prefix: str, **_: Any) -> Any:
         status = {"mgrmap": {"available": self.listed}, "pgmap": {"pgs_by_state": self.states}}
@@ -176,3 +178,29 @@ def test_a_new_manager_is_asked_at_once_however_slow_the_last_one_was(watch: Wat
     watch.listed = True
     watch.report(after=5)
     assert not watch.cluster["pg_summary_stale"]
+
+
+def test_a_recovery_that_only_goes_on_is_dumped_seldom_but_a_new_state_is_not_delayed(watch: Watch):
+    def report(waiting: int, state: str = "active+degraded+backfill_wait") -> int:
+        counts = {state: waiting, "active+clean": 100 - waiting}
+        watch.states = [{"state_name": name, "count": count} for name, count in counts.items()]
+        watch.report(after=5)
+        return watch.dumps
+
+    watch.dump_seconds = 0.2
+    assert [report(waiting) for waiting in (10, 20, 30, 40)] == [1, 2, 3, 4]
+    assert [report(waiting) for waiting in (39, 38, 37, 36, 35)] == [4, 4, 4, 5, 5]
+    assert not watch.cluster["pg_summary_stale"]
+    assert report(34, "active+degraded+backfill_toofull") == 6
+
+
+def test_another_hosts_pg_summary_is_not_fetched_while_the_leaders_host_reports(watch, monkeypatch):
+    report, fetched = watch.report(), []
+    monkeypatch.setattr(monitor, "LEADER_FIRST", 0)
+    monkeypatch.setattr(
+        monitor.ClusterMonitor, "_fetch_missed", lambda _, it, *__: fetched.append(it)
+    )
+    versions = report["versions"] | {"pg_summary": "another", "health": "another"}
+    watch.send("n2", {**report, "leader": False, "objects": {}, "versions": versions})
+    gevent.sleep(0.01)
+    assert ("health" in fetched, "pg_summary" in fetched) == (True, False)

@@ -1,4 +1,4 @@
-"""One slow answer of the manager does not delay the states of PGs afterwards."""
+"""A slow manager gets no queue of dumps, and does not delay the states of PGs afterwards."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ import pytest
 
 from calamari_demo import processes
 from tests.fixtures.ceph import MGR
+from tests.fixtures.freezing import audit_lines, frozen
 from tests.fixtures.stack import Calamari
 
 pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
@@ -35,3 +36,31 @@ def test_new_pgs_are_shown_soon_after_the_manager_has_paused(calamari: Calamari,
     ceph.command("osd pool create", pool=pool_name, pg_num=4)
     ceph.wait_for_health()
     calamari.wait_for(lambda: active_pgs() == before + 4, 20, why="the new PGs are shown")
+
+
+def test_a_manager_that_hangs_gets_one_dump_from_each_host_and_the_state_has_its_age(calamari):
+    def dumps() -> set[str]:
+        return {it for it in audit_lines(calamari) if "pgs_brief" in it and " mon." in it[:45]}
+
+    ceph = calamari.cluster
+    ceph.wait_for_health()
+    calamari.wait_for(
+        lambda: not calamari.admin.get(f"cluster/{calamari.fsid}").json()["pg_summary_stale"]
+    )
+    ceph.command("config set", who="mon", name="mon_mgr_beacon_grace", value="600")
+    try:
+        with frozen(calamari, lambda process: process.name == MGR):
+            time.sleep(2)
+            before = dumps()
+            for verb in ("set", "unset") * 4:
+                ceph.command(f"osd {verb}", key="noscrub")
+                time.sleep(6)
+            row = calamari.admin.get(f"cluster/{calamari.fsid}").json()
+            sent = dumps() - before
+    finally:
+        ceph.command("config rm", who="mon", name="mon_mgr_beacon_grace")
+    assert 0 < len(sent) <= ceph.spec.mons
+    assert (row["pg_summary_stale"], row["pg_summary_age"] > 40) == (True, True)
+    calamari.wait_for(
+        lambda: not calamari.admin.get(f"cluster/{calamari.fsid}").json()["pg_summary_stale"]
+    )

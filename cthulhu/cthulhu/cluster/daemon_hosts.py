@@ -53,7 +53,7 @@ class DaemonHosts:
     @cached_property
     def _shared_short_names(self) -> set[str]:
         names = {server.own_name.lower() for server in self.servers}
-        names |= {metadata.hostname.lower() for metadata in self._view.osd_map.osd_metadata}
+        names |= {name.lower() for name in self._view.osd_map.reported_hostnames}
         domains = defaultdict[str, set[str]](set)
         for name in names:
             short_name, _, domain = name.partition(".")

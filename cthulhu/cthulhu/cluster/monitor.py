@@ -105,8 +105,8 @@ class ClusterMonitor:
         """Held while a map of this type is processed incrementally, so that none overtakes it."""
         self._delta_lock = Semaphore()
         """Held while a delta is applied: the next one may build on it."""
-        self._pending_deltas: set[tuple[SyncType, Version]] = set()
-        """Versions that arrived as a delta and are not applied yet: not to be fetched whole."""
+        self._pending: set[tuple[str, Version]] = set()
+        """Versions that arrived as a delta or with one, and are not applied yet: not to be fetched whole."""
         self._next: dict[SyncType, tuple[str, dict[str, Any], float]] = {}
         """The last map that arrived with an event during processing: minion, map and time."""
         self._changed = Event()
@@ -266,20 +266,24 @@ class ClusterMonitor:
         if not leader_pushes:  # the hosts notice a lost manager at different times
             self.view.manager_contact.observe(payload, now)
             self.view.state(S3Gateways).observe(payload)
-        for sync_type, wire in (payload.get("objects") or {}).items():
-            if not self._is_overtaken(sync_type, current_at):
-                self._apply_pushed(minion_id, sync_type, wire, now)
+        objects, changes = payload.get("objects") or {}, payload.get("changes") or {}
+        if (delta := changes.get(SyncType.OSD_MAP)) and self._faults.needs(
+            SyncType.OSD_MAP, delta["version"]
+        ):
+            pending = {(name, it["version"]) for name, it in (objects | changes).items()}
+            self._pending |= pending
+            gevent.spawn(self._apply_delta, minion_id, delta, objects, current_at, pending)
+        else:
+            self._apply_objects(minion_id, objects, current_at)
         self._faults.on_report(payload)
-        changes = payload.get("changes") or {}
         for sync_type, version in (payload.get("versions") or {}).items():
             if version is not None and sync_type in SyncType.__members__.values():
                 kind = SyncType(sync_type)
+                if leader_pushes and kind is SyncType.PG_SUMMARY:
+                    continue  # during a recovery no two hosts agree, and each fetch is a dump
                 if self._faults.needs(kind, version):
                     self._behind.setdefault(kind, before)
-                    if sync_type in changes:
-                        self._pending_deltas.add((kind, changes[sync_type]["version"]))
-                        gevent.spawn(self._apply_delta, minion_id, kind, changes[sync_type])
-                    elif leader_pushes:
+                    if leader_pushes:
                         gevent.spawn_later(
                             LEADER_FIRST, self._fetch_missed, kind, version, minion_id, current_at
                         )
@@ -296,9 +300,7 @@ class ClusterMonitor:
         self, name: str, objects: dict[str, Any], osd_epoch: int | None, current_at: float
     ) -> None:
         """Maps from the mgr module, current at `current_at`. They confirm no other map."""
-        for sync_type, wire in objects.items():
-            if not self._is_overtaken(sync_type, current_at):
-                self._apply_pushed(name, sync_type, wire, time.time())
+        self._apply_objects(name, objects, current_at)
         if osd_epoch is not None and self.sync_objects.is_newer(SyncType.OSD_MAP, osd_epoch):
             gevent.spawn_later(LEADER_FIRST, self.ensure_version, SyncType.OSD_MAP, osd_epoch)
 
@@ -309,15 +311,32 @@ class ClusterMonitor:
         if sync_type in ORDERED or current_at >= self._current_at.get(sync_type, 0.0):
             self.ensure_version(sync_type, version, minion_id)
 
-    def _apply_delta(self, minion_id: str, sync_type: SyncType, change: dict[str, Any]) -> None:
-        """Apply a delta; fetch the whole map if it has another base."""
+    def _apply_objects(self, source: str, objects: dict[str, Any], current_at: float) -> None:
+        for sync_type, wire in objects.items():
+            if not self._is_overtaken(sync_type, current_at):
+                self._apply_pushed(source, sync_type, wire, time.time())
+
+    def _apply_delta(
+        self,
+        minion_id: str,
+        delta: dict[str, Any],
+        objects: dict[str, Any],
+        current_at: float,
+        pending: set[tuple[str, Version]],
+    ) -> None:
+        """Apply a delta of the OSD map, or fetch the whole map if it has another base.
+
+        The maps that came with it follow. Otherwise all open pages would read them first, which
+        delays the OSD map and shows only half of a failure.
+        """
         try:
             with self._delta_lock:
-                if change.get("since") == self.sync_objects.version(sync_type):
-                    self._apply_incrementally(minion_id, sync_type, change, time.time())
+                if delta.get("since") == self.sync_objects.version(SyncType.OSD_MAP):
+                    self._apply_incrementally(minion_id, SyncType.OSD_MAP, delta, time.time())
         finally:
-            self._pending_deltas.discard((sync_type, change["version"]))
-        self.ensure_version(sync_type, change["version"], minion_id)
+            self._pending -= pending
+            self._apply_objects(minion_id, objects, current_at)
+        self.ensure_version(SyncType.OSD_MAP, delta["version"], minion_id)
 
     def _is_overtaken(self, sync_type: str, current_at: float) -> bool:
         """Whether we hold a digest-versioned map from after `current_at` (our clock). If a newer
@@ -332,7 +351,7 @@ class ClusterMonitor:
         self, sync_type: SyncType, version: Version, minion_id: str | None = None
     ) -> None:
         """Fetch this version unless we hold it, with one fetch of a type at a time."""
-        if (sync_type, version) in self._pending_deltas:
+        if (sync_type, version) in self._pending:
             return
         if not self._faults.needs(sync_type, version):
             return
@@ -490,7 +509,7 @@ class ClusterMonitor:
         summary = summary_of(old, new)
         pause()
         places = None
-        if kind is SyncType.OSD_MAP:
+        if kind is SyncType.OSD_MAP and not new.repeats_former:
             places = self._servers.compare(self.fsid, new.data, pause)
             pause()
         if self.sync_objects.accept(new):
@@ -507,7 +526,7 @@ class ClusterMonitor:
         places: OsdPlaces | None,
         pause: Pause,
     ) -> None:
-        if new.type is SyncType.OSD_MAP:
+        if new.type is SyncType.OSD_MAP and not new.repeats_former:
             self._servers.on_osd_map(self.fsid, new.data, places, pause)
         elif new.type is SyncType.MON_MAP:
             self._servers.on_mon_map(self.fsid, new.data)
@@ -525,7 +544,7 @@ class ClusterMonitor:
             {
                 "map": str(new.type),
                 "version": new.version,
-                "resources": self._resources_of(new.type),
+                "resources": [] if new.repeats_former else self._resources_of(new.type),
                 "summary": summary,
             },
         )

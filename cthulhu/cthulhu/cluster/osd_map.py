@@ -258,6 +258,10 @@ class OsdMap(msgspec.Struct, dict=True):
     require_min_compat_client: Descriptive[str | None] = None
     """The oldest release allowed for clients. None in the maps that Calamari 2.4 has stored."""
 
+    def is_same_as(self, other: OsdMap) -> bool:
+        """Return whether only the epoch differs in what is kept here, as after a backfill."""
+        return msgspec.structs.replace(other, epoch=self.epoch) == self
+
     def flags_of_part(self, scope: str, target: str) -> frozenset[str]:
         """The flags of one OSD (scope `osd`, target its id), device `class` or CRUSH bucket."""
         if scope == "osd":
@@ -295,6 +299,10 @@ class OsdMap(msgspec.Struct, dict=True):
             name = machines.pop() if len(machines) == 1 else host.name
             names |= {osd: name for osd in host.children if osd in existing}
         return names | reported
+
+    @cached_property
+    def reported_hostnames(self) -> frozenset[str]:
+        return frozenset(metadata.hostname for metadata in self.osd_metadata)
 
     @cached_property
     def _osds_by_hostname(self) -> dict[str, list[int]]:

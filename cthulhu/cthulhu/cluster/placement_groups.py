@@ -142,7 +142,7 @@ class PlacementGroups:
     def of(self, pools: Sequence[Pool], pacing: float = 1.0) -> dict[int, Cached[PoolGroups]]:
         """Pool id to its PGs, with one fetch for all that are missing or expired.
 
-        `pacing` is the share of COST_FACTOR that applies.
+        `pacing` multiplies COST_FACTOR. It does not lengthen a pause beyond MAX_AGE.
         """
         pg_nums = {pool.id: pool.pg_num for pool in pools}
         if self._view.manager_contact.lost:  # a fetch would hang until a manager is back
@@ -158,11 +158,9 @@ class PlacementGroups:
         def is_current(pool_id: int, held: Cached[PoolGroups]) -> bool:
             age = time.time() - held.when
             most = INCOMPLETE_MAX_AGE if held.value.count < pg_nums[pool_id] else MAX_AGE
-            return (
-                0
-                <= age
-                < max(held.cost * COST_FACTOR * pacing, most if held.version == version else 0)
-            )
+            paced = held.cost * COST_FACTOR
+            paced = min(paced * pacing, max(paced, MAX_AGE))
+            return 0 <= age < max(paced, most if held.version == version else 0)
 
         found = self._cache.get_many(list(pg_nums), self._fetch, is_current)
         if self._view.manager_contact.lacks_reports:  # the manager repeats what it last heard

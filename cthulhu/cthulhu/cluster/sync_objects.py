@@ -106,6 +106,8 @@ class SyncObject:
     """The map as its typed struct (`OsdMap`, `Health`, ...)."""
     parts: Parts = field(default_factory=dict, repr=False, compare=False)
     """The raw parts of an OSD map, so that the next one can reuse what is unchanged."""
+    repeats_former: bool = field(default=False, compare=False)
+    """An OSD map in which only backfills have changed something, and nothing that `data` has."""
 
     @classmethod
     def from_wire(
@@ -147,6 +149,7 @@ class SyncObject:
             version = int(version)
         raw, regular_parts = as_json(raw)
         parts: Parts = {}
+        repeats_former = False
         try:
             if kind is SyncType.OSD_MAP:
                 parts = regular_parts or parts_of(raw, COMMANDS[kind])
@@ -154,13 +157,23 @@ class SyncObject:
                 known = (former.parts, former.data) if former is not None else None
                 data = assemble(parts, OsdMap, COMMANDS[kind], pause, known)
                 _require_parts_of_release(data, parts)
+                if former is not None and _differ_in_backfills(former.parts, parts):
+                    repeats_former = data.is_same_as(former.data)
+                if former is not None and repeats_former:
+                    vars(data).update(vars(former.data))  # what has been derived from it
             else:
                 data = read(raw, _DECODERS[kind], COMMANDS[kind], pause)
             if kind is SyncType.CONFIG and (shown := hidden_config(data)) != data:
                 data, raw = shown, msgspec.json.encode(shown)  # from an older agent
         except BadReply as error:
             raise BadSyncObject(kind, error) from error
-        return cls(kind, version, raw, when, data, parts)
+        return cls(kind, version, raw, when, data, parts, repeats_former)
+
+
+def _differ_in_backfills(former: Parts, parts: Parts) -> bool:
+    """Some resources read parts that `OsdMap` lacks, such as the blocklist and the upmaps."""
+    changed = {name for name in former.keys() | parts.keys() if former.get(name) != parts.get(name)}
+    return "pg_temp" in changed and changed <= {"epoch", "modified", "osds", "pg_temp"}
 
 
 def _require_parts_of_release(osd_map: OsdMap, parts: Parts) -> None:

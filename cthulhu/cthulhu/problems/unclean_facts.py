@@ -12,6 +12,8 @@ from typing import Any
 
 import msgspec
 
+from calamari_agent.protocol.pg_states import is_only_progress
+
 from ..base.timers import scaled
 from ..base.yielding import Yielder, yield_now, yielding
 from ..cluster import config_dump
@@ -31,6 +33,8 @@ from ..unclean.shortage import Places
 LASTING_SECONDS = max(scaled(60.0), 20.0)
 """Peering takes seconds, and a PG that a target has refused tries again after 30 s."""
 MANY_PGS = 20_000
+ROUTINE_PACING = 8
+"""While a recovery only goes on, its PGs are read this many times less often."""
 _SECTIONS = {
     "mon_max_pg_per_osd": "osd",
     "osd_max_pg_per_osd_hard_ratio": "osd",
@@ -54,6 +58,9 @@ class FactCollector:
         self._placed: dict[str, Placed] = {}
         self._located: set[str] = set()
         self._located_in: object = None
+        self._read_at = 0.0
+        self._read_in: tuple[int, Mapping[str, int]] | None = None
+        """The placement hash and the numbers of PGs by state, when the PGs were last read."""
 
     def collect(self, pools: Sequence[Pool], unmapped: set[int], misplaced_ratio: float) -> Facts:
         """Read the PGs of these pools. It blocks, and raises as `PlacementGroups.of`."""
@@ -92,7 +99,14 @@ class FactCollector:
         """Return them with the time of the oldest reading, in epoch seconds."""
         # Few PGs cost the manager nothing, however long a busy server takes to fetch them
         pacing = min(1.0, sum(pool.pg_num for pool in pools) / MANY_PGS)
+        placement, counts = self._view.osd_map.placement_hash, self._view.pg_summary.all
+        last = self._read_in
+        if last and last[0] == placement and is_only_progress(last[1], counts):
+            pacing *= ROUTINE_PACING
         readings = self._view.placement_groups.of(pools, pacing)
+        read_at = min((held.when for held in readings.values()), default=time.time())
+        if read_at != self._read_at:
+            self._read_at, self._read_in = read_at, (placement, counts)
         pause = Yielder()
         pgs = []
         for pool, held in readings.items():
@@ -105,7 +119,7 @@ class FactCollector:
                     rows = rows_in_other_states(block, "active+clean")
                 pgs += [pg for pg in rows if not is_clean(pg.state)]
                 pause()
-        return pgs, min((held.when for held in readings.values()), default=time.time())
+        return pgs, read_at
 
     def _options(self) -> Options:
         view = self._view

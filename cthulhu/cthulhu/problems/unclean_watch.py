@@ -66,6 +66,14 @@ class UncleanWatch:
 
     def register(self, hooks: Hooks) -> None:
         hooks.on_start.append(lambda: gevent.spawn(self._look_forever))
+        hooks.on_cluster_change.append(self._on_change)
+
+    def _on_change(self, fsid: str) -> None:
+        """Explain the PGs of an OSD that has failed as soon as their states arrive."""
+        cluster = self._clusters.find(fsid)
+        look = self._looks.get(cluster) if cluster else None
+        if look and look.has_new_failure():
+            look.begin()
 
     def _look_forever(self) -> None:
         while True:
@@ -83,6 +91,12 @@ class ClusterLook:
         self._progress: dict[str, Progress] = {}
         self._is_running = False
         self._was_unclean = False
+        self._explained_down: set[int] = set()
+        """The OSDs that were down and in when the PGs were last explained."""
+
+    def has_new_failure(self) -> bool:
+        held = self._cluster.sync_objects.peek(SyncType.OSD_MAP)
+        return held is not None and not _down_and_in(held.data) <= self._explained_down
 
     def begin(self) -> None:
         """Start a look in the background, so that a cluster that hangs delays no other."""
@@ -120,11 +134,14 @@ class ClusterLook:
         if not is_unclean:
             self._collector = FactCollector(view)
             self._progress = {}
+            self._explained_down = set()
             self._publish(Reasons())
-        elif not was_unclean:  # most PGs that peer are clean again at the next look
+        elif not (was_unclean or self.has_new_failure()):
+            # Most PGs that peer are clean again at the next look
             self._publish(None)
         else:
             misplaced_ratio = cluster.statistics.pgmap.get("misplaced_ratio", 0.0)
+            self._explained_down = _down_and_in(view.osd_map)
             facts = self._collector.collect(pools, unmapped, misplaced_ratio)
             reasons = explain(facts, Yielder())
             self._estimate(facts, reasons)
@@ -176,6 +193,10 @@ class ClusterLook:
             return left
         total = by_pool.get(pools[0].id, _Recovery()).total
         return steps_left(pools[0], facts.osd_map, left / total if total else 0.0)
+
+
+def _down_and_in(osd_map: OsdMap) -> set[int]:
+    return {osd.id for osd in osd_map.osds if osd.in_ and not osd.up}
 
 
 def _replicas_of_others(facts: Facts, reasons: Reasons, reason: Reason) -> Counter[int]:

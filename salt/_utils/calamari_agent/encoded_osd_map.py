@@ -47,6 +47,12 @@ def for_older_tools(encoded: bytes) -> bytes:
     return _patched(encoded, words)
 
 
+def end_of_weights(encoded: bytes) -> int:
+    """Return the offset of what follows the override weights. Raises UnknownLayout."""
+    _, start, count = _places(encoded)
+    return start + 4 * count
+
+
 def _patched(encoded: bytes, words: Mapping[int, int]) -> bytes:
     """With these 32-bit values at their offsets, and its new checksum."""
     content = bytearray(encoded[:-4])

@@ -16,7 +16,9 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from . import admin_socket, cluster_status
+from .backfill_epochs import EncodedMap
 from .connections import options
+from .encoded_osd_map import UnknownLayout
 from .mon_client import MonClient
 from .programs import crush_text
 from .protocol.maps import (
@@ -40,6 +42,8 @@ DIGESTS = ("pg_summary", "health", "config")
 SYNC_TYPES = MAPS + DIGESTS
 MAP_INTERVAL = 1.0
 """While OSDs fail or peer, the monitors commit a map about this often, in seconds."""
+BIG_DUMP = 200_000
+"""Bytes of an `osd dump` of about 250 OSDs. From there on, the monitors are spared what can be derived."""
 
 # Options that differ from monitor to monitor by nature; they are shown, but not in the version,
 # which would otherwise change whenever another host reports.
@@ -70,6 +74,37 @@ def manager_available(status: Mapping[str, Any]) -> bool:
 
 
 # -- objects -----------------------------------------------------------------------------------
+
+
+class OsdMapFollower:
+    """Fetches one epoch of the OSD map after the other, at the least cost for the monitors."""
+
+    def __init__(self, client: MonClient) -> None:
+        self._client = client
+        self._parts: dict[str, bytes] = {}
+        self._last: tuple[EncodedMap, bytes] | None = None
+        """The last map in both forms, if it is big."""
+
+    def fetch(self) -> SyncObject:
+        """Return what `osd_map` would, but with the scores of `read_balance` of the last dump."""
+        last, self._last = self._last, None
+        with contextlib.suppress(UnknownLayout):
+            if last and (encoded := self._encoded()) and (raw := encoded.applied(*last)):
+                self._last = encoded, raw
+                return SyncObject("osd_map", encoded.epoch, raw)
+        fetched = osd_map(self._client, self._parts)
+        with contextlib.suppress(UnknownLayout):
+            is_big = fetched.raw.find(b',"tree":') >= BIG_DUMP
+            encoded = self._encoded(epoch=fetched.version) if is_big else None
+            if encoded and encoded.is_shown_by(fetched.raw):
+                self._last = encoded, fetched.raw
+        return fetched
+
+    def _encoded(self, **arguments: Version) -> EncodedMap | None:
+        code, out, message = self._client.raw({"prefix": "osd getmap", **arguments})
+        if code == -errno.ETIMEDOUT:
+            raise CommandError.from_reply(code, message)
+        return None if code else EncodedMap(out)
 
 
 def osd_map(client: MonClient, parts: dict[str, bytes] | None = None) -> SyncObject:

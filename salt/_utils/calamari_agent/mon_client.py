@@ -16,7 +16,7 @@ import threading
 from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any
 
-from . import cap_fixes, ceph_conf, containers, daemons
+from . import cap_fixes, ceph_conf, containers, daemons, manager_dumps
 from .containers.bindings import ContainerRados
 from .log_forward import LogLine, level_of
 from .programs import environment
@@ -106,6 +106,13 @@ class MonClient:
         self, request: Mapping[str, Any], inbuf: bytes = b"", target: Target | None = None
     ) -> Reply:
         """Send one command unchanged. Returns (0 or a negative errno, output, status message)."""
+        send = functools.partial(self._send, inbuf=inbuf, target=target)
+        if not manager_dumps.is_dump(request):
+            return send(request)
+        lock = self.settings.state_dir / f"dump-{self.conf.fsid or self.conf.name}.lock"
+        return manager_dumps.in_turn(request, send, lock, self.settings.command_timeout)
+
+    def _send(self, request: Mapping[str, Any], inbuf: bytes, target: Target | None) -> Reply:
         raise NotImplementedError
 
     def first_known(self, *commands: Mapping[str, Any]) -> bytes:
@@ -180,9 +187,7 @@ class RadosClient(MonClient):
                 handle.monitor_log2("debug", None, None)  # no callback may come into a dead thread
             handle.shutdown()
 
-    def raw(
-        self, request: Mapping[str, Any], inbuf: bytes = b"", target: Target | None = None
-    ) -> Reply:
+    def _send(self, request: Mapping[str, Any], inbuf: bytes, target: Target | None) -> Reply:
         text = json.dumps(dict(request))
         kind = target[0] if target else "mon"
         timeout = self.settings.command_timeout
@@ -265,9 +270,7 @@ class ProgramClient(MonClient):
             code = errno.ETIMEDOUT if "timed out" in message else -code
             raise AgentError(connect_problem(self, code, message), code)
 
-    def raw(
-        self, request: Mapping[str, Any], inbuf: bytes = b"", target: Target | None = None
-    ) -> Reply:
+    def _send(self, request: Mapping[str, Any], inbuf: bytes, target: Target | None) -> Reply:
         seconds = str(self.settings.command_timeout)
         base = ["ceph", *map(str, self.credentials.args(self.conf)), "--connect-timeout", seconds]
         if target and target[0] in ("osd", "mon", "mgr") and len(target) > 1:

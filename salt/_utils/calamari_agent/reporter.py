@@ -14,6 +14,7 @@ from .latency import LatencySampler
 from .mon_client import MonClient
 from .osd_reports import OsdReports
 from .protocol.maps import SyncObject, Version
+from .protocol.pg_states import is_only_progress
 from .protocol.problems import AgentError, UnusableReply
 from .settings import Settings
 from .splices import DeltaEncoder
@@ -21,6 +22,9 @@ from .splices import DeltaEncoder
 LARGEST_OBJECT = 256 * 1024
 PG_SUMMARY_PAUSE = 0.3  # least seconds between two placement group dumps
 PG_SUMMARY_SHARE = 20  # ... and this many times what one costs
+ROUTINE_SHARE, ROUTINE_LONGEST = 80, 20.0
+"""The same multiple, up to these seconds, for a dump that tells little: a recovery has only gone on,
+or the leader's host makes one too."""
 PG_SUMMARY_SAMPLES = 3
 """The cost is that of the quickest of this many dumps. One that has waited for a busy or restarting
 manager would otherwise hold back the next for minutes."""
@@ -68,7 +72,7 @@ class Reporter:
         self._client = client
         self._versions: dict[str, Version] = {}
         self._sent_objects: dict[str, Version] = {}
-        self._osd_map_parts: dict[str, bytes] = {}
+        self._osd_maps = maps.OsdMapFollower(client)
         self._pg_key: Any = None
         self._pg_at = 0.0
         self._pg_raw: bytes | None = None
@@ -77,7 +81,7 @@ class Reporter:
         """Since when the last summary is known to be outdated."""
         self._osd_reports = OsdReports(client, lambda: time.monotonic())
         self._gateway_beacons = GatewayBeacons(client, lambda: time.monotonic())
-        self._pg_earliest = 0.0
+        self._pg_earliest = self._routine_earliest = 0.0
         self._pg_costs = deque([0.0], maxlen=PG_SUMMARY_SAMPLES)
         self._manager_answers = True
         self._poll_pgs_until = 0.0
@@ -111,7 +115,7 @@ class Reporter:
             item.type: item
             for item in (
                 self._health(status, reasons, osd_map_changed),
-                self._pg_summary(status, keepalive, osd_map_changed),
+                self._pg_summary(status, keepalive, osd_map_changed, monitor.leads),
                 self._config(monitor, "config" in reasons),
             )
             if item is not None
@@ -214,11 +218,8 @@ class Reporter:
         """Fetch a map; None if a reply is unusable. Such a map is tried once per keepalive."""
         if time.monotonic() < self._retry_at.get(name, 0.0):
             return None
-        if name == "osd_map":
-            fetch = partial(maps.osd_map, self._client, self._osd_map_parts)
-        else:
-            fetch = partial(maps.get, self._client, name, monitor.socket)
-        fetched = self._attempt(name, fetch)
+        of_any_map = partial(maps.get, self._client, name, monitor.socket)
+        fetched = self._attempt(name, self._osd_maps.fetch if name == "osd_map" else of_any_map)
         if fetched is None:
             self._retry_at[name] = time.monotonic() + self._settings.pulse_period
         return fetched
@@ -243,12 +244,13 @@ class Reporter:
         return limit is not None and cluster_status.osd_count(status) > limit / 2
 
     def _pg_summary(
-        self, status: dict[str, Any], keepalive: bool, osd_map_changed: bool
+        self, status: dict[str, Any], keepalive: bool, osd_map_changed: bool, leads: bool
     ) -> SyncObject | None:
         """The summary, when the placement groups changed and a dump is affordable now."""
         if not maps.manager_available(status):
             self._manager_answers, self._pg_key = False, None
-            self._pg_earliest = 0.0  # the next manager counts as lost until it has been asked
+            # The next manager counts as lost until it has been asked
+            self._pg_earliest = self._routine_earliest = 0.0
             return None
         placement = status.get("pgmap") or {}
         states = [(row["state_name"], row["count"]) for row in placement.get("pgs_by_state") or []]
@@ -263,7 +265,7 @@ class Reporter:
         stale = keepalive and now - self._pg_at > PG_SUMMARY_AGE
         if key == self._pg_key and not osd_map_changed and not stale:
             return None
-        if now >= self._pg_earliest:
+        if now >= self._earliest_dump(key, leads):
             fetched = self._attempt("pg_summary", partial(maps.pg_summary_in_time, self._client))
             ended = time.monotonic()
             self._manager_answers = fetched is not None or "pg_summary" in self._unusable
@@ -273,18 +275,28 @@ class Reporter:
                 self._pg_costs.append(ended - now)
                 pause = max(PG_SUMMARY_PAUSE, PG_SUMMARY_SHARE * min(self._pg_costs))
                 self._pg_earliest = now + pause
+                routine_pause = min(ROUTINE_LONGEST, ROUTINE_SHARE * min(self._pg_costs))
+                self._routine_earliest = now + routine_pause
                 creating = b"unknown" in fetched.raw or b"creating" in fetched.raw
                 # A new manager lacks the OSDs' reports. The monitors keep the last states meanwhile,
                 # so their status will not change when the reports arrive.
                 lacks_reports = b"unknown" in fetched.raw and "unknown" not in dict(states)
                 if lacks_reports or (creating and self._pg_earliest < self._poll_pgs_until):
                     self._pg_key, self.due = None, self._pg_earliest
+                    self._routine_earliest = 0.0
                 return fetched
             # Retry just after the next keepalive, so that the wait does not make the cluster stale
             self._pg_earliest = ended + self._settings.pulse_period + 1
         self._pg_key = None  # still pending: fetched as soon as it is affordable
-        self.due = self._pg_earliest
+        self.due = self._earliest_dump(key, leads)
         return None
+
+    def _earliest_dump(self, key: Any, leads: bool) -> float:
+        """A key has the numbers of PGs by state, and then those of all pools and PGs."""
+        last = self._dumped_key
+        has_same_pgs = last is not None and last[1:] == key[1:]
+        is_routine = not leads or (has_same_pgs and is_only_progress(dict(last[0]), dict(key[0])))
+        return max(self._pg_earliest, self._routine_earliest if is_routine else 0.0)
 
     def _config(self, monitor: daemons.Reporting, changed: bool) -> SyncObject | None:
         """Fetch after a change, and repeatedly until it has reached every monitor: it may be logged
