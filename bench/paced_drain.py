@@ -125,15 +125,25 @@ def without_drain(cluster: SlowDisks, rate: float) -> Drain:
     return Drain(WITHOUT_DRAIN, latencies=[seconds for _, seconds in operations])
 
 
-def drain(cluster: SlowDisks, site: Calamari | None, rate: float, after: float = 0.0) -> Drain:
+def drain(
+    cluster: SlowDisks,
+    site: Calamari | None,
+    rate: float,
+    after: float = 0.0,
+    spare_clients: bool = False,
+) -> Drain:
     """Measure a drain, and then fill the host again."""
-    found = measure_drain(cluster, site, rate, after)
+    found = measure_drain(cluster, site, rate, after, spare_clients)
     refill(cluster, site)
     return found
 
 
 def measure_drain(
-    cluster: SlowDisks, site: Calamari | None, rate: float, after: float = 0.0
+    cluster: SlowDisks,
+    site: Calamari | None,
+    rate: float,
+    after: float = 0.0,
+    spare_clients: bool = False,
 ) -> Drain:
     """Drain the host. The client begins `after` seconds into that, or else before it."""
     osds, found = cluster.command("osd ls-tree", name=HOST), Drain()
@@ -141,14 +151,14 @@ def measure_drain(
         operations = [] if after else client.enter_context(cluster.client(rate))
         time.sleep(WARM_UP if rate else 0)
         began = time.monotonic()
-        _begin(cluster, site, osds)
+        begin(cluster, site, spare_clients)
         while not _is_drained(cluster, osds):
             if found.seconds > LONGEST:
                 raise RuntimeError(f"The drain does not end: {found.rows[-1:]}")
             time.sleep(1)
             found.seconds = time.monotonic() - began
             found.busiest.append((found.seconds, _busiest(cluster)))
-            found.rows += [(found.seconds, _movement(site))] if site else []
+            found.rows += [(found.seconds, movement_of(site))] if site else []
             if 0 < after < found.seconds and not found.load_began:
                 operations = client.enter_context(cluster.client(rate))
                 found.load_began = found.seconds
@@ -160,20 +170,21 @@ def measure_drain(
 def refill(cluster: SlowDisks, site: Calamari | None) -> None:
     with cluster.at_full_speed():
         if site:
-            site.wait_for(lambda: _movement(site)["stage"] == "complete", 300, 1)
+            site.wait_for(lambda: movement_of(site)["stage"] == "complete", 300, 1)
         cluster.command("osd in", ids=["all"])
 
 
-def _begin(cluster: SlowDisks, site: Calamari | None, osds: list[int]) -> None:
+def begin(cluster: SlowDisks, site: Calamari | None, spare_clients: bool) -> None:
     if site is None:
+        osds = cluster.command("osd ls-tree", name=HOST)
         cluster.command("osd out", ids=[*map(str, osds)])
         return
-    goal = {"kind": "change", "drain": [HOST], "mark_out": True}
+    goal = {"kind": "change", "drain": [HOST], "mark_out": True, "spare_clients": spare_clients}
     made = site.admin.post(site.cluster_path("movement"), goal)
     assert made.status_code == 201, made
 
 
-def _movement(site: Calamari) -> dict[str, Any]:
+def movement_of(site: Calamari) -> dict[str, Any]:
     return dict(site.admin.get(site.cluster_path("movement")).json()[0])
 
 

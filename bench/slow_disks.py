@@ -31,7 +31,7 @@ from tests.incidents.throttle import Throttle
 HOSTS, OSDS, PGS, POOL = 4, 8, 32, "data"
 IOPS, BLOCK, DISK = 100, 64 << 10, 1152 << 20
 OBJECTS, OBJECT = 160 * PGS, 4 * BLOCK
-MCLOCK, WPQ = "mclock_scheduler", "wpq"
+MCLOCK = "mclock_scheduler"
 SETTINGS = {
     # With the whole history in its log, a PG would be recovered, and never backfilled
     "osd_min_pg_log_entries": "20",
@@ -54,10 +54,10 @@ class SlowDisks:
         command: Callable[..., Any],
         pool: Any,
         limit: Callable[[int], None],
-        reads: bool,
+        objects: int,
     ) -> None:
         self.ceph, self.command, self._pool, self._limit = ceph, command, pool, limit
-        self._reads = reads
+        self._objects = objects
         self._block = os.urandom(BLOCK)
 
     def configure(self, **options: object) -> None:
@@ -94,7 +94,7 @@ class SlowDisks:
     def fill(self) -> None:
         data = os.urandom(OBJECT)
         with self.at_full_speed(), ThreadPoolExecutor(8) as threads:
-            list(threads.map(lambda n: self._pool.write_full(str(n), data), range(OBJECTS)))
+            list(threads.map(lambda n: self._pool.write_full(str(n), data), range(self._objects)))
 
     def half_load(self) -> float:
         """Return half of the most operations that the cluster serves in a second."""
@@ -116,9 +116,7 @@ class SlowDisks:
             return sum(threads.map(operate, range(2 * OSDS))) / seconds
 
     def _begin(self, chance: random.Random, on_end: Callable[..., None]) -> Any:
-        name = str(chance.randrange(OBJECTS))
-        if self._reads:
-            return self._pool.aio_read(name, BLOCK, 0, on_end)
+        name = str(chance.randrange(self._objects))
         return self._pool.aio_write(name, self._block, 0, on_end)
 
     @contextmanager
@@ -151,22 +149,17 @@ class SlowDisks:
 
 @contextmanager
 def slow_disks(
-    directory: Path, port: int, scheduler: str = MCLOCK, erasure_coded: bool = False
+    directory: Path, port: int, scheduler: str = MCLOCK, objects: int = OBJECTS
 ) -> Iterator[SlowDisks]:
-    """Start the cluster, which needs root and 12 GB of memory.
-
-    The client writes to a pool with three replicas, or reads from an erasure-coded one of 2+1.
-    """
+    """Start the cluster, which needs root and 12 GB of memory. Its pool has three replicas."""
     directory.mkdir()
     with tempfile.TemporaryDirectory(dir="/dev/shm") as memory:
         devices = [disks.plug_in(directory, Path(memory), DISK).name for _ in range(OSDS)]
     sections = {**CEPHS_DEFAULTS, "osd": {**SETTINGS, "osd_op_queue": scheduler}}
-    if erasure_coded:  # all of its data would fit into the OSDs' caches
-        sections["osd"]["bluestore_default_buffered_read"] = "false"
     for osd, device in enumerate(devices):
         Path("/sys/block", device, "queue/rotational").write_text("1")
         sections[f"osd.{osd}"] = {"bluestore_block_path": f"/dev/{device}"}
-    pools = () if erasure_coded else (PoolSpec(POOL, PGS, "bench"),)
+    pools = (PoolSpec(POOL, PGS, "bench"),)
     spec = ClusterSpec(port, 1, OSDS, HOSTS, "bluestore", pools=pools, extra_conf=sections)
     ceph, throttle = CephCluster.create(directory / "ceph", spec), Throttle()
 
@@ -177,8 +170,6 @@ def slow_disks(
     try:
         for osd in range(OSDS):
             throttle.add(processes.pid_of(ceph.directory, f"osd.{osd}") or -1)
-        if erasure_coded:
-            _create_erasure_coded_pool(ceph)
         ceph.wait_for_health()
         with (
             ceph.commands() as command,
@@ -188,16 +179,9 @@ def slow_disks(
             command("balancer off")
             for flag in ("noscrub", "nodeep-scrub"):
                 command("osd set", key=flag)
-            yield SlowDisks(ceph, command, pool, limit, reads=erasure_coded)
+            yield SlowDisks(ceph, command, pool, limit, objects)
     finally:
         throttle.lift_all()
         ceph.stop(signal.SIGKILL)
         processes.sweep(directory)
         throttle.remove()
-
-
-def _create_erasure_coded_pool(ceph: CephCluster) -> None:
-    ceph.ceph("osd", "erasure-code-profile", "set", POOL, "k=2", "m=1", "crush-failure-domain=host")
-    ceph.ceph("osd", "pool", "create", POOL, str(PGS), str(PGS), "erasure", POOL)
-    ceph.ceph("osd", "pool", "set", POOL, "pg_autoscale_mode", "off")
-    ceph.ceph("osd", "pool", "application", "enable", POOL, "bench")

@@ -10,7 +10,8 @@ from __future__ import annotations
 
 import argparse
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
+from dataclasses import replace
 from pathlib import Path
 
 from calamari_demo import osd_map, osd_metadata
@@ -22,7 +23,9 @@ POOLS = ("volumes", "images", "backups", "archive")
 FOREVER = "100000000"
 
 
-def big_spec(base_port: int, osds: int, placement_groups: int, real_osds: int) -> ClusterSpec:
+def big_spec(
+    base_port: int, osds: int, placement_groups: int, real_osds: int, replicas: int = 1
+) -> ClusterSpec:
     most = str(max(65536, placement_groups * 2))
     share = placement_groups // len(POOLS)
     return ClusterSpec(
@@ -36,7 +39,7 @@ def big_spec(base_port: int, osds: int, placement_groups: int, real_osds: int) -
         extra_conf={
             "global": {
                 "osd_pool_default_crush_rule": str(osd_map.REAL_RULE),
-                "osd_pool_default_size": "1",
+                "osd_pool_default_size": str(replicas),
                 "osd_pool_default_min_size": "1",
                 "mon_allow_pool_size_one": "true",
                 "mon_warn_on_pool_no_redundancy": "false",
@@ -63,12 +66,15 @@ def create_big_cluster(
     osds: int = 10_000,
     placement_groups: int = 32_768,
     real_osds: int = 6,
+    replicas: int = 1,
+    more_conf: Mapping[str, Mapping[str, str]] | None = None,
     timeout: float = 180,
     with_metadata: bool = False,
     say: Callable[[str], None] = lambda _: None,
 ) -> CephCluster:
     """Create and start the cluster; wait for HEALTH_OK with all PGs active+clean."""
-    spec = big_spec(base_port, osds, placement_groups, real_osds)
+    spec = big_spec(base_port, osds, placement_groups, real_osds, replicas)
+    spec = replace(spec, extra_conf={**spec.extra_conf, **(more_conf or {})})
     cluster = CephCluster.create(
         directory, spec, say, lambda path: osd_map.build(path, osd_map.Shape(osds))
     )
