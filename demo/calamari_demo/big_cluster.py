@@ -67,7 +67,7 @@ def create_big_cluster(
     placement_groups: int = 32_768,
     real_osds: int = 6,
     replicas: int = 1,
-    more_conf: Mapping[str, Mapping[str, str]] | None = None,
+    more_conf: Mapping[str, dict[str, str]] | None = None,
     timeout: float = 180,
     with_metadata: bool = False,
     say: Callable[[str], None] = lambda _: None,
