@@ -95,7 +95,7 @@ def test_a_page_without_verdicts_gets_the_next_analysis_as_soon_as_it_may_run(
 def test_a_new_epoch_with_the_same_placement_keeps_the_verdicts(surveys, view, calculate):
     surveys.current(view)
     view.version.return_value = 2
-    assert surveys.last_known(view).capacity.host_verdict.is_ok
+    assert surveys.last_known(view).host_verdict.is_ok
 
 
 def surveyed_with(surveys, view, calculate, stored_bytes):

@@ -16,7 +16,15 @@ from cthulhu.errors import CommandRefused, Conflict
 from cthulhu.movement import sparing
 from cthulhu.movement.messages import Spared
 from cthulhu.movement.record import Record
-from cthulhu.rados.holds.backfill_limit import BEST_EFFORT_LIMIT, PROFILE, SLEEP
+from cthulhu.rados.holds.backfill_limit import (
+    BEST_EFFORT_LIMIT,
+    PROFILE,
+    SLEEP,
+    BackfillLimit,
+    steps_of,
+)
+from cthulhu.rados.holds.hold import Holder
+from cthulhu.rados.holds.keeper import new_hold
 
 RESERVATION = "osd_mclock_scheduler_background_recovery_res"
 WPQ = {"osd_op_queue": "wpq"}
@@ -74,9 +82,8 @@ class View:
     ],
 )
 def test_the_option_is_refused_with_the_reason_where_no_osd_can_have_a_limit(view, reason):
-    with pytest.raises(Conflict, match=reason) as refusal:
+    with pytest.raises(Conflict, match=reason):
         sparing.require_possible(view)
-    assert refusal.value.field == "spare_clients"
     assert view.limits() == {}
     assert reason in view.sparing.remark
 
@@ -87,6 +94,40 @@ def test_under_mclock_each_osd_gets_its_share_and_keeps_the_reservations_of_its_
         0: common | {BEST_EFFORT_LIMIT: "0.5"},
         1: common | {BEST_EFFORT_LIMIT: "0.2"},
     }
+
+
+@pytest.mark.parametrize(
+    ("by_hand", "left"),
+    [
+        ({}, {}),
+        ({PROFILE: "balanced"}, {PROFILE: "balanced"}),
+        (
+            {BEST_EFFORT_LIMIT: "0.4"},
+            {PROFILE: "custom", RESERVATION: "0.5", BEST_EFFORT_LIMIT: "0.4"},
+        ),
+        ({RESERVATION: "0.7"}, {PROFILE: "custom", RESERVATION: "0.7"}),
+    ],
+)
+def test_a_value_that_an_operator_sets_stays_together_with_the_profile_that_it_needs(by_hand, left):
+    limit = BackfillLimit(3, BEST_EFFORT_LIMIT, ((RESERVATION, "0.5"),), percent=20)
+    hold, stored = new_hold("", limit), {}
+
+    def follow():
+        reading = limit.read_stored({"osd.3": stored})
+        hold.observe(reading)
+        value = hold.next_value(reading)
+        for step in steps_of([(limit, value)]) if value else ():
+            stored.update({given["name"]: given.get("value", "") for _, given in step})
+
+    hold.add(Holder("movement.1", "", ""))
+    for _ in range(2):
+        follow()
+    stored |= by_hand
+    follow()
+    assert hold.is_contested == bool(by_hand)
+    hold.remove(hold.holders)
+    follow()
+    assert {name: value for name, value in stored.items() if value} == left
 
 
 def test_under_wpq_a_primary_sleeps_for_its_target_and_never_less_than_before():

@@ -56,6 +56,16 @@ def test_a_share_rises_until_it_is_lifted_but_not_on_an_osd_whose_clients_feel_i
     assert LEAST_PERCENT in spared.of_targets.values()
 
 
+def test_a_usual_latency_from_a_bad_moment_does_not_let_the_share_rise_for_ever(drain):
+    drain.usual_ms = 200
+    drain.spared()
+    osd = min(drain.targets())
+    drain.usual_ms = 10
+    drain.spared(10)
+    drain.usual_ms = 100
+    assert drain.spared(10).percent[osd] == LEAST_PERCENT
+
+
 def test_without_clients_there_is_no_limit_and_a_short_lull_does_not_lift_one(drain):
     drain.operations = 0
     assert drain.spared().percent == {}

@@ -96,6 +96,9 @@ def test_the_limits_follow_the_clients_the_operator_and_a_nearly_full_osd(site, 
         before["osd", PROFILE] = "high_recovery_ops"
         cluster.wait_until(lambda: float(stored(cluster).get(("osd.7", RESERVATION), 0)) == 0.7)
 
+        option = {"who": "osd.7", "name": RESERVATION, "value": "0.1"}
+        refusal = site.admin.post(site.cluster_path("config_option"), option)
+        assert refusal.json()["code"] == "held_by_work"
         cluster.command("config set", who="osd.7", name=PROFILE, value="balanced")
         before["osd.7", PROFILE] = "balanced"
         until(site, movement, lambda it: "osd.7: somebody has changed" in it["status"], 180)
@@ -117,7 +120,7 @@ def test_a_custom_profile_is_left_alone_and_a_fixed_pace_cannot_spare(site, smal
         lambda: {running(cluster, f"osd.{n}", PROFILE) for n in range(8)} == {"custom"}
     )
     refusal = start(site, DRAIN)
-    assert (refusal.status_code, refusal.json()["field"]) == (409, "spare_clients")
+    assert refusal.status_code == 409
     assert "the mClock profile is custom" in refusal.json()["detail"]
     assert start(site, DRAIN | {"backfills_per_osd": 1}).status_code == 400
 

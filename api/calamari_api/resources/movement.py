@@ -173,7 +173,8 @@ class MovementUpdate(Input):
 
 def _check_pace(pace: object, backfills_per_osd: object, spare_clients: object) -> None:
     if spare_clients is True and (pace == FIXED or isinstance(backfills_per_osd, int)):
-        raise InvalidInput.of("spare_clients", "This needs the automatic pace")
+        field = "pace" if pace == FIXED else "backfills_per_osd"
+        raise InvalidInput.of(field, "Only the automatic pace can spare the clients")
     if pace == AUTOMATIC and isinstance(backfills_per_osd, int):
         raise InvalidInput.of("backfills_per_osd", "The automatic pace sets this by itself")
 

@@ -15,6 +15,7 @@ from ..cluster.crush import CrushRule
 from ..cluster.osd_map import OsdMap
 from ..cluster.view import ClusterView
 from ..rados.flags.scopes import ScopedFlag
+from ..rados.holds.backfill_limit import BEST_EFFORT_LIMIT, OF_PROFILES, PROFILE
 from ..rados.pools import settings, sizes
 from ..requests.plan import Command
 from ..work import claims
@@ -73,6 +74,8 @@ def written(commands: Iterable[Command]) -> Iterator[tuple[Claim, str]]:
             yield Claim(claims.FILE_SYSTEM, given["fs_name"], given["var"]), given["val"]
         elif prefix in ("config set", "config rm"):
             yield Claim(claims.OPTIONS, given["who"], given["name"]), given.get("value", "")
+            if given["name"].startswith((PROFILE, OF_PROFILES)):  # the limit stands for them all
+                yield Claim(claims.OPTIONS, given["who"], BEST_EFFORT_LIMIT), ""
         elif prefix == "osd unset":
             yield Claim(claims.FLAG, ScopedFlag(given["key"], "cluster", "").label), ""
         elif prefix == "osd in":

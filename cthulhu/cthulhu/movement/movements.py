@@ -219,8 +219,8 @@ class Movements:
         if change.spare_clients is True:
             given.pace = AUTOMATIC
         if given.spare_clients and given.pace != AUTOMATIC:
-            text = "A fixed pace cannot spare the clients, so set spare_clients to false as well"
-            raise Invalid(text, field="spare_clients")
+            text = "This movement spares the clients, which a fixed pace cannot. Turn that off too"
+            raise Invalid(text, field="pace" if "pace" in change.given() else "backfills_per_osd")
         windows.is_open(given.windows, given.time_zone, now())
         self._alter(record, given=given)
 

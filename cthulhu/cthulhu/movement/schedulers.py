@@ -10,11 +10,15 @@ from ..cluster.osd_map import OsdMap
 from ..cluster.releases import numbers
 from ..cluster.view import ClusterView
 from ..errors import CommandRefused
-from ..rados.holds.backfill_limit import BEST_EFFORT_LIMIT, PROFILE, SLEEP, BackfillLimit
+from ..rados.holds.backfill_limit import (
+    BEST_EFFORT_LIMIT,
+    OF_PROFILES,
+    PROFILE,
+    SLEEP,
+    BackfillLimit,
+)
 
 QUEUE = "osd_op_queue"
-OF_PROFILES = "osd_mclock_scheduler_"
-"""The beginning of the options to which a built-in profile gives their defaults."""
 MCLOCK_SINCE = 17, 2, 7
 """Before that, mClock had one class for all backfills and recoveries."""
 WPQ_SINCE = (20,)

@@ -26,7 +26,7 @@ SAMPLES = 20
 """OSDs that are asked before a movement may spare the clients."""
 SETTLING = 10.0
 """Seconds for which the manager may still show a limit that has been lifted."""
-ASK_AGAIN = 300.0
+ASK_AGAIN = 60.0
 """Seconds after which an OSD that could not be limited is asked again."""
 LONGEST_TRIMMING = scaled(600.0)
 """Snapshot trimming has fallen behind on an OSD that has not finished it after these seconds."""
@@ -44,7 +44,7 @@ def require_possible(view: ClusterView) -> None:
     reasons = {osd: why for osd, why in found.items() if isinstance(why, str)}
     if len(reasons) == len(found):
         why = "; ".join(_by_reason(reasons)) or "no OSD is up"
-        raise Conflict(f"The clients cannot be spared ({why})", field="spare_clients")
+        raise Conflict(f"The clients cannot be spared ({why})")
 
 
 class Sparing:

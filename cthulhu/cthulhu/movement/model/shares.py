@@ -6,19 +6,23 @@ import math
 from collections.abc import Collection, Iterable
 
 from ..latency_controller import UNLIMITED, ShareController
-from .latency_limits import REPORT_PERIOD, LatencyLimits
+from .latency_limits import LEEWAY_MS, REPORT_PERIOD, LatencyLimits
 
 IDLE_AFTER = 30.0
 """Seconds without clients after which an OSD gets no limit."""
 NEWEST_WEIGHT = 1 / 3
 """Of a sample in the mean. Each change of a share is a write to the monitors, so one slow report
 must not cause it."""
+ABOVE_LOWEST = 2.0
+"""A mean is also high above this multiple of the lowest one. The usual latency rests on few samples,
+which may have been taken at a bad moment."""
 
 
 class ShareMemory(ShareController, array_like=True):
     clients_at: float = -math.inf
     sampled_at: float = -math.inf
     mean_ms: float | None = None
+    lowest_ms: float = math.inf
 
 
 class Shares:
@@ -51,7 +55,9 @@ class Shares:
         if known.clients_at == now and now - known.sampled_at >= REPORT_PERIOD:
             known.sampled_at = now
             known.mean_ms = _mean(known.mean_ms, self._limits.latency_ms(osd))
-            is_high = self._limits.is_high(osd, known.mean_ms)
+            known.lowest_ms = min(known.lowest_ms, known.mean_ms or math.inf)
+            has_risen = (known.mean_ms or 0.0) > ABOVE_LOWEST * known.lowest_ms + LEEWAY_MS
+            is_high = has_risen or self._limits.is_high(osd, known.mean_ms)
             known.follow(is_high, is_backfilling and osd in self._limited, now)
         return known
 

@@ -16,6 +16,8 @@ from .setting import BaseSetting, Reading
 PROFILE = "osd_mclock_profile"
 BEST_EFFORT_LIMIT = "osd_mclock_scheduler_background_best_effort_lim"
 SLEEP = "osd_recovery_sleep"
+OF_PROFILES = "osd_mclock_scheduler_"
+"""The beginning of the options to which a built-in profile gives their defaults."""
 SECONDS_PER_OBJECT = 0.1
 """The time that a busy disk is taken to need for a backfill's object, to turn a share into a sleep."""
 Options = dict[str, str]
@@ -56,12 +58,15 @@ class BackfillLimit(BaseSetting, frozen=True, tag="backfill_limit"):
         return replace(self, percent=percent, former=tuple(sorted(former)))
 
     def chosen_by_others(self, before: str, present: str) -> str:
-        """Somebody who changes one of the options has not chosen the others."""
+        """Somebody who changes one of the options has not chosen the others. But a value of mClock
+        has no effect without the profile `custom`, which needs its reservations."""
         own = {pair for value in self.values for pair in _options(value).items()}
         earlier, found = _options(before), _options(present)
-        return _text(
-            {name: earlier[name] if (name, it) in own else it for name, it in found.items()}
-        )
+        chosen = {name: it for name, it in found.items() if (name, it) not in own}
+        has_new_value = any(it and it != earlier[name] for name, it in chosen.items())
+        if has_new_value and found.get(PROFILE) == "custom":
+            chosen = {name: it for name, it in found.items() if name != self.name} | chosen
+        return _text(earlier | chosen)
 
     def to_send(self, value: str, reading: Reading) -> str:
         present = _options(reading.value)

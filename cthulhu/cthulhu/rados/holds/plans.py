@@ -56,11 +56,12 @@ def plan_of(batch: Sequence[Write], cluster: str) -> Plan:
 
 def _plan_of_limits(batch: Sequence[Write], cluster: str) -> Plan:
     writes = [(hold.setting, it) for hold, it in batch if isinstance(hold.setting, BackfillLimit)]
-    osds = listed([f"osd.{limit.osd}" for limit, _ in writes], 3)
-    verb = "Setting" if batch[0][0].holders else "Lifting"
+    verb, names = "Lifting", [f"osd.{limit.osd}" for limit, _ in writes]
+    if batch[0][0].holders:
+        verb, names = "Setting", [f"osd.{limit.osd} ({limit.percent} %)" for limit, _ in writes]
     return Plan(
         kind="rados",
-        headline=f"{verb} the limit on the backfills of {osds} in {cluster}",
+        headline=f"{verb} the limit on the backfills of {listed(names, 3)} in {cluster}",
         commands=[(TOGETHER, {"commands": step, "osds": {}}) for step in steps_of(writes)],
         about=["work"],
         is_routine=True,
