@@ -49,6 +49,8 @@ OPTIONS = {
     "osd_min_pg_log_entries": 1,
     "osd_max_pg_log_entries": 1,
     "osd_pg_log_trim_min": 1,
+    # An OSD that is further behind than its cache decodes each map again for each PG
+    "osd_map_cache_size": 240,
 }
 SLOW_DISKS = {"osd_mclock_max_capacity_iops_hdd": 20}
 """The objects are tiny, so only a low capacity lets the recovery outlast the measurements."""
@@ -140,7 +142,7 @@ def _kill(cluster: CephCluster) -> tuple[float, float]:
     """Return when the monitor has marked the OSD down, and when it has first known of degraded PGs."""
     with cluster.commands() as command:
         cluster.kill_daemon(f"osd.{FAILING_OSD}")
-        command("osd down", ids=[str(FAILING_OSD)])
+        command("osd down", ids=[str(FAILING_OSD)], definitely_dead=True)
         committed_at = time.time()
         processes.wait_until(lambda: _degraded_pgs(command("status")), WATCHED, 0.2)
         return committed_at, time.time()
@@ -154,12 +156,15 @@ def begin_recovery(cluster: CephCluster) -> None:
         unclean = states - {"active+clean"}
         return bool(unclean) and all("backfill" in state for state in unclean)
 
+    # Each OSD takes all its PGs through each map, and falls behind if peering makes many
+    cluster.ceph("tell", "mon.a", "config", "set", "paxos_propose_interval", "10")
     cluster.ceph("osd", "set", "nobackfill")
     cluster.ceph("osd", "out", str(FAILING_OSD))
     if not processes.wait_until(only_backfills_are_left, 900, 2):
         raise RuntimeError(cluster.ceph("status"))
     _configure(cluster, SLOW_DISKS)
     cluster.ceph("osd", "unset", "nobackfill")
+    cluster.ceph("tell", "mon.a", "config", "set", "paxos_propose_interval", "1")  # Ceph's default
 
 
 def _degraded_pgs(status: dict) -> int:

@@ -9,7 +9,9 @@ import os
 import signal
 import statistics
 import time
-from collections.abc import Iterator
+from collections import defaultdict
+from collections.abc import Callable, Iterator
+from concurrent.futures import ProcessPoolExecutor
 from contextlib import contextmanager
 
 from calamari_demo import processes
@@ -31,25 +33,25 @@ MOST = {"p50": 1.2, "p90": 1.2, "p99": 1.5, "duration, half load": 4, "duration,
 RECOVERY, LEAST_RECOVERY = "degraded objects a second", 0.85
 
 
+Result = tuple[dict[str, object], dict[str, float]]
+"""The figures of one run, and their ratios to those that they are compared with."""
+
+
 def run() -> Report:
+    """Two clusters share the work. Their disks limit them, and together they need about one core."""
     report = Report("spared_drain", "what a drain costs the clients if it spares them")
-    with (
-        newest_ceph(),
-        scratch() as (directory, port),
-        slow_disks(directory / "c", port, SCHEDULER, OBJECTS) as cluster,
-        bare_server(directory) as bare,
-        connected(bare, cluster.ceph, "manage") as site,
-    ):
-        cluster.fill()
-        rate = cluster.half_load()
-        report.rows["scheduler"] = SCHEDULER
-        report.rows["objects"] = OBJECTS
-        report.rows["half load, writes a second"] = round(rate)
-        runs = [_one_run(report, f"run {n + 1}", cluster, site, rate) for n in range(RUNS)]
-    for name in runs[0]:
-        ratios = [round(each[name], 2) for each in runs]
-        report.rows[f"ratio, {name}"] = ratios
-        median = statistics.median(ratios)
+    report.rows |= {"scheduler": SCHEDULER, "objects": OBJECTS}
+    with newest_ceph(), ProcessPoolExecutor(2) as pool:
+        parts = list(pool.map(_runs, (_at_half_load, _without_client)))
+    ratios = defaultdict[str, list[float]](list)
+    for runs in parts:
+        for number, (figures, of_run) in enumerate(runs, 1):
+            report.rows |= {f"run {number}, {name}": value for name, value in figures.items()}
+            for name, ratio in of_run.items():
+                ratios[name].append(round(ratio, 2))
+    for name, values in ratios.items():
+        report.rows[f"ratio, {name}"] = values
+        median = statistics.median(values)
         if name == RECOVERY:
             report.aim(f"{name}: a median of at least {LEAST_RECOVERY}", median >= LEAST_RECOVERY)
         else:
@@ -57,33 +59,50 @@ def run() -> Report:
     return report
 
 
-def _one_run(
-    report: Report, name: str, cluster: SlowDisks, site: Calamari, rate: float
-) -> dict[str, float]:
-    """Return the ratios of the movement's figures to those that they are compared with."""
+def _runs(measure: Callable[[SlowDisks, Calamari, float], Result]) -> list[Result]:
+    results = []
+    with (
+        scratch() as (directory, port),
+        slow_disks(directory / "c", port, SCHEDULER, OBJECTS) as cluster,
+        bare_server(directory) as bare,
+        connected(bare, cluster.ceph, "manage") as site,
+    ):
+        cluster.fill()
+        rate = cluster.half_load()
+        for _ in range(RUNS):
+            results.append(measure(cluster, site, rate))
+            print(f"  {results[-1]}", flush=True)
+    return results
+
+
+def _at_half_load(cluster: SlowDisks, site: Calamari, rate: float) -> Result:
     spared = drain(cluster, site, rate, spare_clients=True)
     plain = measure_drain(cluster, None, rate)
     with cluster.at_full_speed():  # the deletion of the PGs that have left must not count
         pass
     usual = without_drain(cluster, rate)
     refill(cluster, None)
-    spared_idle = drain(cluster, site, 0, spare_clients=True)
-    plain_idle = drain(cluster, None, 0)
-    limited, free = (_speed_of_recovery(cluster, site, rate, it) for it in (True, False))
-    rows = {
+    figures: dict[str, object] = {
+        "half load, writes a second": round(rate),
         "the remaining disks without a backfill": usual.figures(),
         "half load, ceph osd out": plain.figures(),
         "half load, Calamari": spared.figures(),
-        "no client, ceph osd out": plain_idle.figures(),
-        "no client, Calamari": spared_idle.figures(),
+    }
+    ratios = {f"p{n}": spared.milliseconds(n) / usual.milliseconds(n) for n in (50, 90, 99)}
+    return figures, ratios | {"duration, half load": spared.seconds / plain.seconds}
+
+
+def _without_client(cluster: SlowDisks, site: Calamari, rate: float) -> Result:
+    spared = drain(cluster, site, 0, spare_clients=True)
+    plain = drain(cluster, None, 0)
+    limited, free = (_speed_of_recovery(cluster, site, rate, it) for it in (True, False))
+    figures: dict[str, object] = {
+        "no client, ceph osd out": plain.figures(),
+        "no client, Calamari": spared.figures(),
         f"{RECOVERY}, with the limit and without": [round(limited, 1), round(free, 1)],
     }
-    for row, value in rows.items():
-        report.rows[f"{name}, {row}"] = value
-        print(f"  {name}, {row}: {value}", flush=True)
-    return {f"p{n}": spared.milliseconds(n) / usual.milliseconds(n) for n in (50, 90, 99)} | {
-        "duration, half load": spared.seconds / plain.seconds,
-        "duration, no client": spared_idle.seconds / plain_idle.seconds,
+    return figures, {
+        "duration, no client": spared.seconds / plain.seconds,
         RECOVERY: limited / free,
     }
 
