@@ -75,14 +75,16 @@ def run() -> Report:
             costs = asyncio.run(_of_calamari(report, stack))
         for name, number in [(NOBODY, 0), (PEER, 1)] * ROUNDS:
             costs.setdefault(name, []).append(asyncio.run(cost(report, cluster, theirs, number)))
-    report.rows[f"CPU seconds in {WINDOW} s, by interface and viewers"] = costs
+    report.rows[f"CPU seconds in {WINDOW} s, by interface and viewers"] = dict(costs)
     usual = statistics.fmean(costs.pop(NOBODY))
     caused = {name: statistics.fmean(seconds) - usual for name, seconds in costs.items()}
     report.rows["caused, % of a core"] = {n: round(100 * caused[n] / WINDOW, 1) for n in caused}
     of_peer = caused.pop(PEER)
     for name, seconds in caused.items():
         report.rows[f"{name}: over that of the {PEER}"] = round(seconds / of_peer, 2)
-        report.aim(f"{name}: at most {MOST_SHARE} of the {PEER}", seconds <= MOST_SHARE * of_peer)
+        # Less than nothing means that the viewers have slowed the recovery, which proves nothing
+        is_met = 0 <= seconds <= MOST_SHARE * of_peer
+        report.aim(f"{name}: at most {MOST_SHARE} of the {PEER}", is_met)
     return report
 
 

@@ -48,13 +48,21 @@ class Agent(Jobs):
 
 
 @pytest.fixture
-def tell(world: World, tmp_path: Any) -> tuple[Agent, Callable[..., list[int]]]:
-    """An agent, and what cthulhu holds to be down after its event."""
-    agents = Agent()
-    monitor = ClusterMonitor(
+def agents() -> Agent:
+    return Agent()
+
+
+@pytest.fixture
+def monitor(world: World, tmp_path: Any, agents: Agent) -> ClusterMonitor:
+    return ClusterMonitor(
         FSID, "ceph", config(tmp_path), world.store, world.stream, world.eventer, world.servers,
         cast(Jobs, agents), lambda _: ["osd"],
     )  # fmt: skip
+
+
+@pytest.fixture
+def tell(monitor: ClusterMonitor, agents: Agent) -> tuple[Agent, Callable[..., list[int]]]:
+    """An agent, and what cthulhu holds to be down after its event."""
 
     def hear(*changes: dict[str, Any]) -> list[int]:
         for change in changes:
@@ -105,6 +113,34 @@ def test_a_change_of_another_text_of_the_same_version_is_noticed(
     agents.newest = made(2, down=(3, 900))
     assert hear(other.encode(agents.newest, LIMIT)) == [3, 900]
     assert agents.fetched == 2
+
+
+def test_the_health_that_comes_with_a_delta_is_announced_after_it(world, monitor, agents):
+    follower = splices.DeltaEncoder()
+    follower.encode(agents.newest, LIMIT)
+    monitor.on_heartbeat("node0", {"leader": True, "objects": {"osd_map": agents.newest.packed()}})
+    health = maps.health_of({"status": "HEALTH_WARN", "checks": {}})
+    payload = {
+        "versions": {"osd_map": 2, "health": health.version},
+        "objects": {"health": health.packed()},
+        "changes": {"osd_map": follower.encode(made(2, (7,)), LIMIT)},
+    }
+    monitor.on_heartbeat("node0", {"leader": True, **payload})
+    with gevent.Timeout(10):
+        while not monitor.sync_objects.peek(SyncType.HEALTH):
+            gevent.sleep(0.01)
+    assert [each["map"] for each in world.messages("map")] == ["osd_map", "osd_map", "health"]
+    assert agents.fetched == 0
+
+
+def test_a_map_that_only_backfills_have_changed_makes_no_page_read_again(world, monitor):
+    for epoch, down, blocklist in ((1, (), {}), (2, (), {}), (3, (7,), {}), (4, (7,), {"a": "b"})):
+        pg_temp = [{"pgid": f"1.{epoch}", "osds": [0]}]
+        data = osd_map(HOSTS, epoch=epoch, down=down) | {"pg_temp": pg_temp, "blocklist": blocklist}
+        packed = maps.SyncObject("osd_map", epoch, msgspec.json.encode(data)).packed()
+        monitor.on_heartbeat("node0", {"leader": True, "objects": {"osd_map": packed}})
+        assert monitor.view.osd_map.epoch == epoch
+    assert [each["resources"] for each in world.messages("map")] == [["osd"], [], ["osd"], ["osd"]]
 
 
 def test_a_delta_turns_any_text_into_any_other() -> None:

@@ -50,7 +50,7 @@ from cthulhu.incidents.collector import Collector
 from cthulhu.incidents.latency import Sample
 from cthulhu.monitoring.prometheus import exporter, statistics
 from cthulhu.monitoring.prometheus.families import Families
-from cthulhu.movement import calculator
+from cthulhu.movement import calculator, schedulers
 from cthulhu.movement.model import jobs
 from cthulhu.movement.model.monitors import Quorum
 from cthulhu.orchestrator import multisite
@@ -319,6 +319,7 @@ OTHERS: dict[str, Reader] = {
     "window of the data log": lambda stage: zone_sync._log_window(stage.client),
     "type of a new key": lambda stage: keys._type(stage.client, "osd.0"),
     "mClock": _mclock,
+    "limits on backfills": lambda stage: schedulers.limits_of(stage.view(), [0]),
     "statistics of pools": lambda stage: pool_statistics.read(stage.view()).pools,
     "tasks of RBD": lambda stage: rbd_tasks.read(stage.view()),
     "recovery of pools": lambda stage: read_reply(stage.view(), "osd pool stats", list[PoolStats]),
