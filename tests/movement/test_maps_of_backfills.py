@@ -12,7 +12,7 @@ from calamari_agent.settings import Settings
 
 from .cases import ERASURE, Map, Pool
 
-pytestmark = [pytest.mark.slow, pytest.mark.rotating("installed", "ceph18", "ceph20")]
+pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20")]
 ADDED = "tree", "crush", "crush_map_text", "osd_metadata"
 
 
