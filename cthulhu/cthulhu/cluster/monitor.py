@@ -279,7 +279,7 @@ class ClusterMonitor:
         for sync_type, version in (payload.get("versions") or {}).items():
             if version is not None and sync_type in SyncType.__members__.values():
                 kind = SyncType(sync_type)
-                if leader_pushes and kind is SyncType.PG_SUMMARY:
+                if leader_pushes and kind is SyncType.PG_SUMMARY and kind not in self._behind:
                     continue  # during a recovery no two hosts agree, and each fetch is a dump
                 if self._faults.needs(kind, version):
                     self._behind.setdefault(kind, before)
