@@ -6,6 +6,7 @@ import time
 import gevent
 import pytest
 
+from cthulhu.rpc_server import hub_watch
 from cthulhu.rpc_server.hub_watch import HubWatch
 
 pytestmark = pytest.mark.thorough
@@ -67,3 +68,14 @@ def test_waiting_is_no_computing() -> None:
     gevent.sleep(1)
     watch.stop()
     assert watch.status().recent_cpu < 0.5
+
+
+def test_an_idle_loop_is_not_sampled(monkeypatch: pytest.MonkeyPatch) -> None:
+    naps = []
+    sleep = hub_watch._sleep
+    monkeypatch.setattr(hub_watch, "_sleep", lambda seconds: (naps.append(seconds), sleep(seconds)))
+    watch = HubWatch()
+    watch.start()
+    gevent.sleep(1)
+    watch.stop()
+    assert sum(naps) < 0.5

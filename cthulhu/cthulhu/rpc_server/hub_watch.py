@@ -26,6 +26,7 @@ DEPTH = 4
 
 _start_thread = monkey.get_original("_thread", "start_new_thread")
 _get_ident = monkey.get_original("_thread", "get_ident")
+_allocate_lock = monkey.get_original("_thread", "allocate_lock")
 _sleep = monkey.get_original("time", "sleep")
 
 
@@ -48,6 +49,9 @@ class HubWatch:
         """CPU time of the watched thread at the last wake-up; waiting does not count as a stall."""
         self._seen = ""
         """The stack sampled since the last wake-up."""
+        self._is_polling = False
+        self._wakeup = _allocate_lock()
+        """The sampling thread waits for this lock while the loop polls."""
 
     def start(self) -> None:
         self._cpu_at_wakeup = time.thread_time()
@@ -65,6 +69,7 @@ class HubWatch:
     def stop(self) -> None:
         while self._watchers:
             self._watchers.pop().close()
+        self._wake_sampler()
 
     def status(self) -> HubStatus:
         return HubStatus(
@@ -78,8 +83,15 @@ class HubWatch:
 
     def _begin(self) -> None:
         self._woke_at = time.perf_counter()
+        self._wake_sampler()
+
+    def _wake_sampler(self) -> None:
+        self._is_polling = False
+        if self._wakeup.locked():
+            self._wakeup.release()
 
     def _end(self) -> None:
+        self._is_polling = True
         now, worked = time.perf_counter(), time.thread_time()
         gap, busy = now - self._woke_at, worked - self._cpu_at_wakeup
         self._cpu_at_wakeup = worked
@@ -105,6 +117,8 @@ class HubWatch:
         """Runs in its own thread until `stop`. A long C call that holds the GIL is seen when it
         returns, still in its caller."""
         while self._watchers:
+            if self._is_polling:
+                self._wakeup.acquire()
             _sleep(SAMPLE_INTERVAL)
             if time.clock_gettime(clock) - self._cpu_at_wakeup > TOO_LONG / 2 and not self._seen:
                 self._seen = _where(sys._current_frames().get(watched))

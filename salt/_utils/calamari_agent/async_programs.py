@@ -33,7 +33,7 @@ from typing import Any
 
 from .commands import Result, failure, success
 from .journal import KEEP, Journal
-from .program_output import Output
+from .program_output import Output, directory_of
 from .programs import die_with_parent, environment
 from .protocol.cephx_hiding import KeyFilter
 from .settings import Settings
@@ -48,10 +48,6 @@ _RUNNER = (
     "import sys; sys.path.insert(0, sys.argv[1]); "
     "from calamari_agent.async_programs import keep; keep(sys.stdin.read())"
 )
-
-
-def directory_of(settings: Settings, key: str) -> Path:
-    return settings.state_dir / "programs" / key
 
 
 def start(

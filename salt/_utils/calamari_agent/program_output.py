@@ -13,9 +13,14 @@ from pathlib import Path
 
 from .protocol.program_output import crypted, whole_characters
 from .protocol.secret_rule import without_typed
+from .settings import Settings
 
 KEPT = 1024 * 1024
 LINE = 300
+
+
+def directory_of(settings: Settings, key: str) -> Path:
+    return settings.state_dir / "programs" / key
 
 
 class Output:

@@ -14,9 +14,8 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from .async_programs import directory_of
 from .journal import Journal
-from .program_output import Output
+from .program_output import Output, directory_of
 from .settings import Settings
 
 log = logging.getLogger(__name__)
