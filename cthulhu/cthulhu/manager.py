@@ -28,6 +28,7 @@ from .monitoring.alerts.measures import (
     FINDING,
     MIRROR_OVERDUE,
     NEVER,
+    OF_POOL_QUOTAS,
     READINESS,
     RESERVATION_OVERDUE,
     STALLED,
@@ -165,6 +166,7 @@ class Manager(Core):
         self.recovery = RecoveryKeeper(store, eventer, self.foreign, servers)
         self.recovery.after_judging.append(lambda fsid: self._evaluate_now(fsid, READINESS))
         self.mirrors.after_round.append(lambda fsid: self._evaluate_now(fsid, DIVERGED))
+        self.quotas.after_pool_round.append(lambda fsid: self._evaluate_now(fsid, *OF_POOL_QUOTAS))
         self.labels = Labels(store)
         self.protection = Protection(store, self.clusters)
         fs_schedules = ScheduleWatch(eventer, self.clusters)
@@ -226,9 +228,9 @@ class Manager(Core):
         ):
             feature.register(self.hooks)
 
-    def _evaluate_now(self, fsid: str, measure: QuotaMeasure) -> None:
+    def _evaluate_now(self, fsid: str, *measures: QuotaMeasure) -> None:
         for cluster in self.clusters():
-            if cluster.fsid == fsid:
+            for measure in measures if cluster.fsid == fsid else ():
                 self.alerts.evaluate_now(cluster, measure)
 
     def _intended_flags(self, fsid: str) -> list[str]:

@@ -6,8 +6,10 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+import gevent
 import pytest
 
+from cthulhu.cluster.space import QuotaUsage
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import CalamariError, NoReply
 from cthulhu.storage.usage import sampling
@@ -107,3 +109,23 @@ def test_a_cluster_without_file_system_and_gateway_is_not_asked(calls: Service) 
     calls.cluster_says("node1", osd_map=osd_map({"node1": [0]}), mds_map={"epoch": 1})
     states = {row["id"]: row["state"] for row in calls.get("quota_sampling", FSID)}
     assert (states.pop("pool"), {*states.values()}) == ("measured", {"not_used"})
+
+
+def test_the_alert_of_a_pool_ends_as_soon_as_its_quota_is_raised(
+    calls: Service, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def set_quota(epoch: int, objects: int) -> None:
+        dump = osd_map({"node1": [0]}, epoch=epoch, pools={1: "data"})
+        dump["pools"][0]["quota_max_objects"] = objects
+        calls.cluster_says("node1", osd_map=dump, mds_map={"epoch": 1})
+
+    above = {"threshold": 0.9, "lasting": 0}
+    usage = {1: QuotaUsage(num_bytes=0, num_objects=10)}
+    monkeypatch.setattr(sampling, "read_quota_usage", lambda view: usage)
+    calls.write("POST", "alert_rule", name="Fill", scope="pool", measure="quota_fill", **above)
+    set_quota(10, 5)
+    calls.get("quota", FSID)
+    assert "Fill" in {row["name"] for row in calls.get("alert")}
+    set_quota(11, 100)
+    gevent.sleep(0.2)
+    assert calls.get("alert") == []

@@ -13,13 +13,13 @@ import msgspec
 from calamari_api.resources.quota import KINDS
 from calamari_api.resources.quota_sampling import QuotaSamplingRow
 
-from ...base.hooks import Hooks
+from ...base.hooks import Hooks, Listeners
 from ...base.timers import scaled
 from ...cluster.monitor import ClusterMonitor
 from ...cluster.space_watch import SpaceWatch
 from ...cluster.sync_objects import SyncType
 from ...cluster.view import ClusterView
-from ...errors import CalamariError
+from ...errors import CalamariError, NotReady
 from ...listing.rows import RowList
 from ...monitoring.alerts.measures import QuotaMeasure, Sampled
 from ...persistence import quotas as table
@@ -63,10 +63,13 @@ class Quotas:
         self._clusters = clusters
         self._samplers: dict[tuple[str, str], _Sampler] = {}
         self._lists: dict[tuple[str, ...], tuple[list[object], RowList]] = {}
+        self.after_pool_round = Listeners[[str]]()
+        """The pools of this cluster have been sampled. It may block."""
 
     def register(self, hooks: Hooks) -> None:
         hooks.on_restore.append(self.restore)
         hooks.on_tick.append(self._tick)
+        hooks.on_cluster_change.append(self._on_change)
         hooks.on_forget_cluster.append(self._forget)
 
     def restore(self) -> None:
@@ -113,6 +116,16 @@ class Quotas:
                     every = WHILE_READ
                 self._start(cluster.view, sampler, 0 if are_gone else every)
 
+    def _on_change(self, fsid: str) -> None:
+        """Sample a raised quota at once. Its alert would otherwise outlast the blocked I/O whose
+        problem it is part of, and be sent as a new one."""
+        sampler = self._samplers.get((fsid, "pool"))
+        if sampler is None or not sampler.tracker.rows:
+            return
+        for cluster in self._clusters():
+            if cluster.fsid == fsid and sampler.changes != _changes(cluster.view, sampler):
+                self._start(cluster.view, sampler, 0)
+
     def _start(self, view: ClusterView, sampler: _Sampler, every: float) -> bool:
         if sampler.round or time.monotonic() - sampler.began < every:
             return False
@@ -127,6 +140,8 @@ class Quotas:
             tracker.take(LISTING_OF[tracker.kind](view))
         except CalamariError as error:
             tracker.fail(str(error))
+            if tracker.kind == "pool" and isinstance(error, NotReady):
+                sampler.changes = None  # Ceph was not asked, so the next tick may try again
         except Exception:  # the rows must still become stale
             log.exception("Sampling the %s quotas of %s failed", tracker.kind, view.name)
             tracker.fail("Internal error in cthulhu; see its log")
@@ -143,6 +158,8 @@ class Quotas:
         if is_due and tracker.samples is not sampler.saved:
             sampler.saved, sampler.saved_at = tracker.samples, time.monotonic()
             self._store.later(_save, view.fsid, tracker.kind, tracker.samples)
+        if tracker.kind == "pool":
+            self.after_pool_round(view.fsid)
 
     def _forget(self, fsid: str) -> None:
         self._samplers = {key: it for key, it in self._samplers.items() if key[0] != fsid}
