@@ -8,9 +8,12 @@ from datetime import timedelta
 import pytest
 from msgspec.structs import replace
 
+from cthulhu.events.event import Severity
+from cthulhu.monitoring.notifications.problem import Problem
 from cthulhu.movement import calculator
 from cthulhu.movement.model.jobs import carry_out
 from cthulhu.problems import unclean_facts
+from cthulhu.problems.tracker import Tracker
 from cthulhu.problems.unclean import continue_reason
 from cthulhu.unclean import held
 from cthulhu.unclean.time_left import Progress
@@ -86,6 +89,18 @@ def test_two_rules_that_lack_the_same_host_are_one_row(after) -> None:
     cluster = after(lambda report: mark_out(report, 4, 5), pools=pools, rules=[BY_HOST] * 2)
     (found,) = cluster.first_screen()
     assert [each.pgs for each in found.unclean] == [{"first": 8}, {"second": 8}]
+
+
+def test_a_rule_that_lacks_the_same_host_later_joins_that_row() -> None:
+    common = {"name": "pgs/rule", "topic": "service", "severity": Severity.WARNING, "title": "PGs"}
+    first, later = (
+        Problem(subjects=frozenset([f"pgs rule {rule}"]), step="Mark node3 in.", **common)
+        for rule in (0, 1)
+    )
+    tracker = Tracker()
+    tracker.update([first], now=1000)
+    tracker.update([later, first], now=1005)
+    assert len(tracker.current()) == 1
 
 
 def test_pgs_that_merely_move_are_no_trouble(after) -> None:

@@ -157,7 +157,8 @@ TROUBLES = {
     ),
     "min-size-two": Trouble(down_with_min_size_two, "osd_down", True, (r"osd\.0", "min_size")),
     "uneven-hosts": Trouble(very_uneven_hosts, "crush_tries", False, ("tries",), UNMET),
-    "a-recovery": Trouble(failed_and_out, "recovery", True, (r"osd\.0",)),
+    # A PG peers when its backfill has ended
+    "a-recovery": Trouble(failed_and_out, "recovery", True, (r"osd\.0",), also="peering"),
 }
 
 

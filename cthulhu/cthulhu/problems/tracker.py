@@ -209,8 +209,9 @@ class Tracker:
         alike = [entry for entry in alike if entry.problem.planned == sign.planned]
         for entry in alike:
             if sign.name.startswith(REASON):
-                # Several rules can lack the same host
-                has_step = sign.step and any(other.step == sign.step for other in entry.signs)
+                # Several rules can lack the same host. The entry's own sign may come later in this look
+                steps = {other.step for other in entry.signs or [entry.problem]}
+                has_step = sign.step and sign.step in steps
                 if has_step or not sign.subjects.isdisjoint(entry.seen_at):
                     return entry
             elif not entry.is_open or _belongs_to(sign, entry):
