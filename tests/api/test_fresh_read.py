@@ -59,7 +59,7 @@ def test_all_buckets_are_read_and_equal_those_read_alone(s3: S3, load_agent: Loa
         assert without_age(rows[name]) == without_age(s3.row("bucket", name))
 
     ann.put_object(Bucket="public", Key="a", Body=b"abcd")
-    rows["public"] |= {"used_bytes": 4, "objects": 1, "objects_per_shard": 1}
+    rows["public"] |= {"used_bytes": 4, "stored_bytes": 4, "objects": 1, "objects_per_shard": 1}
     quick = s3.api.get(f"{fresh}&fields={','.join(STATISTICS)}").json()
     expected = [{name: row[name] for name in STATISTICS} for row in rows.values()]
     assert [*map(without_age, quick)] == [*map(without_age, expected)]
