@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import time
 from datetime import timedelta
 
@@ -101,6 +102,36 @@ def test_a_rule_that_lacks_the_same_host_later_joins_that_row() -> None:
     tracker.update([first], now=1000)
     tracker.update([later, first], now=1005)
     assert len(tracker.current()) == 1
+
+
+@pytest.mark.parametrize(
+    ("down", "kinds"), [((0,), {"osd_down"}), ((0, 2), {"osd_down", "unknown"})]
+)
+def test_the_stale_pgs_of_a_failed_primary_have_a_reason_if_they_keep_min_size(
+    tmp_path, down, kinds
+) -> None:
+    report = report_of(FOUR_HOSTS, [pool(pg_num=128)])
+    rows = [
+        row(pgid, "stale+active+clean" if osds[0] in down else "active+clean", osds, osds)
+        for pgid, osds in placements(report).items()
+    ]
+    stop(report, *down)
+    assert {it.cause.kind for it in MadeUp(report, rows, tmp_path).reasons()} == kinds
+
+
+def test_a_slow_reading_is_renewed_early_when_pgs_have_a_new_kind_of_state(tmp_path, monkeypatch):
+    monkeypatch.setattr(unclean_facts, "MANY_PGS", 1)
+    report = report_of(FOUR_HOSTS)
+    before = placements(report)
+    stop(report, 0)
+    rows = rows_after(before, report)
+    cluster = MadeUp(report, [{**pg, "state": "peering"} for pg in rows], tmp_path)
+    assert [it.cause.kind for it in cluster.reasons() if it.degraded] == []
+    readings = cluster.view.placement_groups._cache._entries
+    slow = {key: dataclasses.replace(it, cost=3, when=it.when - 10) for key, it in readings.items()}
+    cluster.show(rows)
+    readings.update(slow)
+    assert [it.cause.kind for it in cluster.reasons() if it.degraded] == ["osd_down"]
 
 
 def test_pgs_that_merely_move_are_no_trouble(after) -> None:

@@ -12,7 +12,7 @@ from typing import Any
 
 import msgspec
 
-from calamari_agent.protocol.pg_states import is_only_progress
+from calamari_agent.protocol.pg_states import has_new_word, is_only_progress
 
 from ..base.timers import scaled
 from ..base.yielding import Yielder, yield_now, yielding
@@ -35,6 +35,8 @@ LASTING_SECONDS = max(scaled(60.0), 20.0)
 MANY_PGS = 20_000
 ROUTINE_PACING = 8
 """While a recovery only goes on, its PGs are read this many times less often."""
+NEWS_PACING = 0.2
+"""The same factor when the last reading cannot explain a new kind of state."""
 _SECTIONS = {
     "mon_max_pg_per_osd": "osd",
     "osd_max_pg_per_osd_hard_ratio": "osd",
@@ -103,6 +105,8 @@ class FactCollector:
         last = self._read_in
         if last and last[0] == placement and is_only_progress(last[1], counts):
             pacing *= ROUTINE_PACING
+        elif last and has_new_word(last[1], counts):
+            pacing *= NEWS_PACING
         readings = self._view.placement_groups.of(pools, pacing)
         read_at = min((held.when for held in readings.values()), default=time.time())
         if read_at != self._read_at:

@@ -125,6 +125,8 @@ class Sorter:
         chosen = placed.now if placed else ()
         if chosen and self._running.isdisjoint(chosen):
             return self._needing(self._stopped.intersection(chosen))
+        if self._goes_on_without_primary(pg, pool):
+            return self._short(pg, pool, placed)
         found = self._peering(pg, chosen)
         # An OSD that reports other PGs would report this one too, if it had it
         reporting = [osd for osd in chosen if str(osd) in self.facts.summary.by_osd]
@@ -133,6 +135,13 @@ class Sorter:
         if stopped := self._stopped_of(pool):
             return Sorted(Case.PERHAPS_ON_DOWN_OSDS, osds=stopped)
         return Sorted(Case.COPIES_GONE)
+
+    def _goes_on_without_primary(self, pg: PgBrief, pool: Pool) -> bool:
+        """Return whether the PG is stale only until its other OSDs have peered."""
+        if pg.state != "stale+active+clean" or pg.pgid in self.facts.lasting:
+            return False
+        has_enough = len(self._running.intersection(pg.acting)) >= pool.min_size
+        return has_enough and pg.acting_primary in self.staying_in
 
     def _needing(self, stopped: Collection[int]) -> Sorted:
         return Sorted(Case.ONLY_ON_DOWN_OSDS, osds=stopped) if stopped else Sorted(Case.COPIES_GONE)

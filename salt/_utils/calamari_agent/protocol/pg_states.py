@@ -20,8 +20,12 @@ _OF_PROGRESS = frozenset(
 def is_only_progress(before: Mapping[str, int], now: Mapping[str, int]) -> bool:
     """Return whether these numbers of PGs by state show the same recovery, and nothing new."""
     is_recovering = any("backfill" in state or "recover" in state for state in now)
-    has_new_word = bool(_words(now) - _words(before) - _OF_PROGRESS)
-    return is_recovering and not has_new_word and _unclean(now) <= _unclean(before)
+    return is_recovering and not has_new_word(before, now) and _unclean(now) <= _unclean(before)
+
+
+def has_new_word(before: Mapping[str, int], now: Mapping[str, int]) -> bool:
+    """Return whether some PGs have entered a kind of state that none had, such as `degraded`."""
+    return bool(_words(now) - _words(before) - _OF_PROGRESS)
 
 
 def _words(counts: Mapping[str, int]) -> set[str]:
