@@ -23,11 +23,12 @@ REPOSITORY = Path(__file__).resolve().parent.parent
 DIST_PACKAGES = Path("/usr/lib/python3/dist-packages")
 PACKAGE_ROOTS = ("api", "client", "rest-api", "webapp", "cthulhu", "minion", "demo")
 
+PROGRAMS = {"calamari-ctl": "calamari_ctl.main", "calamari": "calamari_client.__main__"}
 LAUNCHER = """\
 #!{python}
 import sys
 
-from {package}.main import main
+from {module} import main
 
 sys.exit(main())
 """
@@ -76,8 +77,8 @@ def main(kind: str) -> None:
     roots = [bindings, *(REPOSITORY / root for root in PACKAGE_ROOTS)]
     pth = Path(sysconfig.get_path("purelib")) / "calamari.pth"
     write(pth, "".join(f"{root}\n" for root in roots), 0o644)
-    for program, package in (("calamari-ctl", "calamari_ctl"), ("calamari", "calamari_client")):
-        launcher = LAUNCHER.format(python=sys.executable, package=package)
+    for program, module in PROGRAMS.items():
+        launcher = LAUNCHER.format(python=sys.executable, module=module)
         write(Path(sys.prefix) / "bin" / program, launcher, 0o755)
     pack_diamond.pack(pack_diamond.ARCHIVE, [Path(sys.prefix)])
 

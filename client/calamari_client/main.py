@@ -19,10 +19,11 @@ from .commands.parsers import Parser
 from .commands.subjects import Subject, add_subjects
 from .errors import ClientError, CommandError, NotAuthenticated
 from .rest_transport import PROGRAM, RestTransport, saved_cluster, server_url
+from .server import SERVER, serve
 from .version import __version__
 
-DEMO, SERVER = "calamari_demo", saved_report.SERVER
-"""They are there only where the server is installed."""
+DEMO = "calamari_demo"
+"""It is there only where the server is installed."""
 ALL = switch("--all", "Show all clusters, as `fleet` does")
 
 
@@ -48,7 +49,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     if given[:1] == ["demo"] and find_spec(DEMO):
         import_module(f"{DEMO}.installed").main()
     if given[:1] == ["serve"]:
-        return _serve(given[1:])
+        return serve(given[1:])
     if given[:1] == ["-s"]:  # as with `ceph`
         given[0] = "status"
     parser = make_parser()
@@ -82,14 +83,6 @@ def main(arguments: Sequence[str] | None = None) -> int:
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return running.FAILED
     return status
-
-
-def _serve(arguments: Sequence[str]) -> int:
-    if not find_spec(SERVER):
-        sys.exit(
-            f"{PROGRAM}: Only the client is installed. `serve` needs the server: docs/serve.md"
-        )
-    return int(import_module(f"{SERVER}.serve.main").main(arguments))
 
 
 def make_parser() -> Parser:

@@ -9,8 +9,6 @@ from importlib import import_module
 MODULES = (
     *("salt.scripts", "salt.cli.daemons", "salt.master", "salt.minion", "salt.client"),
     *("salt.transport.zeromq", "salt.transport.tcp"),
-    # The master and the minion each import these for their grains
-    *("salt.modules.cmdmod", "salt.modules.network", "salt.modules.smbios"),
 )
 
 

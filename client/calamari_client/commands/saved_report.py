@@ -9,10 +9,8 @@ from pathlib import Path
 from typing import Any
 
 from ..errors import CommandError
+from ..server import SERVER
 from .arguments import local
-
-SERVER = "calamari_ctl"
-"""It is there only where the server is installed."""
 
 
 class _From(argparse.Action):

@@ -4,7 +4,7 @@ Runs carbon-cache.py with these workarounds:
 - carbon refuses to start when its pid file names a live process, which after a crash may be any
   process. The file is removed first; a second instance fails to bind its port anyway.
 - carbon's unused protobuf receiver fails to import with a current protobuf, and Twisted warns
-  about incomplete TLS support. Both imports are blocked.
+  about incomplete TLS support. Both imports are blocked, and so is that of AMQP while it is off.
 - with a full disk carbon logs a traceback per point of each new series, so the log is limited.
 - carbon does not cancel the idle time-out of a closed connection, which then stays in memory for
   an hour. Each batch of each host has a connection of its own.
@@ -16,6 +16,7 @@ from __future__ import annotations
 
 import argparse
 import errno
+import re
 import runpy
 import sys
 import time
@@ -30,6 +31,7 @@ from .carbon_files import caches
 from .disk_space import DiskSpace
 
 BLOCKED_IMPORTS = ("carbon.protobuf", "OpenSSL")
+_AMQP_IS_ON = re.compile(rb"^\s*ENABLE_AMQP\s*[=:]\s*(?!false)\S", re.IGNORECASE | re.MULTILINE)
 
 
 MOST_MESSAGES = 100
@@ -132,12 +134,14 @@ def main() -> None:
     try:
         config = Config.load()
         program, arguments = prepare(config, given.instance)
+        has_amqp = _AMQP_IS_ON.search((config.carbon_config / "carbon.conf").read_bytes())
     except (ConfigError, OSError) as error:
         print(error, file=sys.stderr)
         sys.exit(2)
     sys.argv = [program, *arguments]
+    blocked = BLOCKED_IMPORTS if has_amqp else (*BLOCKED_IMPORTS, "carbon.amqp_listener")
     # None makes the import fail as if the module were not installed.
-    sys.modules.update(dict.fromkeys(BLOCKED_IMPORTS))  # type: ignore[arg-type]
+    sys.modules.update(dict.fromkeys(blocked))  # type: ignore[arg-type]
     sys.stdout = LimitedOutput(sys.stdout)
     old_python.install()
     give_way(config.whisper_path, not config.preallocate)

@@ -19,8 +19,6 @@ from . import admin_socket, ceph_conf, daemons, heartbeat, mon_client
 from .backoff import next_delay
 from .log_forward import LogForwarder, LogLine
 from .log_lines import LogReader
-from .managing import agent_upgrade
-from .managing.host_watch import HostWatch
 from .program_reports import ProgramReports
 from .protocol.problems import AgentError, CommandError, Problem, UnusableReply, problem
 from .reporter import Reporter
@@ -213,7 +211,11 @@ class Supervisor:
         self._unsettled = 0
         self._alive_at = self._server_sent_at = 0.0
         self._sent_problems: Any = None
-        self._host = HostWatch(settings, send) if settings.manage else None
+        self._host = None
+        if settings.manage:  # other hosts do not spend memory on these modules
+            from .managing.host_watch import HostWatch
+
+            self._host = HostWatch(settings, send)
         self._programs = ProgramReports(
             settings, lambda tag, payload: self._outbox.put((tag, payload))
         )
@@ -223,6 +225,8 @@ class Supervisor:
         next_scan = 0.0
         self._programs.start()
         if self._settings.manage:
+            from .managing import agent_upgrade
+
             threading.Thread(target=agent_upgrade.run, args=[self._settings], daemon=True).start()
         try:
             while should_run():
