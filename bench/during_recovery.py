@@ -1,7 +1,8 @@
 """An OSD of the big cluster fails in front of 100 overviews, and its PGs then recover.
 
 The cost of an interface is the CPU time of the monitor and the manager while it has the recovery to
-itself, less that while nobody looks. The OSDs get the lowest priority, because they would have other hosts.
+itself, less that while nobody looks. The OSDs would have other hosts. So they get the lowest priority, and
+while the cost is measured they have cores of their own, where the viewers cannot slow the recovery.
 """
 
 from __future__ import annotations
@@ -165,8 +166,22 @@ def begin_recovery(cluster: CephCluster) -> None:
     if not processes.wait_until(only_backfills_are_left, 900, 2):
         raise RuntimeError(cluster.ceph("status"))
     _configure(cluster, SLOW_DISKS)
+    _divide_cores(cluster)
     cluster.ceph("osd", "unset", "nobackfill")
     cluster.ceph("tell", "mon.a", "config", "set", "paxos_propose_interval", "1")  # Ceph's default
+
+
+def _divide_cores(cluster: CephCluster) -> None:
+    """Give half of the cores to the OSDs, and the others to all other processes of this run."""
+    cores = sorted(os.sched_getaffinity(0))
+    half = len(cores) // 2
+    osds = {cluster.pids().get(f"osd.{number}") for number in cluster.osd_ids()}
+    pids = {os.getpid(), *(it.pid for it in processes.find(cluster.directory.parent))}
+    for pid in pids:
+        own = cores[:half] if pid in osds else cores[half:]
+        with suppress(psutil.Error, ProcessLookupError):
+            for thread in psutil.Process(pid).threads():
+                os.sched_setaffinity(thread.id, own)
 
 
 def _degraded_pgs(status: dict) -> int:

@@ -31,6 +31,8 @@ from .report import Report, Timing
 from .stack import WEB_OFFSET, scratch
 
 STARTS, COMMANDS, SETTLE, MEASURED = 3, 9, 60, 120
+MEMORY_SAMPLES = 7
+"""The median counts, because a job of the minion adds 10 MB while it runs."""
 MOST_MB, MOST_PERCENT = 350, 1.5
 ALIKE = 1.25
 OURS = ""
@@ -136,10 +138,15 @@ def _at_rest(report: Report, servers: dict[str, Server], fsid: str) -> None:
         for resource in ("osd", "pool", "health"):
             server.api.time_of(f"cluster/{fsid}/{resource}")
     before = {label: server.cpu_seconds() for label, server in servers.items()}
-    time.sleep(MEASURED)
+    samples: dict[str, list[Counter[str]]] = {label: [] for label in servers}
+    for _ in range(MEMORY_SAMPLES):
+        time.sleep(MEASURED / MEMORY_SAMPLES)
+        for label, server in servers.items():
+            samples[label].append(server.megabytes())
     totals = {}
     for label, server in servers.items():
-        used, memory = server.cpu_seconds() - before[label], server.megabytes()
+        used = server.cpu_seconds() - before[label]
+        memory = sorted(samples[label], key=Counter.total)[MEMORY_SAMPLES // 2]
         percent = Counter({name: 100 * seconds / MEASURED for name, seconds in used.items()})
         for title, parts, digits in (("PSS, MB", memory, 0), ("CPU, % of one core", percent, 2)):
             figures = {"all": parts.total(), **parts}
