@@ -61,7 +61,7 @@ class AutomaticPace(msgspec.Struct, kw_only=True):
     """Why no more PGs are released: the latency of OSDs with clients, that it is not known, or
     Ceph's `osd_max_backfills`. It is null if no PG waits for a place; see `status` then"""
     osds_slowed: int
-    """The number of OSDs whose limit is below what Ceph allows"""
+    """The number of OSDs that may run fewer backfills at once than Ceph allows"""
     osds: list[OsdPace]
     """The 20 that will take longest, in that order"""
 
