@@ -151,6 +151,26 @@ def test_points_that_come_while_files_are_resized_are_not_lost(tmp_path: Path) -
         assert {stamp - stamp % 60 for stamp in written} <= known
 
 
+def test_a_point_that_reaches_a_small_replaced_file_is_carried_over(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """The whole file fits into a read buffer, which would hide the late point."""
+    path = make(tmp_path, POOL, "60s:30m,300s:6h")
+    minute = int(time.time()) // 60 * 60
+    whisper.update_many(str(path), [(minute - 120, 1.0)])
+    os.utime(path, (0, 0))
+    with path.open("r+b", 0) as carbons:
+
+        def write_late(_seconds: float) -> None:
+            whisper.file_update_many(carbons, [(minute - 60, 2.0)])
+            carbons.close()  # which releases its lock
+
+        monkeypatch.setattr(whisper_files.time, "sleep", write_late)
+        list(whisper_files.resize([(path, POOL)], storage_classes(60), preallocate=False))
+    _, values = whisper.fetch(str(path), minute - 180, minute - 60)
+    assert values == [1.0, 2.0]
+
+
 def test_a_full_disk_leaves_the_old_file_and_nothing_else(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

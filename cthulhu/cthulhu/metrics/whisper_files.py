@@ -181,7 +181,8 @@ class _Replaced:
     ) -> _Replaced | None:
         """None when the file is gone or corrupt."""
         try:
-            old = path.open("rb")
+            # A buffer would hide the late writes of carbon from `carry_over`
+            old = path.open("rb", buffering=0)
         except FileNotFoundError:
             return None
         if read_header(path) is None:
