@@ -53,8 +53,9 @@ def seal(purpose: str, content: Claims) -> str:
 
 def unseal(purpose: str, text: str, max_age: int | None = None) -> Claims | None:
     """None if it is forged, too old, or from before the key was changed."""
+    padded = text + "=" * (-len(text) % 4)
     try:
-        content: Claims = json.loads(_cipher(purpose).decrypt(f"{text}==".encode(), max_age))
+        content: Claims = json.loads(_cipher(purpose).decrypt(padded.encode(), max_age))
     except InvalidToken:
         return None
     return content
