@@ -31,9 +31,7 @@ export interface Outcome {
   data: unknown;
 }
 
-type PathsWith<M extends Method> = {
-  [P in keyof paths]: paths[P][M] extends object ? P : never;
-}[keyof paths];
+type PathsWith<M extends Method> = { [P in keyof paths]: paths[P][M] extends object ? P : never }[keyof paths];
 
 export type BodyOf<P extends keyof paths, M extends Method> = paths[P][M] extends {
   requestBody?: { content: { "application/json": infer B } };

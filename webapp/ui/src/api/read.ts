@@ -7,9 +7,7 @@ import type { paths } from "./schema";
 /** Retry interval after a failed load; ms. */
 export const RETRY = 10_000;
 
-export type Readable = {
-  [P in keyof paths]: paths[P]["get"] extends object ? P : never;
-}[keyof paths];
+export type Readable = { [P in keyof paths]: paths[P]["get"] extends object ? P : never }[keyof paths];
 
 type Body<P extends Readable> = paths[P]["get"] extends {
   responses: { 200: { content: { "application/json": infer T } } };

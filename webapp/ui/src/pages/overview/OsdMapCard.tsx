@@ -59,7 +59,7 @@ function HostMap({ fsid, rows }: { fsid: string; rows: OsdRow[] }) {
     };
   }, [rows]);
   const shape = groups.map(({ key, count }) => `${key} ${count}`).join();
-  // oxlint-disable-next-line react-hooks/exhaustive-deps -- only another shape needs another layout
+  // oxlint-disable-next-line react-hooks/exhaustive-deps, react/memo-dependencies -- only another shape needs another layout
   const scene = useMemo(() => size && hexLayout(groups, size.width / size.height), [shape, size]);
   const look = useMemo(
     () =>
