@@ -48,11 +48,11 @@ class InputSerializer(serializers.Serializer[Any]):
         except ValidationError as error:
             if not isinstance(error.detail, dict):
                 raise
-            for name, messages in error.detail.items():
+            for key, messages in error.detail.items():
                 required = isinstance(messages, list) and any(
                     getattr(message, "code", "") == "required" for message in messages
                 )
-                errors[name] = (
+                errors[str(key)] = (
                     [ErrorDetail(f"Required during {method}", "required")] if required else messages
                 )
         if errors:

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from enum import EnumType
 from inspect import Parameter, Signature, signature
+from pkgutil import resolve_name
 from typing import Any
 
 from .python_names import line_of
@@ -27,8 +29,11 @@ def lost_imports(then: list[str]) -> Iterator[str]:
     """Whatever the manual says today, each name is looked for where it was."""
     now = []
     for line in then:
+        name = line.partition("(")[0]
         try:
-            now.append(line_of(line.partition("(")[0]))
+            # The constructor of an enumeration is Python's, and differs between its versions
+            is_enumeration = isinstance(resolve_name(name), EnumType)
+            now.append(line if is_enumeration else line_of(name))
         except (ImportError, AttributeError):
             continue
     return lost_functions(then, now)

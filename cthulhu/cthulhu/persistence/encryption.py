@@ -78,7 +78,7 @@ class JsonWithSecrets(models.JSONField):
         return decrypted(loaded) if ENCRYPTED in str(value) else loaded
 
 
-class JsonTextWithSecrets(models.TextField):  # type: ignore[type-arg]
+class JsonTextWithSecrets(models.TextField):
     def deconstruct(self) -> Any:
         name, _, arguments, keywords = super().deconstruct()
         return name, "django.db.models.TextField", arguments, keywords
