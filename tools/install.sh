@@ -8,7 +8,8 @@
 # and the build of the user interface and the manual. Each part leaves a stamp: a second run takes a moment.
 # `server` (docs/install.md) also installs the systemd units and the configuration.
 # `cli`, `serve`, `wheel` and `test-fast` are for those targets of make. They work on any Linux with Python 3.11
-# or newer, without root or a compiler. CALAMARI_BASE_PYTHON chooses their interpreter.
+# or newer, without root or a compiler. They prefer that of .python-version; CALAMARI_BASE_PYTHON chooses another.
+# The other kinds use Debian's Python, the only one for which Debian builds Ceph's bindings.
 # `package` is for tools/debian/: a server's environment alone.
 # `libraries`, `node` and `manual` are layers of conf/container/Containerfile: that environment without Calamari's
 # own code, what builds the user interface, and the build of the manual.
@@ -27,8 +28,8 @@ export PATH=$venv/bin:$PATH
 system_python=/usr/bin/python3
 python=$system_python
 ui=webapp/ui
-# the interface is built with Vite, which needs at least this Node.js
-node_needed=20.19
+# as `engines` in package.json
+node_needed=26
 
 say() { printf '==> %s\n' "$*"; }
 trap wait EXIT
@@ -141,11 +142,21 @@ pip_install() {
   die "pip has failed:"$'\n'"$output"
 }
 
+# `make serve` may run on Python 3.15 while `make run` asks for the system's. A process that uses the
+# environment has mapped its compiled modules.
+remove_venv_of_another_python() {
+  local users
+  users=$(grep -lsF "$(realpath -m "$venv")/lib/" /proc/[0-9]*/maps | sed 's/[^0-9]//g') || true
+  [ -z "$users" ] || die "$venv must be created again with $python, but these processes still use it: ${users//$'\n'/ }.
+Stop them, or use another clone."
+  rm -rf "$venv"
+}
+
 make_venv() {
   local stamp=$venv/.stamp-build want
   want=$(stamp_of requirements/build.txt)
   python=$(real_python "$python")
-  [ "$(real_python "$venv/bin/python")" = "$python" ] || rm -rf "$venv"
+  [ "$(real_python "$venv/bin/python")" = "$python" ] || remove_venv_of_another_python
   if [ -x "$venv/bin/uv" ] && [ "$(cat "$stamp" 2>/dev/null)" = "$want" ]; then return; fi
   if ! "$venv/bin/python" -c 'import pip' 2>/dev/null || ! grep -qF "$venv" "$venv/pyvenv.cfg"; then
     say "Creating the virtual environment .venv with $python"

@@ -36,19 +36,31 @@ def problem():
             return "lacks the module " + module
     import sqlite3
 
-    if sqlite3.sqlite_version_info < (3, 31):
-        return "has SQLite %s, and Django needs 3.31" % sqlite3.sqlite_version
+    # requirements/run.in has newer releases of Django and NumPy from this version on
+    has_newest_libraries = sys.version_info >= (3, 15)
+    needed = (3, 37) if has_newest_libraries else (3, 31)
+    if sqlite3.sqlite_version_info < needed:
+        return "has SQLite %s, and Django needs %d.%d" % (sqlite3.sqlite_version, *needed)
+    if has_newest_libraries and lacks_x86_64_v2():
+        return "gets a NumPy that needs a CPU of x86-64-v2, unlike Python 3.11 to 3.14"
     return ""
+
+
+def lacks_x86_64_v2():
+    with open("/proc/cpuinfo") as file:
+        flags = set(file.read().split())
+    return "sse2" in flags and not {"ssse3", "sse4_2", "popcnt"} <= flags
 
 
 print(problem())
 END
 }
 
-# Print the interpreters to try, in order. An existing environment keeps its own. The system's comes
-# next, because Ceph's bindings are built for it.
+# Print the interpreters to try, in order. An existing environment keeps its own. That of
+# .python-version comes next, and then the system's, because Ceph's bindings are built for it.
 python_candidates() {
   [ ! -x "$venv/bin/python" ] || realpath "$venv/bin/python"
+  PATH=${PATH#"$venv/bin:"} type -aP "python$(cat .python-version)" || true
   [ ! -x "$system_python" ] || echo "$system_python"
   PATH=${PATH#"$venv/bin:"} type -aP python3 python3.{11..30} || true
 }
@@ -82,7 +94,7 @@ python_advice() {
     fedora) echo "Install it as root: dnf install python3" ;;
     rhel) echo "Install it as root: dnf install python3.12" ;;
     suse) echo "Install it as root: zypper install python311" ;;
-    *) echo "Install one, for example with conda or with: uv python install 3.12" ;;
+    *) echo "Install one, for example with conda or with: uv python install $(cat .python-version)" ;;
   esac
   echo "To choose an interpreter, set CALAMARI_BASE_PYTHON to its path."
   [ "$kind" != serve ] || echo "The archive brings its own Python: see docs/serve.md."

@@ -6,6 +6,8 @@ directory. Its interpreters are this Python, disguised as another version.
 
 from __future__ import annotations
 
+import mmap
+import os
 import shutil
 import socket
 import subprocess
@@ -37,10 +39,12 @@ class Machine:
         self.root = root
         for name in ("install.sh", "apt.sh", "prerequisites.sh"):
             script = (REPOSITORY / "tools" / name).read_text()
-            for path in ("/etc/os-release", "/usr/bin/python3"):
+            for path in ("/etc/os-release", "/usr/bin/python3", "/proc/cpuinfo"):
                 script = script.replace(path, f"{root}{path}")
             self.write(f"tools/{name}", script)
         self.write("requirements/build.txt", "uv\n")
+        self.write(".python-version", (REPOSITORY / ".python-version").read_text())
+        self.write("proc/cpuinfo", "flags : sse2 ssse3 sse4_2 popcnt\n")
         self.write("bin/id", "#!/bin/sh\necho 1000\n")
         for program in PROGRAMS:
             (root / "bin" / program).symlink_to(shutil.which(program))
@@ -69,10 +73,38 @@ def machine(tmp_path: Path) -> Machine:
 
 
 @pytest.mark.parametrize("kind", ["serve", "wheel", "test-fast"])
-def test_the_systems_python_is_preferred(machine, kind):
+def test_python_3_15_is_preferred_and_then_the_systems(machine, kind):
     machine.add_python("usr/bin/python3", 11)
     machine.add_python("bin/python3", 13)
     assert machine.install(kind) == "chosen: /usr/bin/python3\n"
+    machine.add_python("bin/python3.15", 15)
+    assert machine.install(kind) == "chosen: /bin/python3.15\n"
+
+
+def test_python_3_15_is_passed_over_on_a_cpu_that_its_numpy_cannot_use(machine):
+    machine.write("proc/cpuinfo", "flags : sse2 pni cx16\n")
+    machine.add_python("bin/python3.15", 15)
+    assert "python3.15 gets a NumPy that needs a CPU of x86-64-v2" in machine.install()
+    machine.add_python("usr/bin/python3", 11)
+    assert machine.install() == "chosen: /usr/bin/python3\n"
+
+
+def test_python_3_15_needs_a_newer_sqlite(machine):
+    machine.add_python("bin/python3.15", 15, "__import__('sqlite3').sqlite_version_info = (3, 34)")
+    assert "Django needs 3.37" in machine.install()
+
+
+def test_an_environment_that_is_in_use_is_not_replaced(machine):
+    machine.add_python("opt/python", 15)
+    machine.add_python("usr/bin/python3", 11)
+    machine.write(".venv/lib/module.so", "compiled")
+    (machine.root / ".venv/bin").mkdir()
+    (machine.root / ".venv/bin/python").symlink_to(machine.root / "opt/python")
+    chosen = {"CALAMARI_BASE_PYTHON": f"{machine.root}/usr/bin/python3"}
+    with (machine.root / ".venv/lib/module.so").open("r+b") as file, mmap.mmap(file.fileno(), 0):
+        assert f"processes still use it: {os.getpid()}." in machine.install(**chosen)
+    assert (machine.root / ".venv/lib/module.so").exists()
+    assert machine.install(**chosen) == "chosen: /usr/bin/python3\n"
 
 
 @pytest.mark.parametrize("name", ["python3", "python3.12"])
@@ -107,8 +139,8 @@ def test_a_chosen_python_that_is_unusable_is_not_replaced_by_another(machine):
         ("ID=ubuntu\nID_LIKE=debian\nVERSION_ID=22.04", "apt-get install python3.11-venv"),
         (ROCKY, "dnf install python3.12"),
         ("ID=sles\nID_LIKE=suse", "zypper install python311"),
-        ("ID=debian\nVERSION_ID=11", "uv python install 3.12"),
-        ("", "uv python install 3.12"),
+        ("ID=debian\nVERSION_ID=11", "uv python install 3.15"),
+        ("", "uv python install 3.15"),
     ],
     ids=["ubuntu", "rocky", "suse", "debian-11", "unknown"],
 )
