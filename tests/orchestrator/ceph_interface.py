@@ -24,6 +24,10 @@ sys.path += paths
 sys.modules["ceph_module"] = of_ceph_mgr
 try:
     import _interface as interface
+except ModuleNotFoundError as error:
+    if error.name != "cephfs":
+        raise
+    pytest.skip("Ceph's bindings are built for another Python", allow_module_level=True)
 finally:
     del sys.modules["ceph_module"]
     for path in paths:

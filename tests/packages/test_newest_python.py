@@ -41,7 +41,7 @@ def make(clone, *words):
 
 
 def test_the_quick_tests_pass(clone):
-    done = processes.run(make(clone, "test-fast"), timeout=1500, check=False)
+    done = processes.run(make(clone, "test-fast", "ARGS=--disable-warnings"), timeout=1500, check=False)
     assert done.returncode == 0, done.stdout[-6000:] + done.stderr
     assert (clone / f".venv/lib/python{VERSION}").is_dir()
 
