@@ -40,8 +40,9 @@ def make(clone, *words):
     return ["env", *(f"--unset={name}" for name in unset), "make", "-C", str(clone), *words]
 
 
-def test_the_quick_tests_pass(clone):
-    done = processes.run(make(clone, "test-fast", "ARGS=--disable-warnings"), timeout=1500, check=False)
+def test_the_quick_tests_and_the_linters_pass(clone):
+    words = make(clone, "test-fast", "lint", "ARGS=--disable-warnings")
+    done = processes.run(words, timeout=1500, check=False)
     assert done.returncode == 0, done.stdout[-6000:] + done.stderr
     assert (clone / f".venv/lib/python{VERSION}").is_dir()
 
