@@ -193,7 +193,16 @@ fill_venv() {
   case $kind in server | package | libraries) export UV_COMPILE_BYTECODE=1 ;; esac
   install_locked "${locks[@]}"
   PYTHONPATH=$PWD/tools/old_setups install_locked --no-build-isolation -r requirements/as-is.txt
+  [ "$kind" != test-fast ] || install_oldest_numpy
   printf '%s' "$want" >"$stamp"
+}
+
+# For tools/lint.sh: mypy checks the code as Python 3.11, and misreads the types of a later Python's NumPy.
+install_oldest_numpy() {
+  "$venv/bin/python" -c 'import sys; sys.exit(sys.version_info < (3, 15))' || return 0
+  sed -n '/^numpy==.* </,/[^\\]$/{s/;.*/\\/;p}' requirements/run.txt >"$venv/oldest-numpy.txt"
+  rm -rf "$venv/oldest-numpy"
+  install_locked --target "$venv/oldest-numpy" --python-version 3.11 --only-binary :all: -r "$venv/oldest-numpy.txt"
 }
 
 # Simulated hosts and guests see this tree through overlays, and each would compile the same modules.
