@@ -147,8 +147,8 @@ pip_install() {
 remove_venv_of_another_python() {
   local users
   users=$(grep -lsF "$(realpath -m "$venv")/lib/" /proc/[0-9]*/maps | sed 's/[^0-9]//g') || true
-  [ -z "$users" ] || die "$venv must be created again with $python, but these processes still use it: ${users//$'\n'/ }.
-Stop them, or use another clone."
+  [ -z "$users" ] || die "This target needs $python, so it would have to replace $venv, which is in use.
+If 'make serve' runs from this clone, stop it first, or use another clone. The processes are: ${users//$'\n'/ }."
   rm -rf "$venv"
 }
 

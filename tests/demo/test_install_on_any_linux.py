@@ -102,7 +102,7 @@ def test_an_environment_that_is_in_use_is_not_replaced(machine):
     (machine.root / ".venv/bin/python").symlink_to(machine.root / "opt/python")
     chosen = {"CALAMARI_BASE_PYTHON": f"{machine.root}/usr/bin/python3"}
     with (machine.root / ".venv/lib/module.so").open("r+b") as file, mmap.mmap(file.fileno(), 0):
-        assert f"processes still use it: {os.getpid()}." in machine.install(**chosen)
+        assert f"The processes are: {os.getpid()}." in machine.install(**chosen)
     assert (machine.root / ".venv/lib/module.so").exists()
     assert machine.install(**chosen) == "chosen: /usr/bin/python3\n"
 
