@@ -85,7 +85,7 @@ def test_nothing_is_no_specification() -> None:
         ("service_type: mon\nservice_type: mgr\n", "Line 2: `service_type` is given twice"),
         ("a: &a [1]\nb: *c\n", "Line 2: found undefined alias"),
         ("a: " + "[" * 60, "nested too deeply"),
-        ("[" * 200_000, "Line 1.* nest"),
+        ("[" * 200_000, "Line 1: exceeded maximum nesting depth"),
         ("a: !!python/name:os.system x\n", "Line 1: could not determine a constructor"),
         ("when: 2020-13-45\n", "neither YAML nor JSON: month must be"),
         ("a: \x01\n", "neither YAML nor JSON"),
