@@ -1,5 +1,4 @@
-"""Compatibility shims for graphite-web 1.1.10 and django-tagging 0.5.0 on Django 5.2 to 6.1 and Python
-3.11 to 3.15.
+"""Makes graphite-web 1.1.10 and django-tagging 0.5.0 run on a current Django and Python.
 
 They apply only to engines, never to the web process. The remaining incompatibilities are in parts
 that we do not use: graphite's URL modules, profiles and Django settings.
