@@ -1,0 +1,1 @@
+"""The guides of the manual, each followed on real daemons."""
