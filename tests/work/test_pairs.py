@@ -1,12 +1,14 @@
-"""Each pair of kinds of work has the outcome that docs/work.md declares, in both orders.
+"""Each pair of kinds of work has the outcome that the manual declares, in both orders.
 
 Both concern the same host, OSD or setting wherever they can. A new kind needs a scenario here, and a
-row and a column there.
+row in docs/reference/rules/work.md.
 """
 
 from __future__ import annotations
 
+import re
 from functools import cache
+from itertools import product
 from pathlib import Path
 
 import pytest
@@ -15,7 +17,7 @@ from calamari_api.resources.work import Kind
 from cthulhu.errors import Conflict
 
 pytestmark = pytest.mark.thorough
-MANUAL = Path(__file__).parents[2] / "docs/work.md"
+MANUAL = Path(__file__).parents[2] / "docs/reference/rules/work.md"
 PATIENCE_SECONDS = 100
 
 
@@ -23,12 +25,13 @@ PATIENCE_SECONDS = 100
 def declared():
     section = MANUAL.read_text().partition("## Work beside other work")[2].partition("\n## ")[0]
     rows = [line.strip("|").split("|") for line in section.splitlines() if line.startswith("|")]
-    header, _, *rows = [[cell.strip(" `") for cell in row] for row in rows]
-    return {
-        (row[0], second): cell
-        for row in rows
-        for second, cell in zip(header[1:], row[1:], strict=True)
-    }
+    _, _, *rows = [[re.findall(r"`(\w+)`", cell) for cell in row] for row in rows]
+    kinds = [first for (first,), _, _ in rows]
+    outcomes = dict.fromkeys(product(kinds, kinds), "together")
+    for (first,), waiting, refused in rows:
+        outcomes |= {(first, second): "waits" for second in waiting}
+        outcomes |= {(first, second): "refused" for second in refused}
+    return outcomes
 
 
 class Scenario:
