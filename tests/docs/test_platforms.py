@@ -1,4 +1,4 @@
-"""docs/platforms.md calls only that tested which has passed in the last release's summary."""
+"""The manual calls a platform tested only if its tests passed in the last release's summary."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def test_each_tested_platform_names_tests_that_have_passed() -> None:
         for row in summary.read(TREE / SUMMARY)
         if row.tier != SMOKE and row.result.startswith(PASSED)
     }
-    lines = (TREE / "docs/platforms.md").read_text().splitlines()
+    lines = (TREE / "docs/reference/rules/platforms.md").read_text().splitlines()
     tested = [line for line in lines if "| tested" in line]
     assert tested
     for line in tested:

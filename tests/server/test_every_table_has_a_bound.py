@@ -7,7 +7,7 @@ from pathlib import Path
 
 from django.apps import apps
 
-MANUAL = Path(__file__).parents[2] / "docs/server.md"
+MANUAL = Path(__file__).parents[2] / "docs/reference/rules/server.md"
 
 
 def test_the_manual_gives_the_bound_of_each_table_and_of_no_other() -> None:
