@@ -284,6 +284,10 @@ def versions(options: argparse.Namespace, calls: Calls) -> Any:
         offered = offered or f"not on {', '.join(row['missing_on'])}"
         rows.append((row["version"], offered, row["why"] or upgrade))
     table(rows, ("VERSION", "OFFERED", "UPGRADE"))
+    for row in told["versions"]:
+        if row["newer"] and row.get("risks"):
+            tell(f"\nKnown risks of {row['version']}:")
+            tell("\n".join(f"  {risk}" for risk in row["risks"]))
     print()
     print_rows(told["hosts"], OFFERS)
     return told

@@ -8,6 +8,7 @@ from typing import Any
 from .calls import Calls
 from .command import command
 from .output import cell, fields, print_rows, tell
+from .step_lines import step_line
 from .subjects import Subject
 
 OUTCOMES = {
@@ -27,10 +28,11 @@ def _show(options: argparse.Namespace, calls: Calls) -> Any:
     for number, it in enumerate(row["suspects"], 1):
         lines += ["", f"{number}. {it['name']} ({it['confidence']} evidence)"]
         unchecked = (f"Not settled: {line}" for line in it.get("unchecked", ()))
-        lines += [f"  {line}" for line in (*it["reasons"], *unchecked, it["advice"], *_step(it))]
+        lines += [f"  {line}" for line in (*it["reasons"], *unchecked, it["advice"])]
+        lines += _step(calls, it["step"])
     for it in row.get("steps", ()):
         lines += ["", f"{it['summary']}: {OUTCOMES[it['outcome']]}"]
-        lines += [f"  {line}" for line in _step(it, "undo", "To undo it")]
+        lines += _step(calls, it["undo"], "To undo it")
     if ruled_out := row.get("ruled_out"):
         lines += ["", "Ruled out:", *(f"  {it['name']}: {it['reason']}" for it in ruled_out)]
     for it in row["damaged"]:
@@ -39,15 +41,16 @@ def _show(options: argparse.Namespace, calls: Calls) -> Any:
             where = ", ".join(filter(None, (f"osd.{shard['osd']}", shard["host"], shard["disk"])))
             whose = " of ".join(filter(None, map(shard.get, ("object", "image", "owner"))))
             lines.append(f"  {whose} ({where}): {', '.join(shard['errors'])}")
-        lines += [f"  {line}" for line in _step(it)]
+        lines += _step(calls, it["step"])
     for line in [*lines, *([""] if row["notes"] else []), *row["notes"]]:
         tell(f"{line}\n")
     return row
 
 
-def _step(of: dict[str, Any], field: str = "step", label: str = "Next step") -> list[str]:
-    it = of[field]
-    return [f"{label}: {it['summary']} ({it['method']} {it['path']})"] if it else []
+def _step(calls: Calls, step: dict[str, Any] | None, label: str = "Next step") -> list[str]:
+    if not step:
+        return []
+    return [f"  {label}: {step['summary']}", f"    {step_line(step, calls.program, calls.given)}"]
 
 
 def _timeline(options: argparse.Namespace, calls: Calls) -> Any:
