@@ -15,6 +15,8 @@ from calamari_api import manual
 from calamari_api.risks import CODES, Risk
 from cthulhu.checkup.catalogue import all_checks
 from tests.fixtures.ui.browser import DIST, UI
+from tests.releases import manual_addresses
+from tests.releases.released import each_release_with
 
 from .test_links import ROOT, anchors
 
@@ -57,6 +59,13 @@ def test_each_page_of_the_ui_each_finding_and_each_risk_has_its_section() -> Non
     assert broken(links) == []
 
 
+@each_release_with(manual_addresses.FILE)
+def test_each_address_of_an_earlier_release_resolves(release) -> None:
+    addresses = manual_addresses.read(release)
+    assert "serve.html#options" in addresses
+    assert broken(f"/manual/{address}" for address in addresses) == []
+
+
 def test_its_own_links_resolve_and_it_loads_nothing_from_elsewhere() -> None:
     links = set()
     for file in DIST.glob("manual/**/*.html"):
@@ -70,8 +79,9 @@ def test_its_own_links_resolve_and_it_loads_nothing_from_elsewhere() -> None:
 
 def test_each_page_for_operators_is_in_the_sidebar_and_has_the_anchors_of_github() -> None:
     sidebar = values("/manual/lab.html", "href")  # that page has no links of its own
-    for source in ROOT.glob("docs/*.md"):
-        page = f"{source.stem.replace('README', 'index')}.html"
+    for source in [*ROOT.glob("docs/*.md"), *ROOT.glob("docs/guides/*.md")]:
+        page = str(source.relative_to(ROOT / "docs").with_suffix(".html"))
+        page = page.replace("README", "index")
         assert {page, f"./{page}"} & sidebar or source.stem in FORWARDING_PAGES
         first_ones = {anchor for anchor in anchors(source) if not re.search(r"-\d$", anchor)}
         assert broken(f"/manual/{page}#{anchor}" for anchor in first_ones) == []

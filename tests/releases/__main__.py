@@ -13,6 +13,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
+from . import manual_addresses
 from .api_shape import shapes_of
 from .completeness import ADVICE, unrecorded
 from .connected_data import connected_replies, write_connected
@@ -32,6 +33,7 @@ def write_interfaces(tree: Path, target: Path) -> None:
     """What programs rely on, as the release's own code tells it."""
     argv = [tree / ".venv/bin/python", HERE / "interfaces.py"]
     found = json.loads(subprocess.run(argv, check=True, stdout=subprocess.PIPE).stdout)
+    manual_addresses.write(tree / "webapp/ui/dist/manual", target)
     write_lines(target / "api.json", shapes_of(found["api"]))
     for name, lines in found["lines"].items():
         (target / name).write_text("".join(f"{line}\n" for line in lines))

@@ -10,7 +10,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from . import output, sources
+from . import forwarding, output, sources
 
 HERE = Path(__file__).resolve().parent
 
@@ -27,6 +27,7 @@ def build(target: Path) -> None:
         done = subprocess.run(command, cwd=project, capture_output=True, text=True)
         if done.returncode:
             sys.exit(f"The manual could not be built:\n{done.stdout}{done.stderr}")
+        forwarding.add_to(project / "site")
         output.finish(project / "site")
         if target.exists():
             shutil.rmtree(target)

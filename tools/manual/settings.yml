@@ -2,7 +2,7 @@
 site_name: Calamari manual
 use_directory_urls: false
 extra_css: [assets/calamari.css]
-extra_javascript: [assets/accessibility.js]
+extra_javascript: [assets/accessibility.js, assets/forwarding.js]
 theme:
   custom_dir: theme
   # The default fonts would come from the internet

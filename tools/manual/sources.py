@@ -14,6 +14,7 @@ INDEX = "README.md"
 INCLUDED = {"CHANGELOG.md": "changelog.md", "conf/lab.yaml": "lab.md"}
 """The files outside docs/ that operators need, each with its page."""
 FOR_DEVELOPERS = "Develop Calamari"
+RULES = "reference/rules/"
 NOT_SEARCHED = "---\nsearch:\n  exclude: true\n---\n"
 
 _LINK = re.compile(r"\[(?P<text>[^\[\]]+)\]\((?P<file>[^):#\s]+)(?P<anchor>#[^)\s]*)?\)")
@@ -41,7 +42,8 @@ def copy_to(directory: Path) -> None:
     names = [str(file.relative_to(DOCS)) for file in DOCS.rglob("*.md")]
     pages = {f"docs/{name}": name for name in names} | INCLUDED
     for source, name in pages.items():
-        header = "" if name in searched else NOT_SEARCHED
+        is_searched = name in searched or name.startswith(RULES)
+        header = "" if is_searched else NOT_SEARCHED
         (directory / name).write_text(header + _page(source, name), encoding="utf-8")
 
 
