@@ -201,7 +201,7 @@ _EXPLANATIONS: dict[str, tuple[str, str]] = {
     "OSDMAP_FLAGS": (
         "Cluster-wide flags are set. With noout or norecover, lost replicas are not restored; full"
         " and pause block client I/O.",
-        "Unset them when the maintenance is over: `ceph osd unset <flag>`, or PATCH osd_config.",
+        "Unset the flags when the maintenance is over: `ceph osd unset <flag>`.",
     ),
     "OSD_NO_DOWN_OUT_INTERVAL": (
         "Down OSDs are never marked out automatically (mon_osd_down_out_interval is 0), so lost"
