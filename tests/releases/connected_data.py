@@ -11,9 +11,10 @@ from pathlib import Path
 from typing import Any
 
 from calamari_demo import processes
+from calamari_demo.ceph_cluster import CephCluster
 from tests.fixtures.two_sites import two_sites
 
-from . import database_text, used_operations
+from . import database_text, used_drain, used_operations
 from .data import make_anonymous
 from .opened_server import CARBON_PORT, MONITOR_PORTS, QUERY_PORT, WEB_PORT, OpenedServer
 from .released import REPOSITORY
@@ -30,6 +31,7 @@ STEPS: tuple[Callable[[UsedSites], None], ...] = (
     UsedSites.hold_settings,
     UsedSites.pause_and_fail_back,
     UsedSites.protect,
+    UsedSites.raise_the_full_ratio,
     UsedSites.add_targets,
     UsedSites.tell_problems,
     UsedSites.add_silences,
@@ -40,6 +42,7 @@ DERIVED = {
     "connection": ("state", "verdict", "health_verdict", "problems"),
     "notification_target": (),
     "silence": (),
+    "cluster/berlin/raised_ratio": (),
     "work": ("status",),
     "work_pause": (),
     "recovery_plan": ("verdict", "checks", "operation"),
@@ -50,7 +53,7 @@ DERIVED = {
 
 
 def write_connected(tree: Path, target: Path) -> None:
-    """Use a server with two connections, and keep what it leaves in `target`, beside `data/`.
+    """Use a server with three connections, and keep what it leaves in `target`, beside `data/`.
 
     The clusters are destroyed afterwards, so their keys open nothing.
     """
@@ -63,10 +66,11 @@ def write_connected(tree: Path, target: Path) -> None:
         used = UsedSites(*sites)
         for step in STEPS:
             step(used)
-        _keep(used, target)
+        with used_drain.sparing_the_clients(used, Path(name) / "hamburg") as hamburg:
+            _keep(used, [used.berlin.ceph, used.munich.ceph, hamburg], target)
 
 
-def _keep(used: UsedSites, target: Path) -> None:
+def _keep(used: UsedSites, clusters: list[CephCluster], target: Path) -> None:
     server = used.berlin.server.server
     home = server.directory
     processes.end(home, ["web", "cthulhu"])
@@ -81,7 +85,7 @@ def _keep(used: UsedSites, target: Path) -> None:
     )
     (target / "calamari.conf").write_text(settings)
     carbon, _, query = server.carbon_ports()
-    monitors = [port for site in (used.berlin, used.munich) for port in site.ceph.spec.mon_ports()]
+    monitors = [port for ceph in clusters for port in ceph.spec.mon_ports()]
     used_ports = {server.port: WEB_PORT, carbon: CARBON_PORT, query: QUERY_PORT}
     used_ports |= dict(zip(monitors, MONITOR_PORTS, strict=True))
     make_anonymous(target, home, REPOSITORY, used_ports)
@@ -97,4 +101,5 @@ def connected_replies(server: OpenedServer, facts: dict[str, Any], tree: Path) -
         ]
         for path, derived in DERIVED.items()
     }
-    return found | used_operations.replies(susan, facts)
+    found |= used_operations.replies(susan, facts)
+    return found | used_drain.replies(susan)

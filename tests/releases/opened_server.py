@@ -24,7 +24,7 @@ HOME = "/srv/calamari"
 """Where the servers of all sets say that they live."""
 WEB_PORT, CARBON_PORT, QUERY_PORT, MGR_PORT = 8000, 2003, 7002, 4507
 CARBON_OFFSET, QUERY_OFFSET, MGR_OFFSET = 1, 2, 3
-MONITOR_PORTS = 3300, 6789, 3301, 6790
+MONITOR_PORTS = 3300, 6789, 3301, 6790, 3302, 6791
 """Where the stored connections say that their monitors listen. cthulhu tries to reach them."""
 MONITOR_OFFSET = 4
 _WEB = ("-m", "gunicorn", "-c", "python:calamari_web.gunicorn_conf", "calamari_web.wsgi")
@@ -47,7 +47,7 @@ def _with_ports(text: str, new_ports: Mapping[int, int]) -> str:
 
 
 class OpenedServer:
-    """`directory` holds a release's `calamari.conf` and `state`. `port` and the seven after it are free.
+    """`directory` holds a release's `calamari.conf` and `state`. `port` and the nine after it are free.
 
     `python` is the interpreter of the release that opens them; today's by default.
     """

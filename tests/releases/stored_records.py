@@ -17,10 +17,13 @@ def main() -> None:
     django.setup()
     # These use the models, so Django must be set up first
     from cthulhu.persistence import mirror_copies, notifications, work
+    from cthulhu.rados.holds.backfill_limit import BackfillLimit, steps_of
     from cthulhu.rados.holds.hold import Hold
     from cthulhu.storage.rbd.mirror_copies import Copy
 
     holds = msgspec.convert(work.load("hold"), list[Hold])
+    limits = [hold for hold in holds if isinstance(hold.setting, BackfillLimit)]
+    others = [hold for hold in holds if hold not in limits]
     copies = [
         copy
         for text in mirror_copies.load().values()
@@ -30,7 +33,8 @@ def main() -> None:
         "histories": {
             copy.id: [mark[:2] for mark in msgspec.to_builtins(copy.marks)] for copy in copies
         },
-        "restoring_commands": [hold.setting.command(hold.name, hold.before) for hold in holds],
+        "restoring_commands": [hold.setting.command(hold.name, hold.before) for hold in others],
+        "lifting_steps": steps_of((hold.setting, hold.before) for hold in limits),
         "secrets": {target.name: target.secrets for target in notifications.load()},
     }
     print(json.dumps(found))

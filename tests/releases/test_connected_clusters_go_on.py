@@ -61,16 +61,30 @@ def test_each_key_is_decrypted_and_written_to_its_keyring(opened: Opened) -> Non
 def test_the_server_looks_for_the_monitors_only_on_its_own_ports(opened: Opened) -> None:
     files = (opened.server.directory / "run/connections").glob("*/ceph.conf")
     addresses = re.findall(r"v[12]:([^/,\]]+)", "".join(file.read_text() for file in files))
-    assert sorted(addresses) == [f"127.0.0.1:{port}" for port in opened.server.monitor_ports]
+    ports = opened.server.monitor_ports[: 2 * len(opened.facts["keys"])]
+    assert sorted(addresses) == [f"127.0.0.1:{port}" for port in ports]
 
 
-def test_held_settings_would_be_restored_to_their_former_values(stored: dict[str, Any]) -> None:
+def test_held_settings_would_be_restored_to_their_former_values(
+    opened: Opened, stored: dict[str, Any]
+) -> None:
     weight = {"who": "osd", "name": "osd_crush_initial_weight", "value": FORMER_WEIGHT}
-    assert sorted(stored["restoring_commands"]) == [
+    expected = [
         ["balancer on", {}],
         ["config set", {**weight, "force": True}],
         ["osd pool set", {"pool": POOL, "var": "pg_autoscale_mode", "val": "on"}],
     ]
+    if ratio := opened.facts.get("former_full_ratio"):  # from 2.5.0 on
+        expected.append(["osd set-full-ratio", {"ratio": ratio}])
+    assert sorted(stored["restoring_commands"]) == expected
+
+
+def test_each_option_that_limits_backfills_would_be_removed(
+    opened: Opened, stored: dict[str, Any]
+) -> None:
+    commands = [command for step in stored["lifting_steps"] for command in step]
+    removed = [[given["who"], given["name"]] for name, given in commands if name == "config rm"]
+    assert sorted(removed) == opened.facts.get("limiting_options", [])  # from 2.5.0 on
 
 
 def test_the_secrets_of_each_kind_of_target_are_decrypted(stored: dict[str, Any]) -> None:

@@ -2,7 +2,7 @@
 
 | cluster | in the end |
 |---|---|
-| berlin | protected; primary after a failover; a movement that waits for an OSD holds three settings |
+| berlin | protected; primary after a failover; a movement that waits for an OSD holds three settings; full, with a raised ratio |
 | munich | back after its loss; paused, so that the failback to it stays open |
 """
 
@@ -23,6 +23,7 @@ from .used_server import LONGEST_WAIT, PASSWORD, answered, done, wait
 IMAGES = [f"{POOL}/base-100-disk-0", f"{POOL}/database"]
 EXCLUDED = f"{POOL}/scratch"
 FORMER_WEIGHT = "0.500000"
+LOW_RATIOS = {"nearfull": 0.001, "backfillfull": 0.002, "full": 0.003}
 DAY = 86400
 ALERTMANAGER = "Alertmanager"
 TARGETS: dict[str, dict[str, Any]] = {
@@ -123,6 +124,16 @@ class UsedSites:
     def protect(self) -> None:
         change = {"protects_owned": True, "labels": {"site": "berlin"}}
         done(self.admin.patch("cluster/berlin", change))
+
+    def raise_the_full_ratio(self) -> None:
+        """The ratios are so low that the cluster stays above them, so the raise lasts."""
+        for name, ratio in LOW_RATIOS.items():
+            self.berlin.ceph.command(f"osd set-{name}-ratio", ratio=ratio)
+        wait("berlin is full", lambda: self.admin.rows(self.berlin.path("blocked_io")))
+        raised = {"expires_in": DAY, "reason": "The trash is purged"}
+        reply = answered(lambda: self.admin.post(self.berlin.path("raised_ratio"), raised))
+        self.berlin.server.wait_for_request(reply["request_id"], LONGEST_WAIT)
+        self.facts["former_full_ratio"] = LOW_RATIOS["full"]
 
     def add_targets(self) -> None:
         """Create a target of each kind, disabled, so that nobody who opens the data sends to it."""

@@ -18,6 +18,7 @@ WEEK = 7 * 86400
 NFS_CLUSTER = "share"
 SUBVOLUME = "shared/teams/design"
 IMAGE = "rbd/team/disk"
+KINDS_OF_QUOTAS = {"pool", "subvolume", "bucket", "s3_user"}
 EXPIRY = {"Rules": [{"Status": "Enabled", "Prefix": "tmp/", "Expiration": {"Days": 3}}]}
 DECLARED = {
     "pools": [{"name": "data", "quota": "1G"}],
@@ -93,4 +94,7 @@ def schedule_and_sample(used: UsedServer) -> None:
     admin, path = used.admin, used.path("rbd_schedule")
     first, _ = (done(admin.post(path, schedule))["id"] for schedule in SCHEDULES)
     wait("a schedule has run", lambda: admin.get(f"{path}/{first}").json()["last_run"])
-    wait("all quotas are sampled", lambda: len(admin.get(used.path("quota")).json()) == 3)
+    wait(
+        "each kind of quota is sampled",
+        lambda: {row["kind"] for row in admin.rows(used.path("quota"))} >= KINDS_OF_QUOTAS,
+    )

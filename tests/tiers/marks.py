@@ -29,10 +29,10 @@ def pytest_configure(config: pytest.Config) -> None:
         config.option.markexpr = ""
     ceph = config.getoption("ceph")
     if ceph != INSTALLED and not hasattr(config, "workerinput"):  # a worker inherits the PATH
-        _put_on_path(config.rootpath, ceph)
+        put_on_path(config.rootpath, ceph)
 
 
-def _put_on_path(tree: Path, ceph: str) -> None:
+def put_on_path(tree: Path, ceph: str) -> None:
     debian = DEBIAN_OF_CEPH[ceph]
     command = [tree / "tools/newer-ceph.sh", debian, CACHE / debian]
     done = subprocess.run(command, capture_output=True, text=True)
