@@ -43,7 +43,7 @@ help:
 	@echo "make image      the whole server as the container image localhost/calamari (ENGINE=docker, BASE=, IMAGE=)"
 	@echo "make bench      run the benchmarks, write bench/results/"
 	@echo "make generate   write the client's operations and docs/reference from the schema, for any user"
-	@echo "make docs       the same, with the examples of a live run"
+	@echo "make docs       the same, with the examples of a live run, and the output of the guides (NAME=docs or guides: only one)"
 	@echo "make lint       ruff, mypy, import-linter"
 	@echo "make format     ruff format"
 	@echo "make lock       upgrade and audit requirements/*.txt"
@@ -147,10 +147,16 @@ generate: install-test-fast
 version: install-test-fast
 	@$(PYTHON) -m tools.set_version $(or $(NAME),$(error Name the version: make version NAME=2.1.0))
 
-# Starts the tests' stack, and rewrites the pages that differ from the API
+# Rewrites the pages that differ from the API of the tests' stack, and the output in the guides
 .PHONY: docs
+docs: export CALAMARI_WRITE_REFERENCE = 1
 docs: install-test
-	@CALAMARI_WRITE_REFERENCE=1 $(PYTHON) -m pytest -q -m '' tests/docs $(ARGS)
+ifneq ($(filter docs,$(or $(NAME),docs)),)
+	@$(PYTHON) -m pytest -q -m '' tests/docs $(ARGS)
+endif
+ifneq ($(NAME),docs)
+	@$(TIERS) suite $(or $(NAME),guides) --again --workers 1
+endif
 
 # Records the interfaces and stored data of the release NAME: later ones are tested against them
 .PHONY: release-set

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import textwrap
 from typing import Any
 
 import yaml
@@ -17,8 +18,13 @@ def rook_object(kind: str) -> dict[str, Any]:
     return found
 
 
+def block_with(page: str, words: str) -> str:
+    """Return the page's only block of shell commands that has these words."""
+    blocks = re.findall(r"```sh\n(.*?) *```", (REPOSITORY / page).read_text(), re.DOTALL)
+    (block,) = (block for block in blocks if words in block)
+    return textwrap.dedent(block)
+
+
 def commands(page: str, words: str) -> list[str]:
-    """The commands of the page's only block that has these words."""
-    blocks = re.findall(r"```sh\n(.*?)```", (REPOSITORY / page).read_text(), re.DOTALL)
-    (block,) = (it for it in blocks if words in it)
-    return block.replace("\\\n", "").splitlines()
+    """Return the commands of that block."""
+    return block_with(page, words).replace("\\\n", "").splitlines()

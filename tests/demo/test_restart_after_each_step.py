@@ -1,4 +1,4 @@
-"""After each step of the README and the tutorial, Ctrl-C and `make run` bring the demo back at once.
+"""After each step of the tutorial, Ctrl-C and `make run` bring the demo back at once.
 
 The steps are read from the pages. Those on managed hosts leave nothing to start again:
 test_tutorial_storage.py runs them.
@@ -63,7 +63,6 @@ def test_the_demo_starts_in_the_state_that_each_step_has_left(demo):
         return [row["id"] for row in demo.rows("osd") if row[state]]
 
     step = commands_of("2. Change the cluster from a shell")
-    assert step in commands_of("Try it", "README.md")
     with until_ctrl_c(run):
         typed(step)
 

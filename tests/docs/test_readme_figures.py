@@ -24,21 +24,9 @@ def median(benchmark: str, row: str) -> str:
     return f"{ms / 1000:.{1 if ms < 10_000 else 0}f} s"
 
 
-def collecting(who: str) -> str:
-    cpu, memory = (result("host_cost", f"{who}: {it}") for it in ("CPU, % of one core", "PSS, MB"))
-    return f"{cpu} % of a core, {memory:.0f} MB"
-
-
 def beside_dashboard(benchmark: str, row: str) -> str:
     assert result(benchmark, "peer") == "Ceph Dashboard 20.2.4"
     return median(benchmark, row)
-
-
-def fresh_read(resource: str, more: str = "") -> list[str]:
-    return [
-        median("fresh_reads", f"{resource}, Calamari, cold") + more,
-        beside_dashboard("fresh_reads", f"{resource}, Ceph Dashboard"),
-    ]
 
 
 def overview(who: str) -> str:
@@ -48,10 +36,7 @@ def overview(who: str) -> str:
 def test_each_figure_of_the_readme_is_a_recorded_result() -> None:
     section = (ROOT / "README.md").read_text().split("\n## Performance\n")[1].split("\n## ")[0]
     lines = [line for line in section.splitlines() if line.startswith("|")][2:]
-    with_acls = median("fresh_reads", "bucket, Calamari, with ACLs and policies")
     assert [[cell.strip() for cell in line.split("|")[2:-1]] for line in lines] == [
-        fresh_read("bucket", f"; {with_acls} with their ACLs"),
-        fresh_read("subvolume"),
         [overview("calamari"), overview("dashboard")],
         [
             median("rbd_images", "2,000: Calamari, whole list, cold"),
@@ -61,5 +46,4 @@ def test_each_figure_of_the_readme_is_a_recorded_result() -> None:
             median("big_lists", "Calamari osd") + " for all",
             beside_dashboard("big_lists", "Ceph Dashboard /api/osd") + " for the first page",
         ],
-        [collecting("ours"), f"{collecting('diamond')} (diamond-next 5.0.0)"],
     ]

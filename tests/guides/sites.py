@@ -57,4 +57,12 @@ def write_image(ceph: CephCluster, name: str, size: str) -> None:
     """Create an image in `vms`, and fill it."""
     image = f"{POOL}/{name}"
     rbd(ceph, "create", image, "--size", size)
-    rbd(ceph, "bench", image, "--io-type=write", "--io-size=4M", f"--io-total={size}")
+    rbd(
+        ceph,
+        "bench",
+        image,
+        "--io-type=write",
+        "--io-threads=1",
+        "--io-size=4M",
+        f"--io-total={size}",
+    )

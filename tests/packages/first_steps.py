@@ -13,6 +13,8 @@ from tests.container.shipped import commands
 from tests.fixtures.served import Served
 from tests.fixtures.systemd.server import Client, enter_network
 from tests.fixtures.ui.browser import chromium, osds_tile, sign_in
+from tests.guides.guide import GUIDES
+from tests.guides.page import Page
 
 from .default_ceph import DefaultCeph
 
@@ -20,7 +22,8 @@ from .default_ceph import DefaultCeph
 def connect_and_mark_out(server: Served, cluster: DefaultCeph, network: str) -> ApiClient:
     """Follow the README in this network namespace, and return the administrator's client."""
     (create_key,) = commands("README.md", "ceph auth get-or-create")
-    (enlarge_key,) = commands("README.md", "ceph auth caps")
+    examples = Page(GUIDES / "connect.md").examples
+    enlarge_key = next(example.command for example in examples if "auth caps" in example.command)
     keyring = cluster.shell(f"ceph auth del client.calamari || true; {create_key}")
     with ThreadPoolExecutor(1) as thread:
         thread.submit(_connect_in_browser, server, cluster, keyring, network).result()

@@ -115,7 +115,7 @@ def test_it_serves_a_new_cluster_from_a_bare_root_without_a_network(
         return processes.run(as_ann(typed), timeout=240).stdout
 
     processes.run(["install", archive, bare_root / "home/ann"])
-    unpack, serve = commands("README.md", "bin/calamari serve")
+    unpack, serve = commands("docs/serve.md", "bin/calamari serve")
     with (
         default_ceph(new_path("new"), switch.entrance) as cluster,
         served(new_path("serve"), as_ann(f"{unpack}\nexec {serve}")) as server,

@@ -29,8 +29,8 @@ def cluster(new_path):
 @pytest.mark.rotating(cases="trixie")
 @pytest.mark.parametrize("suite", ["bookworm", "trixie"])
 def test_the_commands_lead_to_the_overview_and_to_changes(suite, cluster, new_path, tmp_path, port):
-    install, clone, serve = commands("README.md", "make -C calamari serve")
-    clone = clone.replace("<this repository>", "file:///srv/calamari")
+    install, serve = commands("README.md", "make serve")
+    clone = "git clone file:///srv/calamari calamari && cd calamari"
     with fresh_debian(suite, tmp_path / "root") as debian:
 
         def ctl(words, check=True):
