@@ -24,61 +24,119 @@ def _code(code: str, meaning: str) -> str:
     return code
 
 
-CANNOT_CHECK = _code("cannot_check", "A check cannot be made now, so its result is not known.")
+CANNOT_CHECK = _code("cannot_check", "Calamari cannot check now whether the change is safe.")
 
 NO_QUORUM = _code("no_quorum", "The monitors would lose their quorum.")
-NO_MANAGER = _code("no_manager", "No manager would be left.")
+NO_MANAGER = _code("no_manager", "No manager daemon would be left running.")
 NO_MDS = _code("no_mds", "No MDS could take over a rank, so a file system would stop.")
-NO_GATEWAY = _code("no_gateway", "No daemon of a gateway service or an ingress would be left.")
-PGS_INACTIVE = _code("pgs_inactive", "PGs could fall below `min_size`, and stop serving I/O.")
-UPGRADE_RUNNING = _code("upgrade_running", "An upgrade restarts daemons, in an order of its own.")
-NODOWN = _code("nodown", "With the flag `nodown`, clients would wait for OSDs that have stopped.")
-OTHER_CLUSTER = _code("other_cluster", "Daemons of another cluster would keep running on the host.")
-CLUSTER_ALIVE = _code("cluster_alive", "The cluster that would be given up still reports.")
-RISKY_VERSION = _code("risky_version", "The version of Ceph has a known bug, or is not maintained.")
-NOT_SAFE_TO_DESTROY = _code("not_safe_to_destroy", "The OSD may hold data that is still needed.")
-UNPACED = _code("unpaced", "Most PGs of a movement cannot be pinned, and would backfill at once.")
-MULTISITE = _code(
-    "multisite", "Zones of a multi-site RGW realm may refuse each other after the upgrade."
+NO_GATEWAY = _code(
+    "no_gateway", "A gateway service or an ingress service would have no running daemon."
 )
-NO_MONITORING = _code("no_monitoring", "No Grafana, Prometheus or Alertmanager would be left.")
+PGS_INACTIVE = _code("pgs_inactive", "PGs could fall below `min_size`, and stop serving I/O.")
+UPGRADE_RUNNING = _code(
+    "upgrade_running",
+    "An upgrade of Ceph is in progress, and must restart the daemons in a set order.",
+)
+NODOWN = _code("nodown", "With the flag `nodown`, clients would wait for OSDs that have stopped.")
+OTHER_CLUSTER = _code(
+    "other_cluster",
+    "Daemons of another cluster would keep running on the host during its maintenance.",
+)
+CLUSTER_ALIVE = _code(
+    "cluster_alive", "The cluster that you want to delete from Calamari is still running."
+)
+RISKY_VERSION = _code(
+    "risky_version", "The chosen version of Ceph has a known bug, or is not maintained."
+)
+NOT_SAFE_TO_DESTROY = _code("not_safe_to_destroy", "The OSD may hold data that is still needed.")
+UNPACED = _code(
+    "unpaced",
+    "Calamari cannot move the data gradually, because most of the affected PGs would"
+    " backfill at once.",
+)
+MULTISITE = _code(
+    "multisite",
+    "Zones of a multi-site RGW realm may reject each other's requests after the upgrade.",
+)
+NO_MONITORING = _code(
+    "no_monitoring", "The last Grafana, Prometheus or Alertmanager daemon would stop."
+)
 NO_MIRRORING = _code("no_mirroring", "No rbd-mirror daemon would be left.")
 CLIENTS_DISCONNECTED = _code("clients_disconnected", "A gateway's clients would be disconnected.")
 LAST_ADMIN_HOST = _code("last_admin_host", "cephadm would have no host with the label `_admin`.")
-NAMED_IN_PLACEMENT = _code("named_in_placement", "A service's placement names the drained host.")
-NOT_ENCRYPTED = _code("not_encrypted", "An encrypted OSD could be replaced by a plain one.")
+NAMED_IN_PLACEMENT = _code(
+    "named_in_placement",
+    "The host that you want to drain is listed by name in a service's placement.",
+)
+NOT_ENCRYPTED = _code("not_encrypted", "An encrypted OSD could be replaced by an unencrypted OSD.")
 FORMATS_DISKS = _code("formats_disks", "An OSD service of cephadm would format empty disks.")
-GATEWAY_DOWN = _code("gateway_down", "cephadm refuses the stop because a gateway is already down.")
+GATEWAY_DOWN = _code(
+    "gateway_down", "cephadm refuses to stop a gateway because another gateway is already down."
+)
 DROPS_SECRET = _code(
-    "drops_secret", "The new spec lacks a certificate or secret of the stored one."
+    "drops_secret", "The new service spec lacks a certificate or secret that the stored spec has."
 )
 
-IN_USE = _code("in_use", "Clients or other objects use the object, and would lose access.")
+IN_USE = _code(
+    "in_use", "Clients or other resources still use what you want to change, and would lose access."
+)
 STALE_READS = _code("stale_reads", "A cache tier in the mode `readonly` may serve outdated data.")
-CACHE_NOT_EMPTY = _code("cache_not_empty", "The pool that becomes a cache tier may hold objects.")
-REPLACES_PROFILE = _code("replaces_profile", "An erasure-code profile of that name is replaced.")
-BLOCKS_SNAPSHOTS = _code("blocks_snapshots", "A pool snapshot prevents those of RBD and CephFS.")
-STILL_KEPT = _code("still_kept", "The image was to stay in the trash for longer.")
-DELETES_COPY = _code("deletes_copy", "The other cluster deletes its copy of a mirrored image.")
-NOT_PRIMARY = _code("not_primary", "This copy is not the primary, and would get no more updates.")
-NO_PRIMARY = _code("no_primary", "A resync would delete the copy with no primary to fetch.")
+CACHE_NOT_EMPTY = _code(
+    "cache_not_empty", "The pool that would become a cache tier may already contain objects."
+)
+REPLACES_PROFILE = _code(
+    "replaces_profile", "An existing erasure-code profile with the same name would be replaced."
+)
+BLOCKS_SNAPSHOTS = _code(
+    "blocks_snapshots", "A pool snapshot would prevent RBD and CephFS snapshots in that pool."
+)
+STILL_KEPT = _code(
+    "still_kept", "The time for which the image must stay in the RBD trash has not ended."
+)
+DELETES_COPY = _code("deletes_copy", "The other cluster would delete its copy of a mirrored image.")
+NOT_PRIMARY = _code(
+    "not_primary", "This cluster's copy of the image is not primary, and would get no more updates."
+)
+NO_PRIMARY = _code(
+    "no_primary",
+    "A resync would delete this cluster's copy of the image, and the other cluster has no"
+    " primary image to restore it from.",
+)
 WRITES_LOST = _code(
-    "writes_lost", "This copy is not proved to have the other cluster's last writes."
+    "writes_lost",
+    "This cluster's copy of the image may lack the latest writes from the other cluster.",
 )
-TWO_PRIMARIES = _code("two_primaries", "The image is still primary in a cluster that works.")
+TWO_PRIMARIES = _code(
+    "two_primaries", "The image is still primary in the other cluster, and that cluster is running."
+)
 DISCARDS_NEWEST = _code(
-    "discards_newest", "A resync would discard the side that was promoted last."
+    "discards_newest",
+    "A resync would discard the copy of the image that was promoted most recently.",
 )
-MIRRORED_CLONE = _code("mirrored_clone", "Ceph corrupts the copy of a clone that it mirrors.")
-DAMAGED_COPY = _code("damaged_copy", "A drill has found that the copy differs from the primary.")
-LEFT_BEHIND = _code("left_behind", "Images without a usable copy would stay in the other cluster.")
+MIRRORED_CLONE = _code(
+    "mirrored_clone", "When Ceph mirrors a cloned image, it corrupts the copy in the other cluster."
+)
+DAMAGED_COPY = _code(
+    "damaged_copy",
+    "A comparison of checksums has shown that the mirrored copy differs from the primary image.",
+)
+LEFT_BEHIND = _code(
+    "left_behind",
+    "Some images have no usable copy, so they would not move to the cluster that takes over.",
+)
 TARGET_NOT_READY = _code(
     "target_not_ready", "The cluster that would take over is full, or cannot serve I/O."
 )
 
-OWNED = _code("owned", "The volume's platform would not know of the change, and could fail.")
-UNMAPPABLE = _code("unmappable", "The kernel's client may be unable to map the image again.")
-NEVER_CLEAN = _code("never_clean", "A CRUSH rule could not be met, so PGs would never be clean.")
+OWNED = _code(
+    "owned", "The platform that uses the volume would not know of the change, and could fail."
+)
+UNMAPPABLE = _code(
+    "unmappable", "After the change, the kernel's RBD client may be unable to map the image."
+)
+NEVER_CLEAN = _code(
+    "never_clean", "A CRUSH rule could not place all replicas, so PGs would never become clean."
+)
 FEW_MONITORS = _code("few_monitors", "The quorum would not survive the loss of one monitor.")
 OF_VOLUMES = OWNED, UNMAPPABLE
 """They also refuse scripts in a cluster that protects owned volumes."""
