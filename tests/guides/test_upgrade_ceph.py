@@ -1,0 +1,64 @@
+"""The guide "Upgrade Ceph", from Ceph 16 to 18 by Debian's packages, on three managed hosts."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import pytest
+
+from tests.fixtures.deployed import Deployed, declare
+from tests.fixtures.packages import offer
+from tests.fixtures.rack import own_rack
+from tests.upgrades.test_upgrade import NEWER, PACKAGES, upgrade
+from tests.upgrades.test_upgrade_of_keys import go_on_until
+
+from .guide import following
+
+pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(3600)]
+
+DOCUMENT = {
+    "hosts": ["n1", "n2", "n3"],
+    "mon": {"count": 3},
+    "mgr": {"count": 2},
+    "osds": [{"data_devices": {"all": True}}],
+    "config": {"mon": {"mon_data_avail_warn": 2}},
+}
+
+
+@pytest.fixture
+def prod(new_path) -> Iterator[Deployed]:
+    with own_rack(new_path("own"), hosts=3) as managed:
+        deployed = declare(managed, "prod", **DOCUMENT)
+        deployed.wait_until_settled(900)
+        deployed.until(lambda: deployed.ceph("osd", "stat")["num_up_osds"] == 3)
+        deployed.says("osd pool create vms 8")
+        deployed.says("osd pool application enable vms rbd")
+        yield deployed
+
+
+def test_the_guide_upgrades_all_daemons(prod, tmp_path):
+    with following("upgrade-ceph.md", tmp_path, prod.managed.server) as guide:
+        guide.run("calamari status", "HEALTH_OK", keep="^Health", within=300)
+        advice = r"^WARNING: This release.*\n.*Upgrade to"
+        guide.run("calamari checkup", advice, keep=advice, within=300)
+
+        offer(prod.hosts.values(), *PACKAGES, suite="trixie")
+        offered = rf"(?s)^{NEWER} +all hosts +allowed.*^Known risks of {NEWER}"
+        shortest = r"^VERSION(.*\n)+Known risks|advises against|end of life"
+        guide.run("calamari upgrade ls", offered, keep=shortest, within=300)
+        guide.run("calamari upgrade start", f"To Ceph {NEWER}: 0 done, 8 left")
+
+        go_on_until(prod, lambda: upgrade(prod)["done"] >= 1)
+        guide.run("calamari upgrade status", r"[1-7] done, [1-7] left")
+        guide.run("calamari upgrade pause", "Paused")
+        assert upgrade(prod)["paused"]
+        guide.run("calamari upgrade resume", r"left\.(?! Paused)")
+
+        go_on_until(prod, lambda: upgrade(prod) is None)
+        guide.run("calamari upgrade status", "No upgrade is in progress")
+        overall = rf'"overall": {{\n.*{NEWER}.*: 8$'
+        guide.run("calamari ceph versions", overall, keep=overall, within=120)
+        guide.run("calamari status", "HEALTH_OK", keep="^Health", within=300)
+
+        assert all(NEWER in version for version in prod.ceph("versions")["overall"])
+        assert prod.ceph("osd", "dump")["require_osd_release"] == "reef"
