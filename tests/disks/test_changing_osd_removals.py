@@ -65,6 +65,12 @@ def test_a_replacement_is_given_its_disk_and_forced(there, write):
         there.service.get("osd_removal/two", FSID)
 
 
+def test_the_refusal_for_an_osd_of_another_tool_names_the_steps_that_work(write, monkeypatch):
+    monkeypatch.setattr("cthulhu.orchestrator.actions.osds.host_of", lambda *_: None)
+    with pytest.raises(Conflict, match=r"`osd out`.*`osd destroy`"):
+        write("POST", "osd_removal", osd=0, replace=True)
+
+
 def test_an_osd_that_is_kept_is_marked_in_again(there, write):
     write("POST", "osd_removal", osd=0, zap=True)
     wait_for(lambda: not there.model.osds[0]["in"] and at_rest(there))

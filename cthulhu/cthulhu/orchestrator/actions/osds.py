@@ -88,7 +88,10 @@ def _removal(
     host = host_of(snapshot, osd_id)
     if host is None:
         raise Conflict(
-            f"osd.{osd_id} is not on a host that Calamari manages: add its host first", field="osd"
+            f"osd.{osd_id} is not on a host that Calamari manages: add its host first. If another"
+            " tool deploys it, use `osd out`, `osd safe-to-destroy`, and then `osd destroy` or"
+            " `osd purge`",
+            field="osd",
         )
     report = host.report
     disk = (report.holder(osd.uuid, "block") or report.holder(osd.uuid, "data")) if report else None
