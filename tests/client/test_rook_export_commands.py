@@ -72,4 +72,7 @@ def test_a_command_takes_it_in_any_option(
             assert not secrets_in(ran)
         ran = typed(f"{program} connection create --ceph-conf {text}")
         assert ran.said == ["Give the name of a file, not its text"]
+        path.write_text("")
+        ran = typed(f"{program} connection create --mon-host 192.0.2.1 --keyring {path}")
+        assert ran.said == [f"The file {path} is empty"]
     assert not secrets_in(get(two.admin, "audit?page_size=100"))

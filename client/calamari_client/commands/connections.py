@@ -38,6 +38,10 @@ def with_files(options: argparse.Namespace, calls: Calls) -> Any:
             if PASTED_TEXT.search(file):
                 raise CommandError("Give the name of a file, not its text", code="invalid")
             options.fields[name] = read_text(file)
+            # A shell leaves such a file if the command that was to fill it has failed
+            if not options.fields[name].strip():
+                source = "The standard input" if file == "-" else f"The file {file}"
+                raise CommandError(f"{source} is empty", code="invalid")
     is_key_piped = options.key == "-" and not sys.stdin.isatty()
     if is_key_piped and START_OF_EXPORT.match(options.fields["key"]):
         options.fields["key"] += "\n" + sys.stdin.read()
