@@ -14,6 +14,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 PAGES = (
     "",
+    "guides/yellow.html",
     "connections.html",
     "monitoring.html",
     "findings.html",
@@ -71,6 +72,20 @@ def test_a_page_its_tab_and_a_finding_lead_to_their_sections(
     section = opened_by(finding.get_by_role("link", name="Explanation"))
     expect(section.locator("#cannot_heal")).to_be_in_viewport()
     assert violations(overview) == []
+
+
+def test_the_address_of_a_section_that_has_moved_leads_to_its_new_place(
+    browser: Browser, calamari: Calamari
+) -> None:
+    manual = f"{calamari.url}/manual"
+    with browser.new_context() as context:
+        page = context.new_page()
+        page.goto(f"{manual}/serve.html#options")
+        expect(page).to_have_url(f"{manual}/reference/rules/serve.html#options", timeout=PATIENCE)
+        page.goto(f"{manual}/serve.html")
+        expect(page.get_by_text("This section has moved.").first).to_be_hidden()
+        page.evaluate("location.hash = 'the-wheel'")
+        expect(page.locator("h2#the-wheel")).to_be_in_viewport(timeout=PATIENCE)
 
 
 def test_the_users_menu_and_about_lead_to_it(overview: Page) -> None:
