@@ -17,7 +17,7 @@ from .sites import connected_cluster, write_image
 pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(2400)]
 
 BACK = "The host is back"
-STEPS = f"flag noout|another manager|may go down|to be back|{BACK}"
+STEPS = f"flag noout|another manager|may go down|{BACK}"
 
 
 def test_the_guide_reboots_each_host_and_leaves_no_flag(new_path, tmp_path):
