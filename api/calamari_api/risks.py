@@ -74,7 +74,8 @@ GATEWAY_DOWN = _code(
     "gateway_down", "cephadm refuses to stop a gateway because another gateway is already down."
 )
 DROPS_SECRET = _code(
-    "drops_secret", "The new service spec lacks a certificate or secret that the stored spec has."
+    "drops_secret",
+    "The new service spec lacks a certificate or secret that the service's current spec has.",
 )
 
 IN_USE = _code(
@@ -91,9 +92,9 @@ BLOCKS_SNAPSHOTS = _code(
     "blocks_snapshots", "A pool snapshot would prevent RBD and CephFS snapshots in that pool."
 )
 STILL_KEPT = _code(
-    "still_kept", "The time for which the image must stay in the RBD trash has not ended."
+    "still_kept", "The image is in the RBD trash, and its deferment period has not ended."
 )
-DELETES_COPY = _code("deletes_copy", "The other cluster would delete its copy of a mirrored image.")
+DELETES_COPY = _code("deletes_copy", "The peer cluster would delete its copy of a mirrored image.")
 NOT_PRIMARY = _code(
     "not_primary", "This cluster's copy of the image is not primary, and would get no more updates."
 )
@@ -111,7 +112,7 @@ TWO_PRIMARIES = _code(
 )
 DISCARDS_NEWEST = _code(
     "discards_newest",
-    "A resync would discard the copy of the image that was promoted most recently.",
+    "Of the image's two mirrored copies, a resync would discard the more recently promoted one.",
 )
 MIRRORED_CLONE = _code(
     "mirrored_clone", "When Ceph mirrors a cloned image, it corrupts the copy in the other cluster."
@@ -122,14 +123,18 @@ DAMAGED_COPY = _code(
 )
 LEFT_BEHIND = _code(
     "left_behind",
-    "Some images have no usable copy, so they would not move to the cluster that takes over.",
+    "Some RBD images have no usable copy in the destination cluster, so they would not be "
+    "promoted there.",
 )
 TARGET_NOT_READY = _code(
-    "target_not_ready", "The cluster that would take over is full, or cannot serve I/O."
+    "target_not_ready",
+    "The cluster in which the mirrored images would be promoted is full, or cannot serve I/O.",
 )
 
 OWNED = _code(
-    "owned", "The platform that uses the volume would not know of the change, and could fail."
+    "owned",
+    "Kubernetes, Proxmox or OpenStack uses this image or subvolume, and would not know of the"
+    " change.",
 )
 UNMAPPABLE = _code(
     "unmappable", "After the change, the kernel's RBD client may be unable to map the image."
