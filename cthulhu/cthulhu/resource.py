@@ -374,6 +374,8 @@ def plan_call(
     if is_command:
         identifier = existing(rest[0])
         if command not in factory.valid_commands([identifier])[identifier]:
-            raise CommandNotValid(f"{command} not valid on {identifier}")
+            refusal = f"{command} not valid on {identifier}"
+            why = factory.why_not_valid(identifier, command)
+            raise CommandNotValid(f"{refusal}: {why}" if why else refusal)
         return factory.apply(identifier, command, given)
     raise MethodNotAllowed(f"{method} is not possible on {'/'.join([resource.name, *rest])}")

@@ -113,7 +113,8 @@ def test_what_would_be_lost_without_some_osds_is_asked_beforehand(calamari: Cala
 def test_an_osd_that_is_up_cannot_be_ended(calamari: Calamari, command: str) -> None:
     body = {"confirm": True} if command == "lost" else {"force": True}
     reply = calamari.admin.post(calamari.cluster_path(f"osd/0/command/{command}"), body)
-    assert (reply.status_code, reply.json()["detail"]) == (403, f"{command} not valid on 0")
+    assert reply.status_code == 403
+    assert reply.json()["detail"].startswith(f"{command} not valid on 0: osd.0 is up")
 
 
 def test_it_is_marked_out_lost_destroyed_and_purged(

@@ -63,6 +63,10 @@ class RequestFactory:
         """Object id to the commands that can be applied to it now."""
         return {identifier: list(self.commands) for identifier in identifiers}
 
+    def why_not_valid(self, identifier: Any, command: str) -> str | None:
+        """Return why a command is not valid on the object now, if the caller can change that."""
+        return None
+
 
 def input_of(
     resource: str, method: str, command: str, body: Mapping[str, Any], exact: bool = False

@@ -43,6 +43,13 @@ class OsdRequestFactory(RequestFactory):
     def valid_commands(self, osd_ids: Iterable[int]) -> dict[int, list[str]]:
         return {osd.id: [*valid_scrubs(osd), *valid_more(osd)] for osd in map(self._osd, osd_ids)}
 
+    def why_not_valid(self, osd_id: int, command: str) -> str | None:
+        if command not in MORE:
+            return None
+        if self._osd(osd_id).up:
+            return f"osd.{osd_id} is up. If it is the right OSD, stop it first"
+        return f"osd.{osd_id} is destroyed already"
+
     def scrub(self, osd_id: int) -> Plan:
         return self._initiate(osd_id, "scrub")
 
