@@ -1,4 +1,4 @@
-"""The manual, the web UI and the product's messages use Ceph's terms (docs/README.md)."""
+"""The manual, the web UI and the product's messages use Ceph's terms (CONTRIBUTING.md)."""
 
 from __future__ import annotations
 

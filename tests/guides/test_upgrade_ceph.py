@@ -1,4 +1,4 @@
-"""The guide "Upgrade Ceph", from Ceph 16 to 18 by Debian's packages, on three managed hosts."""
+"""The guide "Upgrade Ceph", from Ceph 18 to 20 by Debian's packages, on three managed hosts."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ import pytest
 from tests.fixtures.deployed import Deployed, declare
 from tests.fixtures.packages import offer
 from tests.fixtures.rack import own_rack
-from tests.upgrades.test_upgrade import NEWER, PACKAGES, upgrade
-from tests.upgrades.test_upgrade_of_keys import go_on_until
+from tests.upgrades.test_upgrade import PACKAGES, upgrade
+from tests.upgrades.test_upgrade_of_keys import NEW, OLD, go_on_until, key_types, offer_ceph_18
 
 from .guide import following
 
@@ -18,6 +18,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(3600)]
 
 DOCUMENT = {
     "hosts": ["n1", "n2", "n3"],
+    "ceph_version": OLD,
     "mon": {"count": 3},
     "mgr": {"count": 2},
     "osds": [{"data_devices": {"all": True}}],
@@ -28,8 +29,9 @@ DOCUMENT = {
 @pytest.fixture
 def prod(new_path) -> Iterator[Deployed]:
     with own_rack(new_path("own"), hosts=3) as managed:
+        offer_ceph_18(managed)
         deployed = declare(managed, "prod", **DOCUMENT)
-        deployed.wait_until_settled(900)
+        deployed.wait_until_settled(1500)
         deployed.until(lambda: deployed.ceph("osd", "stat")["num_up_osds"] == 3)
         deployed.says("osd pool create vms 8")
         deployed.says("osd pool application enable vms rbd")
@@ -42,11 +44,10 @@ def test_the_guide_upgrades_all_daemons(prod, tmp_path):
         advice = r"^WARNING: This release.*\n.*Upgrade to"
         guide.run("calamari checkup", advice, keep=advice, within=300)
 
-        offer(prod.hosts.values(), *PACKAGES, suite="trixie")
-        offered = rf"(?s)^{NEWER} +all hosts +allowed.*^Known risks of {NEWER}"
-        shortest = r"^VERSION(.*\n)+Known risks|advises against|end of life"
-        guide.run("calamari upgrade ls", offered, keep=shortest, within=300)
-        guide.run("calamari upgrade start", f"To Ceph {NEWER}: 0 done, 8 left")
+        offer(prod.hosts.values(), *PACKAGES, suite="forky")
+        offered = rf"^{NEW} +all hosts +allowed"
+        guide.run("calamari upgrade ls", offered, within=300)
+        guide.run("calamari upgrade start", f"To Ceph {NEW}: 0 done, 8 left")
 
         go_on_until(prod, lambda: upgrade(prod)["done"] >= 1)
         guide.run("calamari upgrade status", r"[1-7] done, [1-7] left")
@@ -54,11 +55,16 @@ def test_the_guide_upgrades_all_daemons(prod, tmp_path):
         assert upgrade(prod)["paused"]
         guide.run("calamari upgrade resume", r"left\.(?! Paused)")
 
+        go_on_until(prod, lambda: upgrade(prod)["phase"] == "keys")
+        guide.run("calamari upgrade status", "keys rotated")
+
         go_on_until(prod, lambda: upgrade(prod) is None)
         guide.run("calamari upgrade status", "No upgrade is in progress")
-        overall = rf'"overall": {{\n.*{NEWER}.*: 8$'
+        overall = rf'"overall": {{\n.*{NEW}.*: 8$'
         guide.run("calamari ceph versions", overall, keep=overall, within=120)
-        guide.run("calamari status", "HEALTH_OK", keep="^Health", within=300)
+        only_keys = r"^Health +HEALTH_WARN\n( +AUTH_INSECURE.*\n)+(Monitors|…)"
+        guide.run("calamari status", only_keys, keep="^Health|^ +AUTH_INSECURE", within=300)
 
-        assert all(NEWER in version for version in prod.ceph("versions")["overall"])
-        assert prod.ceph("osd", "dump")["require_osd_release"] == "reef"
+        assert all(NEW in version for version in prod.ceph("versions")["overall"])
+        assert prod.ceph("osd", "dump")["require_osd_release"] == "tentacle"
+        assert key_types(prod)["osd.0"] == "aes256k"

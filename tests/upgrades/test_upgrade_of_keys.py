@@ -48,7 +48,7 @@ def lab(new_path: NewPath) -> Iterator[Deployed]:
         yield on_ceph_18(managed)
 
 
-def on_ceph_18(managed: Managed) -> Deployed:
+def offer_ceph_18(managed: Managed) -> None:
     hosts = [managed.rack.hosts[name] for name in NAMES]
     offer(hosts, *PACKAGES, suite="trixie")
     for host in hosts:
@@ -56,6 +56,10 @@ def on_ceph_18(managed: Managed) -> Deployed:
         host.run("ln", "-sf", os.path.realpath(sys.executable), f"{sys.prefix}/bin/python3")
     for host in hosts[:2]:  # that of n3 is left with the slower `ceph` program when it restarts
         host.run("cp", rados.__file__, sysconfig.get_path("platlib"))
+
+
+def on_ceph_18(managed: Managed) -> Deployed:
+    offer_ceph_18(managed)
     made = declare(managed, "lab", **DOCUMENT)
     made.wait_until(lambda: made.declared()["state"] == "Ready", made.declared, 1500)
     made.until(lambda: are_all_osds_up(made))
