@@ -32,7 +32,9 @@ def test_the_pages_for_operators_and_the_readme_stay_short() -> None:
 def test_a_guide_has_a_test_and_shows_what_its_commands_print(guide: Path) -> None:
     tests = "".join(file.read_text() for file in ROOT.glob("tests/guides/test_*.py"))
     assert f'"{guide.name}"' in tests
-    examples = [example for example in Page(guide).examples if example.command.startswith("calamari")]
+    examples = [
+        example for example in Page(guide).examples if example.command.startswith("calamari")
+    ]
     assert examples
     assert [example.command for example in examples if not example.output] == []
     assert "\n## How to tell that it worked\n" in guide.read_text()

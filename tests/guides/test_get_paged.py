@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from tests.fixtures.receivers import MailServer, WebServer, listening
 
-from .guide import following
+from .guide import GUIDES, following
 from .sites import connected_cluster
 
 pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(1500)]
+
+PAGE = GUIDES / "get-paged.md"
 
 
 def test_the_guide_leads_to_a_message_and_to_its_resolution(new_path, tmp_path):
@@ -49,3 +53,5 @@ def test_the_guide_leads_to_a_message_and_to_its_resolution(new_path, tmp_path):
         assert "resolved" in ended.lower()
         guide.run("calamari alert target list", r"(?s)on-call .* \d{4}-.*watchdog .* \d{4}-")
         assert watchdog.posts
+        for tip in re.findall(r"^- .*`(calamari [^`]+)`", PAGE.read_text(), re.MULTILINE):
+            assert guide.type(tip).status == 0, tip
