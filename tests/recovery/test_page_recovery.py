@@ -150,7 +150,9 @@ def test_a_selection_is_switched(ui: Ui, plan: Plan) -> None:
 def test_the_command_line_shows_the_plan_and_switches_back(recovery, plan: Plan) -> None:
     other = "create other --primary berlin --secondary munich --namespaces missing"
     assert "The plan other is created" in recovery(other)
-    assert "berlin has no pool missing" in recovery("set-up other", status=1)
+    assert "berlin has no pool missing, nor has munich: if the name is wrong" in recovery(
+        "set-up other", status=1
+    )
     recovery("delete other")
     assert "berlin -> munich" in recovery("list")
     assert re.search(r"ok +contact +Both clusters answer", recovery("show vms"))

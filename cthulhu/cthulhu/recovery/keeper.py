@@ -318,7 +318,10 @@ class RecoveryKeeper:
     def _require_no_operation(self, loop: PlanLoop) -> None:
         other = loop.open_operation
         if other and not other.is_automatic:
-            raise HeldByWork(f"{other.as_work().name} has not ended: wait for it or cancel it")
+            raise HeldByWork(
+                f"{other.as_work().name} has not ended: follow it with `calamari recovery show`, "
+                "or end it with `calamari recovery cancel`"
+            )
 
     def _make_way(self, loop: PlanLoop) -> None:
         """End an automatic operation. Raises HeldByWork for one that a user has begun."""

@@ -82,7 +82,15 @@ def _obstacles(reading: Reading) -> dict[str, str]:
     found: dict[str, str] = {}
     halves = halves_of(reading)
     for half in halves:
-        if half.is_missing:
+        if half.is_missing and half.other.is_missing:
+            advice = (
+                "if the name is wrong, correct it with `calamari recovery update --namespaces`. "
+                f"Otherwise create the pool in both clusters with `{half.creation}`"
+            )
+            found.setdefault(
+                half.pool, f"{half.why_unread}, nor has {half.other.site.name}: {advice}"
+            )
+        elif half.is_missing:
             advice = f"create it there with `{half.creation}`"
             found.setdefault(half.pool, f"{half.why_unread}: {advice}")
         elif half.why_unread:
