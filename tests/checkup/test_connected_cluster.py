@@ -103,7 +103,8 @@ def test_a_rule_with_which_ceph_maps_nothing_is_found(site, pool_name):
         command("osd pool set", pool=pool_name, var="crush_rule", val="by-room")
         assert command("osd map", pool=pool_name, object="a")["up"] == []
         (row,) = site.wait_for(lambda: rows(site, path), A_MINUTE, 2).values()
-        assert "the rule by-room can place 0 of 3 replicas" in row["evidence"]
+        assert "CRUSH can place 0 of 3 replicas" in row["evidence"]
+        assert "the rule by-room needs 3 rooms" in row["evidence"]
         assert [it["name"] for it in rows(site, "blocked_io")["inactive"]["pools"]] == [pool_name]
 
         def changes():
