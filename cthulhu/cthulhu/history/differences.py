@@ -140,7 +140,11 @@ def of_delta(old: State, change: State) -> Iterator[DifferenceRow]:
                 yield _row(section.kind, key, label, how, None, *values)
                 continue
             was, now = section.fields(before, name), section.fields(after, name)
-            for field in dict.fromkeys([*was, *now]):
+            fields = list(dict.fromkeys([*was, *now]))
+            if (title, key) == (SETTINGS, "tunables"):
+                # Monitors of another release report other tunables, although nobody has set them
+                fields = [field for field in was if field in now]
+            for field in fields:
                 if was.get(field) != now.get(field):
                     values = was.get(field), now.get(field)
                     row = _row(section.kind, key, label, "changed", field, *values)
