@@ -53,7 +53,7 @@ def test_the_guide_upgrades_all_daemons(prod, tmp_path):
         guide.run("calamari upgrade status", r"[1-7] done, [1-7] left")
         guide.run("calamari upgrade pause", "Paused")
         assert upgrade(prod)["paused"]
-        guide.run("calamari upgrade resume", r"left\.(?! Paused)")
+        guide.run("calamari upgrade resume", r"left\.$")
 
         go_on_until(prod, lambda: upgrade(prod)["phase"] == "keys")
         guide.run("calamari upgrade status", "keys rotated")
