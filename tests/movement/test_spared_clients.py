@@ -9,22 +9,16 @@ from cthulhu.rados.holds.backfill_limit import BEST_EFFORT_LIMIT, PROFILE, SLEEP
 
 from .cases import Map, Pool
 from .following import call, cancel_last, completed, start, until
-from .small import OBJECT, small
+from .small import small
+from .spared import DRAIN, MCLOCK, SLOW_DISKS, stored
 
 pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(900)]
-DRAIN = {"kind": "change", "drain": ["osd.7"], "spare_clients": True}
 RESERVATION = "osd_mclock_scheduler_background_recovery_res"
-SLOW_DISKS = {
-    "osd_mclock_max_capacity_iops_hdd": "1",
-    "osd_mclock_max_sequential_bandwidth_hdd": str(OBJECT),
-}
-"""With these, the backfills outlast a test."""
 
 
 @pytest.fixture(scope="module")
 def small_cluster(new_path):
-    options = {"osd_op_queue": "mclock_scheduler", "osd_mclock_skip_benchmark": "true"}
-    with small(new_path("sm"), **options) as made:
+    with small(new_path("sm"), **MCLOCK) as made:
         yield made
 
 
@@ -39,11 +33,6 @@ def site(small_site, small_cluster):
     cancel_last(small_site)
     for section, name in stored(small_cluster):
         small_cluster.command("config rm", who=section, name=name)
-
-
-def stored(cluster) -> dict[tuple[str, str], str]:
-    rows = cluster.command("config dump")
-    return {(it["section"], it["name"]): it["value"] for it in rows if "osd" in it["section"]}
 
 
 def limited(cluster) -> list[str]:

@@ -14,7 +14,7 @@ from calamari_demo.ceph_cluster import CephCluster
 from tests.fixtures.connected import access_to
 from tests.movement.cases import Map, Pool
 from tests.movement.small import small
-from tests.movement.test_spared_clients import DRAIN, SLOW_DISKS, limited, stored
+from tests.movement.spared import DRAIN, MCLOCK, SLOW_DISKS, stored
 from tests.tiers.marks import put_on_path
 
 from .released import REPOSITORY
@@ -25,7 +25,6 @@ from .used_sites import UsedSites
 
 NAME = "hamburg"
 MOVEMENTS = f"cluster/{NAME}/movement"
-MCLOCK = {"osd_op_queue": "mclock_scheduler", "osd_mclock_skip_benchmark": "true"}
 
 
 @contextmanager
@@ -49,7 +48,10 @@ def sparing_the_clients(used: UsedSites, directory: Path) -> Iterator[CephCluste
             with cluster.writing(["first"]):
                 answered(lambda: used.admin.post(MOVEMENTS, DRAIN))
                 wait("PGs move", lambda: used.admin.rows(MOVEMENTS)[0]["pgs_moving"])
-                wait("an OSD is limited", lambda: limited(cluster))
+                wait(
+                    "an OSD is limited",
+                    lambda: any(name.endswith("_lim") for _, name in stored(cluster)),
+                )
                 # Without clients, cthulhu would lift the limits
                 processes.end(server.directory, ["web", "cthulhu"])
             used.facts["limiting_options"] = sorted(stored(cluster).keys() - before.keys())
