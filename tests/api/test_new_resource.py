@@ -75,7 +75,7 @@ def test_the_tutorials_two_files_pass_the_tests_of_schema_roles_and_bad_input(tr
 
 
 def generated_files(tree: Path) -> dict[str, str]:
-    paths = [tree / OPERATIONS, *(tree / "docs/reference").iterdir()]
+    paths = [tree / OPERATIONS, *(tree / "docs/reference").glob("*.md")]
     return {path.name: path.read_text() for path in paths}
 
 
