@@ -1,4 +1,4 @@
-"""Words the API call that an incident offers as its next step as a command line."""
+"""Turns an incident's next step, which is an API call, into a command line."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ COMMANDS = {
     r"POST host/(\w[^/]*)/enter_maintenance \{\}": "host enter-maintenance",
     r"POST host/(\w[^/]*)/exit_maintenance \{\}": "host exit-maintenance",
 }
-"""By a pattern for the method, the path and the body. Its group is the command's argument."""
+"""The command for each pattern of method, path and body. The pattern's group is its argument."""
 
 
 def step_line(step: Row, program: str, cluster: str | None) -> str:

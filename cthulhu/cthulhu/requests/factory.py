@@ -64,7 +64,7 @@ class RequestFactory:
         return {identifier: list(self.commands) for identifier in identifiers}
 
     def why_not_valid(self, identifier: Any, command: str) -> str | None:
-        """Return why a command is not valid on the object now, if the caller can change that."""
+        """Return the reason to add when a command is refused as not valid, or None for none."""
         return None
 
 
