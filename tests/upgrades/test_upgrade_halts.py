@@ -41,13 +41,16 @@ def test_at_one_whose_restart_has_failed_and_left_it_stopped() -> None:
     model.change("mgr.n1", state="stopped", version=None)
     assert model.settle() == []
     assert "mgr.n1 on n1 does not run after its restart" in model.why()
+    assert "see its log, and start it" in model.why()
 
 
 def test_at_an_osd_that_runs_and_is_not_up() -> None:
     model = just_restarted("osd.0")
     model.osds[0]["up"] = False
     assert model.settle() == []
-    assert "osd.0 on n1 is not up" in model.why()
+    assert "osd.0 on n1 is not up yet" in model.why()
+    assert "if that lasts for minutes, see its log" in model.why()
+    assert "and start it" not in model.why()
 
 
 def test_at_a_monitor_that_runs_outside_of_the_quorum() -> None:

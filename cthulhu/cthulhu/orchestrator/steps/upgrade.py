@@ -172,8 +172,15 @@ def _why_not_now(snapshot: ClusterSnapshot, version: str) -> str:
         if _was_restarted(snapshot, daemon, version) and (
             why := _why_not_back(snapshot, host, daemon)
         ):
+            # After each restart, a daemon runs for some seconds before the monitors admit it
+            is_running = host.online and daemon.state == "running"
+            advice = (
+                "if that lasts for minutes, see its log"
+                if is_running
+                else "see its log, and start it"
+            )
             return (
-                f"{where} {why} after its restart for Ceph {version}: see its log, and start it. "
+                f"{where} {why} after its restart for Ceph {version}: {advice}. "
                 "To go on without it, stop it and start the upgrade again"
             )
         if host.online and daemon.state == "error":
@@ -196,11 +203,11 @@ def _why_not_back(snapshot: ClusterSnapshot, host: HostState, daemon: DaemonRepo
     if daemon.state != "running":
         return f"has failed ({daemon.why})" if daemon.state == "error" else "does not run"
     if daemon.type == "mon" and any(m.name == daemon.id and not m.in_quorum for m in snapshot.mons):
-        return "is not in the quorum"
+        return "is not in the quorum yet"
     if daemon.type == "osd" and (osd := snapshot.osd(int(daemon.id))) and not osd.up:
-        return "is not up"
+        return "is not up yet"
     if daemon.type == "mds" and snapshot.mds_map and daemon.id not in snapshot.mds_map.daemons:
-        return "is not known to the monitors"
+        return "is not known to the monitors yet"
     return ""
 
 
