@@ -16,7 +16,7 @@ from cthulhu.orchestrator.specs import (
     PlacementSpec,
     ServiceSpec,
 )
-from tests.fixtures.service.fake_hosts import FakeHosts
+from tests.fixtures.service.fake_hosts import FakeHosts, wait_for
 
 pytestmark = pytest.mark.thorough
 
@@ -183,3 +183,15 @@ def test_an_upgrade_is_checked_started_paused_and_stopped(there: FakeHosts) -> N
     assert not result_of(api.upgrade_status()).is_paused
     result_of(api.upgrade_stop())
     assert not result_of(api.upgrade_status()).in_progress
+
+
+def test_a_resumed_upgrade_does_not_give_the_pause_as_its_reason(there: FakeHosts) -> None:
+    api, result_of = there.orchestrator, there.result_of
+    reconciler = api._engine.reconciler(api.fsid)
+    with reconciler.passing:
+        result_of(api.upgrade_start(version="17.2.7"))
+        result_of(api.upgrade_pause())
+    wait_for(lambda: any("is paused" in wait.why for wait in reconciler.waits))
+    with reconciler.passing:
+        result_of(api.upgrade_resume())
+        assert "paused" not in result_of(api.upgrade_status()).message

@@ -271,10 +271,7 @@ def upgrade(options: argparse.Namespace, calls: Calls) -> Any:
         if row.get("phase") == "keys":
             progress = f"{row['keys_done']} keys rotated, {len(row['keys_left'])} left."
             progress += " Paused:" * row["paused"]
-        # Until the orchestrator's next pass, the pause is still the reason for the wait
-        is_resumed = options.shared.operation == "resume_upgrade" and not row["paused"]
-        why = "" if is_resumed else waited(row)
-        tell(f"To Ceph {row['version']}: {progress} {why}")
+        tell(f"To Ceph {row['version']}: {progress} {waited(row)}")
     return None if changes else {"upgrade": row}
 
 

@@ -82,6 +82,10 @@ class Waits:
         elif about in self._clocks:
             self._clocks[about].progressed = time.time()
 
+    def discard(self, about: str) -> None:
+        """Drop this subject's waits until the next pass, because their reason has ended."""
+        self.current = [wait for wait in self.current if wait.about != about]
+
     def of(self, *subjects: str, queued: bool = False) -> Waiting:
         """`queued`: also the steps that only wait for their turn on a host."""
         wanted = set(subjects)

@@ -123,4 +123,5 @@ def control(engine: Engine, fsid: str, verb: str, user: str) -> None:
     else:
         cluster.upgrade = {**cluster.upgrade, "paused": ""}
         cluster.upgrade.pop("paused_by", None)
+        engine.reconciler(fsid).waiting.discard(UPGRADE)
     engine.desired.save_cluster(cluster)
