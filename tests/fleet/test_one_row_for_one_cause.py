@@ -7,6 +7,7 @@ from types import SimpleNamespace
 import pytest
 
 from cthulhu.events.event import Severity
+from cthulhu.fleet.notes import quiet_incident_note
 from cthulhu.fleet.repeats import repeats_a_check
 from cthulhu.monitoring.notifications.problem import Problem
 from cthulhu.problems.merging import with_context
@@ -34,3 +35,11 @@ def test_an_incident_belongs_to_the_check_that_has_opened_it():
     incident = SimpleNamespace(id=7, suspects=[], signs=["PG_BACKFILL_FULL: Low space"])
     problems = [problem_of("PG_BACKFILL_FULL"), problem_of("TELEMETRY_CHANGED")]
     assert [problem.incident for problem in with_context(problems, incident)] == [7, None]
+
+
+def test_an_open_incident_denies_problems_only_if_there_is_none():
+    incident = SimpleNamespace(id=7, conclusion="", opened_at="2027-01-08T11:00:00+00:00")
+    alone = quiet_incident_note("fsid", incident, [])
+    assert alone.title == "Incident 7 is still open, although no problem shows now"
+    beside_a_warning = quiet_incident_note("fsid", incident, [problem_of("RECENT_CRASH")])
+    assert beside_a_warning.title == "Incident 7 is still open"

@@ -124,7 +124,7 @@ def incident_note(fsid: str, incident: IncidentRow) -> Problem:
     return note(fsid, "incident", "warning", text, str(incident.id))
 
 
-def quiet_incident_note(fsid: str, incident: IncidentRow, is_alone: bool) -> Problem:
+def quiet_incident_note(fsid: str, incident: IncidentRow, present: Sequence[Problem]) -> Problem:
     """Return an open incident that no problem refers to. It stays open after its signs are gone.
 
     Beside the reasons of PGs it is folded, because its suspect would be taken for theirs.
@@ -135,8 +135,8 @@ def quiet_incident_note(fsid: str, incident: IncidentRow, is_alone: bool) -> Pro
         fsid=fsid,
         topic="incident",
         severity=Severity.INFO,
-        title=f"{title}, although no problem shows now" if is_alone else title,
-        folded=None if is_alone else "note",
+        title=title if present else f"{title}, although no problem shows now",
+        folded="note" if any(problem.unclean for problem in present) else None,
         details=[incident.conclusion],
         since=datetime.fromisoformat(incident.opened_at).timestamp(),
         page=f"cluster/{fsid}/health/incident/{incident.id}",

@@ -199,7 +199,7 @@ class Fleet:
         incident = self.incidents.open_row(fsid, hidden)
         present = [problem for problem in problems if problem.is_present]
         if incident and not any(problem.incident or problem.planned for problem in present):
-            yield notes.quiet_incident_note(fsid, incident, not any(it.unclean for it in present))
+            yield notes.quiet_incident_note(fsid, incident, present)
 
     def _connection_notes(self, cluster: ClusterMonitor) -> Iterator[Problem]:
         if cluster.view.connection and not cluster.stale:
