@@ -65,6 +65,11 @@ def test_the_guides_lead_to_munich_and_back(new_path, tmp_path):
             assert set(once(berlin, "is_primary", SPECS).values()) == {True}
             assert set(once(munich, "is_primary", SPECS).values()) == {False}
 
+            # The weekly drill has compared only the images that the failback has replaced
+            assert plan.check()["drill"]["state"] == "warning"
+            plan.run("drill")
+            assert plan.check()["drill"]["state"] == "ok"
+
 
 def checksums(site, specs=SPECS):
     return [site.checksum(spec) for spec in specs]

@@ -40,7 +40,9 @@ def of_drills(reading: Reading) -> Verdict:
     reason = f"The last drill was at {moment(plan.drilled_at)}. {coverage(reading)}"
     is_overdue = time.time() - plan.drilled_at > limit
     missed = _never_compared(reading)
-    if plan.drill_every:  # the next drill begins with the images that are newer than the last
+    # The next drill begins with the images that are newer than the last. If all of them are, as after
+    # a failback, no drill has proved anything.
+    if plan.drill_every and len(missed) < len(images):
         missed = [image for image in missed if _created(image) < (plan.drill_began_at or 0)]
     return Verdict.warning(reason) if is_overdue or missed else Verdict.ok(reason)
 
