@@ -1,7 +1,8 @@
 """The checkup and the history with 10,000 OSDs, in one process with a real SQLite database.
 
 The map is the simulator's, with random ids and addresses so that it compresses as a real one does.
-The replies to the checkup's queries are made up, and have the size of real ones.
+The replies to the checkup's queries are made up, and have the size of real ones. The cluster has no
+RBD images, whose cost `rbd_images` measures.
 """
 
 from __future__ import annotations
@@ -11,6 +12,7 @@ import subprocess
 import sys
 import tempfile
 import time
+import zlib
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from random import Random
@@ -27,6 +29,14 @@ from calamari_sim.cluster import SimulatedCluster
 from .report import Report
 
 HOSTS, OSDS_PER_HOST, CHANGES = 500, 20, 10_000
+NO_IMAGES = {
+    "token": "1",
+    "since": None,
+    "namespaces": [],
+    "changed": zlib.compress(b"[]"),
+    "removed": [],
+    "unread": [],
+}
 
 
 def run() -> Report:
@@ -54,7 +64,7 @@ def _map(cluster: SimulatedCluster, chance: Random) -> bytes:
         osd |= {"uuid": str(UUID(int=chance.getrandbits(128))), **_addresses(chance)}
         told |= {"device_ids": f"sdb=DISK_{chance.getrandbits(48):x}", "mem_total_kb": str(2**28)}
         told |= {"front_addr": osd["public_addr"], "back_addr": osd["cluster_addr"]}
-        told |= {"osd_objectstore": "bluestore"}
+        told |= {"osd_objectstore": "bluestore", "bluestore_bdev_size": str(2**43)}
     return msgspec.json.encode(found)
 
 
@@ -69,8 +79,10 @@ def _replies(cluster: SimulatedCluster) -> dict[str, bytes]:
     stamps = {"last_scrub_stamp": stamp, "last_deep_scrub_stamp": stamp}
     sums = {"num_bytes": 2**35, **{f"num_{n}": 0 for n in range(80)}}
     place = {"host": "node-0", "dev": "sdb", "path": "/dev/disk/by-path/pci-0000:00:17.0-ata-1"}
+    version = "ceph version 20.2.5 (a) tentacle (stable)"
+    usage = {"stored": 2**30, "bytes_used": 3 * 2**30}
     found = {
-        "versions": {"osd": {"ceph version 20.2.5 (a) tentacle (stable)": len(osds)}},
+        "versions": {"osd": {version: len(osds)}, "mgr": {version: 2}},
         "mon metadata": metadata.mon_metadata(cluster),
         "config dump": [
             {"section": "osd", "mask": f"host:{host}", "name": name, "value": value}
@@ -80,13 +92,14 @@ def _replies(cluster: SimulatedCluster) -> dict[str, bytes]:
         "config show-with-defaults": [
             {"name": name, "value": value, "source": "default"} for name, value in defaults.items()
         ],
-        "df": {"pools": [{"id": n, "stats": {"stored": 2**30}} for n in range(1, 21)]},
+        "df": {"pools": [{"id": n, "stats": usage} for n in range(1, 21)]},
         "pg ls-by-osd": {
             "pg_stats": [{"pgid": f"1.{n:x}", "stat_sum": sums, **stamps} for n in range(200)]
         },
         "device ls": [
             {"devid": f"DISK_{n}", "daemons": [f"osd.{n}"], "location": [place]} for n in osds
         ],
+        "calamari rbd mirror copies": {"images": []},
         "calamari cephx sessions": {
             mon.name: [
                 {"entity": f"osd.{n}", "address": f"10.0.0.1:0/{n}", "name": f"osd.{n}"}
@@ -143,7 +156,9 @@ def _view(cluster: SimulatedCluster, chance: Random, servers):
             return dict.fromkeys(given["devices"], trend)
         return msgspec.json.decode(replies[prefix])
 
-    def run(_minion, _function, arguments, *_, **__):
+    def run(_minion, function, arguments, *_, **__):
+        if function == "ceph.rbd_images":
+            return NO_IMAGES
         return {"error": False, "results": [result(*it) for it in arguments[2]]}
 
     held, osds = SyncObjects(), range(HOSTS * OSDS_PER_HOST)
@@ -151,6 +166,7 @@ def _view(cluster: SimulatedCluster, chance: Random, servers):
     for kind, raw in (
         (SyncType.OSD_MAP, _map(cluster, chance)),
         (SyncType.MON_MAP, msgspec.json.encode(maps.mon_map(cluster))),
+        (SyncType.HEALTH, msgspec.json.encode(maps.health(cluster))),
         (SyncType.MDS_MAP, b'{"standbys": [], "filesystems": []}'),
         (SyncType.PG_SUMMARY, msgspec.json.encode({"by_osd": by_osd})),
     ):
@@ -198,6 +214,8 @@ def _history(manager, view, chance: Random) -> dict[str, float]:
     from cthulhu.listing.encoding import encode
 
     history, osd_map = manager.history, view.osd_map
+    empty_log = SimpleNamespace(latest=lambda *_: [])
+    history._cluster = lambda _fsid: SimpleNamespace(log=empty_log)
     times = [datetime.now(UTC) - timedelta(seconds=n) for n in range(CHANGES, 0, -1)]
     recorder, began = MapRecorder(manager.store, "big"), time.process_time()
     for when in times:

@@ -26,6 +26,7 @@ FIRST_SECONDS, LATER_SECONDS, BLOCKED_MS = 5.0, 0.5, 50
 
 def run() -> Report:
     _set_up_models()
+    from cthulhu.unclean.held import reasons_of
     from tests.checkup.generated import pool
     from tests.fleet import reports
     from tests.unclean import made_up
@@ -44,8 +45,8 @@ def run() -> Report:
     with tempfile.TemporaryDirectory() as directory:
         cluster = made_up.MadeUp(made, rows, Path(directory))
     gc.freeze()  # the generated rows are no part of a server
-    cluster.watch.look()
     first, blocked = _measure(cluster.watch.look)
+    assert reasons_of(cluster.view), "the first look has skipped the analysis"
     later = []
     for _ in range(LATER_LOOKS):
         cluster.show(rows)  # all PGs are read again, as during a recovery
