@@ -13,6 +13,8 @@ from .stack import Stack
 CHANGES = 10
 PAUSE = 12.0
 """Seconds per change: a map is stored every ten."""
+SETTLE_SECONDS = 120.0
+"""The first checkup and the first reading of the PGs must not fall into the idle period."""
 MAX_SECONDS = 0.5
 
 
@@ -36,7 +38,7 @@ def run(stack: Stack) -> Report:
     def used() -> dict[str, float]:
         return {who: usage.cpu_seconds(*where) for who, where in names.items()}
 
-    time.sleep(2 * PAUSE)
+    time.sleep(SETTLE_SECONDS)
     start = used()
     time.sleep(CHANGES / 2 * PAUSE)
     idle = used()
@@ -48,6 +50,8 @@ def run(stack: Stack) -> Report:
         time.sleep(max(0.0, began + PAUSE - time.monotonic()))
     end = used()
     costs = {who: (end[who] - idle[who] - 2 * (idle[who] - start[who])) / CHANGES for who in names}
+    if min(costs["agent"], costs["cthulhu"]) < 0:
+        raise RuntimeError(f"Other work has fallen into the idle period: {costs}")
     for who, seconds in costs.items():
         report.rows[f"{who}, s"] = round(seconds, 3)
         report.rows[f"{who} idle, % of one core"] = round(

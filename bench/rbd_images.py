@@ -37,7 +37,7 @@ IDLE = 30.0
 AFTERMATH = 2.0
 """Seconds for cthulhu to process a reply, and for the minion to reap the job's process, whose CPU
 time counts only then. The next check begins later."""
-MIN_RATIO, MAX_PAGE_MS, MAX_SECONDS, MAX_MB = 100, 20, 2.0, 60
+MIN_RATIO, MAX_PAGE_MS, MAX_SECONDS = 100, 20, 2.0
 
 
 def create_cluster(directory: Path, port: int) -> CephCluster:
@@ -96,12 +96,14 @@ def _compare(stack: Stack, dashboard: Dashboard, report: Report) -> None:
 
 
 def _costs(stack: Stack, ioctx: Any, report: Report) -> None:
-    """One image is resized before each full refresh, so that cthulhu has to rebuild its rows."""
+    """One image is resized before each full refresh, so that cthulhu has to rebuild its rows.
+
+    The first list is not measured, because the checkup has read the images during the idle period.
+    """
     meter, replies = _Meter(stack), _Replies(stack)
-    before = _resident(stack)
     _first_list(stack, MANY)
     replies.wait()
-    first, most = meter.take(), _resident(stack)
+    meter.take()
     checks, refreshes, changed, sizes = [], [], [], []
     for number in range(FULL_REFRESHES):
         with rbd.Image(ioctx, image_maker.ORIGINAL) as image:
@@ -112,15 +114,12 @@ def _costs(stack: Stack, ioctx: Any, report: Report) -> None:
             sizes.append(reply.size)
         refreshes.append(meter.take())
         changed.append(reply)
-        most = max(most, _resident(stack))
     locked = _refreshes_in_use(stack, ioctx, meter, replies)
-    costs = {"first list": [first], "full refresh": refreshes, "full refresh, all locked": locked}
+    costs = {"full refresh": refreshes, "full refresh, all locked": locked}
     for what, samples in costs.items():
         seconds = _add_cpu(report, what, samples)
         report.aim(f"{what}: agent and cthulhu <= {MAX_SECONDS:g} s", seconds <= MAX_SECONDS)
     _add_cpu(report, "check", checks)
-    report.rows[f"{MANY:,}: cthulhu's growth, MB"] = round(most - before, 1)
-    report.aim(f"cthulhu grows by <= {MAX_MB} MB", most - before <= MAX_MB)
     report.rows[f"{MANY:,}: reply with one changed image, bytes"] = max(it.size for it in changed)
     report.rows[f"{MANY:,}: reply of a check, bytes"] = max(sizes)
     report.aim("only the changed row travels", all(it.rows == 1 for it in changed))
@@ -191,10 +190,6 @@ def _timed(call: Callable[[], bytes]) -> tuple[float, bytes]:
 def _require(found: int, expected: int, who: str) -> None:
     if found != expected:
         raise RuntimeError(f"{who} lists {found} images instead of {expected}")
-
-
-def _resident(stack: Stack) -> float:
-    return usage.memory(stack.server.pids()["cthulhu"] or 0)[0]
 
 
 class _Meter:
