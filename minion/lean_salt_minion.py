@@ -6,6 +6,7 @@ with the server's version of Salt; `make bench ARGS=idle_host` compares it with 
 Keep "salt" in its name: Salt forgets a running job whose command line lacks that word.
 """
 
+import asyncio
 import functools
 import gc
 import os
@@ -27,7 +28,22 @@ SECONDS = {
 }
 
 
+def shield_sign_in() -> None:
+    """Keep a task that is cancelled from cancelling the sign-in to the master that it waits for.
+
+    All channels share one future for the sign-in. Once that is cancelled, `AsyncAuth.authenticated`
+    raises CancelledError for good, and the minion never reaches its master again.
+    """
+    authenticate = salt.crypt.AsyncAuth.authenticate
+
+    def authenticate_shielded(auth: Any, callback: Any = None) -> Any:
+        return asyncio.shield(authenticate(auth, callback))
+
+    salt.crypt.AsyncAuth.authenticate = authenticate_shielded
+
+
 def main() -> None:
+    shield_sign_in()
     add = salt.minion.Minion.add_periodic_callback
 
     def add_slower(minion: Any, name: str, method: Any, interval: float = 1) -> Any:
