@@ -15,7 +15,7 @@ from tests.guides.page import Page
 
 ROOT = Path(__file__).resolve().parents[2]
 GUIDES = sorted(ROOT.glob("docs/guides/*.md"))
-FOR_OPERATORS = sorted({*ROOT.glob("docs/*.md"), *GUIDES} - {ROOT / "docs/architecture.md"})
+FOR_OPERATORS = sorted({*ROOT.glob("docs/*.md"), *GUIDES})
 WITH_OWN_PARSERS = ("serve", "demo")
 
 
