@@ -10,8 +10,11 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
+from calamari_api.unclean_pgs import ReasonKind
 from cthulhu.foreign_orchestrator import logged_actions, steps
+from cthulhu.unclean.reason import Cause, Reason
 from cthulhu.work.objects import NO_OBJECTS, Objects
+from cthulhu.work.pg_waits import prospect_of
 from tests.fixtures.service.fake_hosts import wait_for
 
 from .scripted_cephadm import ACTIVE_MGR, FSID, STANDBY_MGR, STATUS, Cephadm
@@ -81,6 +84,20 @@ def test_the_health_check_declares_a_maintenance_although_no_list_was_read(cepha
     assert declared(cephadm) == Objects.of(hosts=["ceph2"], flags=["noout on ceph2"])
     cephadm.raises()
     assert not declared(cephadm)
+
+
+def test_a_wait_does_not_advise_starting_the_osds_of_a_host_in_maintenance(cephadm):
+    def needs_person():
+        down = Cause(ReasonKind.RULE, "down", "osd.1 is down", False, "Start osd.1.", osds=(1,))
+        osd_map = cephadm.manager.cluster(FSID).view.osd_map
+        return prospect_of([Reason(down)], osd_map, cephadm.manager.work.claims(FSID)).needs_person
+
+    cephadm.set_running("osd.1", False)
+    assert needs_person()
+    cephadm.raises(HOST_IN_MAINTENANCE=["ceph1 is in maintenance"])
+    assert needs_person()
+    cephadm.raises(HOST_IN_MAINTENANCE=["ceph2 is in maintenance"])
+    assert not needs_person()
 
 
 def test_a_maintenance_by_hand_is_declared_once_the_osds_of_that_host_are_down(cephadm):

@@ -45,8 +45,9 @@ class CephadmWork:
             api.Kind.DEPLOYMENT: _deployments,
         }
         for kind, lister in listers.items():
-            source = Source(kind, partial(self._list, lister), self._fsids, has_claims=False)
-            work.sources.append(source)
+            listed = partial(self._list, lister)
+            is_maintenance = kind is api.Kind.MAINTENANCE
+            work.sources.append(Source(kind, listed, self._fsids, has_claims=is_maintenance))
         work.request_objects.append(self._request_objects)
 
     def _fsids(self) -> list[str]:

@@ -117,7 +117,7 @@ def work_id(kind: Kind, name: object) -> str:
 
 @dataclass(frozen=True)
 class Claims:
-    """The work of one cluster that holds something, at one moment."""
+    """The work of one cluster that holds something or keeps a host in maintenance, at one moment."""
 
     work: Sequence[Work] = ()
 
@@ -158,6 +158,11 @@ class Claims:
     def absent_osds(self, osd_map: OsdMap) -> set[int]:
         names = self.absent_daemons(osd_map)
         return {int(name.removeprefix("osd.")) for name in names if name.startswith("osd.")}
+
+    def osds_in_maintenance(self, osd_map: OsdMap) -> set[int]:
+        maintenances = (work for work in self.work if work.kind is Kind.MAINTENANCE)
+        hosts = {host for work in maintenances for host in work.acts_on.hosts}
+        return {osd for host in hosts for osd in osd_map.osds_on(host)}
 
     @cached_property
     def _by_claim(self) -> dict[Claim, list[tuple[Work, Claim]]]:

@@ -63,7 +63,7 @@ def prospect_of(
     """Judge a wait. What Calamari's work has stopped or flagged is no obstacle, because that work
     undoes it, and has alerts of its own. `restarting` are further OSDs that work has stopped."""
     if lasting := [reason.cause for reason in awaited if reason.cause.ends_by_itself is False]:
-        osds = claims.absent_osds(osd_map) | restarting
+        osds = claims.absent_osds(osd_map) | claims.osds_in_maintenance(osd_map) | restarting
         others = (work for work in claims.work if work.kind is not Kind.SETTING)
         flags = {flag for work in others for claim in work.claims for flag in claim.acts_on.flags}
         obstacles = (

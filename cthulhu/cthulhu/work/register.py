@@ -34,6 +34,7 @@ class Source:
     loaders: Sequence[Callable[[], None]] = ()
     """They read its records and start nothing, so they also serve while cthulhu is stopped."""
     has_claims: bool = True
+    """`Register.claims` reads this source."""
 
 
 class Register:
@@ -74,7 +75,9 @@ class Register:
 
     def claims(self, fsid: str) -> Claims:
         sources = [source for source in self.sources if source.has_claims]
-        return Claims([work for source in sources for work in source.work(fsid) if work.claims])
+        listed = (work for source in sources for work in source.work(fsid))
+        # cephadm's maintenance claims nothing, but a wait has to know why its OSDs are down
+        return Claims([work for work in listed if work.claims or work.kind is Kind.MAINTENANCE])
 
     def of(self, fsid: str, hidden: Collection[str] = ()) -> list[Work]:
         """Return all work of a cluster, except for that of the `hidden` scopes."""
