@@ -164,7 +164,8 @@ def test_a_drain_says_why_it_waits_and_ends_when_ceph_has_no_osd_there(cluster: 
     cluster.ceph("ceph orch apply grafana --placement=ceph2")
     request = f"/request/{row['request']}"
     cluster.wait_for("/host/ceph2", lambda host: host["daemons"] == ["osd.1"])
-    cluster.wait_for(request, lambda now: "their CRUSH rule finds no other OSD" in now["status"])
+    waiting = cluster.wait_for(request, lambda now: "Waiting does not help" in now["status"])
+    assert "the rule replicated_rule needs" in waiting["status"]
     cluster.ceph("""ceph config set mon mon_allow_pool_size_one true
         for pool in $(ceph osd pool ls); do
             ceph osd pool set $pool size 1 --yes-i-really-mean-it

@@ -119,7 +119,7 @@ def test_faults_are_shown_at_their_fields_and_then_the_overview_opens(
     ui.button("Connect").click()
     unreachable = re.compile(r"No monitor answers.*\(monitors_unreachable\)")
     expect(monitors).to_have_accessible_description(unreachable, timeout=PATIENCE)
-    expect(page.get_by_text("What to do: Compare the addresses")).to_be_visible()
+    expect(page.get_by_text("What to do: Start the monitors")).to_be_visible()
     States.judge(page, "first screen, fault")
 
     monitors.fill(access["mon_host"])
