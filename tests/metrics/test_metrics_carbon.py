@@ -137,10 +137,16 @@ def test_a_full_disk_stops_new_series_and_neither_old_ones_nor_the_process(carbo
     assert messages <= MOST_MESSAGES, "a minute's log has an end"
     for path in seen.rglob("*.wsp"):
         assert whisper_files.read_header(path) is not None, f"{path} is a half"
-    next(seen.rglob("op_w.wsp")).unlink()
-    carbon.send([("ceph.cluster.f.osd.999.osd.op_w", 3)])
+    for path in seen.rglob("op_w.wsp"):
+        path.unlink()
     fresh = seen / "ceph/cluster/f/osd/999/osd/op_w.wsp"
-    assert processes.wait_until(fresh.exists, 30), "there is room again"
+
+    def is_created() -> bool:
+        # carbon looks at the free space once a second, and drops a point that it cannot store
+        carbon.send([("ceph.cluster.f.osd.999.osd.op_w", 3)])
+        return fresh.exists()
+
+    assert processes.wait_until(is_created, 30), "there is room again"
 
 
 def test_series_are_resized_while_it_writes_to_them(carbon: Carbons) -> None:
