@@ -96,8 +96,14 @@ function Item({ fsid, concern }: { fsid: string; concern: Concern }) {
     ...(concern.details ?? []),
   ].filter(Boolean);
   const isFull = isCurrent(concern) && concern.page.endsWith("?tab=contents");
+  const showsNextStep = isCurrent(concern) && hasNextStep(concern);
   return (
-    <li className={classes.concern} data-testid="concern" data-unclean={concern.unclean?.length ? true : undefined}>
+    <li
+      className={classes.concern}
+      data-testid="concern"
+      data-unclean={concern.unclean?.length ? true : undefined}
+      data-next-step={showsNextStep ? true : undefined}
+    >
       <State concern={concern} />
       <div className={classes.text} title={[title, ...details].join("\n")}>
         <strong>{title}</strong>
@@ -112,7 +118,7 @@ function Item({ fsid, concern }: { fsid: string; concern: Concern }) {
             ))}
           </ul>
         )}
-        {isCurrent(concern) && hasNextStep(concern) && (
+        {showsNextStep && (
           <div className={classes.nextStep}>
             <NextStepText of={concern} />
           </div>
