@@ -34,6 +34,8 @@ def store(new_path: NewPath) -> Iterator[MetricsStore]:
     band = ports.claim_band(600)
     # heartbeats are slow on a machine that does much else, and that is no concern of these tests
     extra = {"global": {"mon_warn_on_slow_ping_time": "60000"}, "mon": {"mon_lease": "2"}}
+    # After an asynchronous recovery, a restarted OSD would take minutes to be a primary again
+    extra["osd"] = {"osd_async_recovery_min_cost": str(2**31), "osd_recovery_sleep_hdd": "0"}
     spec = ClusterSpec(base_port=band.start, store="bluestore", extra_conf=extra)
     cluster = CephCluster.create(new_path("m"), spec)
     cluster.wait_for_health()
