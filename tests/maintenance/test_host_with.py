@@ -64,3 +64,16 @@ def test_a_signal_withdraws_a_queued_reservation(number):
     finally:
         signal.signal(number, former)
     assert server.sent == ["create", "release"]
+
+
+def test_ctrl_c_after_the_command_says_that_calamari_still_waits_for_the_host():
+    def read(*_):
+        if "release" in server.sent:
+            raise KeyboardInterrupt
+        return server.row
+
+    server = Server("ok")
+    server.read = read
+    with pytest.raises(CommandError, match="Calamari still waits for n1") as raised:
+        server.run()
+    assert raised.value.code == "interrupted"

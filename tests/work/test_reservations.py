@@ -120,8 +120,10 @@ def test_the_advice_for_one_pool_does_not_give_up_the_others(site):
 def test_a_release_before_the_reboot_frees_no_other_host(site):
     first, second = site.granted("n2"), site.reserve("n6")
     site.command(first, "release")
-    site.wait(200)
-    assert "Waiting for n2 to reboot" in site.row(first).status
+    site.wait(30)
+    assert site.row(first).status == "Waiting for n2 to reboot"
+    site.wait(170)
+    assert "run `calamari reservation release n2 --finished`" in site.row(first).status
     assert site.row(second).state == "queued"
     site.ceph.reboot("n2")
     site.until(lambda: site.row(second).state == "granted")

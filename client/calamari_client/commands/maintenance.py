@@ -96,7 +96,14 @@ def _with_host(options: argparse.Namespace, calls: Calls) -> None:
             f"reboot from a failure of ssh; --accept-255 takes it for a reboot. {kept}"
         )
     calls.send(RESERVATION, "release", row["id"], {"finished": options.finished})
-    _wait(calls, COMPLETE, row["id"])
+    try:
+        _wait(calls, COMPLETE, row["id"])
+    except KeyboardInterrupt:
+        detail = (
+            f"Interrupted. Calamari still waits for {row['host']}, and ends its reservation when it "
+            f"is back: see `{calls.program} reservation list`"
+        )
+        raise CommandError(detail, code="interrupted") from None
 
 
 def _by_host(options: argparse.Namespace, calls: Calls) -> Any:

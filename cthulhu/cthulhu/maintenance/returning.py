@@ -34,9 +34,12 @@ def why_not_back(reservation: Reservation, running: Running, view: ClusterView) 
         return f"Waiting for {named(missing)} to be back"
     unchanged = _not_seen_to_restart(reservation, running)
     if unchanged and not reservation.is_finished:
+        waiting = f"Waiting for {reservation.host} to reboot"
+        if may_still_go_down(reservation):  # too early for advice that would end the protection
+            return waiting
         return (
-            f"Waiting for {reservation.host} to reboot: no restart of {named(unchanged)} has been "
-            "seen. If the reboot is over, or none is coming, release it as finished"
+            f"{waiting}: no restart of {named(unchanged)} has been seen. If the reboot is over, or "
+            f"none is coming, run `calamari reservation release {reservation.host} --finished`"
         )
     if may_still_go_down(reservation) or (unchanged and _since_release(reservation) < GRACE):
         return f"Waiting to see that {reservation.host} stays up"
