@@ -205,7 +205,10 @@ class Fleet:
         if cluster.view.connection and not cluster.stale:
             for problem in self.connections.condition(self.connections.get(cluster.fsid)).problems:
                 urgency = "info" if problem.code == OLD_CLIENT else "warning"
-                yield notes.note(cluster.fsid, "connection", urgency, problem.message)
+                note = notes.note(cluster.fsid, "connection", urgency, problem.message)
+                # This row stands for the loss of contact until the cluster's state is stale
+                is_outage = problem.code in ("no_quorum", "monitors_unreachable")
+                yield replace(note, step=f"{problem.fix}.") if is_outage else note
 
     def _recovery_notes(self, fsid: str, hidden: Collection[str]) -> Iterator[Problem]:
         for loop in () if Scope.RBD in hidden else self.recovery.of_cluster(fsid):
