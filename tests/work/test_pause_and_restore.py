@@ -110,3 +110,16 @@ def test_a_cluster_that_is_given_up_leaves_no_work(site):
     site.manager.orchestrator.forget_cluster(FSID)
     site.wait(20)
     assert site.call("GET", "work") == []
+
+
+def test_a_flag_stops_reporting_a_lack_of_contact_when_the_cluster_answers_again(site):
+    site.call("POST", "flag", flag="noscrub", expires_in=3600)
+    site.wait(8)
+    site.restore(site.backup())
+    site.monitor.stale = True
+    site.pause(False)
+    site.wait(3)
+    assert "no contact" in site.work()[0].status
+    site.monitor.stale = False
+    site.wait(3)
+    assert site.work()[0].status.startswith("It expires at")

@@ -141,6 +141,7 @@ class Writer:
         else:
             if cluster.stale and hold.is_pending:
                 hold.failure = "There is no contact with the cluster"
+                self._retry_at.setdefault(hold.id, 0.0)  # the next reading then clears the failure
             return None
         if reading is None:
             self._drop(hold)
