@@ -41,7 +41,7 @@ def _during(move: Operation) -> str:
     if move.state is State.HALTED:
         return f"Remove the cause that has halted the {move.kind}, and resume it. Or cancel it"
     if move.needs_person:
-        return f"Give the {move.kind} what it waits for, or cancel it. {move.status}"
+        return f"The {move.kind} waits for you. {move.status}"
     return f"Wait until the {move.kind} has ended"
 
 

@@ -84,7 +84,8 @@ def _obstacles(reading: Reading) -> dict[str, str]:
     for half in halves:
         if half.is_missing and half.other.is_missing:
             advice = (
-                "if the name is wrong, correct it with `calamari recovery update --namespaces`. "
+                "if the name is wrong, correct it with "
+                f"`calamari recovery update {reading.plan.name} --namespaces POOL`. "
                 f"Otherwise create the pool in both clusters with `{half.creation}`"
             )
             found.setdefault(

@@ -39,7 +39,7 @@ def judge(pair: Pair, own: Peering | None, other: Peering | None) -> Judgement:
     if peer and peer.is_current and pair.has_two_primaries:
         both = " and ".join(sorted([pair.here, peer.name]))
         what = f"It is primary in both {both}, and their writes diverge. {pair.last_promotion}"
-        what += ": fail back to the other, or demote and resync it there"
+        what += ". Fail back to the outdated side, or demote and resync the outdated image"
         return Judgement("two_primaries", Verdict.error(what))
     if copy.primary and copy.description == "local image is primary" and peer is None:
         return Judgement("two_primaries", Verdict.error("The other site has it as primary, too"))
