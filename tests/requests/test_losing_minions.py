@@ -52,6 +52,7 @@ ELSEWHERE = {
     "salt",
     "host",
     "foreign_orchestrator",
+    "full_ratio",  # it is sent like osd_map, and the shared cluster's OSDs are too small for it
     *STORAGE,
 }
 MUTED = "OSDMAP_FLAGS"
