@@ -181,7 +181,7 @@ def _why_not_now(snapshot: ClusterSnapshot, version: str) -> str:
             )
             return (
                 f"{where} {why} after its restart for Ceph {version}: {advice}. "
-                "To go on without it, stop it and start the upgrade again"
+                f"To go on without {daemon.name}, stop that daemon and start the upgrade again"
             )
         if host.online and daemon.state == "error":
             return f"{where} has failed ({daemon.why}): start or stop it"
