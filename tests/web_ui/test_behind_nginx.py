@@ -131,8 +131,8 @@ def test_help_leads_to_the_manual_whose_search_works(
 
     calamari.wait_for(is_open_after_the_key, 60)
     search.fill("rehearse")
-    page.get_by_role("option", name="Rehearse a restore").click(timeout=PATIENCE)
-    page.wait_for_url(f"{front.url}/manual/server.html*")
+    page.get_by_role("option", name="Rehearse a restore Running").click(timeout=PATIENCE)
+    page.wait_for_url(f"{front.url}/manual/reference/rules/server.html*")
 
 
 def test_a_deep_link_leads_to_a_page_that_writes_and_follows_the_stream(
