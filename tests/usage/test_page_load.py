@@ -29,7 +29,8 @@ def test_a_busy_image_is_listed_and_its_pool_names_it(ui: Ui, calamari: Calamari
         pool = pool_named(calamari, "rbd")
         assert pool
         ui.open(f"pools/{pool['id']}?tab=contents")
-        expect(ui.row("Images")).to_contain_text("4 MiB", timeout=MEASURED)
+        stored = ui.page.get_by_role("listitem").filter(has=ui.button("Images"))
+        expect(stored).to_contain_text("4 MiB", timeout=MEASURED)
         ui.row("Images").get_by_role("link").click()
         expect(ui.page).to_have_url(re.compile(r"images\?place=rbd"))
 

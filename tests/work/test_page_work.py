@@ -106,6 +106,8 @@ def test_an_accepted_risk_breaks_the_grant(ui: Ui, calamari: Calamari, granted_h
     ui.menu(POOL, "Edit")
     ui.field("Minimum replicas for I/O (min_size)").fill("3")
     ui.button("Save").click()
+    expect(ui.dialog).to_contain_text("With min_size equal to size", timeout=PATIENCE)
+    ui.button("Save").click()
     ui.accept_risks(POOL)
     try:
         ui.confirm("Save")
