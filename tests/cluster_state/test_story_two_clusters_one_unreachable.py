@@ -59,8 +59,8 @@ def test_the_lost_one_is_shown_as_lost_and_the_other_works_on(
     second.stop()
 
     # The list: stale, with its age; its figures are the last ones, and say so.
-    # The manager's figures become stale first, and the monitors may have seen the OSD stop.
-    expect(far).to_contain_text(re.compile("last: [01] up, 1 / 1 in"), timeout=LOST)
+    # The manager's figures become stale first.
+    expect(far).to_contain_text("last: 1 up, 1 / 1 in", timeout=LOST)
     expect(far).to_contain_text("stale, ")
     expect(far).to_contain_text(re.compile("last: (Healthy|Warning|Error|Unknown)"))
     expect(far.get_by_text("all clean")).to_have_count(0)

@@ -137,8 +137,7 @@ def test_a_full_disk_stops_new_series_and_neither_old_ones_nor_the_process(carbo
     assert messages <= MOST_MESSAGES, "a minute's log has an end"
     for path in seen.rglob("*.wsp"):
         assert whisper_files.read_header(path) is not None, f"{path} is a half"
-    for path in seen.rglob("op_w.wsp"):
-        path.unlink()
+    next(seen.rglob("op_w.wsp")).unlink()
     fresh = seen / "ceph/cluster/f/osd/999/osd/op_w.wsp"
 
     def is_created() -> bool:
