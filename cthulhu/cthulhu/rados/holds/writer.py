@@ -29,6 +29,7 @@ RETRY_SECONDS = 45.0
 QUERY_INTERVAL_SECONDS = 60.0
 QUERY_RETRY_SECONDS = 5.0
 """These two are for settings that no map shows."""
+NO_CONTACT = "There is no contact with the cluster"
 
 
 @dataclass
@@ -140,12 +141,13 @@ class Writer:
             reading = hold.setting.read(cluster.view)
         else:
             if cluster.stale and hold.is_pending:
-                hold.failure = "There is no contact with the cluster"
-                self._retry_at.setdefault(hold.id, 0.0)  # the next reading then clears the failure
+                hold.failure = NO_CONTACT
             return None
         if reading is None:
             self._drop(hold)
             return None
+        if hold.failure == NO_CONTACT:
+            hold.failure = ""
         if hold.observe(reading):
             self._report_override(cluster, hold, reading)
         if hold.is_in_effect and not hold.is_restoring and hold.id in self._retry_at:
