@@ -47,6 +47,16 @@ def test_a_drain_is_waited_for_until_no_daemon_is_left(capsys):
     assert capsys.readouterr().out == "n1: draining\nn1 still has osd.1\nn1 is drained\n"
 
 
+def test_ctrl_c_during_a_drain_says_that_it_goes_on(monkeypatch):
+    def interrupt(seconds):
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(ongoing.time, "sleep", interrupt)
+    rows = [DRAINING | {"daemons": ["osd.1"]}] * 2
+    with pytest.raises(OutcomeUnknown, match="goes on in the background: see `calamari work`"):
+        run(ongoing.host_drain, "drain", {"host": rows}, id=["n1"], wait=True)
+
+
 def test_a_rolling_restart_is_waited_for_until_its_work_is_gone(capsys):
     work = {
         "fsid": FSID,

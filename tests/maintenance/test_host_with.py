@@ -74,6 +74,6 @@ def test_ctrl_c_after_the_command_says_that_calamari_still_waits_for_the_host():
 
     server = Server("ok")
     server.read = read
-    with pytest.raises(CommandError, match="Calamari still waits for n1") as raised:
+    with pytest.raises(CommandError, match="Calamari still waits for the host") as raised:
         server.run()
     assert raised.value.code == "interrupted"

@@ -96,12 +96,17 @@ def _with_host(options: argparse.Namespace, calls: Calls) -> None:
             f"reboot from a failure of ssh; --accept-255 takes it for a reboot. {kept}"
         )
     calls.send(RESERVATION, "release", row["id"], {"finished": options.finished})
+    _wait_until_back(calls, row["id"])
+
+
+def _wait_until_back(calls: Calls, identifier: str) -> None:
+    """Wait until a released reservation has ended."""
     try:
-        _wait(calls, COMPLETE, row["id"])
+        _wait(calls, COMPLETE, identifier)
     except KeyboardInterrupt:
         detail = (
-            f"Interrupted. Calamari still waits for {row['host']}, and ends its reservation when it "
-            f"is back: see `{calls.program} reservation list`"
+            "Interrupted. Calamari still waits for the host, and ends its reservation when it is "
+            f"back: see `{calls.program} reservation list`"
         )
         raise CommandError(detail, code="interrupted") from None
 
@@ -123,7 +128,7 @@ def _by_host(options: argparse.Namespace, calls: Calls) -> Any:
         return _check(calls, options.id)
     done = perform(options, calls)
     if options.shared.operation == "release" and options.wait:
-        _wait(calls, COMPLETE, options.id)
+        _wait_until_back(calls, options.id)
     return done
 
 

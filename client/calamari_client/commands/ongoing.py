@@ -83,12 +83,16 @@ def _say_how_to_follow(calls: Calls, words: str, first: str = "") -> None:
 
 
 def _wait(calls: Calls, read_status: Callable[[], str]) -> None:
-    """Print each new status until it is empty. Raises OutcomeUnknown after --timeout."""
+    """Print each new status until it is empty. Raises OutcomeUnknown after --timeout or Ctrl-C."""
     deadline = time.monotonic() + (math.inf if calls.timeout is None else calls.timeout)
     said = ""
-    while status := read_status():
-        if status != said:
-            calls.say(said := status)
-        if time.monotonic() >= deadline:
-            raise OutcomeUnknown("It has not ended yet, and goes on", code="still_running")
-        time.sleep(POLL_INTERVAL)
+    try:
+        while status := read_status():
+            if status != said:
+                calls.say(said := status)
+            if time.monotonic() >= deadline:
+                raise OutcomeUnknown("It has not ended yet, and goes on", code="still_running")
+            time.sleep(POLL_INTERVAL)
+    except KeyboardInterrupt:
+        detail = f"Interrupted. It goes on in the background: see `{calls.program} work`"
+        raise OutcomeUnknown(detail, code="interrupted") from None
