@@ -7,6 +7,7 @@ import pytest
 from calamari_agent.protocol.rbd_history import Mark, Role
 from cthulhu.storage.rbd.mirror_copies import Copy
 from cthulhu.storage.rbd.mirror_pairs import Pair, Side
+from cthulhu.storage.rbd.mirror_verdicts import judge
 
 PRIMARY = Mark(Role.PRIMARY, 10, 1000)
 DEMOTED = Mark(Role.DEMOTED, 11, 1100)
@@ -74,6 +75,15 @@ def test_a_resync_is_a_risk_for_the_side_that_was_promoted_last():
     assert loser.last_promotion.startswith("berlin was promoted last")
     assert codes(loser.risks_of_resync(keep=True)) == []
     assert codes(loser.risks_of_resync(keep=False)) == ["writes_lost"]
+
+
+def test_a_resync_is_advised_at_once_only_if_the_outdated_side_is_known():
+    def advice(own, other):
+        return judge(pair(own, other), None, None).verdict.reason
+
+    assert "First find out" not in advice([COPY, *FORCED], [PRIMARY])
+    without_time = [PRIMARY._replace(time=0)]
+    assert "First find out which side has the current data" in advice(without_time, without_time)
 
 
 def test_readings_from_before_and_after_a_switch_are_not_two_primaries():

@@ -38,14 +38,14 @@ def judge(pair: Pair, own: Peering | None, other: Peering | None) -> Judgement:
     copy, peer = pair.own, pair.peer
     if peer and peer.is_current and pair.has_two_primaries:
         both = " and ".join(sorted([pair.here, peer.name]))
-        what = f"It is primary in both {both}, and their writes diverge. {pair.last_promotion}"
-        what += ". Fail back to the outdated side, or demote and resync the outdated image"
-        return Judgement("two_primaries", Verdict.error(what))
+        what = f"It is primary in both {both}, and their writes diverge"
+        step = "Fail back to the outdated side, or demote and resync the outdated image"
+        return Judgement("two_primaries", _conflict(pair, what, step))
     if copy.primary and copy.description == "local image is primary" and peer is None:
         return Judgement("two_primaries", Verdict.error("The other site has it as primary, too"))
     if _is_split(pair):
-        what = f"Both sides have writes of their own. {pair.last_promotion}: resync the other"
-        return Judgement("split_brain", Verdict.error(what))
+        what = "Both sides have writes of their own"
+        return Judgement("split_brain", _conflict(pair, what, "Resync the outdated image"))
     if peer and not peer.is_current:
         what = f"The copy is not updated: there is no contact with {peer.name}"
         return Judgement("peer_lost", Verdict.warning(what))
@@ -62,6 +62,13 @@ def judge(pair: Pair, own: Peering | None, other: Peering | None) -> Judgement:
         what = f"It is a clone. {CLONE_FAULT}. Flatten the primary, and resync the copy"
         return Judgement("clone", Verdict.warning(what))
     return Judgement(copy.problem, copy.verdict)
+
+
+def _conflict(pair: Pair, what: str, step: str) -> Verdict:
+    """Return the verdict on an image whose two sides differ. `step` overwrites the outdated one."""
+    if pair.is_promoted_last is None:
+        step = f"First find out which side has the current data. {step}"
+    return Verdict.error(f"{what}. {pair.last_promotion}. {step}")
 
 
 def judge_daemons(cluster: str, peering: Peering | None) -> Judgement | None:
