@@ -95,6 +95,8 @@ def test_each_host_has_a_name_of_its_own(hosts: dict[str, RackHost]) -> None:
 def test_each_host_has_only_its_own_disks(hosts: dict[str, RackHost]) -> None:
     for host in hosts.values():
         assert host.run(*LIST_DISKS).stdout.split() == host.disks
+        by_number = host.run("find", "/sys/dev/block", "-type", "l", "-printf", "%l\n").stdout
+        assert {f"/dev/{Path(link).name}" for link in by_number.split()} == set(host.disks)
         with pytest.raises(CommandFailed, match="not permitted"):
             host.run("mknod", "/dev/another", "b", "8", "0")
 

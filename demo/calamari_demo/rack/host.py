@@ -193,16 +193,18 @@ class RackHost:
                 place.unlink()
 
     def _show(self, path: str) -> None:
-        """Create a disk's device node and sysfs entry on the running host."""
-        node, listed = self._places(path)
+        """Create a disk's device node and sysfs entries on the running host."""
+        node, *entries = self._places(path)
         number = int(node.name.removeprefix("loop"))
         os.mknod(node, stat.S_IFBLK | 0o660, os.makedev(disks.LOOP_MAJOR, number))
-        listed.symlink_to(f"/sys/devices/virtual/block/{node.name}")
+        for entry in entries:
+            entry.symlink_to(f"/sys/devices/virtual/block/{node.name}")
 
-    def _places(self, path: str) -> tuple[Path, Path]:
-        """The machine's paths of a disk's device node and of its entry in /sys/block."""
+    def _places(self, path: str) -> tuple[Path, Path, Path]:
+        """Return the machine's paths of a disk's device node and of its two entries in sysfs."""
         root, name = Path(f"/proc/{self._starter()}/root"), Path(path).name
-        return root / "dev" / name, root / "sys/block" / name
+        numbers = f"{disks.LOOP_MAJOR}:{name.removeprefix('loop')}"
+        return root / "dev" / name, root / "sys/block" / name, root / "sys/dev/block" / numbers
 
 
 def _within(space: str) -> set[int]:

@@ -74,6 +74,7 @@ def mount_root(home: Path, salt: Path, visible: list[Path]) -> None:
     # Only the disks that are plugged in here are listed
     mount("tmpfs", root / "sys/block", "mode=755")
     bind(root / "sys/block", root / "sys/class/block")
+    mount("tmpfs", root / "sys/dev/block", "mode=755")  # ceph-volume looks for partitions there
     bind(salt, root / "etc/salt")
     for path in visible:
         if not (root / path.relative_to("/")).exists():
