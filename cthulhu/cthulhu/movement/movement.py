@@ -524,7 +524,8 @@ class Movement:
         view = self._cluster.view
         claims = self._dependencies.holds.work.claims(self.record.fsid)
         prospect = prospect_of(reasons_against_movement(view, lacks_room), view.osd_map, claims)
-        self._say(prospect.status(status), True, prospect.needs_person)
+        awaited = status if lacks_room else "The movement waits for some PGs"
+        self._say(prospect.status(status, awaited), True, prospect.needs_person)
 
     def _say(self, status: str, is_waiting: bool = False, needs_person: bool = False) -> None:
         if status != self.record.status:
