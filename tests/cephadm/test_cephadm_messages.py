@@ -7,6 +7,7 @@ messages and delays.
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 import sys
 import time
@@ -206,9 +207,11 @@ def test_only_a_gateway_that_dies_elsewhere_is_sent(
     work(lab, lose_gateway)
     lab.server.wait_for(lambda: "RESOLVED" in lab.messages()[-1]["subject"], 600, 1)
     subjects = [message["subject"] for message in _messages_after_work(lab)]
-    assert len(subjects) == 2, subjects
     assert all(lab.gateway in subject for subject in subjects), subjects
-    assert "RESOLVED" in subjects[1]
+    # It is the only gateway, so the warning becomes critical if it stays down for a minute
+    levels = "".join(subject.split()[1] for subject in subjects)
+    assert re.fullmatch("(WARNING:)?(CRITICAL:)?RESOLVED:", levels), subjects
+    assert len(subjects) > 1, subjects
 
 
 @pytest.mark.parametrize("work", WORK)
