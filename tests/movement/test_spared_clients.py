@@ -81,6 +81,12 @@ def test_the_limits_follow_the_clients_the_operator_and_a_nearly_full_osd(site, 
     with cluster.writing(["first"]):
         movement = start(site, DRAIN).json()
         wait_for_limits(site, cluster)
+    cluster.wait_until(lambda: stored(cluster) == before, 120)
+    assert call(site, "movement")[0]["stage"] == "moving"
+
+    # This comes last, because `high_recovery_ops` does not limit the backfills, so they end soon
+    with cluster.writing(["first"]):
+        wait_for_limits(site, cluster)
         cluster.command("config set", who="osd", name=PROFILE, value="high_recovery_ops")
         before["osd", PROFILE] = "high_recovery_ops"
         cluster.wait_until(lambda: float(stored(cluster).get(("osd.7", RESERVATION), 0)) == 0.7)
@@ -98,8 +104,6 @@ def test_the_limits_follow_the_clients_the_operator_and_a_nearly_full_osd(site, 
         assert stored(cluster) == before
         cluster.command("osd set-nearfull-ratio", ratio=0.85)
         wait_for_limits(site, cluster)
-    cluster.wait_until(lambda: stored(cluster) == before, 120)
-    assert call(site, "movement")[0]["stage"] == "moving"
 
 
 def test_a_custom_profile_is_left_alone_and_a_fixed_pace_cannot_spare(site, small_cluster):
