@@ -63,6 +63,8 @@ class Image:
     has_object_map: bool = True
     new_mib: int | None = None
     has_user_snapshot: bool = False
+    is_resized_first: bool = False
+    """The resize comes before the user's snapshot, and not after it."""
     ends_demoted: bool = False
     states: dict[int, dict] = field(default_factory=dict)
     """The primary's content at each mirror snapshot, by its id."""
@@ -147,10 +149,12 @@ class SiteLoss:
 
     def _change_again(self, berlin):
         for image in self.images:
+            if image.is_resized_first:
+                berlin("resize", image.name, image.new_mib)
             if image.has_user_snapshot:
                 berlin("fill", image.name)
                 berlin("user_snapshot", image.name, "backup")
-            if image.new_mib:
+            if image.new_mib and not image.is_resized_first:
                 berlin("resize", image.name, image.new_mib)
 
     def _take_snapshots(self, berlin, images):
@@ -318,7 +322,9 @@ class SiteLoss:
         row = self.plan.wait_for_end(started, 600)
         assert row["state"] == "complete", row
         with Client(berlin) as client:
-            assert [client("content_if_writable", it.name) for it in self.promoted] == wanted
+            for image, content in zip(self.promoted, wanted, strict=True):
+                found = client("content_if_writable", image.name)
+                assert found == content, f"{image} has {found} in berlin instead of {content}"
             assert [self.munich("content", it.name) for it in self.promoted] == wanted
             assert all(client("has_valid_object_map", it.name) for it in self.promoted)
             self.counts["failbacks"] = 1

@@ -23,6 +23,8 @@ IMAGES = {
         Image("begun-by-rbd", 1),
         Image("demoted", 2, new_mib=40, ends_demoted=True),
         Image("overwritten", 2, has_user_snapshot=True),
+        Image("shrunk", 2, has_object_map=False, new_mib=10, has_user_snapshot=True),
+        Image("shrunk-first", 2, new_mib=10, has_user_snapshot=True, is_resized_first=True),
         Image("only-copy-overwritten", 1, has_user_snapshot=True),
     ]
 }
@@ -104,6 +106,19 @@ def test_both_states_are_kept_if_the_last_copy_may_be_overwritten(loss):
     loss.plan.munich.rbd("snap", "rollback", f"{image.spec}@{kept}")
     loss.plan.munich.rbd("snap", "rm", f"{image.spec}@{kept}")
     assert loss.munich("content", image.name) == loss.munich("content", "duplicate")
+
+
+@pytest.mark.parametrize("name", ["shrunk", "shrunk-first"])
+def test_an_image_that_was_being_shrunk_can_be_copied_whole_with_its_snapshots(loss, name):
+    """`rbd deep copy` has the code with which rbd-mirror copies the image for a failback."""
+    image = IMAGES[name]
+    promote(loss, image)
+    promoted = loss.munich("content_if_writable", name)
+    assert promoted in image.states.values()
+    loss.plan.munich.rbd("deep", "copy", "--no-progress", image.spec, f"{image.spec}-copy")
+    assert loss.munich("content", f"{name}-copy") == promoted
+    loss.plan.munich.rbd("snap", "purge", "--no-progress", image.spec)
+    assert loss.munich("content", name) == promoted
 
 
 def test_an_image_whose_only_copy_may_be_overwritten_is_not_promoted(loss):

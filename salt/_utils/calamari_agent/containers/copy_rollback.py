@@ -24,7 +24,7 @@ _INCOMPLETE_ORPHAN = Mirror(COPY, False, b"", HEAD)
 
 def is_needed(history: History) -> bool:
     """Return whether Ceph's promotion would give anything but the last complete copy."""
-    if history.interrupted or _misleading_snapshots(history):
+    if history.interrupted or _misleading_snapshots(history) or _small_snapshots(history):
         return True
     if len(history.finished_orphans) < len(history.later):
         # After a promotion that was killed, Ceph would skip the rollback
@@ -42,8 +42,12 @@ def prepare(history: History, pool: Pool, data: Pool) -> None:
     if complete is None or found == NOWHERE:
         raise OSError(errno.EINVAL, "It has no complete copy")
     misleading = _misleading_snapshots(history)
+    is_settled = not (history.interrupted or misleading)
+    if is_settled and _small_snapshots(history):
+        _enlarge_snapshots(history, complete.size, pool)
+        return
     is_at_rest = len(history.finished_orphans) == len(history.later)
-    if history.user_snapshots and not (history.interrupted or misleading or is_at_rest):
+    if is_settled and history.user_snapshots and not is_at_rest:
         _roll_back_ourselves(history, complete, pool, data)
         return
     changed = [_renamed(header, it) for it in misleading]
@@ -68,6 +72,23 @@ def prepare(history: History, pool: Pool, data: Pool) -> None:
         index = 0
         while pool.remove(header.state_object(history.interrupted.id, index)):
             index += 1
+
+
+def _small_snapshots(history: History) -> List[Snapshot]:
+    """Return the users' snapshots that have the size of a shrink whose objects are still there."""
+    size = history.complete.size if history.complete else 0
+    return [it for it in history.user_snapshots if it.is_of_user and it.size < size]
+
+
+def _enlarge_snapshots(history: History, size: int, pool: Pool) -> None:
+    """Give the small snapshots this size.
+
+    A deep copy, as in a resync, drops the data beyond a snapshot's size, and then copies only what
+    has changed since. The image's copy would have zeros there.
+    """
+    flags = history.header.invalid_map_flags
+    changed = [it._replace(size=size, flags=it.flags | flags) for it in _small_snapshots(history)]
+    _change_header(history, pool, changed, [])
 
 
 def _roll_back_ourselves(history: History, complete: Snapshot, pool: Pool, data: Pool) -> None:
