@@ -200,7 +200,7 @@ class Case:
             pool["type"] = ERASURE if given.k else REPLICATED
             pool["erasure_code_profile"] = pool["pool_name"]
             dump["erasure_code_profiles"][pool["pool_name"]] = {"k": str(given.k)}
-        data = self.data_of(self.mapped)
+        data = self._stored_data()
         usage = [
             {"id": number, "kb": OSD_SIZE >> 10, "kb_used": data[number] >> 10}
             for number, osd in enumerate(self.cluster.osds)
@@ -210,6 +210,16 @@ class Case:
         parts = dump, self._crush_dump, pgs, {"nodes": usage}
         packed = (zlib.compress(json.dumps(part).encode(), 1) for part in parts)
         return Reading(*packed, monitors=monitors("a", "b", "c"), monitor_options=OPTIONS)
+
+    def _stored_data(self) -> Counter:
+        """`mapped` was cleaned once more, which can drop further pairs. That data has not moved yet."""
+        now, mapped = self.now, self.mapped
+        pending = {
+            pgid: now.up[pgid]
+            for pgid, pairs in now.osd_map.items.items()
+            if pairs != mapped.osd_map.items.get(pgid)
+        }
+        return self.data_of(replace(mapped, up=mapped.up | pending))
 
     def _stat(self, pgid: str) -> dict:
         pool, up, size = self.now.pool_of(pgid), self.now.up[pgid], self.shards[pgid]

@@ -168,6 +168,10 @@ def test_a_loss_can_change_a_take_that_only_fills_what_an_earlier_one_has_left(t
     compare(tmp_path, (1919,), seed=13145178)
 
 
+def test_a_loss_counts_the_pairs_that_the_monitors_drop_only_in_their_next_pass(tmp_path):
+    compare(tmp_path, (1487,), seed=9648958)
+
+
 @pytest.mark.slow
 @pytest.mark.rotating
 @pytest.mark.timeout(900)
