@@ -137,7 +137,9 @@ def test_a_full_disk_stops_new_series_and_neither_old_ones_nor_the_process(carbo
     assert messages <= MOST_MESSAGES, "a minute's log has an end"
     for path in seen.rglob("*.wsp"):
         assert whisper_files.read_header(path) is not None, f"{path} is a half"
-    next(seen.rglob("op_w.wsp")).unlink()
+    # New series need 5 % of the disk to be free, which is more than one file
+    for path in seen.rglob("op_w.wsp"):
+        path.unlink()
     fresh = seen / "ceph/cluster/f/osd/999/osd/op_w.wsp"
 
     def is_created() -> bool:
