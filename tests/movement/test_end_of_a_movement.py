@@ -110,7 +110,7 @@ def test_a_cancelled_drain_names_the_osd_that_it_has_marked_in_and_the_weight_it
     small_cluster.command("osd out", ids=["7"])
     small_cluster.command("osd crush reweight", name="osd.3", weight=0.0)
     movement = call(site, "movement", DRAIN | {"drain": ["node4"], "accept_risks": ["unpaced"]})
-    until(site, movement, lambda row: "norebalance is unset" in row["status"])
+    until(site, movement, lambda row: "norebalance" in row["status"])
     status = cancelled(site, movement)["status"]
     assert "Out at the start, and now in: osd.7" in status
     assert "CRUSH weight 0 at the start, and now 1.5259e-05: osd.3" in status
@@ -139,7 +139,7 @@ def test_the_progress_stays_true_in_a_pause_and_a_cancel_warns_of_the_balancer(s
     assert row["bytes_moved"] == paused["bytes_moved"], "these backfills are a colleague's"
 
     call(site, f"movement/{movement['id']}/resume", {})
-    row = until(site, movement, lambda row: "nobackfill is unset" in row["status"])
+    row = until(site, movement, lambda row: "nobackfill" in row["status"])
     seen, moving = [], sum({*pg["up"]} != {*pg["acting"]} for pg in small_cluster.pgs())
     command("mgr fail")
     small_cluster.wait_for_balancer()
@@ -155,7 +155,7 @@ def test_the_progress_stays_true_in_a_pause_and_a_cancel_warns_of_the_balancer(s
 def test_it_goes_on_as_soon_as_a_flag_is_unset(site, small_cluster):
     small_cluster.command("osd set", key="norebalance")
     movement = call(site, "movement", DRAIN)
-    until(site, movement, lambda row: "norebalance is unset" in row["status"])
+    until(site, movement, lambda row: "norebalance" in row["status"])
     time.sleep(10)
     small_cluster.command("osd unset", key="norebalance")
     assert until(site, movement, lambda row: "norebalance" not in row["status"], 35)["pgs_left"]

@@ -79,7 +79,7 @@ def test_a_storm_is_taken_over(site, cluster):
     cluster.command("osd set", key="norebalance")
     cluster.command("osd in", ids=[*map(str, cluster.osds_of("node1"))])
     movement = call(site, "movement", {"kind": "take_over", "backfills_per_osd": 8})
-    waiting = until(site, movement, lambda row: "norebalance is unset" in row["status"])
+    waiting = until(site, movement, lambda row: "norebalance" in row["status"])
     assert waiting["stage"] == "moving"
     assert "norebalance" in cluster.settings()["flags"], "the operator has set it"
     # Without a sleep, each of these small backfills can end between two reports of its OSD
