@@ -6,10 +6,8 @@ from .small import OBJECT
 
 DRAIN = {"kind": "change", "drain": ["osd.7"], "spare_clients": True}
 MCLOCK = {"osd_op_queue": "mclock_scheduler", "osd_mclock_skip_benchmark": "true"}
-SLOW_DISKS = {
-    "osd_mclock_max_capacity_iops_hdd": "1",
-    "osd_mclock_max_sequential_bandwidth_hdd": str(OBJECT),
-}
+BANDWIDTH = "osd_mclock_max_sequential_bandwidth_hdd"
+SLOW_DISKS = {"osd_mclock_max_capacity_iops_hdd": "1", BANDWIDTH: str(OBJECT)}
 """With these, the backfills outlast a test."""
 
 

@@ -9,8 +9,8 @@ from cthulhu.rados.holds.backfill_limit import BEST_EFFORT_LIMIT, PROFILE, SLEEP
 
 from .cases import Map, Pool
 from .following import call, cancel_last, completed, start, until
-from .small import small
-from .spared import DRAIN, MCLOCK, SLOW_DISKS, stored
+from .small import OBJECT, small
+from .spared import BANDWIDTH, DRAIN, MCLOCK, SLOW_DISKS, stored
 
 pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(900)]
 RESERVATION = "osd_mclock_scheduler_background_recovery_res"
@@ -77,19 +77,23 @@ def test_the_limit_outlasts_cthulhu_and_a_restart_of_the_osd_and_is_then_removed
 
 
 def test_the_limits_follow_the_clients_the_operator_and_a_nearly_full_osd(site, small_cluster):
-    cluster, before = small_cluster, stored(small_cluster)
+    cluster = small_cluster
+    # This test is the longest, and the drain must outlast it
+    cluster.command("config set", who="osd", name=BANDWIDTH, value=str(OBJECT // 4))
+    before = stored(cluster)
     with cluster.writing(["first"]):
         movement = start(site, DRAIN).json()
         wait_for_limits(site, cluster)
     cluster.wait_until(lambda: stored(cluster) == before, 120)
     assert call(site, "movement")[0]["stage"] == "moving"
 
-    # This comes last, because `high_recovery_ops` does not limit the backfills, so they end soon
     with cluster.writing(["first"]):
         wait_for_limits(site, cluster)
         cluster.command("config set", who="osd", name=PROFILE, value="high_recovery_ops")
-        before["osd", PROFILE] = "high_recovery_ops"
         cluster.wait_until(lambda: float(stored(cluster).get(("osd.7", RESERVATION), 0)) == 0.7)
+        # This profile has no limit of its own, so the drain would end during the later steps
+        cluster.command("config rm", who="osd", name=PROFILE)
+        cluster.wait_until(lambda: float(stored(cluster).get(("osd.7", RESERVATION), 0)) == 0.5)
 
         option = {"who": "osd.7", "name": RESERVATION, "value": "0.1"}
         refusal = site.admin.post(site.cluster_path("config_option"), option)
