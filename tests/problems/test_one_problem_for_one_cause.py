@@ -243,6 +243,19 @@ def test_a_restart_changes_nothing(pager, ceph, dead_disk):
     assert {name: problem.row() for name, problem in pager.problems().items()} == before
 
 
+def test_a_flapping_osd_stays_one_problem_across_a_restart(pager):
+    def flap(seconds_up):
+        pager.report.down.add("osd.9")
+        heard = pager.wait(40)
+        pager.report.down.clear()
+        return heard + pager.wait(seconds_up)
+
+    assert flap(60) + flap(100) == ["begun: osd.9 on n9 is down"]
+    pager.restart()
+    assert pager.wait(60) + flap(60) == []
+    assert pager.wait(300) == ["ended: osd.9 on n9 is down"]
+
+
 def test_a_disk_that_returns_and_fails_again_while_the_server_is_down_is_news(
     pager, ceph, dead_disk
 ):

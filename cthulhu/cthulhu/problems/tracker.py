@@ -45,14 +45,13 @@ class _Entry:
     """For how long it was seen, in all."""
     unplanned_seconds: float = 0.0
     worst: Severity = Severity.INFO
-    has_returned: bool = False
     is_restored: bool = False
 
     @property
     def hold_seconds(self) -> float:
         if self.problem.topic == "contact":
             return SETTLE_SECONDS
-        return FLAPPING_HOLD_SECONDS if self.has_returned else HOLD_SECONDS
+        return FLAPPING_HOLD_SECONDS if self.problem.has_returned else HOLD_SECONDS
 
     @property
     def down_daemons(self) -> list[str]:
@@ -90,7 +89,7 @@ class Tracker:
             entry = _Entry(problem, problem.name, seen_at, is_open=True, is_restored=True)
             entry.worst = problem.severity
             # A schedule is seen to fail only when it has run again
-            entry.has_returned = problem.topic == "schedule"
+            problem.has_returned |= problem.topic == "schedule"
             self._entries.append(entry)
 
     def update(self, signs: Sequence[Problem], now: float, is_known: bool = True) -> None:
@@ -288,7 +287,7 @@ def _note_presence(entry: _Entry, found: Problem, step: float, now: float, is_fi
     if is_first and found.settle_seconds is None and now - found.since > settle_seconds:
         # It began before the restart or the loss of contact, so one more look is enough
         entry.seconds = max(entry.seconds, settle_seconds - 0.1)
-    entry.has_returned |= not former.is_present
+    found.has_returned = former.has_returned or not former.is_present
     entry.unplanned_seconds = 0.0 if found.planned else entry.unplanned_seconds + step
     is_in_doubt = entry.unplanned_seconds < settle_seconds and found.severity > Severity.ERROR
     if not former.planned or (not found.planned and is_in_doubt):
