@@ -16,7 +16,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.rotating, pytest.mark.timeout(3600)]
 
 def test_the_services_come_back_with_their_data_and_the_agent_follows(new_path):
     with debian("bookworm", new_path("d")) as host:
-        run(["git", "clone", REPOSITORY, host.root / "opt/calamari"])
+        run(["git", "clone", "--no-local", REPOSITORY, host.root / "opt/calamari"])
         host.online("apt-get -y install --no-install-recommends git systemd ca-certificates procps")
         host.online("cd /opt/calamari; git checkout c1b455f; tools/install.sh server")
         host.initialize()
