@@ -380,6 +380,8 @@ class ModelCeph(Model):
 
     def _change_pool(self, command, given):
         if command == "osd pool create":
+            if any(pool.name == given["pool"] for pool in self.pools.values()):
+                return  # Ceph answers that it exists already
             number, size = len(self.pools) + 1, given.get("size", 3)
             rule = RULES.index(given.get("rule", "rack"))
             values = {"size": size, "min_size": size - size // 2, "pg_autoscale_mode": "on"}
@@ -392,4 +394,6 @@ class ModelCeph(Model):
             value = RULES.index(value)
         elif name != "pg_autoscale_mode":
             value = int(value)
+        if name == "min_size" and value > pool.size:
+            raise KeyError("A min_size above the size")
         self.pools[pool.id] = replace(pool, **{name or "quota_max_bytes": value})
