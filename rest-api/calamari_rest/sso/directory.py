@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import errno
 import os
+import socket
+import ssl
 import sys
 import time
 import unicodedata
@@ -11,6 +13,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from functools import cache
 from typing import Any, Final, TypeVar
+from urllib.parse import urlsplit
 from uuid import UUID
 
 from gevent.threadpool import ThreadPool
@@ -49,8 +52,9 @@ WRONG_PASSWORD: Final = (
     ldap.CONSTRAINT_VIOLATION,
 )
 _VERSION: Final = ldap.get_option(ldap.OPT_API_INFO)["vendor_version"]
-HANDSHAKE_NEEDS_ASYNC: Final = _VERSION < 20519 or 20600 <= _VERSION < 20609
-"""Older libldap times out a TLS handshake only in asynchronous mode, newer only without it."""
+HANDSHAKE_CAN_HANG: Final = _VERSION < 20609
+"""Such a libldap times out StartTLS only in asynchronous mode. From 2.5.15 on, it does not time out
+the handshake of ldaps in any mode."""
 
 _last_failure: dict[str, float] = {}
 """By URL: a server that hangs is not the first to be asked again."""
@@ -70,6 +74,8 @@ def ask(options: LdapOptions, question: Callable[[Directory], T], only: str = ""
     for url in urls:
         try:
             with waiting_for(url, 2 * options.timeout):
+                if HANDSHAKE_CAN_HANG and _is_ldaps(url):
+                    _try_handshake(url, options.timeout)
                 answer = _threads().apply(Directory(options, url).answer, (question,))
             if not isinstance(answer, Unavailable):
                 return answer  # type: ignore[no-any-return]
@@ -78,6 +84,27 @@ def ask(options: LdapOptions, question: Callable[[Directory], T], only: str = ""
             reasons.extend(error.args)
         _last_failure[url] = time.monotonic()
     raise Unavailable(*reasons)
+
+
+def _is_ldaps(url: str) -> bool:
+    return url.lower().startswith("ldaps:")
+
+
+def _try_handshake(url: str, seconds: float) -> None:
+    """Raise Unavailable if the server's TLS handshake stalls, which would block a thread for ever.
+
+    Nothing is sent on this connection. libldap checks the certificate, and reports all other errors.
+    """
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname = False
+    context.verify_mode = ssl.CERT_NONE
+    with suppress(OSError, ValueError):
+        parts = urlsplit(url)
+        try:
+            with socket.create_connection((parts.hostname, parts.port or 636), seconds) as plain:
+                context.wrap_socket(plain, server_hostname=parts.hostname).close()
+        except TimeoutError:
+            raise Unavailable(f"{url} did not answer within {seconds:g} s") from None
 
 
 def _not_dns(options: LdapOptions) -> list[str]:
@@ -213,7 +240,7 @@ class Directory:
             link.set_option(ldap.OPT_REFERRALS, 0)
             link.set_option(ldap.OPT_NETWORK_TIMEOUT, options.timeout)
             link.set_option(ldap.OPT_TIMEOUT, options.timeout)
-            is_ldaps = self._url.lower().startswith("ldaps:")
+            is_ldaps = _is_ldaps(self._url)
             if is_ldaps or options.ca_file or not is_loopback(self._url):
                 self._use_tls(is_ldaps)
         self._bind()
@@ -235,11 +262,9 @@ class Directory:
                 raise
             except ldap.LDAPError:
                 pass
-        if HANDSHAKE_NEEDS_ASYNC:
-            link.set_option(ldap.OPT_CONNECT_ASYNC, ldap.OPT_ON)
-            if not is_ldaps:
+            if HANDSHAKE_CAN_HANG:
+                link.set_option(ldap.OPT_CONNECT_ASYNC, ldap.OPT_ON)
                 os.set_blocking(link.fileno(), False)
-        if not is_ldaps:
             with self._step("StartTLS"):
                 self._start_tls()
 
