@@ -33,6 +33,14 @@ def dead_disk(pager, ceph):
     assert pager.wait(600) == [f"begun: {DEAD_DISK}"]
 
 
+def flap(pager, seconds_down, seconds_up):
+    """Take osd.9 down and up again, and return what the pager has heard meanwhile."""
+    pager.report.down.add("osd.9")
+    heard = pager.wait(seconds_down)
+    pager.report.down.clear()
+    return heard + pager.wait(seconds_up)
+
+
 def test_a_dead_disk_and_its_recovery_are_one_problem(pager, ceph, dead_disk):
     ceph.is_frozen = True
     ceph.start_host("n2")
@@ -53,14 +61,8 @@ def test_a_disk_that_is_marked_out_ends_when_its_data_has_recovered(pager):
 
 
 def test_what_lasts_a_moment_is_not_told_unless_it_keeps_returning(pager):
-    def flap(seconds_up):
-        pager.report.down.add("osd.9")
-        heard = pager.wait(12)
-        pager.report.down.clear()
-        return heard + pager.wait(seconds_up)
-
-    assert flap(200) == []
-    heard = [line for _ in range(8) for line in flap(100)] + pager.wait(300)
+    assert flap(pager, 12, 200) == []
+    heard = [line for _ in range(8) for line in flap(pager, 12, 100)] + pager.wait(300)
     assert heard == ["begun: osd.9 on n9 is down", "ended: osd.9 on n9 is down"]
 
 
@@ -244,15 +246,9 @@ def test_a_restart_changes_nothing(pager, ceph, dead_disk):
 
 
 def test_a_flapping_osd_stays_one_problem_across_a_restart(pager):
-    def flap(seconds_up):
-        pager.report.down.add("osd.9")
-        heard = pager.wait(40)
-        pager.report.down.clear()
-        return heard + pager.wait(seconds_up)
-
-    assert flap(60) + flap(100) == ["begun: osd.9 on n9 is down"]
+    assert flap(pager, 40, 60) + flap(pager, 40, 100) == ["begun: osd.9 on n9 is down"]
     pager.restart()
-    assert pager.wait(60) + flap(60) == []
+    assert pager.wait(60) + flap(pager, 40, 60) == []
     assert pager.wait(300) == ["ended: osd.9 on n9 is down"]
 
 

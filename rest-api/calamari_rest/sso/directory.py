@@ -53,8 +53,8 @@ WRONG_PASSWORD: Final = (
 )
 _VERSION: Final = ldap.get_option(ldap.OPT_API_INFO)["vendor_version"]
 HANDSHAKE_CAN_HANG: Final = _VERSION < 20609
-"""Such a libldap times out StartTLS only in asynchronous mode. From 2.5.15 on, it does not time out
-the handshake of ldaps in any mode."""
+"""libldap before 2.6.9 waits for ever for a stalled TLS handshake. Its asynchronous mode prevents
+that for StartTLS, but not in every version for ldaps, which `_require_tls_answer` therefore tests."""
 
 _last_failure: dict[str, float] = {}
 """By URL: a server that hangs is not the first to be asked again."""
@@ -75,7 +75,7 @@ def ask(options: LdapOptions, question: Callable[[Directory], T], only: str = ""
         try:
             with waiting_for(url, 2 * options.timeout):
                 if HANDSHAKE_CAN_HANG and _is_ldaps(url):
-                    _try_handshake(url, options.timeout)
+                    _require_tls_answer(url, options.timeout)
                 answer = _threads().apply(Directory(options, url).answer, (question,))
             if not isinstance(answer, Unavailable):
                 return answer  # type: ignore[no-any-return]
@@ -90,10 +90,10 @@ def _is_ldaps(url: str) -> bool:
     return url.lower().startswith("ldaps:")
 
 
-def _try_handshake(url: str, seconds: float) -> None:
+def _require_tls_answer(url: str, seconds: float) -> None:
     """Raise Unavailable if the server's TLS handshake stalls, which would block a thread for ever.
 
-    Nothing is sent on this connection. libldap checks the certificate, and reports all other errors.
+    This connection carries no LDAP. libldap checks the certificate later, and reports other errors.
     """
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False

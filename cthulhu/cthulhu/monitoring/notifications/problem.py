@@ -65,7 +65,7 @@ class Problem(msgspec.Struct, kw_only=True, omit_defaults=True):
     gone_at: float | None = None
     """When it was last seen, if it is not present."""
     has_returned: bool = False
-    """It was absent and is present again, so it ends only after a longer absence."""
+    """The problem flaps: it has gone away and come back, so it ends only after a longer absence."""
     is_known: bool = True
     settle_seconds: float | None = None
     """How long it must last to count; None: the default."""
