@@ -194,6 +194,14 @@ class History:
     def _operation(self):
         return self.api.get(f"recovery_plan/{self.plan.name}").json()["operation"]
 
+    def promote_all(self):
+        """Promote each image in the only site that is left, and accept every risk."""
+        (name,) = self.clients
+        for image in self.images:
+            if image.leader != name:
+                self._command("promote", image, name, accepts=True)
+        self.observe()
+
     def cancel(self):
         self._post(f"recovery_plan/{self.plan.name}/cancel", {})
 

@@ -50,6 +50,9 @@ def test_no_write_is_lost_without_a_risk_that_covers_it(first, new_path):
             if failure == "site":
                 failing.lose()
                 in_all(histories, [other.name], "take_steps")
+                # Few random steps accept a loss, and without one the announced time is not tested
+                if not any(history.counts["promotions with a loss"] for history in histories):
+                    in_all(histories, [other.name], "promote_all")
                 failing.come_back()
             # Either way, mirroring now goes in one direction only
             failing.stop_mirror()
