@@ -10,6 +10,8 @@ from collections import Counter
 
 import pytest
 
+from cthulhu.movement.movement import LONGEST_PAUSE
+
 from .cases import HOSTS, OSDS, Case, case
 from .following import ENDS, call, cancel_last, start, until
 from .small import WEIGHT, Small
@@ -134,6 +136,25 @@ def check_failed(cluster: Small, made: Case, status: str) -> None:
         assert made.fault in ("osd out", "weight changed", "pool split") or made.family == "down"
 
 
+def is_split_stopped(site, cluster: Small, movement: dict) -> bool:
+    """Return whether the movement keeps saying that the split cannot go on, and Ceph agrees."""
+
+    def blames_unclean_pgs(row: dict) -> bool:
+        return bool(re.search("splits its PGs: .* It waits for PGs that are not", row["status"]))
+
+    def pgp_num() -> int:
+        return cluster.command("osd pool get", pool="first", var="pgp_num")["pgp_num"]
+
+    while until(site, movement, blames_unclean_pgs)["stage"] not in ENDS:
+        before = pgp_num()
+        time.sleep(LONGEST_PAUSE + 15)  # the status of the new PGs' peering has passed by then
+        if blames_unclean_pgs(call(site, f"movement/{movement['id']}")):
+            assert pgp_num() == before
+            assert any("degraded" in pg["state"] for pg in cluster.pgs())
+            return True
+    return False
+
+
 def placement(cluster: Small) -> tuple:
     return cluster.weights(), cluster.upmaps(), [osd["weight"] for osd in cluster.osds().values()]
 
@@ -161,6 +182,8 @@ def carry_out(site, cluster: Small, made: Case) -> str:
     is_disturbed = row["stage"] not in (*ENDS, "restoring")
     if is_disturbed:
         disturb(site, cluster, made, movement)
+    if made.fault == "pool split" and is_split_stopped(site, cluster, movement):
+        return "waiting: degraded PGs stop the split"
     row = until(site, movement, lambda _: False)
     assert row["holds"] == []
     if row["stage"] == "complete":

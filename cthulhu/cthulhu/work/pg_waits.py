@@ -117,7 +117,7 @@ def reasons_against_movement(view: ClusterView, lacks_room: bool = False) -> lis
     reasons = reasons_of(view) or Reasons()
     if lacks_room:
         return [reason for reason in reasons if reason.cause.kind is ReasonKind.NO_ROOM]
-    kinds = ReasonKind.FLAG, ReasonKind.RECOVERY
+    kinds = ReasonKind.FLAG, ReasonKind.RECOVERY, ReasonKind.RESIZING
     return [
         reason
         for reason in reasons
