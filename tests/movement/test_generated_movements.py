@@ -220,5 +220,7 @@ def test_a_movement_is_refused_or_confirmed_or_stops_for_a_true_reason(
     if made.fault == "pool deleted":  # its mode has gone with it
         assert Counter(after.pop("autoscaler")) <= Counter(settings.pop("autoscaler"))
     assert after == settings
-    assert max(fills, default=0) < BACKFILLFULL
+    # Ceph itself moves the PGs of an OSD that is marked out, which can overfill such a tiny OSD
+    if made.fault != "osd out":
+        assert max(fills, default=0) < BACKFILLFULL
     assert cluster.damaged() == []
