@@ -35,6 +35,8 @@ pytestmark = [
 ]
 
 SITES = {"prod": "berlin", "backup": "paris", "lab": "berlin"}
+THREE_HOSTS_EACH = Shape(hosts=3 * 47, clusters=47, osds_per_host=1)
+"""With fewer hosts than replicas, each row would be taller, to explain its undersized PGs."""
 SLOW = 40_000
 WHEN_LISTED = """new MutationObserver(() => {
   if (document.querySelector("[data-testid=fleet-cluster]")) window.listedAt ??= performance.now();
@@ -51,7 +53,7 @@ def fleet(new_path):
             return band.start
 
         cleanup.callback(processes.sweep, home)
-        simulated = SimulatedStack(home, port := first_port(), Shape(47, 47, 3), SETTINGS)
+        simulated = SimulatedStack(home, port := first_port(), THREE_HOSTS_EACH, SETTINGS)
         simulated.server = CalamariServer(
             home / "srv", port, simulated.salt.master_config, SETTINGS, carbon_port=port + 10
         )
