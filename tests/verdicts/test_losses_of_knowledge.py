@@ -31,7 +31,13 @@ OF_MAPS = {"AlertEvaluation.verdict", "Check.verdict", "Connection.verdict", "Cl
 OF_STORAGE = {"UsedBy.verdict", "Quota.verdict"}
 OF_SESSIONS = {"GET cluster/{fsid}/used_by/cephx_user/{id}"}
 """Only this operation, of all with that verdict, needs nothing but the monitors."""
-OF_THE_MANAGER = {"Admission.verdict", "Filesystem.verdict", "OkToStop.verdict", "Preview.verdict"}
+OF_THE_MANAGER = {
+    "Admission.verdict",
+    "Filesystem.verdict",
+    "OkToStop.verdict",
+    "Preview.verdict",
+    "SpaceLeft.verdict",
+}
 INDEPENDENT: dict[Callable[..., Any], set[str]] = {
     losses.no_manager: OF_MAPS | OF_STORAGE,
     losses.missing_cap: OF_MAPS | OF_THE_MANAGER,
