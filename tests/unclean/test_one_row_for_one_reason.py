@@ -18,6 +18,8 @@ from cthulhu.problems.tracker import Tracker
 from cthulhu.problems.unclean import continue_reason
 from cthulhu.unclean import held
 from cthulhu.unclean.time_left import Progress
+from cthulhu.work import pg_waits
+from cthulhu.work.claims import Claims
 from tests.checkup.generated import BY_HOST, pool
 from tests.fleet import reports
 
@@ -221,6 +223,21 @@ def test_a_split_waits_for_degraded_pgs_that_cannot_recover(after) -> None:
     _, split = cluster.first_screen()
     assert split.title == "The pool data splits its PGs: pgp_num is 9 of 16"
     assert (split.urgency, split.ends_by_itself) == ("info", False)
+
+
+def test_a_split_that_cannot_go_on_is_an_obstacle_to_releasing_pgs_but_not_to_pinning(after):
+    splitting = pool(pg_num=16, pg_placement_num=9, pg_placement_num_target=16)
+    too_big = pool(pool=2, pool_name="big", size=5)
+    cluster = after(lambda it: mark_out(it, 0), racks=FOUR_HOSTS, pools=[splitting, too_big])
+    cluster.reasons()
+
+    def prospect(select):
+        return pg_waits.prospect_of(select(cluster.view), cluster.view.osd_map, Claims([]))
+
+    assert not prospect(pg_waits.reasons_against_pinning).needs_person
+    release = prospect(pg_waits.reasons_against_release)
+    assert release.needs_person
+    assert "splits its PGs: pgp_num is 9 of 16. It waits for PGs that" in release.status("")
 
 
 def test_lost_pgs_block_clients_also_for_a_new_manager(tmp_path) -> None:

@@ -28,8 +28,9 @@ from ..rados.holds.settings import Autoscaler, Flag, Option, Setting, active_aut
 from ..rados.osds import safety
 from ..remote.jobs import JobFailed, NoAnswer
 from ..requests.collection import RequestCollection
+from ..unclean.reason import Reason
+from ..work import pg_waits
 from ..work.claims import HeldByWork
-from ..work.pg_waits import prospect_of, reasons_against_movement
 from . import calculator, holds, messages, new_osds, outcome
 from .adopting import adopt, plan_input
 from .client_latency import ClientLatency
@@ -187,7 +188,7 @@ class Movement:
             why = f"Waiting, because {risk}"
         if why and record.early and holds.NOREBALANCE not in self._settings:
             if known.hindrance:
-                self._say_hindered(why)
+                self._say_hindered(why, pg_waits.reasons_against_pinning(self._cluster.view))
                 self._woken.wait(RETRY)
             else:
                 self._wait(why, LONGEST_PAUSE)
@@ -290,9 +291,11 @@ class Movement:
             waits = held or ("" if is_usual else found.hindrance)
             waits = waits or self._why_held_back(found)
             if waits and waits == found.hindrance:
-                self._say_hindered(waits)
+                self._say_hindered(waits, pg_waits.reasons_against_release(view))
             elif found.blocked and not waits:
-                self._say_hindered(found.blocked, lacks_room=True)
+                self._say_hindered(
+                    found.blocked, pg_waits.reasons_without_room(view), found.blocked
+                )
             else:
                 self._say(waits or self._progress(), bool(waits))
             self._released_at = time.monotonic() if found.entries else self._released_at
@@ -520,11 +523,11 @@ class Movement:
         self.record.status = status
         self._save()
 
-    def _say_hindered(self, status: str, lacks_room: bool = False) -> None:
-        view = self._cluster.view
+    def _say_hindered(
+        self, status: str, reasons: list[Reason], awaited: str = "The movement waits for some PGs"
+    ) -> None:
         claims = self._dependencies.holds.work.claims(self.record.fsid)
-        prospect = prospect_of(reasons_against_movement(view, lacks_room), view.osd_map, claims)
-        awaited = status if lacks_room else "The movement waits for some PGs"
+        prospect = pg_waits.prospect_of(reasons, self._cluster.view.osd_map, claims)
         self._say(prospect.status(status, awaited), True, prospect.needs_person)
 
     def _say(self, status: str, is_waiting: bool = False, needs_person: bool = False) -> None:

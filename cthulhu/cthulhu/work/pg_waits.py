@@ -111,18 +111,22 @@ def reasons_against_resizing(view: ClusterView, pool: Pool) -> list[Reason]:
     return [reason for reason in reasons if reason.cause.key == key or reason.inactive[pool.id]]
 
 
-def reasons_against_movement(view: ClusterView, lacks_room: bool = False) -> list[Reason]:
-    """Return what keeps a movement from pinning or releasing PGs, in whichever pool it is. With
-    `lacks_room`, it has found a target without room instead."""
-    reasons = reasons_of(view) or Reasons()
-    if lacks_room:
-        return [reason for reason in reasons if reason.cause.kind is ReasonKind.NO_ROOM]
-    kinds = ReasonKind.FLAG, ReasonKind.RECOVERY, ReasonKind.RESIZING
+def reasons_against_pinning(view: ClusterView) -> list[Reason]:
+    """Return what keeps a movement from pinning PGs, in whichever pool it is."""
+    return [reason for reason in reasons_of(view) or () if _hinders_pinning(reason)]
+
+
+def reasons_against_release(view: ClusterView) -> list[Reason]:
+    """Return what keeps a movement from releasing PGs. That also waits for splits and merges."""
     return [
         reason
-        for reason in reasons
-        if reason.inactive.total() or reason.cause.kind in kinds or reason.cause.waits_for_osds
+        for reason in reasons_of(view) or ()
+        if _hinders_pinning(reason) or reason.cause.kind is ReasonKind.RESIZING
     ]
+
+
+def reasons_without_room(view: ClusterView) -> list[Reason]:
+    return [reason for reason in reasons_of(view) or () if reason.cause.kind is ReasonKind.NO_ROOM]
 
 
 def reasons_against_removal(
@@ -145,6 +149,12 @@ def reasons_against_removal(
 
 def summary_of(view: ClusterView) -> PgSummary:
     return view.pg_summary if view.sync_objects.peek(SyncType.PG_SUMMARY) else PgSummary()
+
+
+def _hinders_pinning(reason: Reason) -> bool:
+    if reason.inactive.total() or reason.cause.waits_for_osds:
+        return True
+    return reason.cause.kind in (ReasonKind.FLAG, ReasonKind.RECOVERY)
 
 
 def _kinds_that_keep(state: str) -> Collection[ReasonKind]:
