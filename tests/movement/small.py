@@ -37,6 +37,8 @@ class Small(Filled):
     def __init__(self, ceph: CephCluster, command, client: rados.Rados) -> None:
         self.ceph, self.command, self._client = ceph, command, client
         self._pools, self._digests, self._omaps = {}, {}, {}
+        self.heirs: set[int] = set()
+        """The OSDs to which `mark_out` has mapped PGs since `arrange`."""
 
     def osds(self) -> dict[int, dict]:
         return {osd["osd"]: osd for osd in self.command("osd dump")["osds"]}
@@ -97,6 +99,16 @@ class Small(Filled):
         self.ceph.start_daemon(f"osd.{osd}")
         self.wait_until(lambda: self.osds()[osd]["up"])
 
+    def mark_out(self, osd: int) -> None:
+        before = self._up_sets()
+        self.command("osd out", ids=[str(osd)])
+        for pgid, up in self._up_sets().items():
+            self.heirs |= up - before.get(pgid, set())
+
+    def _up_sets(self) -> dict[str, set[int]]:
+        pgids = [pg["pgid"] for pg in self.pgs()]
+        return {pgid: {*self.command("pg map", pgid=pgid)["up"]} for pgid in pgids}
+
     def destroy_osd(self, osd: int) -> None:
         self.stop_osd(osd)
         self.command.mgr("osd destroy", id=osd, force=True)
@@ -105,6 +117,7 @@ class Small(Filled):
         """Undoes what the last test has left, and creates the pools. A pool's id decides where its
         PGs are, so a case that must be the same when it runs alone names the first id."""
         command = self.command
+        self.heirs = set()
         command("balancer off")
         for flag in ("norebalance", "nobackfill"):
             command("osd unset", key=flag)
@@ -200,17 +213,17 @@ class Small(Filled):
         return found
 
     @contextmanager
-    def measuring(self) -> Iterator[list[float]]:
-        """The list gets the percent of the fullest OSD, once a second. The fills and the PGs that
-        are not clean are printed, to explain a failure."""
-        fills, ended = [], threading.Event()
+    def measuring(self) -> Iterator[dict[int, float]]:
+        """Yield the highest fill of each OSD in percent, which is measured once a second. The fills
+        and the PGs that are not clean are printed, to explain a failure."""
+        fills, ended = {}, threading.Event()
 
         def measure() -> None:
             last = None
             while not ended.wait(1):
                 with suppress(CommandFailed):
                     now = self.fills()
-                    fills.append(max(now.values(), default=0))
+                    fills.update({osd: max(now[osd], fills.get(osd, 0)) for osd in now})
                     seen = [f"osd.{osd} {now[osd]:.0f}%" for osd in sorted(now)] + [
                         "{pgid} {state} {acting} to {up}".format_map(pg)
                         for pg in self.pgs()

@@ -80,7 +80,7 @@ def disturb(site, cluster: Small, made: Case, movement: dict) -> None:
     elif made.fault == "pool deleted":
         cluster.delete_pool(chance.choice(("first", "second")))
     elif made.fault == "osd out":
-        command("osd out", ids=[str(victim)])
+        cluster.mark_out(victim)
     elif made.fault == "weight changed":
         command("osd crush reweight", name=f"osd.{victim}", weight=WEIGHT * 0.8)
     elif made.fault == "balancer on":
@@ -221,6 +221,6 @@ def test_a_movement_is_refused_or_confirmed_or_stops_for_a_true_reason(
         assert Counter(after.pop("autoscaler")) <= Counter(settings.pop("autoscaler"))
     assert after == settings
     # Ceph itself moves the PGs of an OSD that is marked out, which can overfill such a tiny OSD
-    if made.fault != "osd out":
-        assert max(fills, default=0) < BACKFILLFULL
+    overfilled = {osd for osd, fill in fills.items() if fill >= BACKFILLFULL}
+    assert overfilled <= cluster.heirs, fills
     assert cluster.damaged() == []
