@@ -84,6 +84,9 @@ def test_the_guide_finds_the_slow_disk_and_takes_it_out(lab, site, tmp_path):
             suspect = r"^1\. .*(\n .*)+"
             guide.run("calamari incident show", step, keep=suspect, values=incident, within=300)
             take_picture("slow.png", site.server, f"/cluster/{site.fsid}/health/incident/{number}")
+            asked = guide.type(f"calamari osd out {osd} --ask", {"[y/N] ": "n"})
+            assert "PGs move" in asked.screen
+            assert lab.ceph.command("osd dump")["osds"][osd]["in"]
             marked = rf"osd\.{osd} out: Completed"
             guide.run(
                 "calamari osd out",
