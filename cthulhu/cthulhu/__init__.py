@@ -2,4 +2,4 @@
 
 from . import aliases as aliases
 
-__version__ = "2.4.0"
+__version__ = "2.5.0"

@@ -39,4 +39,4 @@ def _digest() -> str:
 
 
 IMPORTED = code_stamps()
-__version__ = "2.4.0+" + _digest()
+__version__ = "2.5.0+" + _digest()
