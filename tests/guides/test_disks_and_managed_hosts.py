@@ -39,6 +39,10 @@ class Site:
         managed.server.ctl("cluster", "create", "n1", "--join", "n2", "n3")
         (cluster,) = managed.wait_for(lambda: managed.admin.get("cluster").json(), 120)
         self.fsid = cluster["id"]
+        # On a busy machine, one slow write would otherwise leave a health warning for a day
+        self.admin_host.run(
+            "ceph", "config", "set", "osd", "bluestore_slow_ops_warn_lifetime", "60"
+        )
         managed.server.ctl("service", "apply", "-f", "-", stdin=json.dumps(SERVICES[0]))
         self.wait_until_settled(osds=3)
         self.admin_host.run("sh", "-ec", f"{CREATE_IMAGE}\n{WRITE_IMAGE}", timeout=300)
