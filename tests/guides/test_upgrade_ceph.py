@@ -50,7 +50,8 @@ def test_the_guide_upgrades_all_daemons(prod, tmp_path):
         guide.run("calamari upgrade start", f"To Ceph {NEW}: 0 done, 8 left")
 
         go_on_until(prod, lambda: upgrade(prod)["done"] >= 1)
-        guide.run("calamari upgrade status", r"[1-7] done, [1-7] left")
+        # A manager that respawns while its packages are being replaced fails for some seconds
+        guide.run("calamari upgrade status", r"[1-7] done, [1-7] left(?!.*has failed)", within=120)
         guide.run("calamari upgrade pause", "Paused")
         assert upgrade(prod)["paused"]
         guide.run("calamari upgrade resume", r"left\.$")
