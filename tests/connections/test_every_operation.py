@@ -226,7 +226,7 @@ class Sweep:
         if str(call) == "POST connection":
             body = self.world.access
         deletes = call.action == "remove" or (call.method == "DELETE" and not call.is_bulk)
-        if deletes and (call.resource, self.profile) == ("filesystem", "storage"):
+        if deletes and call.resource == "filesystem" and self.profile != "read_only":
             # Its size is not known until the PGs of its new pools have reported
             deletion = f"{path.removesuffix('/command/remove')}/deletion"
             self.world.site.wait_for(lambda: api.get(deletion).json().get("used_bytes") == 0, 60, 1)
