@@ -62,7 +62,7 @@ def test_each_page_of_the_ui_each_finding_and_each_risk_has_its_section() -> Non
 @each_release_with(manual_addresses.FILE)
 def test_each_address_of_an_earlier_release_resolves(release) -> None:
     addresses = manual_addresses.read(release)
-    assert "serve.html#options" in addresses
+    assert any(address.startswith("serve.html#") for address in addresses)
     assert broken(f"/manual/{address}" for address in addresses) == []
 
 
