@@ -112,12 +112,13 @@ def reasons_against_resizing(view: ClusterView, pool: Pool) -> list[Reason]:
 
 
 def reasons_against_pinning(view: ClusterView) -> list[Reason]:
-    """Return what keeps a movement from pinning PGs, in whichever pool it is."""
+    """Return what keeps a movement from pinning PGs to their present OSDs, in any pool."""
     return [reason for reason in reasons_of(view) or () if _hinders_pinning(reason)]
 
 
 def reasons_against_release(view: ClusterView) -> list[Reason]:
-    """Return what keeps a movement from releasing PGs. That also waits for splits and merges."""
+    """Return what keeps a movement from letting its pinned PGs move: whatever hinders pinning,
+    and any split or merge."""
     return [
         reason
         for reason in reasons_of(view) or ()
@@ -126,6 +127,7 @@ def reasons_against_release(view: ClusterView) -> list[Reason]:
 
 
 def reasons_without_room(view: ClusterView) -> list[Reason]:
+    """Return the reasons of the PGs that cannot move because their target OSDs are too full."""
     return [reason for reason in reasons_of(view) or () if reason.cause.kind is ReasonKind.NO_ROOM]
 
 
