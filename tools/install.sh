@@ -146,6 +146,8 @@ pip_install() {
 # environment has mapped its compiled modules.
 remove_venv_of_another_python() {
   local users
+  # A server in a container, or outside the root that builds the packages, has the same path
+  [ -e "$venv" ] || return 0
   users=$(grep -lsF "$(realpath -m "$venv")/lib/" /proc/[0-9]*/maps | sed 's/[^0-9]//g') || true
   [ -z "$users" ] || die "This target needs $python, so it would have to replace $venv, which is in use.
 If 'make serve' runs from this clone, stop it first, or use another clone. The processes are: ${users//$'\n'/ }."

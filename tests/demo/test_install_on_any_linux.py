@@ -107,6 +107,15 @@ def test_an_environment_that_is_in_use_is_not_replaced(machine):
     assert machine.install(**chosen) == "chosen: /usr/bin/python3\n"
 
 
+def test_a_first_installation_ignores_processes_that_use_the_same_path(machine):
+    """A deleted file stands for the environment of a server in another mount namespace."""
+    machine.add_python("usr/bin/python3", 11)
+    machine.write(".venv/lib/module.so", "compiled")
+    with (machine.root / ".venv/lib/module.so").open("r+b") as file, mmap.mmap(file.fileno(), 0):
+        shutil.rmtree(machine.root / ".venv")
+        assert machine.install() == "chosen: /usr/bin/python3\n"
+
+
 @pytest.mark.parametrize("name", ["python3", "python3.12"])
 def test_another_python_is_taken_if_the_systems_is_too_old(machine, name):
     machine.add_python("usr/bin/python3", 9)
