@@ -24,7 +24,7 @@ from tests.fixtures.deployed import Deployed, declare
 from tests.fixtures.packages import offer
 from tests.fixtures.rack import Managed, own_rack
 
-from .test_upgrade import FORCE, PACKAGES, WRITE, upgrade
+from .test_upgrade import FORCE, PACKAGES, WRITE, autoscale_mode, upgrade
 
 pytestmark = [pytest.mark.slow, pytest.mark.blocking, pytest.mark.timeout(3600)]
 
@@ -232,7 +232,9 @@ def test_an_upgrade_to_the_running_version_rotates_the_old_key_of_a_stopped_osd(
     before = len(lab.headlines())
     control(lab, "start", version=NEW, **FORCE)
     go_on_until(lab, lambda: upgrade(lab) is None)
-    assert lab.headlines()[:-before] == [f"Rotating the key of {name} on n3"]
+    lab.until(lambda: autoscale_mode(lab) == "on")
+    steps = [line for line in lab.headlines()[:-before] if "pg_autoscale_mode" not in line]
+    assert steps == [f"Rotating the key of {name} on n3"]
     assert (key_types(lab)[name], lab.daemon(name)["state"]) == ("aes256k", "stopped")
     restore_keyring_from_label(host, directory)
     act(lab, name, "start")
