@@ -146,6 +146,8 @@ def test_a_step_of_the_slider_gives_its_gain_within_its_bytes(tmp_path):
 def test_one_host_is_added_and_another_drained(tmp_path, seed):
     chance = seeded(seed)
     cluster = generate(tmp_path, chance, fullest=0.6)
+    # With 50 tries, CRUSH may miss the rack that the drain makes small, and the plan is refused
+    cluster.crush["tunables"]["choose_total_tries"] = 200
     new, old = (
         [osd for osd, it in cluster.disks.items() if it["host"] == name]
         for name in ("host00", "host11")
