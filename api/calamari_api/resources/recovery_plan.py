@@ -267,7 +267,8 @@ class RecoveryMove(AcceptsRisks, kw_only=True):
     to: Cluster | Unset = UNSET
     """The cluster in which the images become primary. By default, a switch and a failover go to the
     cluster that is not active, and a failback goes to the cluster with outdated images, or else to
-    the plan's primary"""
+    the plan's primary. If only the active cluster answers within 12 seconds, a failover goes to
+    that one"""
     images: Ids = []
     """The images to include. By default, all images of the plan"""
 
