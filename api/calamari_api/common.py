@@ -7,7 +7,7 @@ from typing import Annotated
 import msgspec
 
 from calamari_api.declaration import Parameter
-from calamari_api.formats import SOMETIMES, Time, Uuid
+from calamari_api.formats import Time, Uuid
 from calamari_api.inputs import UNSET, Input, Unset, at_most
 
 SEVERITIES = ("CRITICAL", "ERROR", "WARNING", "RECOVERY", "INFO")
@@ -27,8 +27,6 @@ class RequestAccepted(msgspec.Struct, omit_defaults=True):
     """The change is saved and will be applied; follow it at `request/<request_id>`."""
 
     request_id: Uuid
-    warnings: Annotated[list[str], SOMETIMES] = []
-    """The advisory risks that the call has not accepted. It is left out if there are none"""
 
 
 class Deletion(msgspec.Struct):

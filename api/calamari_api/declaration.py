@@ -14,6 +14,7 @@ from typing import Any
 
 from .formats import NUMBER
 from .inputs import Input
+from .risks import RisksOnly
 from .scopes import Permission, Scope
 
 
@@ -43,12 +44,19 @@ class Operation:
     """What a custom role must have for the resource's scope."""
     retry: Retry
     input: type[Input] | None = None
-    """Its body. None: a body is ignored."""
+    """Its body. Without one, it takes only `accept_risks`, or ignores a body if it is harmless."""
     replies: Mapping[int, Any] | None = None
     """Each status of success, with the type of its body. None: the call becomes a request (202).
     With `OR_REQUEST` among them, it does so only for some objects."""
     superuser: bool = False
     """No role is enough."""
+    harmless: str = ""
+    """Why it can never block I/O, lose data or redundancy, lock out a client, or widen access.
+    Without a reason, its input must be an `AcceptsRisks`, and a test must show it refused."""
+
+    def __post_init__(self) -> None:
+        if self.input is None and not self.harmless:
+            object.__setattr__(self, "input", RisksOnly)
 
     @property
     def permissions(self) -> tuple[Permission, ...]:

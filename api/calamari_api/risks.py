@@ -8,7 +8,7 @@ still refuses, even if it is of the same kind.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Annotated, Any
+from typing import Annotated, Any, ClassVar
 
 import msgspec
 
@@ -25,6 +25,13 @@ def _code(code: str, meaning: str) -> str:
 
 
 CANNOT_CHECK = _code("cannot_check", "Calamari cannot check now whether the change is safe.")
+IO_BLOCKED = _code("io_blocked", "Clients could no longer read or write.")
+DATA_LOST = _code("data_lost", "Data would be deleted or overwritten, and could not be restored.")
+REDUNDANCY_LOST = _code(
+    "redundancy_lost", "The data would survive fewer failures than it does now."
+)
+WIDER_ACCESS = _code("wider_access", "Somebody would gain access to data.")
+FINDING = _code("finding", "The checkup would report a new error or warning.")
 
 NO_QUORUM = _code("no_quorum", "The monitors would lose their quorum.")
 NO_MANAGER = _code("no_manager", "No manager daemon would be left running.")
@@ -143,10 +150,6 @@ NEVER_CLEAN = _code(
     "never_clean", "A CRUSH rule could not place all replicas, so PGs would never become clean."
 )
 FEW_MONITORS = _code("few_monitors", "The quorum would not survive the loss of one monitor.")
-OF_VOLUMES = OWNED, UNMAPPABLE
-"""They also refuse scripts in a cluster that protects owned volumes."""
-ADVISORY = *OF_VOLUMES, NEVER_CLEAN, FEW_MONITORS
-"""They refuse only people. Scripts get a warning."""
 
 
 class Risk(msgspec.Struct, frozen=True):
@@ -210,7 +213,11 @@ def require_known(accepted: Iterable[str]) -> None:
 
 
 class AcceptsRisks(Input, kw_only=True):
-    """The base of every input that has `force`. A subclass that overrides `check` calls this one."""
+    """The base of the input of every operation that is not declared harmless. A subclass that
+    overrides `check` calls this one."""
+
+    # If it has `force`, the codes that this accepts: what `--force` overrides in Ceph's command
+    forces: ClassVar[tuple[str, ...]] = ()
 
     accept_risks: AcceptedRisks = []
     """Proceed despite these risks: codes, or the entries `accept` of a refusal's `risks`. Any other
@@ -224,15 +231,15 @@ class AcceptsRisks(Input, kw_only=True):
     def override(self) -> Override:
         return accepted_in(self)
 
-
-class AffectsAvailability(AcceptsRisks, kw_only=True):
-    """The base of changes to pools, OSDs, CRUSH and flags, which may stop I/O."""
-
     def given(self) -> dict[str, Any]:
         """Return the values to set. The accepted risks are not among them."""
         found = super().given()
         found.pop("accept_risks", None)
         return found
+
+
+class RisksOnly(AcceptsRisks):
+    """The risks to accept."""
 
 
 def override_of(arguments: AcceptsRisks | None) -> Override:
@@ -243,4 +250,5 @@ def override_of(arguments: AcceptsRisks | None) -> Override:
 def accepted_in(given: object) -> Override:
     """Return what any input accepts, whether or not it has the base `AcceptsRisks`."""
     is_forced = getattr(given, "force", False) is True
-    return Override(is_forced, tuple(getattr(given, "accept_risks", ())))
+    accepted, forces = getattr(given, "accept_risks", ()), getattr(given, "forces", ())
+    return Override(is_forced and not forces, (*accepted, *(forces if is_forced else ())))

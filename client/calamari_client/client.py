@@ -165,10 +165,8 @@ class Client:
         idempotency_key: str | None = None,
         timeout: float | None = None,
         if_match: str | None = None,
-        strict: bool = False,
     ) -> Reply:
-        """One call, repeated while that is safe. It does not wait for a 202. With `strict`,
-        advisory risks such as `owned` refuse it.
+        """One call, repeated while that is safe. It does not wait for a 202.
 
         Raises ApiError, Unreachable, OutcomeUnknown, BadSettings.
         """
@@ -188,8 +186,6 @@ class Client:
         headers = {"Idempotency-Key": idempotency_key} if idempotency_key else {}
         if if_match is not None:
             headers["If-Match"] = quoted(if_match)
-        if strict:
-            headers["Prefer"] = "handling=strict"
         return self._repeat(
             lambda: self._connector.exchange(
                 method, target, body, headers, timeout or self.timeout

@@ -59,17 +59,9 @@ class RestTransport:
         if call.dry_run:
             changes = [{"method": method, "path": path, "body": body or {}}]
             method, path, body = "POST", "preview/commands", {"changes": changes}
-            return client.send(method, path, body, timeout=timeout, strict=call.is_strict)
+            return client.send(method, path, body, timeout=timeout)
         if (call.resource, method) == ("crush_map", "POST"):  # the body is the text itself
             query, body = {**body, "text": None}, body["text"].encode()
         if call.resource == "osd" and "," in (call.id or ""):  # a question about several OSDs
             path, query = f"cluster/{call.fsid}/osd/{call.name}", {"ids": call.id}
-        return client.send(
-            method,
-            path,
-            body,
-            query=query,
-            timeout=timeout,
-            if_match=call.if_match,
-            strict=call.is_strict,
-        )
+        return client.send(method, path, body, query=query, timeout=timeout, if_match=call.if_match)

@@ -18,7 +18,7 @@ class RiskCheck:
         self._remaining: list[tuple[Risk, type[CalamariError], str | None]] = []
 
     def add(
-        self, risk: Risk, error: type[CalamariError] = Conflict, field: str | None = "force"
+        self, risk: Risk, error: type[CalamariError] = Conflict, field: str | None = "accept_risks"
     ) -> None:
         """The first risk that is not accepted decides the refusal's `error` and `field`."""
         if not self.override.accepts(risk):
@@ -39,7 +39,7 @@ def require_accepted(
     override: Override,
     risks: Iterable[Risk],
     error: type[CalamariError] = Conflict,
-    field: str | None = "force",
+    field: str | None = "accept_risks",
     beginning: str = "",
 ) -> None:
     """`RiskCheck` for risks that all have the same `error`."""

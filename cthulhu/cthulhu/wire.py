@@ -21,8 +21,6 @@ CLUSTERS = "X-Calamari-Clusters"
 """A JSON list of the fsids that the caller is limited to; absent: all clusters."""
 DRY_RUN = "X-Calamari-Only-Asks"
 """A dry run: the write changes nothing and returns a DryRun."""
-PREFER, STRICT = "Prefer", "handling=strict"
-"""With this header (RFC 7240), advisory risks refuse a write."""
 VERSION = "X-Calamari-Version"
 AGE = "X-Calamari-Age"
 STALE = "X-Calamari-Stale"
@@ -80,7 +78,6 @@ class BulkResult(msgspec.Struct, kw_only=True, omit_defaults=True):
     status: int
     request_id: str | msgspec.UnsetType = msgspec.UNSET
     error: Problem | msgspec.UnsetType = msgspec.UNSET
-    warnings: list[str] = []
 
 
 class BulkSummary(msgspec.Struct):

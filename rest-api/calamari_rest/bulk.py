@@ -42,9 +42,9 @@ def _id_field(endpoint: ResourceFace) -> serializers.Field[Any, Any, Any, Any]:
 def bulk_serializer(
     endpoint: ResourceFace, update: type[InputSerializer] | None
 ) -> type[InputSerializer]:
-    """Describes one list element: `id`, plus the fields of `update` for a PATCH."""
+    """Describes one list element: `id`, plus the fields of `update`, the body of a single call."""
     base = update or InputSerializer
-    title = f"{endpoint.title}Bulk{'Update' if update else 'Delete'}"
+    title = f"{endpoint.title}Bulk{'Update' if update and update is endpoint.update else 'Delete'}"
     return type(
         title, (base,), {"id": _id_field(endpoint), "__doc__": base.__doc__ if update else ""}
     )

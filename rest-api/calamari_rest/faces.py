@@ -63,6 +63,8 @@ class ResourceFace(ResourceBase):
     replace: type[InputSerializer] | None = None
     """PUT creates or replaces the object with that id."""
     delete: bool = False
+    deletion: type[InputSerializer] | None = None
+    """The body of a DELETE, which may be left out."""
     deleting: tuple[str, ...] = ()
     """Fields of `update` that, if true, let it delete data: the role must be allowed to DELETE."""
     query: tuple[Parameter, ...] = ()
@@ -199,6 +201,7 @@ def face_of(resource: Resource, **changes: Any) -> ResourceFace:
         **{each.name: getattr(resource, each.name) for each in fields(ResourceBase)},
         **{verb: inputs.get(verb) for verb in ("create", "update", "replace")},
         "delete": resource.delete is not None,
+        "deletion": inputs.get("delete"),
         "deleting": tuple(each.name for each in update if each.deletes),
         "commands": bool(commands) and not resource.own_urls,
         "posts": tuple(commands) if resource.own_urls else (),

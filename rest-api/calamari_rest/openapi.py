@@ -55,11 +55,6 @@ class BulkResultSerializer(serializers.Serializer[Any]):
     )
     request_id = serializers.UUIDField(required=False, help_text="With 202")
     error = ProblemSerializer(required=False, help_text="With 4xx and 5xx")
-    warnings = serializers.ListField(
-        child=serializers.CharField(),
-        required=False,
-        help_text="With 202: the advisory risks that were not accepted",
-    )
 
 
 class BulkSummarySerializer(serializers.Serializer[Any]):
@@ -236,15 +231,15 @@ class EndpointSchema(AutoSchema):
         if self._action == "bulk_update" and self._endpoint.update:
             return bulk_serializer(self._endpoint, self._endpoint.update)(many=True)
         if self._action == "bulk_destroy":
-            return bulk_serializer(self._endpoint, None)(many=True)
+            return bulk_serializer(self._endpoint, self._endpoint.deletion)(many=True)
+        if self._action == "destroy":
+            return self._endpoint.deletion
         return None
 
     def _get_request_body(self, direction: Any = "request") -> Any:
         # The superclass does not support DELETE with a body.
-        method, self.method = (
-            self.method,
-            "PATCH" if self._action == "bulk_destroy" else self.method,
-        )
+        method = self.method
+        self.method = {"bulk_destroy": "PATCH", "destroy": "POST"}.get(self._action, method)
         try:
             return super()._get_request_body(direction)  # type: ignore[no-untyped-call]
         finally:

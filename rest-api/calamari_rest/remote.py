@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ipaddress
-import re
 from collections import OrderedDict
 from collections.abc import Callable, Hashable
 from functools import cache
@@ -102,12 +101,7 @@ def caller_of(request: Request) -> Sender:
     dry_run = getattr(request, "dry_run", False)
     user, address = request.user.get_username(), remote_address(request._request)
     clusters, if_match = clusters_of_request(request), if_match_of(request)
-    return Sender(user, address, key, dry_run, clusters, if_match, _is_strict(request))
-
-
-def _is_strict(request: Request) -> bool:
-    preferences = request.headers.get(wire.PREFER, "").lower().split(",")
-    return wire.STRICT in (re.sub(r'[\s"]|;.*', "", text) for text in preferences)
+    return Sender(user, address, key, dry_run, clusters, if_match)
 
 
 def if_match_of(request: Request) -> str | None:

@@ -14,7 +14,7 @@ from rest_framework.response import Response
 from rest_framework.viewsets import ViewSet
 
 from calamari_api.formats import CLUSTER
-from calamari_api.risks import ADVISORY
+from calamari_api.risks import OWNED, UNMAPPABLE
 from calamari_api.scopes import Permission
 from cthulhu import wire
 from cthulhu.rpc.client import Options, Reply
@@ -32,6 +32,9 @@ from .remote import caller_of, rpc
 from .roles import GrantedRole, role_of_request
 
 DEFAULT_PAGE_SIZE = "10"
+
+KEEP_DATA = OWNED, UNMAPPABLE
+"""Accepting these risks lets no update delete data."""
 
 PAGING = frozenset({"page", "page_size", "limit", "cursor"})
 
@@ -122,7 +125,9 @@ class ResourceViewSet(CalamariView, ViewSet):
     def destroy(
         self, request: Request, id: str, fsid: str | None = None, **kwargs: Any
     ) -> HttpResponseBase:
-        reply = rpc().delete(self.endpoint.name, id, **self._options(request, fsid))
+        serializer = self.endpoint.deletion
+        body = self.validated(request, serializer) if serializer else None
+        reply = rpc().delete(self.endpoint.name, id, body, **self._options(request, fsid))
         return self.passed(request, reply)
 
     def bulk_update(
@@ -133,7 +138,7 @@ class ResourceViewSet(CalamariView, ViewSet):
     def bulk_destroy(
         self, request: Request, fsid: str | None = None, **kwargs: Any
     ) -> HttpResponseBase:
-        return self._bulk(request, fsid, None)
+        return self._bulk(request, fsid, self.endpoint.deletion)
 
     def _bulk(
         self, request: Request, fsid: str | None, update: type[InputSerializer] | None
@@ -187,7 +192,7 @@ class ResourceViewSet(CalamariView, ViewSet):
         for name in self.endpoint.deleting if partial else ():
             given = body.get(name)
             if name == "accept_risks":
-                given = [entry for entry in given or () if entry.partition(":")[0] not in ADVISORY]
+                given = [entry for entry in given or () if entry.partition(":")[0] not in KEEP_DATA]
             if given and not permits(role_of_request(request), self, "DELETE"):
                 raise PermissionDenied(f"`{name}` deletes data, which this role may not")
         return body

@@ -11,7 +11,6 @@ from cthulhu.availability.never_clean import Foresight
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.errors import Conflict
 from cthulhu.rados.osds.preview import Changes, Sums, build_preview
-from cthulhu.requests import advisory_risks
 from cthulhu.requests.plan import Plan
 from tests.checkup.generated import cluster
 from tests.fixtures.service.maps_only import Maps
@@ -148,8 +147,8 @@ def test_a_preview_is_not_ok_if_crush_runs_out_of_tries():
 def test_a_cluster_that_protects_volumes_only_warns_scripts_of_a_shortage():
     view = SimpleNamespace(protects_owned=True)
     risks = Foresight(three_hosts(), [out(4, 5)]).risks()
-    plan = Plan(kind="osd_map", headline="", commands=[], advisory_risks=risks)
-    assert advisory_risks.enforce(view, plan, NOTHING_ACCEPTED, False) == [risks[0].detail]
-    plan.advisory_risks = [Risk.of(OWNED, "It has an owner", [])]
+    plan = Plan(kind="osd_map", headline="", commands=[], risks=risks)
+    assert risks.enforce(view, plan, NOTHING_ACCEPTED, False) == [risks[0].detail]
+    plan.risks = [Risk.of(OWNED, "It has an owner", [])]
     with pytest.raises(Conflict):
-        advisory_risks.enforce(view, plan, NOTHING_ACCEPTED, False)
+        risks.enforce(view, plan, NOTHING_ACCEPTED, False)

@@ -67,9 +67,7 @@ class Calls(calls.Calls):
         client, resource, id, body = self.client, call.resource, call.id or "", call.body or {}
         if call.if_match or (call.method == "GET" and id and resource != "request"):
             client = self._tagging
-        caller = replace(
-            self.caller, if_match=call.if_match, dry_run=call.dry_run, is_strict=call.is_strict
-        )
+        caller = replace(self.caller, if_match=call.if_match, dry_run=call.dry_run)
         options = rpc.Options(
             fsid=call.fsid, query=[*call.query.items()], caller=caller, timeout=call.timeout
         )
@@ -84,7 +82,7 @@ class Calls(calls.Calls):
             case "PUT":
                 return client.replace(resource, id, body, **options)
             case "DELETE":
-                return client.delete(resource, id, **options)
+                return client.delete(resource, id, call.body, **options)
         if call.operation != "create":
             return client.apply(resource, id, call.name, body, **options)
         # cthulhu gets these sealed; they are opened here, as the web process does

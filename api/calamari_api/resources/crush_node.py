@@ -10,7 +10,7 @@ from calamari_api.common import AT
 from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import CRUSH_NAME
 from calamari_api.inputs import MAX_INT32, UNSET, Input, Int32, Name, Unset, between, matching
-from calamari_api.risks import AffectsAvailability
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 
@@ -53,7 +53,7 @@ class CrushItemInput(Input):
     """This value is ignored"""
 
 
-class CrushNodeUpdate(AffectsAvailability):
+class CrushNodeUpdate(AcceptsRisks):
     name: Annotated[Name, matching(CRUSH_NAME)] | Unset = UNSET
     bucket_type: Name | Unset = UNSET
     items: list[CrushItemInput] | Unset = UNSET
@@ -72,7 +72,7 @@ class CrushNodeCreate(CrushNodeUpdate, kw_only=True):
     """Id of the parent bucket; if omitted, the bucket is a root"""
 
 
-class CrushNodeMove(AffectsAvailability):
+class CrushNodeMove(AcceptsRisks):
     to: CrushParent
     """The new parent bucket"""
 
@@ -82,7 +82,7 @@ class CrushNodeRename(Input):
     """New name of the bucket"""
 
 
-class CrushNodeReweight(AffectsAvailability):
+class CrushNodeReweight(AcceptsRisks):
     weight: Annotated[float, between(0.0, 65535.0)]
     """New CRUSH weight of each OSD below the bucket"""
 

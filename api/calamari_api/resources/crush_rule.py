@@ -22,7 +22,7 @@ from calamari_api.inputs import (
     matching,
 )
 from calamari_api.resources.pool import TYPES
-from calamari_api.risks import AffectsAvailability
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 _BY_STEPS = ("steps", "min_size", "max_size", "ruleset")
@@ -96,7 +96,7 @@ class StepInput(Input):
     """Type of the buckets that a choose step selects"""
 
 
-class CrushRuleUpdate(AffectsAvailability):
+class CrushRuleUpdate(AcceptsRisks):
     name: Annotated[Name, matching(CRUSH_NAME)] | Unset = UNSET
     ruleset: Annotated[int, at_most(255)] | Unset = UNSET
     """Id of the rule, which cannot be changed"""

@@ -9,7 +9,7 @@ import msgspec
 from calamari_api.declaration import UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import one_of
 from calamari_api.inputs import UNSET, Unset, at_most, between
-from calamari_api.risks import AffectsAvailability
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 PROFILES = ("legacy", "argonaut", "bobtail", "firefly", "hammer", "jewel", "optimal", "default")
@@ -44,7 +44,7 @@ class CrushTunablesRow(msgspec.Struct):
     """Bit mask of the allowed bucket algorithms"""
 
 
-class CrushTunablesUpdate(AffectsAvailability):
+class CrushTunablesUpdate(AcceptsRisks):
     profile: Annotated[str, one_of(*PROFILES, UNKNOWN)] | Unset = UNSET
     """The profile, which sets all tunables. Only the current profile, which may be `unknown`, can
     be combined with other fields"""

@@ -19,7 +19,7 @@ from calamari_api.inputs import (
     at_most,
     between,
 )
-from calamari_api.risks import AffectsAvailability
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 SCOPES = ("cluster", "host", "bucket", "class", "osd")
@@ -47,7 +47,7 @@ class FlagRow(msgspec.Struct):
     """While it is setting or unsetting, the request is still running"""
 
 
-class FlagCreate(AffectsAvailability):
+class FlagCreate(AcceptsRisks):
     flag: Annotated[str, at_most(32)]
     """Name of the flag: any flag of `ceph osd set` for the cluster, and noup, nodown, noin or noout
     for other scopes"""

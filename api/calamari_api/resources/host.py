@@ -80,8 +80,6 @@ class HostRow(msgspec.Struct):
     needs_reboot: bool | None = None
     """A package has asked for a reboot, or a kernel was installed since the boot; null if the host
     does not report that now"""
-    warnings: list[str] = []
-    """In the reply to a change, the advisory risks that the call has not accepted"""
 
 
 class HostUpdate(AcceptsRisks):

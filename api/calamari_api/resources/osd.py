@@ -19,7 +19,7 @@ from calamari_api.declaration import (
 from calamari_api.formats import Time, one_of
 from calamari_api.inputs import UNSET, Input, Int32, InvalidInput, Unset, between, matching
 from calamari_api.resources.crush_node import CrushParent
-from calamari_api.risks import AcceptsRisks, AffectsAvailability
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 from calamari_api.verdict import Verdict
 
@@ -134,7 +134,7 @@ class OkToStopRow(msgspec.Struct):
     """PGs that would become more degraded"""
 
 
-class OsdUpdate(AffectsAvailability):
+class OsdUpdate(AcceptsRisks):
     up: bool | Unset = UNSET
     """Set it to false to mark the OSD down. A running OSD comes back up by itself"""
     reweight: Annotated[float, between(0.0, 1.0)] | Unset = UNSET
@@ -162,7 +162,7 @@ class OsdEnd(AcceptsRisks):
     """Proceed even if Ceph reports that data would be lost"""
 
 
-class OsdMove(AffectsAvailability):
+class OsdMove(AcceptsRisks):
     to: CrushParent
     """The destination CRUSH bucket. The OSD keeps its weight, and stays there when it restarts"""
 

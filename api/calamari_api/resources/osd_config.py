@@ -6,7 +6,7 @@ import msgspec
 
 from calamari_api.declaration import UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.inputs import UNSET, Unset
-from calamari_api.risks import AffectsAvailability
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 
@@ -33,7 +33,7 @@ class OsdConfigRow(msgspec.Struct):
     """Suspend deep scrubbing"""
 
 
-class OsdConfigUpdate(AffectsAvailability):
+class OsdConfigUpdate(AcceptsRisks):
     pause: bool | Unset = UNSET
     noup: bool | Unset = UNSET
     nodown: bool | Unset = UNSET

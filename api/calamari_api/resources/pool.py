@@ -33,7 +33,7 @@ from calamari_api.inputs import (
     between,
 )
 from calamari_api.resources.used_by import UsedBy
-from calamari_api.risks import AcceptsRisks, AffectsAvailability
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 NOT_SET = "unset"
@@ -167,7 +167,7 @@ class PrintableInput(Input):
                 raise InvalidInput.of(field, "Must not contain control characters")
 
 
-class PoolUpdate(AffectsAvailability, PrintableInput):
+class PoolUpdate(AcceptsRisks, PrintableInput):
     name: Name | Unset = UNSET
     pg_num: Annotated[int, between(1, MAX_INT32)] | Unset = UNSET
     """Number of placement groups. Decreasing it needs Nautilus or later"""

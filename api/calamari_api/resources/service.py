@@ -51,8 +51,6 @@ class DaemonServiceRow(msgspec.Struct):
     """The unfinished request that changes one of its daemons through cephadm"""
     checked_at: Time | None = None
     """When cephadm or Rook last listed its daemons; null if they do not run them"""
-    warnings: list[str] = []
-    """In the reply to a change, the advisory risks that the call has not accepted"""
 
 
 class ServiceSpecInput(AcceptsRisks):

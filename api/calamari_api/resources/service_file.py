@@ -21,8 +21,6 @@ class AppliedSpecRow(msgspec.Struct):
     outcome: Annotated[str, one_of("added", "updated", "unchanged", "skipped")]
     request: Uuid | None = None
     """With cephadm, the request that applies it. The outcome holds only if that succeeds"""
-    warnings: list[str] = []
-    """The advisory risks of the whole file that the call has not accepted"""
 
 
 class ServiceFileInput(AcceptsRisks):

@@ -23,7 +23,7 @@ from .transport import Call, Transport
 
 class Asker:
     """Scripts also run on terminals. So it asks only with --ask, or in place of a refusal. On a
-    terminal, advisory risks are refusals too, and it shows how much data a change moves.
+    terminal, it also shows how much data a change moves.
 
     It accepts exactly the risks that it has shown, so one that appears later is asked about again.
     """
@@ -61,10 +61,9 @@ class Asker:
         if self._if_match is not None:
             call = replace(call, if_match=quoted(self._if_match))
         seen = Reply(404)
-        call = replace(call, is_strict=self._asks or is_interactive())
         if call.path in self._agreed:
             call = replace(call, body=self._agreed.pop(call.path))
-        elif call.is_strict and moves_data(call):
+        elif (self._asks or is_interactive()) and moves_data(call):
             for line in impact_of(self._transport, [call])[0]:
                 _tell(line)
         if self._asks:
@@ -141,12 +140,8 @@ class Asker:
         if call.fsid is None:  # only a change to a cluster has a plan
             return
         plan = self._transport(replace(call, dry_run=True, if_match=None)).data or {}
-        for each in plan.get("opens", ()):
-            mark = "OPENS DATA TO EVERYBODY" if each["to"] == "everybody" else "Widens access"
-            _tell(f"{mark}: {each['message']}")
         for each in plan.get("warnings", ()):
-            if each.get("field") != "accept_risks":  # the call's own reply has those
-                _tell(f"Warning: {each['message']}")
+            _tell(f"Warning: {each['message']}")
 
 
 def without_advice(error: ApiError) -> str:

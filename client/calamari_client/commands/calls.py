@@ -22,8 +22,6 @@ from .transport import Call, Transport
 FSID = re.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 BY_CLUSTER = "cluster", "connection", "orchestrator"
 """The resources whose ids are fsids."""
-WARNING_IN_ROWS = "host", "service", "service_file"
-"""The resources whose changes name their advisory risks in a row, and not only with a 202."""
 QUICK = 3.0
 SHORTEST_PREFIX = 4
 """A shorter beginning of an fsid is more likely a mistyped name."""
@@ -108,9 +106,10 @@ class Calls:
         given = {name: value for name, value in (fields or {}).items() if value is not None}
         if call.method == "GET":
             return replace(call, query={name: str(it) for name, it in given.items()})
-        if call.method != "DELETE":  # in a PATCH, null means "remove it"
-            call = replace(call, body=given if call.method == "POST" else fields)
-        return call
+        if call.method == "DELETE":
+            return replace(call, body=given or None)
+        # In a PATCH, null means "remove it"
+        return replace(call, body=given if call.method == "POST" else fields)
 
     def _whole(self, call: Call) -> Reply:
         """With --fresh, one call may not be long enough."""
@@ -128,10 +127,6 @@ class Calls:
         except KeyboardInterrupt:
             detail = "Interrupted. The change may have been made: check before a retry"
             raise OutcomeUnknown(detail, code="interrupted") from None
-        if reply.status == 202 or call.resource in WARNING_IN_ROWS:
-            for row in reply.data if isinstance(reply.data, list) else [reply.data or {}]:
-                for warning in row.get("warnings", ()):
-                    self.warn(f"warning: {warning}")
         if reply.status != 304:
             self.changed = True
             if reply.data is not None and not request_of(reply):

@@ -31,7 +31,7 @@ Run = Callable[[argparse.Namespace, Calls], Any]
 TIMEOUT = local("--timeout", "Stop waiting after this time. The request goes on", given.count,
                 metavar="SECONDS")
 CHANGING = (
-    switch("--ask", "Show the object, who gains access and any warnings, and ask before a change"),
+    switch("--ask", "Show the object, and ask before a change"),
     local("--if-match", "Change the object only if it still has this ETag", metavar="ETAG"),
     TIMEOUT,
 )
@@ -105,7 +105,7 @@ class Command:
     def all_arguments(self) -> list[Argument]:
         known, reads = self.declared.get("fields", {}), self.declared["method"] == "GET"
         arguments = [*self.arguments]
-        for name in () if self.only else known:
+        for name in known.keys() & {"accept_risks"} if self.only else known:
             # An option must not be named like a common one
             own = f"{self.words.split()[-2:][0]}-" * (name in given.COMMON)
             if name == "accept_risks" and name not in self.claimed:

@@ -25,8 +25,6 @@ class Call:
     if_match: str | None = None
     dry_run: bool = False
     """Change nothing, and reply as `POST preview/commands` does."""
-    is_strict: bool = False
-    """Advisory risks refuse it, so that a person can be asked."""
     is_optional: bool = False
     """The command can do without the reply, so it is not repeated, and `timeout` has no margin."""
 

@@ -16,7 +16,7 @@ from ..cluster.sync_objects import SyncType
 from ..cluster.view import ClusterView
 from ..errors import CalamariError, listed
 from ..requests.collection import RequestCollection
-from ..requests.plan import Command
+from ..requests.plan import Command, Plan
 from ..requests.user_request import UserRequest
 from ..risk_check import require_accepted
 from ..work.claims import Claims, HeldByWork
@@ -39,29 +39,32 @@ class ChangeGuard:
     def admitting(
         self,
         view: ClusterView,
-        commands: Sequence[Command],
+        plan: Plan,
         override: Override | None = None,
         work_id: str | None = None,
     ) -> Iterator[None]:
-        """Check the commands, which the caller then submits within the block.
+        """Check the plan, which the caller then submits within the block.
 
-        `override` is None if the caller cannot accept risks. `work_id` is given for an automatic
-        change. Raises HeldByWork, NoReply, and Conflict with the risks.
+        `override` is None for a step of Calamari's own, which waits in place of a refusal. `work_id`
+        is given for an automatic change. Raises HeldByWork, NoReply, and Conflict with the risks.
         """
-        commands = relevant(commands)
-        if not commands:
-            yield
-            return
+        commands = relevant(plan.commands)
         # A check that waits for a hanging manager must not delay `noout`
-        with self.work.checking(view.fsid) if _may_affect_pgs(view, commands) else nullcontext():
-            if why := why_held(self.work.claims(view.fsid), commands, work_id):
+        is_locked = commands and _may_affect_pgs(view, commands)
+        with self.work.checking(view.fsid) if is_locked else nullcontext():
+            if commands and (why := why_held(self.work.claims(view.fsid), commands, work_id)):
                 raise HeldByWork(why)
-            risks = self.risks(view, commands)
+            risks = self.risks_of(view, plan)
             if override is not None:
-                require_accepted(override, risks, field="accept_risks")
+                require_accepted(override, risks)
             elif risks:
-                raise HeldByWork(". ".join(risk.detail for risk in risks))
+                raise HeldByWork(". ".join(risk.detail for risk in risks), risks=risks)
             yield
+
+    def risks_of(self, view: ClusterView, plan: Plan) -> list[Risk]:
+        """Return all risks of the plan. It may query the cluster."""
+        commands = relevant(plan.commands)
+        return [*plan.risks, *(self.risks(view, commands) if commands else ())]
 
     def risks(self, view: ClusterView, commands: Sequence[Command]) -> list[Risk]:
         """Return how the commands could stop I/O. It may query the cluster."""

@@ -23,7 +23,6 @@ from ..orchestrator.engine import RESOURCES, Engine
 from ..orchestrator.refusal import Objection
 from ..persistence import requests as journal
 from ..persistence.store import Store
-from ..requests import advisory_risks
 from ..requests.caller import Caller
 from ..requests.plan import Plan
 from ..requests.user_request import State as Phase
@@ -197,7 +196,7 @@ class ForeignCluster:
             found = self.objections(check, step, disks)
             require_accepted(step.override, [objection.risk for objection in found])
         risks = effects.monitor_risks(check.state, step.monitor_change)
-        advisory_risks.warn(self.monitor.view, risks, step.override, caller)
+        require_accepted(step.override, risks)
         return self.engine.requests.submit(self.fsid, plan, caller)
 
     def require(self, check: Check, step: Step) -> Inventory:

@@ -102,10 +102,9 @@ class Sender:
             str(osd): uuids.get(osd, "") for osd in (*changes.crush_weights, *changes.reweights)
         }
         command = TOGETHER, {"commands": commands, "osds": osds}
-        with self._guard.admitting(
-            self._cluster().view, commands, work_id=self._record.holder.work
-        ):
-            request = self._submit("Changing weights and rules", command, is_routine=False)
+        plan = self._plan("Changing weights and rules", command, is_routine=False)
+        with self._guard.admitting(self._cluster().view, plan, work_id=self._record.holder.work):
+            request = self._submit(plan)
         self._await(request)
 
     def upmaps(
@@ -120,19 +119,22 @@ class Sender:
             with self._guard.work.lock(self._record.fsid):
                 if absent is not None and self.absent_osds() - absent:
                     raise HeldByWork("Another host has been reserved")
-                request = self._submit(f"{verb} {len(part)} PGs", command, is_routine=True)
+                request = self._submit(
+                    self._plan(f"{verb} {len(part)} PGs", command, is_routine=True)
+                )
             self._await(request)
 
-    def _submit(self, what: str, command: Command, *, is_routine: bool) -> UserRequest:
-        record = self._record
-        plan = Plan(
+    def _plan(self, what: str, command: Command, *, is_routine: bool) -> Plan:
+        return Plan(
             kind="osd_map",
             headline=f"{what} for the movement in {self._cluster().name}",
             commands=[command],
-            about=[RESOURCE, record.id],
+            about=[RESOURCE, self._record.id],
             is_routine=is_routine,
         )
-        self._requests.submit(record.fsid, plan, Caller(user=record.user))
+
+    def _submit(self, plan: Plan) -> UserRequest:
+        self._requests.submit(self._record.fsid, plan, Caller(user=self._record.user))
         (request,) = self._under_way()
         return request
 

@@ -9,7 +9,7 @@ from urllib.parse import quote
 import msgspec
 
 from calamari_api.resources.request import RequestCall
-from calamari_api.risks import Risk
+from calamari_api.risks import NOTHING_ACCEPTED, Override, Risk
 
 from ..base.redaction import redacted
 
@@ -31,14 +31,12 @@ class Caller:
     clusters: frozenset[str] | None = None
     """The fsids that it is limited to; None: all clusters."""
     if_match: str | None = None
-    is_strict: bool = False
-    """Advisory risks refuse its calls."""
+    override: Override = NOTHING_ACCEPTED
+    """The risks that its call has accepted."""
     covered: tuple[str, ...] = ()
     """The members of an object that its ETag covers; none: all."""
     bulk_risks: tuple[Risk, ...] | None = None
     """For a part of a bulk call that was judged as a whole: the risks to the placement."""
-    warnings: list[str] | None = None
-    """Collects the advisory risks that its reply has to name; None if nobody reads them."""
 
     def has(self, fsid: str | None) -> bool:
         return self.clusters is None or fsid in self.clusters

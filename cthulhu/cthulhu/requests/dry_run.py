@@ -6,13 +6,12 @@ from calamari_api.resources.preview import Warned
 
 from ..wire import DryRun
 from .detail import command_lines
-from .plan import Opening, Plan
+from .plan import Plan
 
 
 class PlanPreview(DryRun):
     warnings: list[Warned]
-    opens: list[Opening]
 
 
 def dry_run_of(plan: Plan | None) -> DryRun:
-    return PlanPreview(command_lines(plan), plan.warnings, plan.opens) if plan else DryRun([])
+    return PlanPreview(command_lines(plan), plan.warnings) if plan else DryRun([])

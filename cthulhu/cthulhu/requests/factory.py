@@ -7,6 +7,7 @@ from typing import Any, ClassVar
 
 from calamari_api.catalogue import declarations
 from calamari_api.inputs import InvalidInput
+from calamari_api.risks import Override, RisksOnly, accepted_in
 from calamari_api.validation import decoded
 
 from ..cluster.view import ClusterView
@@ -33,7 +34,7 @@ class RequestFactory:
 
     @staticmethod
     def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
-        """`Plan.opens` for setting the fields `given` on an object that has the fields `held`,
+        """Return who gains access if the fields `given` are set on an object with the fields `held`,
         which are empty if it is new or cannot be read. It must not query the cluster: a cluster
         spec is planned before the objects that this one needs exist."""
         return []
@@ -73,6 +74,16 @@ def input_of(
 ) -> Any:
     """What a backend gets for the body of a call. Every entry point passes here. Raises Invalid,
     or CommandNotValid for the arguments of an undeclared command, which would otherwise be lost."""
+    given = _checked(resource, method, command, body, exact)
+    return None if isinstance(given, RisksOnly) else given
+
+
+def accepted_by(resource: str, method: str, command: str, body: Mapping[str, Any]) -> Override:
+    """Return the risks that the body of a call accepts. Raises as `input_of`."""
+    return accepted_in(_checked(resource, method, command, body, exact=False))
+
+
+def _checked(resource: str, method: str, command: str, body: Mapping[str, Any], exact: bool) -> Any:
     declared = declarations().get(resource)
     if declared is None:
         return body

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any
 
 import msgspec
 
 from calamari_api.resources.preview import Warned
-from calamari_api.risks import Risk
+from calamari_api.risks import WIDER_ACCESS, Risk
 
 from ..cluster.queries import Command as Command
 from .expectations import Expectation
@@ -25,6 +26,14 @@ class Opening(msgspec.Struct, frozen=True):
     message: str
     """A sentence that says who may then do what."""
 
+    @property
+    def risk(self) -> Risk:
+        return Risk.of(WIDER_ACCESS, self.message, [self.to])
+
+
+def risks_of(openings: Iterable[Opening]) -> list[Risk]:
+    return [opening.risk for opening in openings]
+
 
 class Plan(msgspec.Struct, kw_only=True):
     """What to execute, and how to verify it.
@@ -37,9 +46,8 @@ class Plan(msgspec.Struct, kw_only=True):
     - `note`: extra data for the kind, such as a user's reason.
     - `about`: resource and id of the changed object; only the resource if it has no id yet.
     - `identities`: kind, name and id of objects that the agent checks first (`identities.py`).
-    - `warnings`: shown in previews.
-    - `advisory_risks`: see `advisory_risks.py`.
-    - `opens`: how it widens access to data; shown in previews. See `RequestFactory.openings`.
+    - `risks`: the harm that the planning has found. `ChangeGuard` adds what the commands would do.
+    - `warnings`: remarks for previews about what does no harm, such as an uneven number of PGs.
     - `is_routine`: one of very many, so only its failure is an event.
     """
 
@@ -52,7 +60,6 @@ class Plan(msgspec.Struct, kw_only=True):
     note: dict[str, Any] = {}
     about: list[str] = []
     identities: list[tuple[str, str, int | None]] = []
+    risks: list[Risk] = []
     warnings: list[Warned] = []
-    advisory_risks: list[Risk] = []
-    opens: list[Opening] = []
     is_routine: bool = False

@@ -44,7 +44,7 @@ class FlagResource(ListedResource):
         if person and (person.reason, person.expires_at) == wanted and scoped.is_set(view.osd_map):
             return Result(304)
         view.asker.minion()
-        with manager.guard.admitting(view, scoped.plan(True, view.name).commands, body.override):
+        with manager.guard.admitting(view, scoped.plan(True, view.name), body.override):
             request = manager.holds.set_flag(fsid, scoped, body.reason, expires_at, caller)
         return Result.accepted(request)
 

@@ -59,8 +59,6 @@ class Sender:
     """The fsids that the user is limited to; None: all clusters."""
     if_match: str | None = None
     """Write only if the object still has one of these ETags."""
-    is_strict: bool = False
-    """Advisory risks refuse the write."""
 
     def headers(self) -> dict[str, str]:
         # quote(): a user name may hold any Unicode character, a header may not.
@@ -71,8 +69,6 @@ class Sender:
             headers[wire.IF_MATCH] = self.if_match
         if self.dry_run:
             headers[wire.DRY_RUN] = "1"
-        if self.is_strict:
-            headers[wire.PREFER] = wire.STRICT
         if self.clusters is not None:
             headers[wire.CLUSTERS] = msgspec.json.encode(sorted(self.clusters)).decode()
         return headers
@@ -170,8 +166,10 @@ class RpcClient:
         """Create or replace an object. Status 304: no change."""
         return self._call("PUT", [resource, identifier], body, **options)
 
-    def delete(self, resource: str, identifier: str, **options: Unpack[Options]) -> Reply:
-        return self._call("DELETE", [resource, identifier], **options)
+    def delete(
+        self, resource: str, identifier: str, body: Any = None, **options: Unpack[Options]
+    ) -> Reply:
+        return self._call("DELETE", [resource, identifier], body, **options)
 
     def bulk(
         self,

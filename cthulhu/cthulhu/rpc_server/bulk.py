@@ -68,8 +68,7 @@ def _result(identifier: int | str, write: Callable[[], Answer]) -> BulkResult:
         return BulkResult(id=identifier, status=problem.status, error=problem)
     result = BulkResult(id=identifier, status=reply.status)
     if reply.status == 202 and isinstance(reply.body, bytes):
-        accepted = msgspec.json.decode(reply.body)
-        result.request_id, result.warnings = accepted["request_id"], accepted.get("warnings", [])
+        result.request_id = msgspec.json.decode(reply.body)["request_id"]
     return result
 
 

@@ -18,7 +18,7 @@ from gevent.lock import Semaphore
 
 from calamari_api.catalogue import declarations
 from calamari_api.common import AT, RequestAccepted
-from calamari_api.risks import AcceptsRisks, Risk, accepted_in
+from calamari_api.risks import Risk
 
 from ..availability.never_clean import may_cause_shortage
 from ..base.yielding import Yielder, yielding
@@ -32,10 +32,9 @@ from ..listing.parameters import parse
 from ..listing.rows import Orders, Scanned, query_rows
 from ..listing.tags import Tag
 from ..manager import Manager
-from ..requests import advisory_risks
 from ..requests.caller import call_of
 from ..requests.dry_run import dry_run_of
-from ..requests.factory import input_of
+from ..requests.factory import accepted_by
 from ..requests.plan import Command, Plan
 from ..resource import Caller, ClusterResource, Fetched, FetchedResource, Query, plan_call, time_of
 from ..wire import AGE, BEHIND, DETAILS, STALE, VERSION, Problem
@@ -302,22 +301,17 @@ class ClusterCalls:
         check(plan)
         if plan is None:
             return Answer.of(dry_run_of(None)) if caller.dry_run else Answer(304)
-        given = input_of(resource.name, method, "".join(rest[2:]), attributes)
-        placement = self._placement_risks(cluster.view, plan, caller)
-        plan.advisory_risks = [*plan.advisory_risks, *placement]
-        # A call without `accept_risks`, such as the creation of a file system, could never be made
-        is_strict = caller.is_strict and (isinstance(given, AcceptsRisks) or not placement)
-        warnings = advisory_risks.enforce(cluster.view, plan, accepted_in(given), is_strict)
-        if caller.dry_run:
-            return Answer.of(dry_run_of(plan))
+        override = accepted_by(resource.name, method, "".join(rest[2:]), attributes)
+        plan.risks = [*plan.risks, *self._placement_risks(cluster.view, plan, caller)]
         plan.about = plan.about or [resource.name, *rest[:1]]
         if resource.takes_json:
             parts = ["cluster", fsid, resource.name, *rest]
             caller = replace(caller, call=call_of(method, parts, attributes))
-        override = given.override if isinstance(given, AcceptsRisks) else None
-        with self._manager.guard.admitting(cluster.view, plan.commands, override):
+        with self._manager.guard.admitting(cluster.view, plan, override):
+            if caller.dry_run:
+                return Answer.of(dry_run_of(plan))
             request = self._manager.requests.submit(fsid, plan, caller)
-        return Answer.of(RequestAccepted(request, warnings), 202)
+        return Answer.of(RequestAccepted(request), 202)
 
     def risks_of_bulk(
         self, resource: ClusterResource, fsid: str, updates: Mapping[str, dict[str, Any]]

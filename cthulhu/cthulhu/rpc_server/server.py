@@ -227,7 +227,6 @@ def _caller(environ: dict[str, Any], call: str, body: bytes) -> Caller:
         dry_run=dry_run,
         clusters=clusters,
         if_match=header(wire.IF_MATCH),
-        is_strict=header(wire.PREFER) == wire.STRICT,
         covered=tuple(filter(None, (header(wire.ETAG_FIELDS) or "").split(","))),
     )
 

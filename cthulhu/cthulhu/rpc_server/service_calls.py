@@ -18,7 +18,7 @@ from ..listing.rows import query_rows
 from ..listing.tags import Tag
 from ..manager import Manager
 from ..requests.caller import call_of
-from ..requests.factory import input_of
+from ..requests.factory import accepted_by, input_of
 from ..resource import Caller, LastKnown, Query, Result, ServiceResource
 from ..wire import STALE, BulkCall, DryRun
 from .chosen_clusters import narrowed, with_fsids
@@ -151,7 +151,8 @@ class ServiceCalls:
         parts = [resource.name, *(part for part in rest if part != "command")]
         scope = [] if fsid is None else ["cluster", fsid]
         call = call_of(method, [*scope, *parts], attributes)
-        caller = replace(caller, call=call, warnings=[])
+        override = accepted_by(resource.name, method, command, attributes)
+        caller = replace(caller, call=call, override=override)
         if method == "POST" and not rest:
             result = resource.create(manager, fsid, given, caller)
         elif method == "PATCH" and len(rest) == 1:
@@ -165,8 +166,6 @@ class ServiceCalls:
         else:
             path = "/".join([resource.name, *rest])
             raise MethodNotAllowed(f"{method} is not possible on {path}")
-        if caller.warnings:
-            result = Result(result.status, _with_warnings(result.body, caller.warnings))
         return _reply(result)
 
     def before_bulk(
@@ -191,12 +190,6 @@ def _listed(resource: ServiceResource, rows: Any, query: Query) -> Any:
         return rows
     listing = parse(query)
     return rows if listing is None else query_rows(listing, rows, resource.id_of, None)
-
-
-def _with_warnings(body: Any, warnings: list[str]) -> Any:
-    if isinstance(body, list):
-        return [_with_warnings(row, warnings) for row in body]
-    return msgspec.structs.replace(body, warnings=warnings) if hasattr(body, "warnings") else body
 
 
 def _reply(result: Result) -> Answer:

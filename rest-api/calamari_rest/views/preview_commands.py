@@ -47,20 +47,13 @@ class CallWarningSerializer(serializers.Serializer[Any]):
     message = serializers.CharField(help_text="A sentence in English")
 
 
-class OpeningSerializer(CallWarningSerializer):
-    to = serializers.CharField(help_text="Who gains access: `everybody`, or a user or network")
-
-
 class CommandsToldSerializer(serializers.Serializer[Any]):
     commands = Strings(
         help_text="Shell commands for a cluster host, with secrets redacted. Empty if nothing "
         "would change"
     )
     warnings = CallWarningSerializer(
-        many=True, required=False, help_text="Risky values that Ceph accepts. Absent if none"
-    )
-    opens = OpeningSerializer(
-        many=True, required=False, help_text="How the calls widen access to data. Absent if none"
+        many=True, required=False, help_text="Remarks about values that do no harm. Absent if none"
     )
 
 

@@ -334,7 +334,7 @@ class StorageController:
 
     def _submit(self, view: ClusterView, entry: Entry, plan: Plan) -> None:
         try:
-            with self._engine.guard.admitting(view, plan.commands, work_id=""):
+            with self._engine.guard.admitting(view, plan, work_id=""):
                 self._engine.requests.submit(view.fsid, plan, Caller(user=self._row.changed_by))
         except HeldByWork as error:
             self._waits[entry.key] = f"{entry.key}: {error.detail}"

@@ -10,12 +10,10 @@ import msgspec
 
 from calamari_api.catalogue import declarations
 from calamari_api.resources.cluster_spec import DELETES, INTERRUPTS, REDUCES
-from calamari_api.risks import NOTHING_ACCEPTED
 
 from ...cluster import pool_attributes
 from ...cluster.view import ClusterView
 from ...rados.pools.changes import PoolRequestFactory
-from ...requests import advisory_risks
 from ...requests.factory import RequestFactory, input_of
 from ...requests.plan import Plan
 from ...storage.cephfs import filesystems
@@ -93,10 +91,7 @@ class StorageKind:
         return self.factory(view).create(self.checked("POST", self.body_of(entry)))
 
     def update(self, view: ClusterView, found: Found, changed: dict[str, Any]) -> Plan | None:
-        plan = self.factory(view).update(found.id, self.checked("PATCH", changed))
-        if plan:
-            advisory_risks.enforce(view, plan, NOTHING_ACCEPTED, is_strict=False)
-        return plan
+        return self.factory(view).update(found.id, self.checked("PATCH", changed))
 
     def impact_of(self, changed: Mapping[str, Any], found: Found | None) -> tuple[str, list[str]]:
         """Of an update, as in PlannedRow. `found` is None for an object that cannot be read."""

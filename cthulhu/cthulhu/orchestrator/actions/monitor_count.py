@@ -7,8 +7,8 @@ from dataclasses import replace
 from calamari_api.risks import Override
 
 from ...persistence.orchestrator import DesiredHost
-from ...requests import advisory_risks
 from ...requests.caller import Caller
+from ...risk_check import require_accepted
 from .. import removal_risks
 from ..engine import Engine
 from ..preview import preview
@@ -32,7 +32,7 @@ def check(
     """Warn the caller if `after` monitors are too few. Raises Conflict, as for any advisory risk."""
     before = min(len(snapshot.mons), planned(snapshot))
     if risks := removal_risks.of_monitors(before, after):
-        advisory_risks.warn(engine.cluster_of(snapshot.fsid).view, risks, override, caller)
+        require_accepted(override, risks)
 
 
 def check_host(engine: Engine, changed: DesiredHost, override: Override, caller: Caller) -> None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import replace
 from errno import EAGAIN, EBUSY, EINVAL, ENOENT, EPERM
 from typing import Any, Protocol, TypeVar
 
@@ -56,12 +55,6 @@ class AdapterBase(Orchestrator):
 
     def _host(self, name: str) -> HostState:
         return managed_host(self._engine, self.fsid, name)
-
-    def _warned(self, change: Callable[[Caller], list[str]]) -> list[str]:
-        """Return the lines of a change's answer, followed by its warnings."""
-        warnings: list[str] = []
-        answer = change(replace(self.caller, warnings=warnings))
-        return [*answer, *(f"Warning: {text}" for text in warnings)]
 
     def _read(self, answer: Callable[[], T]) -> Completion[T]:
         return Completion(value=None, on_complete=lambda _: translate_errors(answer))

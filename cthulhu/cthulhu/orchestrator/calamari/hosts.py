@@ -73,9 +73,7 @@ class HostAdapter(AdapterBase):
             left = self._host(hostname).daemons(self.fsid)
             return float(not left and not osds_on(self._snapshot(), hostname))
 
-        return self._write(
-            f"Draining host {hostname}", lambda: lines(self._warned(drain)), progress
-        )
+        return self._write(f"Draining host {hostname}", lambda: lines(drain(self.caller)), progress)
 
     def get_hosts(self) -> Completion[list[HostSpec]]:
         return self._read(lambda: [_spec(host) for host in self._full_snapshot().hosts.values()])
@@ -103,7 +101,7 @@ class HostAdapter(AdapterBase):
             hosts.update(self._engine, host, change(host.labels))
             return [text]
 
-        return self._read(lambda: lines(self._warned(update)))
+        return self._read(lambda: lines(update(self.caller)))
 
     def get_facts(self, hostname: str | None = None) -> Completion[list[dict[str, Any]]]:
         def facts() -> list[dict[str, Any]]:

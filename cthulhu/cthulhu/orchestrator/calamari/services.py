@@ -58,7 +58,7 @@ class ServiceAdapter(HostAdapter):
             return sum(shares) / len(shares) if shares else 1.0
 
         return self._write(
-            f"Updating {', '.join(names) or 'hosts'}", lambda: self._warned(change), progress
+            f"Updating {', '.join(names) or 'hosts'}", lambda: change(self.caller), progress
         )
 
     def _outcome(self, kind: str, name: str, outcome: str, kept: bool) -> str:

@@ -20,7 +20,7 @@ from calamari_api.risks import Override
 from ...cluster import dependents
 from ...errors import Conflict, Invalid
 from ...requests.factory import RequestFactory
-from ...requests.plan import Opening, Plan
+from ...requests.plan import Opening, Plan, risks_of
 from ...requests.query_expectations import AnswerHas
 from . import caps, templates, users
 from .protection import protection_of, require_unprotected
@@ -67,7 +67,7 @@ class CephxUserRequestFactory(RequestFactory):
     def _with_risks(
         self, plan: Plan, name: str, before: Mapping[str, str], wanted: Mapping[str, str]
     ) -> Plan:
-        plan.opens = self.openings({"caps": before}, {"name": name, "caps": wanted})
+        plan.risks += risks_of(self.openings({"caps": before}, {"name": name, "caps": wanted}))
         missing = caps.pools_in(wanted["osd"]) - {pool.name for pool in self.view.osd_map.pools}
         plan.warnings = [Warned("caps.osd", f"There is no pool {it}") for it in sorted(missing)]
         return plan

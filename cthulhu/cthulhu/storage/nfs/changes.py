@@ -14,7 +14,7 @@ from calamari_api.resources.preview import Warned
 
 from ...errors import Conflict, Invalid, NotFound, listed
 from ...requests.factory import RequestFactory
-from ...requests.plan import Opening, Plan
+from ...requests.plan import Opening, Plan, risks_of
 from ...requests.query_expectations import AnswerHas
 from ..cephfs import ranks
 from ..subvolumes import inventory as subvolumes
@@ -67,7 +67,7 @@ class NfsExportRequestFactory(RequestFactory):
             asks=[AnswerHas(inventory.LIST, {"exports": [{**export, "access": wanted}]})],
             about=["nfs_export"],
             warnings=_warnings(known, cluster, access.rules()),
-            opens=exposure.openings([], access.rules()),
+            risks=risks_of(exposure.openings([], access.rules())),
         )
 
     def update(self, identifier: str, given: NfsExportUpdate) -> Plan | None:
@@ -96,7 +96,7 @@ class NfsExportRequestFactory(RequestFactory):
             ("update", msgspec.to_builtins(change)),
             [],
             warnings=warnings,
-            opens=exposure.openings(export.rules, rules, export.security),
+            risks=risks_of(exposure.openings(export.rules, rules, export.security)),
         )
 
     def delete(self, identifier: str) -> Plan:

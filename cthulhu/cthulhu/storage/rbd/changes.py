@@ -85,7 +85,7 @@ def update(target: Target, change: RbdImageUpdate) -> Plan | None:
     headline = f"Changing {', '.join(names)} of image {target.spec}"
     plan = target.plan(headline, commands, unsafe=unsafe, is_long=is_long or shrinks)
     if change.features is not UNSET:
-        plan.advisory_risks += risks_for_kernel(target, change.features)
+        plan.risks += risks_for_kernel(target, change.features)
     return plan
 
 

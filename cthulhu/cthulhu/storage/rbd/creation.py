@@ -69,7 +69,7 @@ def plan_creation(view: ClusterView, new: RbdImageCreate) -> Plan:
         asks=[AnswerHas((agent.STATE, target), {"metadata": {agent.DONE_BY: token}})],
         note={"images": images},
         about=["rbd_image", str(spec)],
-        advisory_risks=risks,
+        risks=risks,
     )
 
 

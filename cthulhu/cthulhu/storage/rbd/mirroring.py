@@ -50,9 +50,9 @@ def enable(target: Target, arguments: RbdEnableMirroring) -> Plan | None:
     adds_journal = mode == "journal" and "journaling" not in image.features
     unsafe = [Unsafe.FEATURES] if adds_journal else []
     plan = target.plan(headline, commands, unsafe=unsafe, is_long=bool(flattening))
-    plan.advisory_risks += flattening.advisory_risks if flattening else []
+    plan.risks += flattening.risks if flattening else []
     if adds_journal:
-        plan.advisory_risks += changes.risks_for_kernel(target, [*image.features, "journaling"])
+        plan.risks += changes.risks_for_kernel(target, [*image.features, "journaling"])
     if _has_peer(target) is False:
         warning = f"pool {target.pool.name} has no peer, so nothing is copied yet"
         plan.headline += f"; {warning}"

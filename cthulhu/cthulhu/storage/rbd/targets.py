@@ -239,7 +239,7 @@ class Target:
             commands=list(commands),
             asks=[*asks] if len(effects) == len(commands) else [],
             note={"images": [image.id, *([image.parent.id] if image.parent else [])]},
-            advisory_risks=self.risks_for_owner(unsafe),
+            risks=self.risks_for_owner(unsafe),
         )
 
     @property

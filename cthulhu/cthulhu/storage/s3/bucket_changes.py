@@ -22,7 +22,7 @@ from ...cluster.command_output import typed
 from ...cluster.view import ClusterView
 from ...errors import Conflict, Invalid, NotFound, listed
 from ...requests.factory import RequestFactory
-from ...requests.plan import Command, Opening, Plan
+from ...requests.plan import Command, Opening, Plan, risks_of
 from ..confirmation import deletion_of, require_confirmed
 from . import buckets, documents, lifecycle_changes, policy_changes, users
 from .garbage import ClusterFull
@@ -74,7 +74,8 @@ class BucketRequestFactory(RequestFactory):
         line = _aws("create-bucket", row, *["--object-lock-enabled-for-bucket"] * lock)
         creation = command("bucket create", line, bucket=identifier, owner=owner, object_lock=lock)
         made = _plan(f"Creating the bucket {identifier}", identifier, [creation, *settings], owner)
-        made.opens, made.warnings = self.openings({}, change.given()), list(_warnings(row, change))
+        made.risks += risks_of(self.openings({}, change.given()))
+        made.warnings = list(_warnings(row, change))
         return made
 
     def update(self, identifier: str, change: BucketUpdate) -> Plan | None:
@@ -87,7 +88,7 @@ class BucketRequestFactory(RequestFactory):
             return None
         require(identifier, row.restrictions, "update")
         made = _plan(f"Changing the bucket {identifier}", identifier, commands, row.owner, owner)
-        made.opens = self.openings(msgspec.structs.asdict(row), change.given())
+        made.risks += risks_of(self.openings(msgspec.structs.asdict(row), change.given()))
         made.warnings = list(_warnings(row, change))
         return made
 

@@ -19,7 +19,7 @@ from calamari_api.risks import Override
 from ...cluster import dependents
 from ...errors import CalamariError, Conflict, InUse, Invalid, NotFound
 from ...requests.factory import RequestFactory
-from ...requests.plan import Command, Opening, Plan
+from ...requests.plan import Command, Opening, Plan, risks_of
 from ...risk_check import require_accepted
 from . import users
 from .gateways import require_gateway
@@ -88,7 +88,7 @@ class S3UserRequestFactory(RequestFactory):
             return None
         require(uid, user.restrictions, "update")
         made = _plan_for(user, f"Changing the S3 user {uid}", *commands)
-        made.opens = self.openings(msgspec.structs.asdict(user), change.given())
+        made.risks += risks_of(self.openings(msgspec.structs.asdict(user), change.given()))
         made.warnings = list(_warnings(user, change))
         return made
 
@@ -127,7 +127,7 @@ class S3UserRequestFactory(RequestFactory):
         addition = _key_command("subuser create", uid, subuser=name, access=access, access_key=key)
         made = _plan_for(user, f"Creating the subuser {uid}:{name}", addition)
         message = f"{uid}:{name} gets {access} access to the buckets of {uid}"
-        made.opens = [Opening("access", f"{uid}:{name}", message)]
+        made.risks += risks_of([Opening("access", f"{uid}:{name}", message)])
         return made
 
     def remove_subuser(self, uid: str, arguments: api.S3RemoveSubuser) -> Plan:

@@ -14,7 +14,7 @@ from calamari_api.resources.subvolume import SubvolumeMount, SubvolumeRow, Subvo
 from ...cluster.command_output import typed
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, Conflict, Invalid, listed
-from ...requests.plan import Opening, Plan
+from ...requests.plan import Opening, Plan, risks_of
 from ..cephfs import clients, eviction
 from ..cephx.protection import require_unprotected
 from ..cephx.users import NEW_NAME
@@ -81,7 +81,7 @@ def plan_authorize(
         line("subvolume authorize", place, user.removeprefix("client."), **options),
         [answers("authorized", place, {user: access})],
     )
-    planned.opens = openings({"access": held}, {"user": user, "access": access})
+    planned.risks += risks_of(openings({"access": held}, {"user": user, "access": access}))
     return planned
 
 

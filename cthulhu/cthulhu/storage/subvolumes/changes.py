@@ -52,7 +52,7 @@ class SubvolumeRequestFactory(RequestFactory):
             line("subvolume resize", place, quota or "inf", no_shrink=not below),
             [answers("contents", place, wanted)],
         )
-        planned.advisory_risks = risks_for(row.owner, row.id, [Unsafe.QUOTA])
+        planned.risks = risks_for(row.owner, row.id, [Unsafe.QUOTA])
         return planned
 
     def delete(self, identifier: str) -> Plan:
@@ -61,7 +61,7 @@ class SubvolumeRequestFactory(RequestFactory):
     def remove(self, identifier: str, arguments: api.SubvolumeRemove) -> Plan:
         planned = plan_removal(self.view, parse_subvolume(identifier), arguments)
         row = inventory.one(self.view, identifier)
-        planned.advisory_risks = risks_for(row.owner, row.id, [Unsafe.REMOVE])
+        planned.risks = risks_for(row.owner, row.id, [Unsafe.REMOVE])
         return planned
 
     def authorize(self, identifier: str, arguments: api.SubvolumeAuthorize) -> Plan | None:
@@ -85,7 +85,7 @@ class SubvolumeRequestFactory(RequestFactory):
             line("clone cancel", place),
             [answers("contents", place, {"state": "canceled"})],
         )
-        planned.advisory_risks = risks_for(row.owner, row.id, [Unsafe.CANCEL_CLONE])
+        planned.risks = risks_for(row.owner, row.id, [Unsafe.CANCEL_CLONE])
         return planned
 
     def _complete(self, identifier: str) -> SubvolumeRow:

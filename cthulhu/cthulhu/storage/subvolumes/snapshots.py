@@ -66,7 +66,7 @@ class SubvolumeSnapshotRequestFactory(RequestFactory):
             [answers("contents", place, {"path": row.path, "snapshots": [name]})],
             ["subvolume_snapshot", f"{place}/{name}"],
         )
-        planned.advisory_risks = risks_for(row.owner, row.id, [Unsafe.SNAPSHOT])
+        planned.risks = risks_for(row.owner, row.id, [Unsafe.SNAPSHOT])
         return planned
 
     def delete(self, identifier: str) -> Plan:
@@ -88,5 +88,5 @@ class SubvolumeSnapshotRequestFactory(RequestFactory):
         )
         if is_owners_snapshot(row.name):
             owner = inventory.one(self.view, row.subvolume).owner
-            planned.advisory_risks = risks_for(owner, row.subvolume, [Unsafe.CHANGE_SNAPSHOT])
+            planned.risks = risks_for(owner, row.subvolume, [Unsafe.CHANGE_SNAPSHOT])
         return planned
