@@ -50,6 +50,8 @@ class AlertMuteCreate(MuteSettings, kw_only=True):
     """The id of the alert, or of the alert_rule to mute all its alerts"""
 
 
+_HARMLESS = "A mute decides only what Calamari notifies, and changes nothing in a cluster."
+
 RESOURCE = Resource(
     name="alert_mute",
     scope=Scope.HEALTH,
@@ -67,6 +69,13 @@ RESOURCE = Resource(
         NEVER,
         AlertMuteCreate,
         replies={201: AlertMuteRow},
+        harmless=_HARMLESS,
     ),
-    delete=Operation("End the mute", DELETE, NEVER, replies={204: None}),
+    delete=Operation(
+        "End the mute",
+        DELETE,
+        NEVER,
+        replies={204: None},
+        harmless=_HARMLESS,
+    ),
 )

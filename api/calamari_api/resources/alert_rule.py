@@ -80,6 +80,8 @@ class AlertRuleCreate(Input):
     fsid: Cluster | None = None
 
 
+_HARMLESS = "A rule decides only which alerts Calamari raises, and changes nothing in a cluster."
+
 RESOURCE = Resource(
     name="alert_rule",
     scope=Scope.HEALTH,
@@ -90,10 +92,26 @@ RESOURCE = Resource(
     is_global=True,
     serves_limited=True,
     create=Operation(
-        "Create an alert rule", CREATE, NEVER, AlertRuleCreate, replies={201: AlertRuleRow}
+        "Create an alert rule",
+        CREATE,
+        NEVER,
+        AlertRuleCreate,
+        replies={201: AlertRuleRow},
+        harmless=_HARMLESS,
     ),
     update=Operation(
-        "Change the alert rule", UPDATE, NEVER, AlertRuleUpdate, replies={200: AlertRuleRow}
+        "Change the alert rule",
+        UPDATE,
+        NEVER,
+        AlertRuleUpdate,
+        replies={200: AlertRuleRow},
+        harmless=_HARMLESS,
     ),
-    delete=Operation("Delete the alert rule", DELETE, NEVER, replies={204: None}),
+    delete=Operation(
+        "Delete the alert rule",
+        DELETE,
+        NEVER,
+        replies={204: None},
+        harmless=_HARMLESS,
+    ),
 )

@@ -7,7 +7,7 @@ from typing import Annotated
 from calamari_api.common import RequestAccepted
 from calamari_api.declaration import UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.inputs import Seconds, between
-from calamari_api.resources.cli import CommandInput
+from calamari_api.resources.cli import GUARDED_BY_CEPH, CommandInput
 from calamari_api.scopes import Scope
 
 MAX_TIMEOUT = 7 * 86400 - 3600
@@ -27,5 +27,11 @@ RESOURCE = Resource(
     row=RequestAccepted,
     in_cluster=True,
     post_only=True,
-    create=Operation("Run a long command as a request", UPDATE, WITH_KEY, AsyncCommand),
+    create=Operation(
+        "Run a long command as a request",
+        UPDATE,
+        WITH_KEY,
+        AsyncCommand,
+        harmless=GUARDED_BY_CEPH,
+    ),
 )

@@ -64,6 +64,12 @@ class CliCommand(CommandInput):
     """Output with secrets is sealed for this key"""
 
 
+GUARDED_BY_CEPH = (
+    "Calamari adds nothing to the command that the caller has written out, and "
+    "does not judge it. The command can do harm, and has only Ceph's own "
+    "guards, as it has in a shell."
+)
+
 RESOURCE = Resource(
     name="cli",
     scope=Scope.COMMAND,
@@ -74,6 +80,11 @@ RESOURCE = Resource(
     post_only=True,
     timeout=330,
     create=Operation(
-        "Run a command and wait for its result", UPDATE, NEVER, CliCommand, replies={200: CliReply}
+        "Run a command and wait for its result",
+        UPDATE,
+        NEVER,
+        CliCommand,
+        replies={200: CliReply},
+        harmless=GUARDED_BY_CEPH,
     ),
 )

@@ -120,10 +120,32 @@ RESOURCE = Resource(
     bulk=False,
     id_pattern=CLUSTER,
     create=_change(
-        "Connect a cluster", CREATE, input=ConnectionCreate, replies={201: ConnectionRow}
+        "Connect a cluster",
+        CREATE,
+        input=ConnectionCreate,
+        replies={201: ConnectionRow},
+        harmless="It only reads the cluster, with a key that the caller already has.",
     ),
-    update=_change("Change the addresses, the key or the name", UPDATE, input=ConnectionUpdate),
-    delete=_change("Disconnect the cluster and forget its key", DELETE, replies={204: None}),
-    commands={"check": _change("Check the ports, the clock and the key's caps again", UPDATE)},
+    update=_change(
+        "Change the addresses, the key or the name",
+        UPDATE,
+        input=ConnectionUpdate,
+        harmless="It changes only how Calamari reaches the same cluster, and tries the new "
+        "values first.",
+    ),
+    delete=_change(
+        "Disconnect the cluster and forget its key",
+        DELETE,
+        replies={204: None},
+        harmless="It changes nothing in the cluster, and is refused while Calamari has work "
+        "there that it could finish.",
+    ),
+    commands={
+        "check": _change(
+            "Check the ports, the clock and the key's caps again",
+            UPDATE,
+            harmless="It only reads the cluster.",
+        )
+    },
     own_urls=True,
 )

@@ -61,7 +61,10 @@ RESOURCE = Resource(
     unmeasured=True,
     commands={
         "archive": Operation(
-            "Archive the crash report, which clears its health warning", UPDATE, WITH_KEY
+            "Archive the crash report, which clears its health warning",
+            UPDATE,
+            WITH_KEY,
+            harmless="Ceph keeps the report, and only stops warning of it.",
         )
     },
 )

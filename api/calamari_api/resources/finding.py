@@ -77,6 +77,10 @@ class FindingAccept(Input):
     """When the acceptance ends"""
 
 
+_HARMLESS = (
+    "It decides only whether this finding causes an alert, and changes nothing in the cluster."
+)
+
 RESOURCE = Resource(
     name="finding",
     scope=Scope.HEALTH,
@@ -96,12 +100,14 @@ RESOURCE = Resource(
             NEVER,
             FindingAccept,
             replies={204: None},
+            harmless=_HARMLESS,
         ),
         "reopen": Operation(
             "Stop accepting the finding, so that it can cause an alert again",
             UPDATE,
             NEVER,
             replies={204: None},
+            harmless=_HARMLESS,
         ),
     },
 )

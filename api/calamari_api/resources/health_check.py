@@ -98,6 +98,10 @@ class UnmuteInput(Input):
     """No arguments."""
 
 
+_HARMLESS = (
+    "A mute changes only the health that Ceph reports. Daemons and clients behave as before."
+)
+
 RESOURCE = Resource(
     name="health_check",
     scope=Scope.HEALTH,
@@ -114,11 +118,33 @@ RESOURCE = Resource(
         )
     },
     create=Operation(
-        "Mute a health check, even if it is not raised", CREATE, WITH_KEY, HealthCheckCreate
+        "Mute a health check, even if it is not raised",
+        CREATE,
+        WITH_KEY,
+        HealthCheckCreate,
+        harmless=_HARMLESS,
     ),
-    update=Operation("Mute or unmute the health check", UPDATE, WITH_KEY, HealthCheckUpdate),
+    update=Operation(
+        "Mute or unmute the health check",
+        UPDATE,
+        WITH_KEY,
+        HealthCheckUpdate,
+        harmless=_HARMLESS,
+    ),
     commands={
-        "mute": Operation("Mute the health check", UPDATE, WITH_KEY, MuteInput),
-        "unmute": Operation("Unmute the health check", UPDATE, WITH_KEY, UnmuteInput),
+        "mute": Operation(
+            "Mute the health check",
+            UPDATE,
+            WITH_KEY,
+            MuteInput,
+            harmless=_HARMLESS,
+        ),
+        "unmute": Operation(
+            "Unmute the health check",
+            UPDATE,
+            WITH_KEY,
+            UnmuteInput,
+            harmless=_HARMLESS,
+        ),
     },
 )

@@ -235,6 +235,8 @@ RESOURCE = Resource(
             UPDATE,
             NEVER,
             replies={204: None},
+            harmless="It ends only Calamari's collection of evidence, and keeps what was "
+            "collected.",
         ),
     },
 )

@@ -50,7 +50,20 @@ RESOURCE = Resource(
     id_pattern=HOST,
     details={"doctor": Detail("Why the host of this key does not report", Doctor)},
     update=Operation(
-        "Accept or reject the minion key", UPDATE, NEVER, KeyUpdate, replies={204: None}
+        "Accept or reject the minion key",
+        UPDATE,
+        NEVER,
+        KeyUpdate,
+        replies={204: None},
+        harmless="It admits or rejects only the agent of the host that it names. Ceph's "
+        "daemons and clients do not use minion keys.",
     ),
-    delete=Operation("Delete the minion key", DELETE, NEVER, replies={204: None}),
+    delete=Operation(
+        "Delete the minion key",
+        DELETE,
+        NEVER,
+        replies={204: None},
+        harmless="It locks out only the agent of the host that it names. Ceph's daemons and "
+        "clients do not use minion keys.",
+    ),
 )

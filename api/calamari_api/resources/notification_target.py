@@ -138,6 +138,8 @@ class NotificationTargetCreate(NotificationTargetUpdate, kw_only=True):
 
 _change = partial(Operation, retry=NEVER, replies={200: NotificationTargetRow}, superuser=True)
 
+_HARMLESS = "It affects only the messages to this target, and changes nothing in a cluster."
+
 RESOURCE = Resource(
     name="notification_target",
     scope=Scope.HEALTH,
@@ -157,9 +159,26 @@ RESOURCE = Resource(
         NotificationTargetCreate,
         replies={201: NotificationTargetRow},
         superuser=True,
+        harmless=_HARMLESS,
     ),
-    update=_change("Change the notification target", UPDATE, input=NotificationTargetUpdate),
-    delete=_change("Delete the notification target", DELETE, replies={204: None}),
-    commands={"test": _change("Send a test notification", UPDATE)},
+    update=_change(
+        "Change the notification target",
+        UPDATE,
+        input=NotificationTargetUpdate,
+        harmless=_HARMLESS,
+    ),
+    delete=_change(
+        "Delete the notification target",
+        DELETE,
+        replies={204: None},
+        harmless=_HARMLESS,
+    ),
+    commands={
+        "test": _change(
+            "Send a test notification",
+            UPDATE,
+            harmless=_HARMLESS,
+        )
+    },
     own_urls=True,
 )

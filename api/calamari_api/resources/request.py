@@ -133,6 +133,15 @@ RESOURCE = Resource(
             ),
         )
     },
-    commands={"cancel": Operation("Cancel the request", UPDATE, NEVER, replies={200: RequestRow})},
+    commands={
+        "cancel": Operation(
+            "Cancel the request",
+            UPDATE,
+            NEVER,
+            replies={200: RequestRow},
+            harmless="It stops only the request that it names, and undoes none of that request's "
+            "steps.",
+        )
+    },
     own_urls=True,
 )

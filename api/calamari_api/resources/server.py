@@ -165,9 +165,23 @@ RESOURCE = Resource(
         "metadata": Detail("What Ceph knows of the host; it needs no agent", HostMetadata),
         "plugin": Detail("The results of the plugins for the host", list[PluginResultRow]),
     },
-    delete=Operation("Remove the host from Calamari's records", DELETE, NEVER, replies={204: None}),
+    delete=Operation(
+        "Remove the host from Calamari's records",
+        DELETE,
+        NEVER,
+        replies={204: None},
+        harmless="It discards only what the host has reported. Its daemons and its desired "
+        "state stay.",
+    ),
     commands={
-        "debug_job": Operation("Run a self-test function of the agent", UPDATE, NEVER, DebugJob)
+        "debug_job": Operation(
+            "Run a self-test function of the agent",
+            UPDATE,
+            NEVER,
+            DebugJob,
+            harmless="The self-tests only wait, fail or return a value, and change nothing in a "
+            "cluster.",
+        )
     },
     own_urls=True,
 )

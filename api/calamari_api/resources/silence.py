@@ -62,6 +62,8 @@ class SilenceCreate(Input, kw_only=True):
             raise InvalidInput.of("fsid", "Give a cluster, a host or labels")
 
 
+_HARMLESS = "A silence decides only what Calamari notifies, and changes nothing in a cluster."
+
 RESOURCE = Resource(
     name="silence",
     scope=Scope.HEALTH,
@@ -72,6 +74,19 @@ RESOURCE = Resource(
     serves_limited=True,
     id_pattern="[0-9a-f]{8}",
     bulk=False,
-    create=Operation("Create a silence", CREATE, NEVER, SilenceCreate, replies={201: SilenceRow}),
-    delete=Operation("End the silence now", DELETE, NEVER, replies={204: None}),
+    create=Operation(
+        "Create a silence",
+        CREATE,
+        NEVER,
+        SilenceCreate,
+        replies={201: SilenceRow},
+        harmless=_HARMLESS,
+    ),
+    delete=Operation(
+        "End the silence now",
+        DELETE,
+        NEVER,
+        replies={204: None},
+        harmless=_HARMLESS,
+    ),
 )
