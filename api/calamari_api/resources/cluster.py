@@ -10,6 +10,7 @@ from calamari_api.clusters import LABEL, LabelValue, check_label_names
 from calamari_api.declaration import CREATE, DELETE, NEVER, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import CLUSTER, HOST, Time, one_of
 from calamari_api.inputs import BLANK, UNSET, Input, IpAddress, Unset, at_most, matching
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 from calamari_api.verdict import Verdict
 
@@ -75,7 +76,7 @@ class ClusterUpdate(Input):
         check_label_names(name for name, value in self.labels.items() if value)
 
 
-class ClusterCreate(Input):
+class ClusterCreate(AcceptsRisks, kw_only=True):
     host: Annotated[str, matching(HOST)]
     """The host that gets the first monitor and manager"""
     address: IpAddress | Unset = UNSET

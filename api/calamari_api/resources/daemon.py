@@ -6,6 +6,7 @@ from typing import Annotated
 
 import msgspec
 
+from calamari_api import risks
 from calamari_api.declaration import DELETE, UPDATE, WITH_KEY, Detail, Operation, Resource
 from calamari_api.formats import Time, Uuid, one_of
 from calamari_api.risks import AcceptsRisks, Risk
@@ -69,8 +70,16 @@ class AdmissionRow(msgspec.Struct):
 
 
 class Interruption(AcceptsRisks):
+    # With `--force`, cephadm does not ask `ok-to-stop`
+    forces = (
+        risks.CANNOT_CHECK, risks.NO_QUORUM, risks.NO_MANAGER, risks.NO_MDS, risks.NO_GATEWAY,
+        risks.PGS_INACTIVE, risks.NO_MONITORING, risks.NO_MIRRORING, risks.CLIENTS_DISCONNECTED,
+        risks.GATEWAY_DOWN,
+    )  # fmt: skip
+
     force: bool = False
-    """Skip the admission check (`ok_to_stop`), whatever it would find. Prefer `accept_risks`"""
+    """Accept whatever Ceph's `ok-to-stop` would refuse, as `ceph orch daemon --force` does. Any
+    other risk still refuses"""
 
 
 RESOURCE = Resource(
@@ -88,7 +97,12 @@ RESOURCE = Resource(
         "ok_to_stop": Detail("Whether the daemon can be stopped without an outage", AdmissionRow)
     },
     commands={
-        "start": Operation("Start the daemon", UPDATE, WITH_KEY),
+        "start": Operation(
+            "Start the daemon",
+            UPDATE,
+            WITH_KEY,
+            harmless="It stops nothing, and the daemon starts with the data and the key that it has.",
+        ),
         "stop": Operation("Stop the daemon", UPDATE, WITH_KEY, Interruption),
         "restart": Operation("Restart the daemon", UPDATE, WITH_KEY, Interruption),
         "reconfigure": Operation(

@@ -9,6 +9,7 @@ import msgspec
 from calamari_api.declaration import DELETE, NEVER, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import Time, Uuid, one_of
 from calamari_api.inputs import BLANK, UNSET, Id, Input, Unset, matching
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 LIGHTS = ("ident", "fault")
@@ -81,7 +82,7 @@ class DiskUpdate(Input):
     kept_empty: bool | Unset = UNSET
 
 
-class SameDisk(Input):
+class SameDisk(AcceptsRisks):
     identity: Annotated[Id, BLANK] | Unset = UNSET
     """Refuse the command unless the disk still has this identity"""
 
@@ -120,14 +121,25 @@ RESOURCE = Resource(
     id_pattern=r"[a-zA-Z0-9_.-]{1,255}:[a-zA-Z0-9_.!-]{1,255}",
     identity="identity device_id size osd cluster holds.kind holds.osd_uuid",
     update=Operation(
-        "Set whether the disk is kept empty", UPDATE, NEVER, DiskUpdate, replies={200: DiskRow}
+        "Set whether the disk is kept empty",
+        UPDATE,
+        NEVER,
+        DiskUpdate,
+        replies={200: DiskRow},
+        harmless="It writes nothing, and a service takes the disk only if it is blank.",
     ),
     commands={
         "make_osd": Operation("Create an OSD on the empty disk", UPDATE, WITH_KEY, MakeOsd),
         "zap": Operation(
             "Wipe the OSDs on the disk that their cluster no longer has", DELETE, WITH_KEY, Zap
         ),
-        "light": Operation("Switch a light at the disk's slot", UPDATE, WITH_KEY, Light),
+        "light": Operation(
+            "Switch a light at the disk's slot",
+            UPDATE,
+            WITH_KEY,
+            Light,
+            harmless="It only switches a light.",
+        ),
     },
     own_urls=True,
 )

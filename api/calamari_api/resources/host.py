@@ -7,6 +7,7 @@ from typing import Annotated, Any
 
 import msgspec
 
+from calamari_api import risks
 from calamari_api.clusters import Cluster
 from calamari_api.declaration import (
     CREATE,
@@ -20,7 +21,7 @@ from calamari_api.declaration import (
 )
 from calamari_api.formats import HOST, Time, Uuid, one_of
 from calamari_api.inputs import BLANK, UNSET, Unset, at_most, matching
-from calamari_api.resources.daemon import AdmissionRow, Interruption
+from calamari_api.resources.daemon import AdmissionRow
 from calamari_api.resources.orchestrator import CALAMARI, Backend
 from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
@@ -99,10 +100,19 @@ class HostActivation(AcceptsRisks):
     """A refusal names the disks that would be formatted."""
 
 
-class HostDrain(Interruption):
+class HostDrain(AcceptsRisks):
+    forces = (risks.LAST_ADMIN_HOST, risks.NAMED_IN_PLACEMENT)
+
     force: bool = False
-    """Begin even if the OSDs can never be emptied, and with cephadm even if the admission check
-    refuses or cephadm warns. On Calamari's own hosts, each step is still checked in its turn"""
+    """Accept `last_admin_host` and `named_in_placement`, as `ceph orch host drain --force` does"""
+
+
+class HostMaintenance(AcceptsRisks):
+    forces = (risks.NO_MONITORING, risks.CLIENTS_DISCONNECTED, risks.LAST_ADMIN_HOST)
+
+    force: bool = False
+    """Accept `no_monitoring`, `clients_disconnected` and `last_admin_host`, as `ceph orch host
+    maintenance enter --force` does"""
 
 
 _change = partial(Operation, retry=NEVER, replies={200: HostRow})
@@ -149,11 +159,19 @@ RESOURCE = Resource(
             replies={200: HostRow, **OR_REQUEST},
         ),
         "drain": _change("Remove all daemons from the host", UPDATE, input=HostDrain),
-        "stop_draining": _change("Stop draining the host", UPDATE),
-        "enter_maintenance": _change(
-            "Stop the host's daemons for maintenance", UPDATE, input=Interruption
+        "stop_draining": _change(
+            "Stop draining the host",
+            UPDATE,
+            harmless="The host keeps the daemons and OSDs that it still has, and may get those of its services again.",
         ),
-        "exit_maintenance": _change("End the host's maintenance", UPDATE),
+        "enter_maintenance": _change(
+            "Stop the host's daemons for maintenance", UPDATE, input=HostMaintenance
+        ),
+        "exit_maintenance": _change(
+            "End the host's maintenance",
+            UPDATE,
+            harmless="It only starts the daemons that the maintenance has stopped, and unsets its own flags.",
+        ),
         "give_up": _change("Remove a permanently lost host and its daemons", DELETE),
     },
     own_urls=True,

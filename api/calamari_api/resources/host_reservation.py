@@ -109,16 +109,29 @@ RESOURCE = Resource(
             NEVER,
             HostRelease,
             replies=_ROW,
+            harmless="It stops nothing, and the host counts as absent until its daemons are back.",
         ),
         "check": Operation(
-            "Check again whether the host may go down", UPDATE, ALWAYS, replies=_ROW
+            "Check again whether the host may go down",
+            UPDATE,
+            ALWAYS,
+            replies=_ROW,
+            harmless="It only repeats the admission check.",
         ),
-        "extend": Operation("Give the host more time", UPDATE, NEVER, HostExtension, replies=_ROW),
+        "extend": Operation(
+            "Give the host more time",
+            UPDATE,
+            NEVER,
+            HostExtension,
+            replies=_ROW,
+            harmless="It only moves the time of the expiry.",
+        ),
         "cancel": Operation(
             "End the reservation and unset its flags, even if the host is not back",
             DELETE,
             NEVER,
             replies=_ROW,
+            harmless="It stops nothing, and the admission check does not count on a daemon that is down.",
         ),
     },
 )

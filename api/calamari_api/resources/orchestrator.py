@@ -171,9 +171,6 @@ class StartUpgrade(AcceptsRisks):
     """Upgrade at most this many daemons"""
     image: Annotated[str, matching(r"[a-zA-Z0-9][a-zA-Z0-9_.:/@-]{0,499}")] | Unset = UNSET
     """Only for cephadm: the container image that has this version, instead of Ceph's official one"""
-    force: bool | Unset = UNSET
-    """With true, start even if the version has known risks. With false, any such risk refuses the
-    upgrade. Without it, only a bug or a vulnerability that the cluster does not have yet does"""
 
 
 class InstallModule(Input):
@@ -182,8 +179,7 @@ class InstallModule(Input):
 
 
 class ClusterGiveUp(AcceptsRisks):
-    force: bool = False
-    """Drop the desired state even if a monitor is running"""
+    """It is refused while a monitor of the cluster is running."""
 
 
 class LoginTicket(Input):
@@ -209,18 +205,44 @@ RESOURCE = Resource(
         "versions": Detail("The Ceph versions in the hosts' package repositories", CephVersionsRow)
     },
     update=_change(
-        "Pause or resume the orchestrator, or change its limits", UPDATE, input=OrchestratorUpdate
+        "Pause or resume the orchestrator, or change its limits",
+        UPDATE,
+        input=OrchestratorUpdate,
+        harmless="Running steps finish, and each further step passes the admission check, whatever the limit.",
     ),
     commands={
         "start_upgrade": _change("Start an upgrade of Ceph", UPDATE, input=StartUpgrade),
-        "pause_upgrade": _change("Pause the upgrade", UPDATE),
-        "resume_upgrade": _change("Resume the upgrade", UPDATE),
-        "stop_upgrade": _change("Stop the upgrade", UPDATE),
-        "retry": _change("Retry the failed steps now", UPDATE),
-        "install_module": _change(
-            "Make Calamari the backend of `ceph orch`", UPDATE, input=InstallModule
+        "pause_upgrade": _change(
+            "Pause the upgrade",
+            UPDATE,
+            harmless="The step in progress finishes, and all daemons keep running.",
         ),
-        "remove_module": _change("Uninstall the mgr module of `ceph orch`", UPDATE),
+        "resume_upgrade": _change(
+            "Resume the upgrade",
+            UPDATE,
+            harmless="The upgrade goes on with the checks and the accepted risks of its start.",
+        ),
+        "stop_upgrade": _change(
+            "Stop the upgrade",
+            UPDATE,
+            harmless="The step in progress finishes, and each daemon keeps the version that it has.",
+        ),
+        "retry": _change(
+            "Retry the failed steps now",
+            UPDATE,
+            harmless="Each step passes the same checks as when it is tried again later.",
+        ),
+        "install_module": _change(
+            "Make Calamari the backend of `ceph orch`",
+            UPDATE,
+            input=InstallModule,
+            harmless="It stops no daemon, and only keys that may already run `ceph orch` can use the module.",
+        ),
+        "remove_module": _change(
+            "Uninstall the mgr module of `ceph orch`",
+            UPDATE,
+            harmless="It stops no daemon, and no client needs the module.",
+        ),
         "give_up": Operation(
             "Drop the desired state of a cluster that is gone",
             DELETE,
@@ -231,6 +253,12 @@ RESOURCE = Resource(
     },
     own_urls=True,
     internal_commands={
-        "redeem": Operation("Redeem a ticket of `ceph calamari login`", UPDATE, NEVER, LoginTicket)
+        "redeem": Operation(
+            "Redeem a ticket of `ceph calamari login`",
+            UPDATE,
+            NEVER,
+            LoginTicket,
+            harmless="It changes nothing in the cluster.",
+        )
     },
 )

@@ -37,8 +37,8 @@ class OsdRemovalRow(msgspec.Struct):
     zap: bool
     """Wipe the disk after the OSD is removed"""
     force: bool
-    """Remove the OSD without waiting until it is safe to destroy. As an input it also skips the
-    admission check; accepting the risk `not_safe_to_destroy` does not"""
+    """Remove the OSD without waiting until it is safe to destroy. As an input, it accepts the risk
+    `not_safe_to_destroy`. The admission check still applies"""
     phase: Annotated[str, one_of(*map(str, Phase))]
     status: str
     """What the removal is waiting for"""
@@ -63,6 +63,8 @@ class OsdRemovalRow(msgspec.Struct):
 
 
 class OsdRemovalCreate(AcceptsRisks):
+    forces = (NOT_SAFE_TO_DESTROY,)
+
     osd: Int32
     """The id of the OSD to remove"""
     others: Annotated[list[Int32], at_most(10000)] = []
@@ -86,11 +88,12 @@ class OsdRemovalCreate(AcceptsRisks):
         return [osd for osd in osds if not self.skips_drain(osd)]
 
     def skips_drain(self, osd: int) -> bool:
-        """Unlike `force`, accepting this risk leaves the admission check on."""
         return self.override.accepts_for(NOT_SAFE_TO_DESTROY, f"osd.{osd}")
 
 
 class OsdRemovalUpdate(AcceptsRisks):
+    forces = (NOT_SAFE_TO_DESTROY,)
+
     new_disk: Annotated[str, matching(r"/dev/[!-~]{1,250}")] | Unset = UNSET
     """The path of the disk on which to recreate the OSD"""
     force: bool | Unset = UNSET
@@ -122,5 +125,11 @@ RESOURCE = Resource(
     update=Operation(
         "Change the removal", UPDATE, NEVER, OsdRemovalUpdate, replies={200: OsdRemovalRow}
     ),
-    delete=Operation("Cancel the removal", DELETE, NEVER, replies={204: None}),
+    delete=Operation(
+        "Cancel the removal",
+        DELETE,
+        NEVER,
+        replies={204: None},
+        harmless="It keeps the OSD. Marking it in again is refused while that could stop I/O.",
+    ),
 )

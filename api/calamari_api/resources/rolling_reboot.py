@@ -72,8 +72,8 @@ class RollingRebootCreate(AcceptsRisks, kw_only=True):
     time_zone: Name = "UTC"
 
 
-def _command(text: str) -> Operation:
-    return Operation(text, UPDATE, NEVER, replies={200: RollingRebootRow})
+def _command(text: str, harmless: str) -> Operation:
+    return Operation(text, UPDATE, NEVER, replies={200: RollingRebootRow}, harmless=harmless)
 
 
 RESOURCE = Resource(
@@ -96,10 +96,17 @@ RESOURCE = Resource(
         replies={201: RollingRebootRow},
     ),
     commands={
-        "pause": _command("Pause the rolling reboot, so that no further update or reboot begins"),
-        "resume": _command(
-            "Resume a rolling reboot that is paused or has halted; a step that has failed is tried again"
+        "pause": _command(
+            "Pause the rolling reboot, so that no further update or reboot begins",
+            "The hosts that are rebooting come back, and no other one goes down.",
         ),
-        "cancel": _command("End the rolling reboot when the hosts that are rebooting are back"),
+        "resume": _command(
+            "Resume a rolling reboot that is paused or has halted; a step that has failed is tried again",
+            "Each host still needs its reservation, with the risks accepted at the start.",
+        ),
+        "cancel": _command(
+            "End the rolling reboot when the hosts that are rebooting are back",
+            "The hosts that are rebooting come back, and no other one goes down.",
+        ),
     },
 )

@@ -65,5 +65,6 @@ RESOURCE = Resource(
         ALWAYS,
         ServicePlanInput,
         replies={200: list[ServicePlanRow]},
+        harmless="It is a dry run.",
     ),
 )

@@ -50,5 +50,6 @@ RESOURCE = Resource(
         NEVER,
         WorkPauseUpdate,
         replies={200: WorkPauseRow},
+        harmless="A step that has begun is finished, and each later step passes its own checks.",
     ),
 )

@@ -154,7 +154,7 @@ SUBJECTS = (
             id=argument("DAEMON", "id", help="The daemon, such as osd.3", nargs="+"), commands=[
         command("list", "list", columns=sparse(
             daemon="id", **{it: it for it in ("host", "state", "version", "since", "why")})),
-        command("start", "start", switch("--force", "Accepted for older scripts, and ignored"))]),
+        command("start", "start")]),
     Subject("daemon types", "daemon_type", [command("", "list")]),
     Subject("disk", "disk", help="The disks of managed hosts",
             id=argument("DISK", "id", help="The host and the disk, as in node1:sdb"), commands=[

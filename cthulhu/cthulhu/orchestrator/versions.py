@@ -4,11 +4,9 @@ from __future__ import annotations
 
 import re
 
-from calamari_api.inputs import UNSET
 from calamari_api.resources.orchestrator import StartUpgrade
 from calamari_api.risks import RISKY_VERSION, Risk
 
-from ..base.clock import now
 from ..cluster import advisories
 from ..cluster.releases import RELEASES as RELEASES
 from ..cluster.releases import numbers as numbers
@@ -62,29 +60,26 @@ def check(snapshot: ClusterSnapshot, version: str, field: str) -> None:
             )
 
 
-def risks(snapshot: ClusterSnapshot, version: str, only_new: bool = False) -> list[str]:
-    """What is known against an upgrade to this version. `only_new` leaves out all but the bugs and
-    vulnerabilities that the oldest running version does not have."""
+def risks(snapshot: ClusterSnapshot, version: str) -> list[str]:
+    """Return what an upgrade to this version would bring about: the bugs and vulnerabilities that the
+    oldest running version does not have, and what is known against that very step. An old cluster
+    can reach a maintained release only through others that have ended, so that is no risk."""
     oldest = next(iter(running(snapshot)), None)
     types = {daemon.type for _, daemon in snapshot.all_daemons()}
-    found = [
-        f"{it.summary} ({it.source})"
-        for it in advisories.against(version, types)
-        if not (only_new and oldest and it.repaired_in(oldest))
+    flaws = [
+        it for it in advisories.against(version, types) if not (oldest and it.repaired_in(oldest))
     ]
-    if only_new:
-        return found
     step = numbers(oldest or version)[0], numbers(version)[0]
-    found += [
-        f"{it.summary} ({it.source})" for it in advisories.known().paths if (it.old, it.new) == step
+    paths = [it for it in advisories.known().paths if (it.old, it.new) == step]
+    return [
+        *(f"{it.summary} ({it.source})" for it in flaws),
+        *(f"{it.summary} ({it.source})" for it in paths),
     ]
-    return [*found, *filter(None, [advisories.end_of_life(step[1], now().date())])]
 
 
 def require_advisable(snapshot: ClusterSnapshot, given: StartUpgrade, field: str) -> None:
-    """Raises RiskyVersion. Scripts that do not know `force` can still leave a risky version for one
-    that is no worse."""
-    found = risks(snapshot, given.version, given.force is UNSET)
+    """Raises RiskyVersion."""
+    found = risks(snapshot, given.version)
     require_accepted(
         given.override,
         [Risk.of(RISKY_VERSION, each, [each]) for each in found],

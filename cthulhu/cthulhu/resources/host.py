@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from calamari_api.resources.daemon import AdmissionRow, Interruption
-from calamari_api.resources.host import HostActivation, HostCreate, HostRow, HostUpdate
-from calamari_api.risks import override_of
+from calamari_api.resources.daemon import AdmissionRow
+from calamari_api.resources.host import HostCreate, HostRow, HostUpdate
+from calamari_api.risks import AcceptsRisks, override_of
 from cthulhu.base.clock import iso
 from cthulhu.errors import CommandNotValid, NotFound, listed
 from cthulhu.foreign_orchestrator.hosts import ForeignHosts
@@ -72,7 +72,7 @@ class HostResource(CtlResource):
         fsid: str | None,
         identifier: str,
         command: str,
-        arguments: Interruption | HostActivation | None,
+        arguments: AcceptsRisks | None,
         caller: Caller,
     ) -> Result:
         host = added_host(manager.orchestrator, identifier, command)
