@@ -14,7 +14,7 @@ from rest_framework.response import Response
 from rest_framework.viewsets import ViewSet
 
 from calamari_api.formats import CLUSTER
-from calamari_api.risks import OWNED, UNMAPPABLE
+from calamari_api.risks import DATA_LOST, DELETES_COPY
 from calamari_api.scopes import Permission
 from cthulhu import wire
 from cthulhu.rpc.client import Options, Reply
@@ -33,8 +33,8 @@ from .roles import GrantedRole, role_of_request
 
 DEFAULT_PAGE_SIZE = "10"
 
-KEEP_DATA = OWNED, UNMAPPABLE
-"""Accepting these risks lets no update delete data."""
+DELETING_RISKS = DATA_LOST, DELETES_COPY
+"""An update that accepts one of these risks needs the permission to delete."""
 
 PAGING = frozenset({"page", "page_size", "limit", "cursor"})
 
@@ -144,6 +144,8 @@ class ResourceViewSet(CalamariView, ViewSet):
         self, request: Request, fsid: str | None, update: type[InputSerializer] | None
     ) -> HttpResponseBase:
         objects = validated_objects(request, self.endpoint, update, kwargs=self.kwargs)
+        for each in objects if request.method == "PATCH" else ():
+            self._require_may_delete(request, each)
         for each in objects if self.endpoint.id_pattern == CLUSTER else ():
             each["id"] = resolved(request, str(each["id"]), "id")
         options = self._options(request, fsid) | {"timeout": BULK_TIMEOUT}
@@ -189,13 +191,17 @@ class ResourceViewSet(CalamariView, ViewSet):
         )
         partial = request.method == "PATCH"
         body = read_body(request, serializer_class, partial=partial, kwargs=self.kwargs)
-        for name in self.endpoint.deleting if partial else ():
-            given = body.get(name)
-            if name == "accept_risks":
-                given = [entry for entry in given or () if entry.partition(":")[0] not in KEEP_DATA]
-            if given and not permits(role_of_request(request), self, "DELETE"):
-                raise PermissionDenied(f"`{name}` deletes data, which this role may not")
+        if partial:
+            self._require_may_delete(request, body)
         return body
+
+    def _require_may_delete(self, request: Request, update: dict[str, Any]) -> None:
+        """Raise PermissionDenied if the update deletes data, and the caller's role may not."""
+        codes = [entry.partition(":")[0] for entry in update.get("accept_risks", ())]
+        deleting = [f"`{name}`" for name in self.endpoint.deleting if update.get(name)]
+        deleting += [f"Accepting `{code}`" for code in DELETING_RISKS if code in codes]
+        if deleting and not permits(role_of_request(request), self, "DELETE"):
+            raise PermissionDenied(f"{deleting[0]} deletes data, which this role may not")
 
     def passed(self, request: Request, reply: Reply) -> HttpResponseBase:
         """Forward cthulhu's reply byte for byte, except to the browsable API."""

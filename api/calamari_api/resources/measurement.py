@@ -26,7 +26,18 @@ RESOURCE = Resource(
     in_cluster=True,
     bulk=False,
     create=Operation(
-        "Start to measure a pool", UPDATE, NEVER, MeasurementCreate, replies={201: Measurement}
+        "Start to measure a pool",
+        UPDATE,
+        NEVER,
+        MeasurementCreate,
+        replies={201: Measurement},
+        harmless="A measurement only reads, and stops after its time.",
     ),
-    delete=Operation("Cancel the measurement", UPDATE, NEVER, replies={204: None}),
+    delete=Operation(
+        "Cancel the measurement",
+        UPDATE,
+        NEVER,
+        replies={204: None},
+        harmless="It only stops the reading, and changes nothing in the cluster.",
+    ),
 )

@@ -117,5 +117,6 @@ RESOURCE = Resource(
         ALWAYS,
         OrphanSearch,
         replies={200: OrphanReport},
+        harmless="It only compares lists, and changes and stores nothing.",
     ),
 )

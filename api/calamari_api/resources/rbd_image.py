@@ -24,7 +24,6 @@ from calamari_api.inputs import (
     UNSET,
     Bytes,
     Id,
-    Input,
     InvalidInput,
     Name,
     Seconds,
@@ -33,7 +32,7 @@ from calamari_api.inputs import (
     between,
 )
 from calamari_api.owners import Owner
-from calamari_api.risks import AcceptedRisks, AcceptsRisks, Override, require_known
+from calamari_api.risks import NOT_PRIMARY, WRITES_LOST, AcceptsRisks
 from calamari_api.scopes import Scope
 from calamari_api.verdict import Verdict
 
@@ -225,7 +224,7 @@ class RbdMirrorLoss(msgspec.Struct):
     message: str
 
 
-class RbdImageSettings(Input):
+class RbdImageSettings(AcceptsRisks):
     features: Annotated[list[Annotated[str, at_most(32)]], at_most(16)] | Unset = UNSET
     """The complete list of features: layering, exclusive-lock, object-map, fast-diff, deep-flatten
     or journaling"""
@@ -254,11 +253,9 @@ class RbdImageCreate(RbdImageSettings, kw_only=True):
     source, unless this is null"""
     object_size: Bytes | Unset = UNSET
     """A power of two from 4 KiB to 32 MiB; Ceph's default is 4 MiB"""
-    accept_risks: AcceptedRisks = []
-    """Proceed despite these risks: `owned`, or the entries `accept` of a refusal's `risks`"""
 
     def check(self) -> None:
-        require_known(self.accept_risks)
+        super().check()
         sources = [name for name in ("size", "clone_of", "copy_of") if getattr(self, name)]
         if len(sources) != 1:
             message = "Give exactly one of size, clone_of and copy_of"
@@ -276,25 +273,9 @@ class RbdImageUpdate(RbdImageSettings):
     """The new size, from 512 bytes to 1 PiB"""
     allow_shrink: Annotated[bool, DELETES_DATA] = False
     """Allow a smaller size, which discards the data beyond it"""
-    force: Annotated[bool, DELETES_DATA] = False
-    """Shrink the image even if it is in use, or turn off `journaling` even if the other cluster
-    then deletes its mirrored copy"""
-    accept_risks: Annotated[AcceptedRisks, DELETES_DATA] = []
-    """Proceed despite these risks: `in_use`, `deletes_copy`, `owned`, `unmappable`, or the entries
-    `accept` of a refusal's `risks`. Any other risk still refuses"""
-
-    # It cannot inherit these from `AcceptsRisks`: only one base of a Struct may have fields
-    def check(self) -> None:
-        require_known(self.accept_risks)
-
-    @property
-    def override(self) -> Override:
-        return Override(self.force, tuple(self.accept_risks))
 
 
 class RbdImageRemove(AcceptsRisks):
-    force: bool = False
-    """Remove the image even if it is in use or mirrored. The other cluster deletes a mirrored copy"""
     keep_days: Annotated[int, at_most(3650)] | Unset = UNSET
     """For this many days, purging the image is the risk `still_kept`. By default Calamari may purge
     it at once, and other tools after 100 hours"""
@@ -314,8 +295,6 @@ class RbdFlatten(AcceptsRisks):
 class RbdBlocklist(AcceptsRisks):
     address: Annotated[str, at_most(100)]
     """The address of one of the image's `clients`"""
-    force: bool = False
-    """Blocklist the client even if it still responds"""
 
 
 class RbdEnableMirroring(AcceptsRisks):
@@ -336,11 +315,15 @@ class RbdEnableMirroring(AcceptsRisks):
 
 
 class RbdDisableMirroring(AcceptsRisks):
+    forces = (NOT_PRIMARY,)
+
     force: bool = False
-    """Disable mirroring even if this copy is not the primary"""
+    """Disable mirroring even if this copy is not the primary, as accepting `not_primary` does"""
 
 
 class RbdPromote(AcceptsRisks):
+    forces = (WRITES_LOST,)
+
     force: bool = False
     """Promote the image even if the other cluster has not demoted it, as accepting `writes_lost` does"""
     max_loss: Seconds | Unset = UNSET
@@ -348,13 +331,10 @@ class RbdPromote(AcceptsRisks):
 
 
 class RbdDemote(AcceptsRisks):
-    force: bool = False
-    """Demote the image even if it is in use"""
+    pass
 
 
 class RbdResync(AcceptsRisks):
-    force: bool = False
-    """Delete this copy even if no other cluster is seen to have the primary, or if it is the newer"""
     keep: bool = True
     """Keep the present content as an image `discarded-<time>-<name>`, which takes space"""
 

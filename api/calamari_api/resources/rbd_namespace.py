@@ -8,8 +8,8 @@ import msgspec
 
 from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import PATH, one_of
-from calamari_api.inputs import DELETES_DATA, UNSET, Id, Input, Name, Unset
-from calamari_api.risks import AcceptedRisks, AcceptsRisks
+from calamari_api.inputs import UNSET, Id, Input, Name, Unset
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 
@@ -55,9 +55,6 @@ class RbdNamespaceCreate(Input):
 
 class RbdNamespaceUpdate(AcceptsRisks):
     mirroring: Annotated[str, one_of("disabled", "image", "pool")] | Unset = UNSET
-    force: Annotated[bool, DELETES_DATA] = False
-    """Disable the mode `pool` even though the other cluster then deletes its mirrored images"""
-    accept_risks: Annotated[AcceptedRisks, DELETES_DATA] = []
 
 
 RESOURCE = Resource(
@@ -68,9 +65,20 @@ RESOURCE = Resource(
     in_cluster=True,
     id_pattern=PATH,
     bulk=False,
-    create=Operation("Create a namespace", CREATE, WITH_KEY, RbdNamespaceCreate),
+    create=Operation(
+        "Create a namespace",
+        CREATE,
+        WITH_KEY,
+        RbdNamespaceCreate,
+        harmless="A new namespace is empty, and no cephx user gets a cap for it.",
+    ),
     update=Operation(
         "Change the mirroring mode of the pool or namespace", UPDATE, WITH_KEY, RbdNamespaceUpdate
     ),
-    delete=Operation("Delete the namespace if it is empty", DELETE, WITH_KEY),
+    delete=Operation(
+        "Delete the namespace if it is empty",
+        DELETE,
+        WITH_KEY,
+        harmless="Ceph deletes a namespace only if it has no images, not even in its trash.",
+    ),
 )

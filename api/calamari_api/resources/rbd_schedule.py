@@ -13,7 +13,6 @@ from calamari_api.inputs import (
     DELETES_DATA,
     UNSET,
     Id,
-    Input,
     InvalidInput,
     Name,
     Seconds,
@@ -21,6 +20,7 @@ from calamari_api.inputs import (
     at_most,
     between,
 )
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 Interval = Annotated[Seconds, between(300, 366 * 86400)]
@@ -84,7 +84,7 @@ class RbdScheduleRow(msgspec.Struct):
     problem_count: int
 
 
-class _Settings(Input):
+class _Settings(AcceptsRisks):
     start: Annotated[str, at_most(40)] | Unset = UNSET
     """A time in ISO 8601 with a zone. The schedule runs at that time and at every interval before
     and after it. By default it is the time of its creation"""
@@ -103,6 +103,7 @@ class RbdScheduleCreate(_Settings, kw_only=True):
     keep: Keep
 
     def check(self) -> None:
+        super().check()
         if bool(self.image) == bool(self.pool) or (self.image and self.namespace is not None):
             message = "Give either an image, or a pool with or without a namespace"
             raise InvalidInput.of("image", message)
@@ -113,7 +114,7 @@ class RbdScheduleUpdate(_Settings):
     keep: Keep | Unset = UNSET
     allow_deletion: Annotated[bool, DELETES_DATA] = False
     """Allow keeping fewer snapshots, a shorter interval or an earlier next run, all of which delete
-    old snapshots earlier. It needs the permission to delete"""
+    old snapshots earlier. It accepts the risk `data_lost`, and needs the permission to delete"""
 
 
 RESOURCE = Resource(
@@ -137,6 +138,10 @@ RESOURCE = Resource(
         "Change the schedule", UPDATE, NEVER, RbdScheduleUpdate, replies={200: RbdScheduleRow}
     ),
     delete=Operation(
-        "Delete the schedule and keep its snapshots", DELETE, NEVER, replies={204: None}
+        "Delete the schedule and keep its snapshots",
+        DELETE,
+        NEVER,
+        replies={204: None},
+        harmless="The images and all their snapshots stay as they are.",
     ),
 )

@@ -60,8 +60,7 @@ class RbdSnapshotRemove(AcceptsRisks):
 
 
 class RbdRollback(AcceptsRisks):
-    force: bool = False
-    """Roll the image back even if it is in use"""
+    pass
 
 
 RESOURCE = Resource(

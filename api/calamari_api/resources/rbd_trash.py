@@ -6,7 +6,7 @@ from calamari_api.declaration import DELETE, UPDATE, WITH_KEY, Operation, Resour
 from calamari_api.formats import PATH, Time
 from calamari_api.inputs import UNSET, Name, Unset
 from calamari_api.resources.rbd_image import RbdImageRow
-from calamari_api.risks import AcceptsRisks
+from calamari_api.risks import STILL_KEPT, AcceptsRisks
 from calamari_api.scopes import Scope
 
 
@@ -32,10 +32,12 @@ class RbdRestore(AcceptsRisks):
 
 
 class RbdPurge(AcceptsRisks):
+    forces = (STILL_KEPT,)
+
     snapshots: bool = False
     """Delete the image's snapshots too, even protected ones"""
     force: bool = False
-    """Purge the image even if `kept_until` has not passed"""
+    """Purge the image even if `kept_until` has not passed, as accepting `still_kept` does"""
 
 
 RESOURCE = Resource(

@@ -59,7 +59,7 @@ def update(target: Target, change: RbdImageUpdate) -> Plan | None:
         unsafe.append(Unsafe.SHRINK if shrinks else Unsafe.GROW)
         if shrinks:
             target.require("shrink", "size")
-        if shrinks and not (change.allow_shrink or change.force):
+        if shrinks and not change.allow_shrink:
             lost = f"{target.spec} has {image.size} bytes; the data beyond {size} would be lost"
             raise Conflict(f"{lost}. Set allow_shrink", field="allow_shrink")
         words = f"--size={size}B", *(["--allow-shrink"] if shrinks else [])

@@ -11,11 +11,13 @@ from msgspec.structs import replace
 
 from calamari_api.inputs import UNSET
 from calamari_api.resources.rbd_schedule import RbdScheduleCreate, RbdScheduleUpdate
+from calamari_api.risks import DATA_LOST, Risk
 
 from ...base.clock import now
 from ...cluster.view import ClusterView
-from ...errors import Conflict, Invalid, NotFound
+from ...errors import Invalid, NotFound
 from ...persistence.rbd_schedules import Schedule
+from ...risk_check import require_accepted
 from . import cache, schedule_owners
 from .specs import parse_image
 from .targets import Target, pool_named
@@ -44,7 +46,8 @@ def changes_to(schedule: Schedule, change: RbdScheduleUpdate) -> dict[str, Any]:
     sooner = new.interval < schedule.interval or new.slot_after(when) < schedule.slot_after(when)
     if (sooner or new.keep < schedule.keep) and not change.allow_deletion:
         why = "It would run sooner" if sooner else "It would keep fewer snapshots"
-        raise Conflict(f"{why}, which deletes old snapshots earlier", field="allow_deletion")
+        risk = Risk.of(DATA_LOST, f"{why}, which deletes old snapshots earlier", [schedule.id])
+        require_accepted(change.override, [risk])
     if changes.keys() - {"keep", "include_owned"}:  # slots that have passed are not made up for
         changes["done_until"] = when
     return changes
