@@ -73,7 +73,6 @@ from .standby.servers import ManagementServers
 from .storage.cephfs import kinds as cephfs_kinds
 from .storage.cephfs.schedule_watch import ScheduleWatch
 from .storage.nfs import kinds as nfs_kinds
-from .storage.protection import Protection
 from .storage.rbd import kinds as rbd_kinds
 from .storage.rbd import mirror_gate
 from .storage.rbd.mirror_verdicts import CONFLICTS, STOPPED
@@ -168,7 +167,6 @@ class Manager(Core):
         self.mirrors.after_round.append(lambda fsid: self._evaluate_now(fsid, DIVERGED))
         self.quotas.after_pool_round.append(lambda fsid: self._evaluate_now(fsid, *OF_POOL_QUOTAS))
         self.labels = Labels(store)
-        self.protection = Protection(store, self.clusters)
         fs_schedules = ScheduleWatch(eventer, self.clusters)
         self.problems = ProblemWatch(
             self.cluster_table,
@@ -217,7 +215,7 @@ class Manager(Core):
         LargeIndexWatch(self.clusters).register(self.hooks)
         # A feature comes after those that it depends on
         for feature in (
-            *(self.connections, self.protection),
+            self.connections,
             *(self.notifier, self.alerts, self.housekeeper, self.agents, self.plugins, self.holds),
             *(self.orchestrator, self.stops, self.modules, self.declared, self.diamond),
             *(self.rbd_schedules, self.mirrors, self.load, self.quotas, self.management_servers),

@@ -35,7 +35,6 @@ def test_a_cluster_is_shown_with_its_health_and_the_age_of_what_we_know(calls: S
         "connected": False,
         "read_only": None,
         "labels": {},
-        "protects_owned": False,
         "unusable_map": None,
     }
 

@@ -64,21 +64,13 @@ def test_a_bulk_action_skips_an_owned_image(ui: Ui, images: Images) -> None:
     shows(ui.item(free), "No client has the image open")
 
 
-def test_the_tab_sums_up_and_switches_the_protection(ui: Ui, images: Images) -> None:
+def test_the_tab_sums_up_by_owner(ui: Ui, images: Images) -> None:
     made(images, "vm-100-disk-0")
     made(images, "vm-100-disk-1", "--image-feature=layering")
     ui.open("images?tab=owners")
     shows(ui.row("the Proxmox VM 100"), "32 MiB")
     shows(ui.row("the Proxmox VM 100"), "at least")
     shows(ui.card("Space and load by owner"), "not measured")
-
-    switch = ui.page.get_by_role("switch", name="Protect owned volumes from scripts")
-    for button, is_on in (("Turn protection on", True), ("Turn protection off", False)):
-        switch.click()
-        ui.confirm(button)
-        expect(switch).to_be_checked(checked=is_on, timeout=PATIENCE)
-        cluster = images.calamari.admin.get(f"cluster/{ui.fsid}").json()
-        assert cluster["protects_owned"] is is_on
 
 
 def test_an_uploaded_list_shows_an_orphan(ui: Ui, images: Images) -> None:

@@ -30,7 +30,7 @@ STEPS: tuple[Callable[[UsedSites], None], ...] = (
     UsedSites.switch_and_fail_over,
     UsedSites.hold_settings,
     UsedSites.pause_and_fail_back,
-    UsedSites.protect,
+    UsedSites.label,
     UsedSites.raise_the_full_ratio,
     UsedSites.add_targets,
     UsedSites.tell_problems,

@@ -2,7 +2,7 @@
 
 | cluster | in the end |
 |---|---|
-| berlin | protected; primary after a failover; a movement that waits for an OSD holds three settings; full, with a raised ratio |
+| berlin | labelled; primary after a failover; a movement that waits for an OSD holds three settings; full, with a raised ratio |
 | munich | back after its loss; paused, so that the failback to it stays open |
 """
 
@@ -121,9 +121,8 @@ class UsedSites:
         failback = self.plan.start("failback")["id"]
         wait("the failback waits", lambda: "paused" in self.plan.operation(failback)["status"])
 
-    def protect(self) -> None:
-        change = {"protects_owned": True, "labels": {"site": "berlin"}}
-        done(self.admin.patch("cluster/berlin", change))
+    def label(self) -> None:
+        done(self.admin.patch("cluster/berlin", {"labels": {"site": "berlin"}}))
 
     def raise_the_full_ratio(self) -> None:
         """The ratios are so low that the cluster stays above them, so the raise lasts."""

@@ -61,8 +61,6 @@ class ClusterRow(msgspec.Struct):
     """Why changes are refused; null if they are not"""
     labels: dict[str, str] = {}
     """Such as `{"site": "berlin"}`. Lists are filtered and notifications are routed by them"""
-    protects_owned: bool = False
-    """The risks `owned` and `unmappable` refuse the calls of scripts too, not only of people"""
     unusable_map: str | None = None
     """Why one of its maps cannot be used, so that what rests on it is stale; null if all can"""
 
@@ -70,7 +68,6 @@ class ClusterRow(msgspec.Struct):
 class ClusterUpdate(Input):
     labels: dict[str, LabelValue | None] = {}
     """The labels to set, such as site=berlin. null removes one, and the others stay"""
-    protects_owned: bool | Unset = UNSET
 
     def check(self) -> None:
         check_label_names(name for name, value in self.labels.items() if value)
@@ -104,7 +101,7 @@ RESOURCE = Resource(
     id_pattern=CLUSTER,
     create=Operation("Bootstrap a new cluster on a managed host", CREATE, WITH_KEY, ClusterCreate),
     update=Operation(
-        "Change the labels of the cluster, or the protection of its owned volumes",
+        "Change the labels of the cluster",
         UPDATE,
         NEVER,
         ClusterUpdate,

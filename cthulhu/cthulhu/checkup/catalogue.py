@@ -21,7 +21,6 @@ from .checks import (
     mirroring,
     monitors,
     options,
-    owners,
     placement,
     pools,
     releases,
@@ -51,7 +50,6 @@ def all_checks(plugin_path: Iterable[Path] = ()) -> list[Check]:
         access,
         certificates,
         mirroring,
-        owners,
     )
     found = [it for module in modules for it in _declared_in(module)]
     for name, directory in discovery.find(plugin_path, FILE).items():

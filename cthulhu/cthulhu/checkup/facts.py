@@ -235,11 +235,3 @@ class MirroredImages:
     gap: str = ""
     snapshot_content: str = ""
     """What the complete mirror snapshots of the copies hold. Empty: no copy is made by snapshots."""
-
-
-@dataclass(frozen=True)
-class OwnedVolumes:
-    by_platform: Mapping[str, int]
-    """How many images and subvolumes each kind of owner has."""
-    is_protected: bool
-    gap: str = ""

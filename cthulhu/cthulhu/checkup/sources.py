@@ -27,13 +27,11 @@ from ..rados.configuration.options import text_of
 from ..storage.cephx import sessions
 from ..storage.nfs import exposure
 from ..storage.nfs import inventory as nfs
-from ..storage.rbd import cache as image_cache
 from ..storage.rbd import mirror_content, mirror_copies
 from ..storage.rbd.cache import rbd_pools
 from ..storage.rbd.specs import Spec
 from ..storage.s3 import buckets
 from ..storage.s3.gateways import has_gateway, is_in_use, use_version
-from ..storage.subvolumes.inventory import SubvolumeInventory
 from ..storage.usage.presence import S3_NOT_IN_USE
 from . import certificates, facts
 from .check import Unknown
@@ -286,19 +284,6 @@ def _mirrored_roles(view: ClusterView) -> Hashable:
     return clones, sum(not copy.primary for copy in known)
 
 
-def _owned_volumes(view: ClusterView) -> facts.OwnedVolumes:
-    images = image_cache.listed(view, in_background=False)
-    rows = [*images.inventory.image_rows, *view.state(SubvolumeInventory).rows]
-    counts = Counter(row.owner.kind for row in rows if row.owner)
-    is_enough = view.protects_owned or counts or not images.stale
-    gap = "" if is_enough else images.cause or "Some RBD images cannot be read"
-    return facts.OwnedVolumes(dict(sorted(counts.items())), view.protects_owned, gap)
-
-
-def _protection(view: ClusterView) -> Hashable:
-    return view.protects_owned, bool(image_cache.last_known(view).images)
-
-
 def _changes(view: ClusterView) -> Hashable:
     return view.changes
 
@@ -325,5 +310,4 @@ SOURCES = (
     Source(facts.PublicBuckets, _buckets, 5 * MINUTE, _object_storage, for_readers=True),
     Source(facts.OpenExports, _exports, 5 * MINUTE, _changes, for_readers=True),
     Source(facts.MirroredImages, _mirrored_images, HOUR, _mirrored_roles),
-    Source(facts.OwnedVolumes, _owned_volumes, HOUR, _protection),
 )

@@ -51,8 +51,6 @@ class ClusterView:
         """The display name: that of its cluster spec, or else `own_name`."""
         self.connection: Connected | None = None
         """Set if the server's own minion reaches it with a key."""
-        self.protects_owned = False
-        """Advisory risks refuse the calls of scripts too."""
         self.sync_objects = sync_objects
         self.unusable_replies = sync_objects.unusable_replies
         self.manager_contact = ManagerContact(sync_objects)

@@ -134,15 +134,6 @@ class ClusterLabelsRecord(models.Model):
         db_table = "cthulhu_cluster_labels"
 
 
-class ProtectedClusterRecord(models.Model):
-    """A cluster in which the risk `owned` refuses the calls of scripts too."""
-
-    fsid = models.CharField(max_length=36, primary_key=True)
-
-    class Meta:
-        db_table = "cthulhu_protected_cluster"
-
-
 class SyncObjectRecord(models.Model):
     """One version of a cluster map, as zlib-compressed JSON."""
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from calamari_api.inputs import UNSET
 from calamari_api.resources.cluster import ClusterCreate, ClusterRow, ClusterUpdate
 from cthulhu.base.clock import iso
 from cthulhu.cluster.health_verdict import health_verdict
@@ -39,8 +38,6 @@ class ClusterListResource(CtlResource):
     ) -> Result:
         cluster = manager.cluster(identifier)
         manager.labels.change(cluster.view, given.labels)
-        if given.protects_owned is not UNSET:
-            manager.protection.change(cluster.view, given.protects_owned)
         return Result(200, _row(manager, cluster))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
@@ -73,7 +70,6 @@ def _row(manager: Manager, cluster: ClusterMonitor) -> ClusterRow:
         release=cluster.view.release,
         release_note=note_on(cluster.view.release),
         labels=manager.labels.of(cluster.fsid),
-        protects_owned=cluster.view.protects_owned,
         connected=cluster.view.connection is not None,
         read_only=cluster.read_only.reason if cluster.read_only else None,
         unusable_map=cluster.view.unusable_replies.why(*SyncType),
