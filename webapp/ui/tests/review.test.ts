@@ -29,7 +29,9 @@ describe("the plan of a cluster spec", () => {
   it("is applied by its id, and never after planning has failed", async () => {
     const review = new Review(t());
     const sent: unknown[] = [];
-    const apply = review.action(({ plan_id: id }) => ({ run: async () => void sent.push(id) }) as unknown as Action);
+    const apply = review.action({
+      run: async (_: string, body: { plan_id: string }) => void sent.push(body.plan_id),
+    } as unknown as Action);
     await review.show(
       Promise.resolve({ data: { plan: [], removes: [], notes: [], plan_id: "abc" } as unknown as Draft }),
     );

@@ -26,10 +26,7 @@ describe("a cache tier", () => {
       target_max_bytes: 5,
     });
     expect(formerTier({ ...TIER, mode: "none" }, { mode: "writeback" })).toBeUndefined();
-    expect(formerTier({ ...TIER, mode: "readonly" }, { mode: "proxy" })).toEqual({
-      mode: "readonly",
-      accept_risks: ["stale_reads"],
-    });
+    expect(formerTier({ ...TIER, mode: "readonly" }, { mode: "proxy" })).toEqual({ mode: "readonly" });
   });
 
   it("can be made of empty replicated pools that are in no tier", () => {

@@ -56,11 +56,7 @@ export function hasReadStale(signal: AbortSignal): boolean {
 
 const session: Middleware = {
   onRequest({ request }) {
-    if (!SAFE.has(request.method)) {
-      request.headers.set(XSRF_HEADER, xsrfToken());
-      // Advisory risks then refuse the call, so that a dialog asks for them. Scripts only get a warning.
-      request.headers.set("Prefer", "handling=strict");
-    }
+    if (!SAFE.has(request.method)) request.headers.set(XSRF_HEADER, xsrfToken());
     if (recorder.on()) void recorder.note(request.clone());
     return request;
   },

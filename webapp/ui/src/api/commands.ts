@@ -23,11 +23,21 @@ export function changesOf(actions: readonly Action[]): Change[] {
     });
 }
 
+/** Returns the error of the action's dry run, if it has one. */
+export async function refusalOf(action: Action, signal: AbortSignal): Promise<unknown> {
+  const changes = changesOf([action]);
+  if (changes.length === 0) return undefined;
+  return api.POST("/api/v2/preview/commands", { body: { changes }, signal }).then(
+    () => undefined,
+    (error: unknown) => error,
+  );
+}
+
 /** Debounce before a form's calls are planned; ms. */
 const TYPING = 400;
 
 /**
- * The server's dry run of actions: their commands, their warnings, and who gains access. Null: none of them is a
+ * The server's dry run of actions: their commands and warnings, or their refusal. Null: none of them is a
  * command. While it is `pending`, `data` is that of earlier actions.
  */
 export function usePlanOf(actions: readonly Action[]) {

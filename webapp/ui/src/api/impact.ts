@@ -6,7 +6,6 @@ import { formatPercent } from "@/format/numbers";
 import type { Action } from "./action";
 import { api } from "./client";
 import { previewOf } from "./commands";
-import { canAccept } from "./risks";
 import type { components } from "./schema";
 import type { Risk } from "./types";
 
@@ -29,7 +28,7 @@ export async function impactOf(
     api.POST("/api/v2/cluster/{fsid}/preview", { params: { path: { fsid } }, body: { changes }, signal }),
     i18next.loadNamespaces("impact"),
   ]);
-  return impactChecks(data!, areSent && canAccept(actions));
+  return impactChecks(data!, areSent);
 }
 
 /** A preview as checks: red if I/O stops or the data movement cannot finish. */

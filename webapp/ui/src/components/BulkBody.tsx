@@ -1,60 +1,39 @@
-import { Text, TextInput } from "@mantine/core";
+import { Alert, Text, TextInput } from "@mantine/core";
+import { useDebouncedValue } from "@mantine/hooks";
 import { useQueryClient } from "@tanstack/react-query";
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from "react";
 import { useTranslation } from "react-i18next";
+import { accepting, demandsOf, isDemand, tickOf } from "@/api/risks";
 import type { RequestRow } from "@/api/types";
 import { objectsOf, type Seen } from "@/api/seen";
 import { DialogFooter } from "./DialogFooter";
 import { Equivalent } from "./Equivalent";
-import { problemText } from "./problemText";
-import { runChecks } from "./runChecks";
+import { RiskList, toggled } from "./Risks";
 import classes from "./Sheet.module.css";
 import { CheckLine, Checks, isRisky, useWarnings } from "./SheetEnd";
-import { type Bulk, type BulkCheck, type BulkItem, type Check, closeSheet } from "./sheets";
+import { type Bulk, closeSheet } from "./sheets";
 import { toasts } from "./toasts";
+import { useItemChecks } from "./useItemChecks";
 import { refusalText, showAgain } from "./useSend";
 
-/** The checks of so many objects run at the same time. */
-const AT_ONCE = 4;
+/** Milliseconds. */
+const TYPING = 400;
 /** The server plans at most so many calls at once. */
 const PLANNED = 1000;
 
 type Outcome = { state: "submitted" | "done" | "unchanged" | "refused" | "failed"; detail?: string };
 const TONES = { submitted: "unknown", done: "ok", unchanged: "ok", refused: "err", failed: "err" } as const;
 
-/** The results of each object's checks, by its index. A check that fails to run counts as not known. */
-function useItemChecks(items: readonly BulkItem[]): Record<number, BulkCheck[]> {
-  const { t } = useTranslation();
-  const [results, setResults] = useState<Record<number, BulkCheck[]>>({});
-  useEffect(() => {
-    const stop = new AbortController();
-    const queue = [...items.entries()];
-    const unknown = (error: unknown): Check[] => [
-      { key: "failed", tone: "unknown", text: t("confirm.checkFailed", { detail: problemText(error, t) }) },
-    ];
-    const work = async () => {
-      for (let next = queue.shift(); next && !stop.signal.aborted; next = queue.shift()) {
-        const [at, { refusal, checks }] = next;
-        const found: Check[] = refusal
-          ? [{ key: "refusal", tone: "err", text: refusal }]
-          : checks
-            ? await runChecks(checks, stop.signal).catch(unknown)
-            : [];
-        if (!stop.signal.aborted) setResults((known) => ({ ...known, [at]: found }));
-      }
-    };
-    for (let worker = 0; worker < AT_ONCE; worker += 1) void work();
-    return () => stop.abort();
-  }, [items, t]);
-  return results;
-}
-
-/** One action on several objects. Each has its own checks, confirmation, API call and outcome. */
+/** One action on several objects. Each has its own checks, risks, confirmation, API call and outcome. */
 export function BulkBody({ bulk, seen, lock }: { bulk: Bulk; seen: Seen; lock?: ReactNode }) {
   const { t } = useTranslation();
   const client = useQueryClient();
-  const checks = useItemChecks(bulk.items);
   const [input, setInput] = useState("");
+  const [settled] = useDebouncedValue(input.trim(), TYPING);
+  const results = useItemChecks(bulk, settled);
+  const [ticks, setTicks] = useState<Record<number, string[]>>({});
+  /** The refusals that demand something. Such an object has no outcome, and can be sent again. */
+  const [refusals, setRefusals] = useState<Record<number, unknown[]>>({});
   const [count, setCount] = useState("");
   const [sentences, setSentences] = useState<Record<number, string>>({});
   const [phase, setPhase] = useState<"asking" | "sending" | "sent">("asking");
@@ -66,31 +45,27 @@ export function BulkBody({ bulk, seen, lock }: { bulk: Bulk; seen: Seen; lock?: 
   }, []);
 
   const rows = bulk.items.map((item, at) => {
-    const found = checks[at];
-    const safe = found !== undefined && !isRisky(found);
-    const sentence = safe ? found.find(({ confirm }) => confirm)?.confirm : undefined;
-    const chosen = safe && (sentence === undefined || sentences[at] === sentence);
-    return {
-      at,
-      item,
-      found,
-      safe,
-      sentence,
-      action: chosen && item.action(sentence === undefined ? input.trim() : sentence),
-    };
+    const found = results[at];
+    const { risks, phrase } = demandsOf(refusals[at] ?? [], found?.demands);
+    const accepted = risks.filter((risk) => ticks[at]?.includes(tickOf(risk)));
+    const possible = found !== undefined && !outcomes[at] && (risks.length > 0 || !isRisky(found.checks));
+    const chosen = possible && accepted.length === risks.length && (phrase === undefined || sentences[at] === phrase);
+    const action = chosen && accepting(item.action(input.trim()), { risks, phrase });
+    return { at, item, found, possible, risks, accepted, phrase, action };
   });
   const actions = rows.flatMap(({ action }) => action || []);
-  const checked = rows.every(({ found }) => found);
+  const checked = rows.every(({ found }) => found?.input === input.trim());
+  const wasRefused = Object.keys(refusals).length > 0;
   const complete = checked && actions.length > 0 && (!bulk.input || input.trim() !== "");
   const planned = phase === "asking" && complete && actions.length <= PLANNED ? actions : [];
-  const warnings = useWarnings(planned, null).list;
+  const warnings = useWarnings(planned);
   const asksForCount = bulk.final && !lock && phase === "asking" && complete;
 
   function obstacle(): ReactNode {
     if (lock) return lock;
     if (phase !== "asking") return null;
     if (!checked) return t("obstacle.checking");
-    if (!rows.some(({ safe }) => safe)) return t("obstacle.allSkipped");
+    if (!rows.some(({ possible }) => possible)) return t("obstacle.allSkipped");
     if (actions.length === 0) return t("obstacle.noneConfirmed");
     if (!complete) return t("obstacle.empty", { field: bulk.input });
     if (asksForCount && count !== String(actions.length)) return t(count ? "obstacle.mistyped" : "obstacle.untyped");
@@ -103,6 +78,7 @@ export function BulkBody({ bulk, seen, lock }: { bulk: Bulk; seen: Seen; lock?: 
     setPhase("sending");
     const report = (at: number, outcome: Outcome) => setOutcomes((known) => ({ ...known, [at]: outcome }));
     const requests = new Map<string, number>();
+    let asksAgain = false;
     for (const { at, action } of rows) {
       // A refusal does not stop the others, but closing the dialog does.
       if (!action || !isOpen.current) continue;
@@ -111,10 +87,14 @@ export function BulkBody({ bulk, seen, lock }: { bulk: Bulk; seen: Seen; lock?: 
         if (requestId) requests.set(requestId, at);
         report(at, { state: requestId ? "submitted" : unchanged ? "unchanged" : "done" });
       } catch (error) {
-        report(at, { state: "refused", detail: refusalText(error, t) });
+        if (isDemand(error)) {
+          asksAgain = true;
+          setRefusals((known) => ({ ...known, [at]: [...(known[at] ?? []), error] }));
+        } else report(at, { state: "refused", detail: refusalText(error, t) });
       }
     }
-    setPhase("sent");
+    setCount("");
+    setPhase(asksAgain ? "asking" : "sent");
     if (requests.size === 0) return;
     const title = bulk.title.replace(/[?？]$/, "");
     const headline =
@@ -137,7 +117,7 @@ export function BulkBody({ bulk, seen, lock }: { bulk: Bulk; seen: Seen; lock?: 
         <TextInput
           label={bulk.input}
           required
-          readOnly={phase !== "asking"}
+          readOnly={phase !== "asking" || wasRefused}
           value={input}
           onChange={(event) => setInput(event.currentTarget.value)}
           autoComplete="off"
@@ -145,9 +125,10 @@ export function BulkBody({ bulk, seen, lock }: { bulk: Bulk; seen: Seen; lock?: 
         />
       )}
       <ul className={`calamari-plain ${classes.items}`} aria-label={t("bulk.objects")} aria-busy={!checked}>
-        {rows.map(({ at, item, found, safe, sentence, action }) => {
+        {rows.map(({ at, item, found, possible, risks, accepted, phrase, action }) => {
           const outcome = outcomes[at];
-          const skipped = found && (phase === "asking" ? !safe : !action);
+          const skipped =
+            found && !outcome && !action && (phase !== "asking" || !possible || accepted.length < risks.length);
           return (
             <li key={at} aria-label={item.name}>
               <div className="calamari-line">
@@ -161,15 +142,22 @@ export function BulkBody({ bulk, seen, lock }: { bulk: Bulk; seen: Seen; lock?: 
                   />
                 </div>
               ) : (
-                found?.map((check) => (
+                found?.checks.map((check) => (
                   <div key={check.key}>
                     <CheckLine check={check} />
                   </div>
                 ))
               )}
-              {sentence !== undefined && phase === "asking" && (
+              {possible && phase === "asking" && risks.length > 0 && (
+                <RiskList
+                  risks={risks}
+                  accepted={accepted}
+                  toggle={(risk, on) => setTicks({ ...ticks, [at]: toggled(ticks[at] ?? [], tickOf(risk), on) })}
+                />
+              )}
+              {possible && phase === "asking" && phrase !== undefined && (
                 <TextInput
-                  label={t("confirm.typeName", { name: sentence })}
+                  label={t("confirm.typeName", { name: phrase })}
                   value={sentences[at] ?? ""}
                   onChange={(event) => setSentences({ ...sentences, [at]: event.currentTarget.value })}
                   autoComplete="off"
@@ -196,14 +184,19 @@ export function BulkBody({ bulk, seen, lock }: { bulk: Bulk; seen: Seen; lock?: 
             : undefined
         }
         obstacle={obstacle()}
-        cancel={{ label: t(phase === "sent" ? "bulk.close" : "cancel"), run: closeSheet }}
+        cancel={{ label: t(phase === "sent" || wasRefused ? "bulk.close" : "cancel"), run: closeSheet }}
         submit={
           phase === "sent"
             ? undefined
             : { label: bulk.button, color: bulk.danger ? "red" : undefined, loading: phase === "sending" }
         }
       >
-        {phase === "asking" && checked && actions.length < rows.length && (
+        {phase === "asking" && wasRefused && (
+          <Alert color="red" variant="light" role="alert">
+            {t("bulk.again")}
+          </Alert>
+        )}
+        {phase === "asking" && !wasRefused && checked && actions.length < rows.length && (
           <Text size="sm" role="status">
             {t("bulk.some", { chosen: actions.length, total: rows.length })}
           </Text>

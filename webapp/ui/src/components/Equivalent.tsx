@@ -3,9 +3,8 @@ import { useState } from "react";
 import { useTranslation } from "react-i18next";
 import { type Action, asCurl, asPython } from "@/api/action";
 import { usePlanOf } from "@/api/commands";
-import { risksOf } from "@/api/problem";
 import { withoutSecrets } from "@/api/recorder";
-import { canAccept } from "@/api/risks";
+import { isDemand } from "@/api/risks";
 import { serverUrl } from "@/base";
 import { Icon } from "@/icons";
 import { CodeBlock } from "./CodeBlock";
@@ -29,7 +28,7 @@ export function Equivalent({ actions, ran }: Props) {
   const commands = ran ?? asked?.data?.commands;
   const hasCommands = Boolean(asked || ran?.length);
   const [unfolded, setUnfolded] = useState<Language | null>(null);
-  const waitsForRisks = canAccept(actions) && risksOf(asked?.error).length > 0;
+  const waitsForRisks = isDemand(asked?.error);
   const failure = waitsForRisks ? t("confirm.acceptFirst") : asked?.error ? problemText(asked.error, t) : null;
   return (
     <section aria-label={t("confirm.equivalent")}>

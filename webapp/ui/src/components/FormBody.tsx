@@ -1,7 +1,7 @@
 import { NativeSelect, Switch, Text, Textarea, TextInput } from "@mantine/core";
 import { type ComponentProps, type FormEvent, type ReactNode, useId, useMemo, useState } from "react";
 import { useTranslation } from "react-i18next";
-import { accepting } from "@/api/risks";
+import { isDemand } from "@/api/risks";
 import type { Seen } from "@/api/seen";
 import { parseBytes, writeBytes } from "@/format/bytes";
 import { formatNumber } from "@/format/numbers";
@@ -46,7 +46,7 @@ export function FormBody({ form, seen, lock }: { form: Form; seen: Seen; lock?: 
     if (confirmation) openSheet(confirmation);
     else if (action)
       send.mutate({
-        actions: accepting([action], acceptance.accepted),
+        actions: acceptance.actions,
         headline: form.headline(parsed, values),
         undo: form.undo?.(parsed, values),
       });
@@ -64,7 +64,7 @@ export function FormBody({ form, seen, lock }: { form: Form; seen: Seen; lock?: 
   function message(name: string): string | undefined {
     const fault = faults[name];
     if (fault) return t(`field.${fault}`);
-    const errors = (send.error?.risks.length === 0 && send.error.errors) || {};
+    const errors = (!isDemand(send.error) && send.error?.errors) || {};
     const here = Object.entries(errors).filter(([key]) => key === name || key.startsWith(`${name}.`));
     return here.flatMap(([, messages]) => messages).join(" ") || undefined;
   }

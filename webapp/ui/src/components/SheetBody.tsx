@@ -16,7 +16,7 @@ export function SheetBody({ sheet, seen, lock }: { sheet: Sheet; seen: Seen; loc
   const results = useChecks(sheet.checks);
   const send = useSend(sheet, seen, sheet.actions);
   const impact = useImpact(sheet, sheet.actions);
-  const acceptance = useRisks(sheet.actions, [...results.list, ...impact.list], send.error);
+  const acceptance = useRisks(sheet.actions, [...results.list, ...impact.list], send.error ?? sheet.refusal);
   const { actions } = acceptance;
   return (
     <form

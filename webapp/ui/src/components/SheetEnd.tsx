@@ -6,7 +6,7 @@ import { useTranslation } from "react-i18next";
 import type { Action } from "@/api/action";
 import { usePlanOf } from "@/api/commands";
 import { impactOf } from "@/api/impact";
-import { ApiProblem, risksOf } from "@/api/problem";
+import { risksOf } from "@/api/problem";
 import { DialogFooter } from "./DialogFooter";
 import { NeedsNote } from "./NeedsNote";
 import { OutdatedNote } from "./OutdatedNote";
@@ -20,8 +20,6 @@ import type { Sending } from "./useSend";
 
 /** Milliseconds. */
 const TYPING = 500;
-/** A change of these can widen access, so the button waits for its dry run. Other dialogs are not slowed down. */
-const GRANTS = /^\/api\/v2\/cluster\/[^/]+\/(nfs_export|bucket|s3_user|cephx_user|subvolume)(\/|$)/;
 
 interface Props {
   open: Sheet | Form;
@@ -52,10 +50,11 @@ export function SheetEnd(props: Props) {
   const asked = results.asked || impact.asked;
   const pending = results.pending || impact.pending;
   const list = [...results.list, ...impact.list];
-  const { risks, accepted } = acceptance;
+  const { risks, accepted, phrase } = acceptance;
   const risky = isRisky(list) || risks.length > 0;
-  const demanded = !lock && open.typed !== undefined && (open.always || risky);
-  const warnings = useWarnings(acceptance.actions, send.error);
+  const wanted = phrase ?? (open.always || risky ? open.typed : undefined);
+  const demanded = !lock && wanted !== undefined;
+  const warnings = useWarnings(acceptance.actions);
   const checks = asked && !send.outdated && (
     <Checks title={t(open.dryRun ? "confirm.changes" : "confirm.checks")} pending={pending} list={list} />
   );
@@ -64,16 +63,17 @@ export function SheetEnd(props: Props) {
     if (lock) return lock;
     if (send.outdated) return t("obstacle.outdated");
     if (isUnchanged) return t("obstacle.unchanged");
-    if (pending || warnings.pending) return t("obstacle.checking");
+    if (pending) return t("obstacle.checking");
     if (accepted.length < risks.length) return t("obstacle.risks", { count: risks.length - accepted.length });
-    if (demanded && typed !== open.typed) return t(typed ? "obstacle.mistyped" : "obstacle.untyped");
+    if (demanded && typed !== wanted) return t(typed ? "obstacle.mistyped" : "obstacle.untyped");
+    if (acceptance.pending) return t("obstacle.checking");
     return null;
   }
 
   return (
     <>
-      {warnings.list.length > 0 && !send.outdated && (
-        <Checks title={t("confirm.warnings")} testId="warnings" pending={false} list={warnings.list} />
+      {warnings.length > 0 && !send.outdated && (
+        <Checks title={t("confirm.warnings")} testId="warnings" pending={false} list={warnings} />
       )}
       {!isRisky(list) && checks}
       {open.alternatives && open.alternatives.length > 0 && (risky || !asked) && (
@@ -94,7 +94,7 @@ export function SheetEnd(props: Props) {
         confirmation={
           demanded && !send.outdated
             ? {
-                label: t("confirm.typeName", { name: open.typed }),
+                label: t("confirm.typeName", { name: wanted }),
                 value: typed,
                 onChange: (event) => setTyped(event.currentTarget.value),
                 "data-autofocus": true,
@@ -104,11 +104,7 @@ export function SheetEnd(props: Props) {
         obstacle={obstacle()}
         remark={faultyLabels.length > 0 && t("obstacle.fields", { fields: faultyLabels.join(", ") })}
         cancel={{ label: open.keep ?? t("cancel"), run: closeSheet }}
-        submit={{
-          label: open.button,
-          color: open.danger || risky || isRisky(warnings.list) ? "red" : undefined,
-          loading: send.isPending,
-        }}
+        submit={{ label: open.button, color: open.danger || risky ? "red" : undefined, loading: send.isPending }}
       >
         {send.outdated && (
           <Scrollable>
@@ -207,26 +203,10 @@ export function useImpact(
   return about === now || !asks ? results : { asked: true, pending: true, list: [] };
 }
 
-/** What the server's plan warns of: first who gains access. `refusal` may show some of it already. */
-export function useWarnings(actions: readonly Action[], refusal: ApiProblem | null): Omit<CheckResults, "asked"> {
-  const { t } = useTranslation();
-  const plan = usePlanOf(actions);
-  const grants = actions.some(({ method, path }) => method !== "DELETE" && GRANTS.test(path));
-  const { opens = [], warnings = [] } = plan?.data ?? {};
-  const list: Omit<Check, "key">[] = [
-    ...opens.map(({ to, message }) =>
-      to === "everybody"
-        ? { tone: "err" as const, text: t("confirm.opensToAll"), detail: message }
-        : { tone: "warn" as const, text: t("confirm.opens"), detail: message },
-    ),
-    ...warnings
-      .filter(({ message }) => !refusal?.detail.includes(message))
-      .map(({ message }) => ({ tone: "warn" as const, text: message })),
-  ];
-  // Any other error refuses the call itself, too.
-  if (grants && plan?.error instanceof ApiProblem && plan.error.temporary)
-    list.push({ tone: "unknown", text: t("confirm.opensUnknown") });
-  return { pending: grants && plan?.pending === true, list: list.map((one, at) => ({ key: String(at), ...one })) };
+/** Returns the remarks of the server's plan. They concern what does no harm, so nothing waits for them. */
+export function useWarnings(actions: readonly Action[]): Check[] {
+  const warnings = usePlanOf(actions)?.data?.warnings ?? [];
+  return warnings.map(({ message }, at) => ({ key: String(at), tone: "warn", text: message }));
 }
 
 export function Checks({

@@ -40,7 +40,7 @@ export function deletionItem(name: string, { read, remove }: Deletable): BulkIte
       .join(" · ");
     return [{ key: "contents", tone: "warn", text, confirm: found.confirm }];
   };
-  return { name, checks, action: (confirm) => remove(confirm ? { confirm } : {}) };
+  return { name, checks, action: () => remove({}) };
 }
 
 /** Reads what would be destroyed, and asks for the sentence that states it. */

@@ -38,6 +38,7 @@ export function problemText(error: unknown, t: TFunction<"common">): string {
     case "permission_denied":
       return t("error.forbidden");
     case "cluster_limited":
+    case "confirmation_required":
     case "held_by_work":
     case "needs_agent":
     case "missing_cap":

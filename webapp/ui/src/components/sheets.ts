@@ -65,6 +65,8 @@ export interface Sheet extends Common {
   headline?: string;
   /** More to look at before deciding. */
   facts?: { label: string; value: string }[];
+  /** The refusal of a first try without a dialog. The sheet shows what it demands. */
+  refusal?: unknown;
   /** Takes it back, offered by the toast. */
   undo?: { headline: string; action: Action };
 }
@@ -147,10 +149,10 @@ export interface BulkItem {
   name: string;
   /** Why the action does not apply to it. */
   refusal?: string | false | null;
-  /** The object is skipped if a check is red or not known: a bulk action accepts no risk. */
+  /** The object is skipped if a check is red or not known, unless the server names risks and the user accepts them. */
   checks?: (signal: AbortSignal) => Promise<BulkCheck[]>;
-  /** `typed` is what the user entered for this object's `confirm`, or else into the dialog's `input`. */
-  action: (typed: string) => Action;
+  /** Gets what the user has entered into the dialog's `input`. */
+  action: (input: string) => Action;
 }
 
 /** `confirm` is a sentence that the API demands for this object. */

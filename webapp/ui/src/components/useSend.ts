@@ -5,9 +5,10 @@ import { useEffect, useState } from "react";
 import { useTranslation } from "react-i18next";
 import type { Action, Outcome } from "@/api/action";
 import type { ApiProblem } from "@/api/problem";
+import { isDemand } from "@/api/risks";
 import { objectsOf, Outdated, Seen } from "@/api/seen";
 import { idOf, mayShow, repliesOf } from "@/api/shown";
-import { closeSheet, type Form, type Sheet } from "./sheets";
+import { closeSheet, type Form, openSheet, type Sheet } from "./sheets";
 import { toasts } from "./toasts";
 
 /** So many objects are read when a dialog opens; each of the others right before its call. */
@@ -151,17 +152,30 @@ function follow(
   toasts.show({ tone: "busy", text: t("toast.submitted", { headline }), undo: back }, { headline, requestIds, settle });
 }
 
+/** Sends the undo at once. If the server names a risk, a sheet shows it, and sends what is left. */
 async function runUndo(
   { action, headline }: NonNullable<Sheet["undo"]>,
   seen: Seen,
   client: QueryClient,
   t: TFunction<"common">,
 ): Promise<void> {
+  const actions = [...(action.parts ?? [action])];
+  const outcomes: Outcome[] = [];
   try {
-    follow([await seen.run(action)], { actions: [action], headline }, client, t);
-  } catch (error) {
-    toasts.show({ tone: "bad", text: t("toast.failed", { headline }), detail: refusalText(error, t) });
+    for (const one of actions) outcomes.push(await seen.run(one));
+  } catch (refusal) {
+    if (isDemand(refusal)) {
+      const [title, text] = [t("undo.title", { headline }), t("undo.text")];
+      openSheet({ title, text, button: t("toast.undo"), headline, actions: actions.slice(outcomes.length), refusal });
+    } else toasts.show({ tone: "bad", text: t("toast.failed", { headline }), detail: refusalText(refusal, t) });
   }
+  const [done, total] = [outcomes.length, actions.length];
+  follow(
+    outcomes,
+    { actions, headline: done < total ? t("toast.part", { headline, done, total }) : headline },
+    client,
+    t,
+  );
 }
 
 /** Why a call that was sent without a dialog of its own was refused. */

@@ -22,8 +22,7 @@ export function askToUpgrade({ id: fsid, name }: Orchestrator, t: TFunction<"orc
       { name: "image", label: t("upgrade.image"), help: t("upgrade.imageHelp") },
     ],
     initial: { version: "", image: "" },
-    // Without this, a risk that the cluster already has would not be shown.
-    action: (body) => startUpgrade(fsid, { ...body, force: false }),
+    action: (body) => startUpgrade(fsid, body),
     headline: ({ version }) => t("upgrade.start.headline", { version }),
     desiredState: true,
     danger: true,

@@ -28,7 +28,7 @@ function permissionOf({ method, path }: Fix): Permission {
   return method === "POST" && !path.includes("/command/") ? "create" : "update";
 }
 
-/** A bulk update becomes one action for each object, because only those have a preview, an ETag and risks to accept. */
+/** A bulk update becomes one action for each object, because only those have a preview and an ETag. */
 export function actionsOf(fsid: string, { method, path, body }: Fix): Action[] {
   const verb = method.toLowerCase() as Method;
   const below = `/api/v2/cluster/{fsid}/${path}`;

@@ -22,17 +22,14 @@ export class Review {
     return draftChecks(draft, this.t);
   }
 
-  /** `make` builds the call; the equivalents show it without the plan's id. */
-  action(make: (more: { plan_id?: string }) => Action): Action {
-    const shown = make({});
+  /** Adds the plan's id when the action is sent; the equivalents show it without. */
+  action(shown: Action): Action {
     const refresh: QueryKey[] = [...(shown.refresh ?? [])];
-    const run = (ifMatch?: string) =>
-      make({ plan_id: this.planId })
-        .run(ifMatch)
-        .catch((error: unknown) => {
-          refresh.push(["checks"]); // the dialog stays open, and shows the new plan
-          throw error;
-        });
+    const run: Action["run"] = (ifMatch, body = shown.body) =>
+      shown.run(ifMatch, { ...(body as object), plan_id: this.planId }).catch((error: unknown) => {
+        refresh.push(["checks"]); // the dialog stays open, and shows the new plan
+        throw error;
+      });
     return { ...shown, refresh, run };
   }
 }

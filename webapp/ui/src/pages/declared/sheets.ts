@@ -29,12 +29,8 @@ export function edit(row: Declared | undefined, t: T, returnTo: Focus): void {
     action: ({ name, document }) => {
       id = row?.id ?? String(name);
       const params = { id };
-      return review.action((more) =>
-        action("put", "/api/v2/cluster_spec/{id}", {
-          params,
-          body: { document, version: row?.version ?? 0, ...more },
-          refresh,
-        }),
+      return review.action(
+        action("put", "/api/v2/cluster_spec/{id}", { params, body: { document, version: row?.version ?? 0 }, refresh }),
       );
     },
     headline: () => t("edit.headline", { name: id }),
@@ -77,9 +73,7 @@ export function revert({ id }: Declared, version: number, t: T, returnTo: Focus)
   const review = new Review(t);
   openSheet({
     actions: [
-      review.action((more) =>
-        action("post", "/api/v2/cluster_spec/{id}/revert", { params: { id }, body: { version, ...more }, refresh }),
-      ),
+      review.action(action("post", "/api/v2/cluster_spec/{id}/revert", { params: { id }, body: { version }, refresh })),
     ],
     title: t("history.back", { version }),
     button: t("edit.apply"),

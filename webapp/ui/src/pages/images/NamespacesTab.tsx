@@ -151,7 +151,7 @@ function setMirroring({ fsid, t, may }: Context, { id, mirroring: present }: Nam
             danger: true,
             typed: id,
             always: true,
-            actions: [update(fsid, "rbd_namespace", id, { mirroring, accept_risks: ["deletes_copy"] })],
+            actions: [update(fsid, "rbd_namespace", id, { mirroring })],
             headline,
             returnTo,
           }

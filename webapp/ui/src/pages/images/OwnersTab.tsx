@@ -1,16 +1,9 @@
-import { Switch } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
-import { action } from "@/api/action";
-import { useCluster } from "@/api/clusters";
-import { keys } from "@/api/keys";
-import type { ClusterRow } from "@/api/types";
 import { Card } from "@/components/Card";
 import { Cut } from "@/components/Cut";
 import { type Column, DataTable, numberColumn, plainColumn } from "@/components/DataTable";
-import { type Focus, openSheet } from "@/components/sheets";
 import { StateMark } from "@/components/StateMark";
-import { useIsSuperuser } from "@/components/useCan";
 import { type Context, imageQueries, type OwnerRow } from "./data";
 import classes from "./Images.module.css";
 import { Orphans } from "./Orphans";
@@ -19,7 +12,6 @@ export function OwnersTab({ context }: { context: Context }) {
   return (
     <div className="calamari-stack">
       <Usage context={context} />
-      <Protection context={context} />
       {context.can("cluster", "read") && <Orphans key={context.fsid} context={context} />}
     </div>
   );
@@ -74,43 +66,4 @@ function Usage({ context }: { context: Context }) {
       )}
     </Card>
   );
-}
-
-function Protection({ context }: { context: Context }) {
-  const { t, fsid } = context;
-  const cluster = useCluster(fsid);
-  const isSuperuser = useIsSuperuser();
-  if (!cluster) return null;
-  return (
-    <Card title={t("protection.title")}>
-      <p className={`calamari-quiet ${classes.text}`}>
-        {t("protection.text")} {!isSuperuser && t("protection.superusers")}
-      </p>
-      <Switch
-        label={t("protection.label")}
-        checked={cluster.protects_owned}
-        disabled={!isSuperuser}
-        onChange={(event) => toggleProtection(context, cluster, event.currentTarget)}
-      />
-    </Card>
-  );
-}
-
-function toggleProtection({ t }: Context, { id, name, protects_owned: isOn }: ClusterRow, returnTo: Focus): void {
-  const turn = isOn ? "off" : "on";
-  openSheet({
-    title: t(`protection.${turn}.title`, { cluster: name }),
-    text: t(`protection.${turn}.text`),
-    button: t(`protection.${turn}.button`),
-    danger: isOn,
-    actions: [
-      action("patch", "/api/v2/cluster/{id}", {
-        params: { id },
-        body: { protects_owned: !isOn },
-        refresh: [keys.clusters(), keys.fleet()],
-      }),
-    ],
-    headline: t(`protection.${turn}.headline`, { cluster: name }),
-    returnTo,
-  });
 }

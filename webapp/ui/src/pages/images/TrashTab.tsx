@@ -9,7 +9,6 @@ import { ifOffered, offered, type RowAction } from "@/components/RowMenu";
 import { type BulkItem, type Focus, openBulk, openForm, openSheet } from "@/components/sheets";
 import { StateMark } from "@/components/StateMark";
 import { Ago } from "@/components/Ago";
-import { skippedAsOwned } from "@/storage/owners";
 import { sharedColumns } from "./cells";
 import { known } from "./checks";
 import { type Context, imageQueries, type TrashRow } from "./data";
@@ -130,22 +129,16 @@ function trashActions(context: Context, row: TrashRow): RowAction[] {
 }
 
 function bulkActions(context: Context, rows: TrashRow[]): RowAction[] {
-  const { t, fsid, format } = context;
+  const { t, fsid } = context;
   const item = (verb: "restore" | "purge", row: TrashRow): BulkItem => {
     const { id, source, snapshots, clones } = row;
     // Several images in the trash may have had this name.
     const name = `${nameOf(row)} (${row.image_id})`;
     const busy = (source === "migration" || (source === "removing" && verb === "restore")) && t(`trash.${source}`);
     if (verb === "restore") return { name, refusal: busy, action: () => command(fsid, "rbd_trash", id, verb) };
-    const until = keptUntil(row);
     return {
       name,
-      refusal:
-        busy ||
-        refusals(row, verb)[0] ||
-        (clones > 0 && t("purge.clones", { count: clones })) ||
-        (until && t("trash.kept", { time: format.full(until) })) ||
-        skippedAsOwned(row.owner),
+      refusal: busy || refusals(row, verb)[0] || (clones > 0 && t("purge.clones", { count: clones })),
       checks: known(
         snapshots > 0 && { key: "snapshots", tone: "warn", text: t("purge.snapshots", { count: snapshots }) },
       ),

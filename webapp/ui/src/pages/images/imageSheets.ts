@@ -12,12 +12,11 @@ import {
   type Sheet,
 } from "@/components/sheets";
 import { writeBytes } from "@/format/bytes";
-import { skippedAsOwned } from "@/storage/owners";
 import { known, notInUse, OPEN } from "./checks";
 import type { ClientRow, Context, ImageRow, UnusedRow } from "./data";
 import { mirroringOffers } from "./mirroringSheets";
 import { createSchedule } from "./scheduleSheets";
-import { isOwned, namespaceOf, placeOption, refusals } from "./words";
+import { namespaceOf, placeOption, refusals } from "./words";
 
 type NewImage = Creation<"rbd_image">;
 
@@ -346,7 +345,7 @@ export function bulkActions(context: Context, images: ImageRow[]): RowAction[] {
       input: t("field.name"),
       items: images.map((image) => ({
         name: image.id,
-        refusal: refusals(image, "change")[0] ?? (isOwned(image) && skippedAsOwned(image.owner)),
+        refusal: refusals(image, "change")[0],
         action: (name) => create(fsid, "rbd_snapshot", { image: image.id, name }),
       })),
       returnTo,
@@ -359,7 +358,7 @@ export function bulkActions(context: Context, images: ImageRow[]): RowAction[] {
       danger: true,
       items: images.map((image) => ({
         name: image.id,
-        refusal: refusals(image, "remove")[0] ?? skippedAsOwned(image.owner),
+        refusal: refusals(image, "remove")[0],
         checks: async (signal) =>
           (await notInUse(context, image.id, trashWarnings(context, image))(signal)).map((check) =>
             check.key === OPEN ? { ...check, text: t("check.open") } : check,

@@ -41,6 +41,5 @@ export function removeTier(fsid: string, { id }: TierRow): Action {
 /** What takes a change back; nothing where the monitors do not allow the way back. */
 export function formerTier(tier: TierRow, changed: Update<"cache_tier">): Update<"cache_tier"> | undefined {
   if (changed.mode === "writeback" && !reachable("writeback").some((mode) => mode === tier.mode)) return undefined;
-  const back = formerly(tier, changed);
-  return back.mode === "readonly" ? { ...back, accept_risks: ["stale_reads"] } : back;
+  return formerly(tier, changed);
 }

@@ -40,7 +40,9 @@ export function canRetry({ phase, call }: Pick<RequestDetail, "phase" | "call">)
 export function confirmRetry(row: RequestDetail, t: TFunction<"requests">): void {
   const action = originalCall(row);
   if (!action) return;
-  const hard = action.method === "DELETE" || ENDINGS.test(action.path);
+  const { confirm } = (action.body ?? {}) as { confirm?: unknown };
+  const phrase = typeof confirm === "string" ? confirm : "";
+  const hard = phrase !== "" || action.method === "DELETE" || ENDINGS.test(action.path);
   openSheet({
     actions: [action],
     title: t("retry.title"),
@@ -49,7 +51,7 @@ export function confirmRetry(row: RequestDetail, t: TFunction<"requests">): void
     button: t("retry.button"),
     headline: row.headline,
     danger: hard,
-    typed: hard ? (row.object_id ?? undefined) : undefined,
+    typed: hard ? phrase || (row.object_id ?? undefined) : undefined,
     always: hard,
   });
 }

@@ -4,7 +4,6 @@ import { offered, removeAction, type RowAction } from "@/components/RowMenu";
 import { asOptions, type Focus, type FormField, openBulk, openForm, openSheet, type Sheet } from "@/components/sheets";
 import { usedByChecks } from "@/components/usedBy";
 import { writeBytes } from "@/format/bytes";
-import { skippedAsOwned } from "@/storage/owners";
 import {
   type Context,
   type GroupRow,
@@ -162,9 +161,8 @@ export function bulkActions(context: Context, rows: SubvolumeRow[]): RowAction[]
       text: t("snapshot.manyText"),
       button: t("button.create"),
       input: t("field.name"),
-      items: rows.map(({ id, owner }) => ({
+      items: rows.map(({ id }) => ({
         name: id,
-        refusal: skippedAsOwned(owner),
         action: (name) => create(fsid, "subvolume_snapshot", { subvolume: id, name }),
       })),
       returnTo,
@@ -177,7 +175,7 @@ export function bulkActions(context: Context, rows: SubvolumeRow[]): RowAction[]
       danger: true,
       items: rows.map((row) => ({
         ...deletionItem(row.id, deletionOf(fsid, row.id)),
-        refusal: isCloning(row) ? t("remove.cloning") : skippedAsOwned(row.owner),
+        refusal: isCloning(row) && t("remove.cloning"),
       })),
       returnTo,
     });
