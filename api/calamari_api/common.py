@@ -8,7 +8,8 @@ import msgspec
 
 from calamari_api.declaration import Parameter
 from calamari_api.formats import Time, Uuid
-from calamari_api.inputs import UNSET, Input, Unset, at_most
+from calamari_api.inputs import UNSET, Unset, at_most
+from calamari_api.risks import AcceptsRisks
 
 SEVERITIES = ("CRITICAL", "ERROR", "WARNING", "RECOVERY", "INFO")
 ALERT_SEVERITIES = ("CRITICAL", "ERROR", "WARNING", "INFO")
@@ -42,6 +43,6 @@ class Deletion(msgspec.Struct):
     """What `remove` needs as `confirm`; null: it is empty and unused, and DELETE works"""
 
 
-class ConfirmedRemoval(Input):
+class ConfirmedRemoval(AcceptsRisks):
     confirm: Annotated[str, at_most(2048)] | Unset = UNSET
     """Needed if the object has data or clients: the sentence `confirm` of its `deletion`"""

@@ -23,6 +23,7 @@ from calamari_api.inputs import (
     between,
 )
 from calamari_api.resources.s3_user import S3Restriction
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 STATISTICS = (
@@ -147,7 +148,7 @@ class BucketRetentionInput(Input):
     """The number of days for which a version is locked after it is written"""
 
 
-class BucketUpdate(Input):
+class BucketUpdate(AcceptsRisks):
     owner: Annotated[Id, EXACT] | Unset = UNSET
     """Give the bucket and its objects to this S3 user"""
     versioning: bool | Unset = UNSET
@@ -175,9 +176,9 @@ class BucketCreate(BucketUpdate, kw_only=True):
     later"""
 
 
-class BucketAbortUploads(Input):
+class BucketAbortUploads(AcceptsRisks):
     older_than: Annotated[Seconds, between(0, 10 * 365 * 86400)] = IDLE_SECONDS
-    """Abort only uploads that have got no part for this long. With 0, uploads in progress fail"""
+    """Abort only uploads that have got no part for this long. Less than a day is the risk `in_use`"""
 
 
 RESOURCE = Resource(

@@ -43,6 +43,11 @@ RESOURCE = Resource(
     post_only=True,
     timeout=60,
     create=Operation(
-        "Show the key of a cephx user", UPDATE, ALWAYS, CephxKeyInput, replies={200: CephxKey}
+        "Show the key of a cephx user",
+        UPDATE,
+        ALWAYS,
+        CephxKeyInput,
+        replies={200: CephxKey},
+        harmless="It changes nothing, and shows the key only to a caller who may see keys.",
     ),
 )

@@ -8,7 +8,7 @@ import msgspec
 
 from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import PATH, Time, one_of
-from calamari_api.inputs import BLANK, EXACT, UNSET, Id, Input, InvalidInput, Unset
+from calamari_api.inputs import BLANK, EXACT, UNSET, Id, InvalidInput, Unset
 from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
@@ -63,7 +63,7 @@ class CephxUserRow(msgspec.Struct):
     """Its sessions with the monitors that have answered"""
 
 
-class CephxUserCreate(Input):
+class CephxUserCreate(AcceptsRisks):
     name: str
     """The name of the user, such as client.backup"""
     caps: Caps | Unset = UNSET
@@ -88,6 +88,7 @@ class CephxUserCreate(Input):
     """The subvolume group for the template kubernetes_cephfs. The default is csi"""
 
     def check(self) -> None:
+        super().check()
         if bool(self.template) == (self.caps is not UNSET):
             raise InvalidInput.of("template", "Give either a template or caps")
         fields = TEMPLATES.get(self.template, ())
@@ -99,7 +100,7 @@ class CephxUserCreate(Input):
                 raise InvalidInput.of(field, f"Only these templates use it: {', '.join(names)}")
 
 
-class CephxUserUpdate(Input):
+class CephxUserUpdate(AcceptsRisks):
     caps: Caps = {}
     """The new cap for each service that is to change. An empty string removes the service's cap"""
     previous_caps: Caps | Unset = UNSET
@@ -107,12 +108,7 @@ class CephxUserUpdate(Input):
     409 (`caps_changed`)"""
 
 
-class CephxForce(AcceptsRisks):
-    force: bool = False
-    """Proceed even if a client is, or may be, connected as this user"""
-
-
-class CephxRotate(CephxForce):
+class CephxRotate(AcceptsRisks):
     immediately: bool = False
     """Replace the key at once, instead of creating a pending key. The old key stops working"""
 
@@ -129,18 +125,17 @@ RESOURCE = Resource(
     written="pending_key_created",
     create=Operation("Create a cephx user", CREATE, WITH_KEY, CephxUserCreate),
     update=Operation("Change the user's caps", UPDATE, WITH_KEY, CephxUserUpdate),
-    delete=Operation("Delete the user unless it is in use", DELETE, WITH_KEY),
+    delete=Operation("Delete the user", DELETE, WITH_KEY),
     commands={
         "rotate": Operation("Give the user a new key", UPDATE, WITH_KEY, CephxRotate),
-        "commit_key": Operation(
-            "Replace the old key with the pending key", UPDATE, WITH_KEY, CephxForce
-        ),
-        "discard_key": Operation("Discard the pending key", UPDATE, WITH_KEY),
-        "remove": Operation(
-            "Delete the user; with `accept_risks` even if it is in use",
-            DELETE,
+        "commit_key": Operation("Replace the old key with the pending key", UPDATE, WITH_KEY),
+        "discard_key": Operation(
+            "Discard the pending key",
+            UPDATE,
             WITH_KEY,
-            CephxForce,
+            harmless="No client has connected with a key that is still pending, and the old key "
+            "stays valid.",
         ),
+        "remove": Operation("Delete the user", DELETE, WITH_KEY),
     },
 )

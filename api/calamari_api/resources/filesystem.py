@@ -10,7 +10,8 @@ import msgspec
 from calamari_api.common import ConfirmedRemoval, Deletion
 from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Detail, Operation, Resource
 from calamari_api.formats import one_of
-from calamari_api.inputs import UNSET, Id, Input, InvalidInput, Unset, at_most, between
+from calamari_api.inputs import UNSET, Id, InvalidInput, Unset, at_most, between
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 from calamari_api.verdict import Verdict
 
@@ -74,7 +75,7 @@ class FilesystemDeletion(Deletion):
     """Why `deleted_pools` cannot be deleted, so that only `keep_pools` works; null: they can"""
 
 
-class FilesystemUpdate(Input):
+class FilesystemUpdate(AcceptsRisks):
     max_mds: Annotated[int, at_most(MAX_RANKS)] | Unset = UNSET
     """The number of active MDS daemons. It can be 0 only if it is 0 already"""
     standby_replay: bool | Unset = UNSET
@@ -93,6 +94,7 @@ class FilesystemCreate(FilesystemUpdate, kw_only=True):
     """An empty, replicated pool for the data. By default `cephfs.<name>.data` is created"""
 
     def check(self) -> None:
+        super().check()
         if not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_.-]*", self.name):
             rule = "Must be up to 100 letters, digits or _ . -, and begin with a letter or _"
             raise InvalidInput.of("name", rule)

@@ -57,5 +57,12 @@ RESOURCE = Resource(
     in_cluster=True,
     id_pattern=PATH,
     timeout=90,
-    commands={"evict": Operation("Evict and blocklist the client", UPDATE, WITH_KEY)},
+    commands={
+        "evict": Operation(
+            "Evict and blocklist the client",
+            UPDATE,
+            WITH_KEY,
+            harmless="It blocklists only the client instance that it names, and never a whole host.",
+        )
+    },
 )

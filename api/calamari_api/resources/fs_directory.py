@@ -8,7 +8,8 @@ import msgspec
 
 from calamari_api.declaration import UPDATE, WITH_KEY, Operation, Parameter, Resource
 from calamari_api.formats import PATH, Time
-from calamari_api.inputs import EXACT, UNSET, Bytes, Input, Unset, at_most
+from calamari_api.inputs import EXACT, UNSET, Bytes, Unset, at_most
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 
@@ -37,7 +38,7 @@ class FsDirectoryRow(msgspec.Struct):
     """Distinguishes it from a later directory with the same path"""
 
 
-class FsDirectoryUpdate(Input):
+class FsDirectoryUpdate(AcceptsRisks):
     quota_bytes: Bytes | Unset | None = UNSET
     """The quota of bytes, which must be a multiple of 4096. 0 or null removes the quota"""
     quota_files: int | Unset | None = UNSET

@@ -12,13 +12,13 @@ from calamari_api.inputs import (
     DELETES_DATA,
     EXACT,
     UNSET,
-    Input,
     InvalidInput,
     Name,
     Unset,
     at_most,
     between,
 )
+from calamari_api.risks import AcceptedRisks, AcceptsRisks
 from calamari_api.scopes import Scope
 
 AT_LIMIT, LIMIT_AHEAD, OVERDUE = "snapshot_limit", "limit_ahead", "overdue"
@@ -106,7 +106,7 @@ class FsScheduleRow(msgspec.Struct):
     needs an MDS cap"""
 
 
-class FsScheduleSettings(Input):
+class FsScheduleSettings(AcceptsRisks):
     every: Every | Unset = UNSET
     """The interval between two snapshots, as a number of `unit`"""
     unit: Unit | Unset = UNSET
@@ -135,6 +135,7 @@ class FsScheduleCreate(FsScheduleSettings, kw_only=True):
     unit: Unit
 
     def check(self) -> None:
+        super().check()
         name, *rest = self.subvolume.split("/")
         if not self.subvolume:
             if not (self.filesystem and self.path):
@@ -154,6 +155,8 @@ class FsScheduleUpdate(FsScheduleSettings):
     allow_deletion: Annotated[bool, DELETES_DATA] = False
     """Allow a change that keeps fewer snapshots or makes them more often. Both make Ceph delete old
     snapshots earlier, so this needs the permission to delete"""
+    accept_risks: Annotated[AcceptedRisks, DELETES_DATA] = []
+    """Proceed despite `data_lost`, as with `allow_deletion`. It needs the same permission"""
 
 
 RESOURCE = Resource(
@@ -170,5 +173,10 @@ RESOURCE = Resource(
     written="intervals keep_minutely",
     create=Operation("Create a snapshot schedule", CREATE, WITH_KEY, FsScheduleCreate),
     update=Operation("Change the schedule", UPDATE, WITH_KEY, FsScheduleUpdate),
-    delete=Operation("Delete the schedule and keep its snapshots", DELETE, WITH_KEY),
+    delete=Operation(
+        "Delete the schedule and keep its snapshots",
+        DELETE,
+        WITH_KEY,
+        harmless="The directory and all its snapshots stay as they are.",
+    ),
 )

@@ -23,6 +23,11 @@ RESOURCE = Resource(
     in_cluster=True,
     post_only=True,
     create=Operation(
-        "Run the gateway's garbage collection", DELETE, WITH_KEY, GarbageCollectionInput
+        "Run the gateway's garbage collection",
+        DELETE,
+        WITH_KEY,
+        GarbageCollectionInput,
+        harmless="It frees only the parts of objects that were deleted or overwritten, and only "
+        "`include_all` ends their grace period.",
     ),
 )

@@ -8,10 +8,12 @@ import msgspec
 
 from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import PATH, one_of
-from calamari_api.inputs import EXACT, UNSET, Input, InvalidInput, Unset, at_most
+from calamari_api.inputs import EXACT, UNSET, InvalidInput, Unset, at_most, between
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 SQUASH = ("none", "root", "root_id", "all")
+MAX_CLIENTS = 256
 Text = Annotated[str, at_most(1000), EXACT]
 
 
@@ -69,17 +71,23 @@ class NfsExportRow(msgspec.Struct):
     everybody who uses the virtual IP address"""
 
 
-class NfsAccess(Input):
+class NfsAccess(AcceptsRisks):
     read_only: bool | Unset = UNSET
     """Allow clients only to read"""
     squash: Annotated[str, one_of(*SQUASH)] | Unset = UNSET
     clients: list[str] | Unset = UNSET
+    """The addresses and networks that may mount the export. `*` alone, or none, admits everybody"""
 
 
 class NfsExportCreate(NfsAccess, kw_only=True):
     nfs_cluster: Annotated[str, EXACT] = ""
     """The NFS cluster that serves the export. It can be left out if there is only one"""
     pseudo_path: Text
+    clients: Annotated[list[str], between(1, MAX_CLIENTS)]
+    """The addresses and networks that may mount the export. `*` alone admits everybody"""
+    squash: Annotated[str, one_of(*SQUASH)] | Unset = UNSET
+    """The users that are mapped to the anonymous user: none, root, root_id (only root's uid and
+    gid) or all. The default is root"""
     filesystem: Text = ""
     """Export a directory of this file system"""
     path: Text = ""
@@ -90,6 +98,7 @@ class NfsExportCreate(NfsAccess, kw_only=True):
     """Export this bucket. The gateways use the first S3 key of its owner"""
 
     def check(self) -> None:
+        super().check()
         sources = [it for it in ("filesystem", "subvolume", "bucket") if getattr(self, it)]
         if len(sources) != 1:
             field = sources[-1] if sources else "filesystem"

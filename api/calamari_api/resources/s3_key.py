@@ -68,6 +68,11 @@ RESOURCE = Resource(
     post_only=True,
     timeout=60,
     create=Operation(
-        "Show the secret of an S3 key", UPDATE, ALWAYS, S3KeyInput, replies={200: S3Key}
+        "Show the secret of an S3 key",
+        UPDATE,
+        ALWAYS,
+        S3KeyInput,
+        replies={200: S3Key},
+        harmless="It changes nothing, and shows the key only to a caller who may see keys.",
     ),
 )

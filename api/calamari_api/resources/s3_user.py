@@ -134,7 +134,7 @@ class S3RateLimitInput(Input):
     """The limit on uploaded bytes"""
 
 
-class S3UserUpdate(Input):
+class S3UserUpdate(AcceptsRisks):
     display_name: Name | Unset = UNSET
     """The name that S3 clients see as the owner. A new user gets its own name by default"""
     email: Annotated[Name, BLANK] | Unset = UNSET
@@ -167,8 +167,6 @@ class S3AddKey(Input):
 class S3RemoveKey(AcceptsRisks):
     access_key: Id
     """The access key to delete, as listed in the user's `keys`"""
-    force: bool = False
-    """Delete the key even if an NFS export uses it"""
 
 
 class S3AddSubuser(Input):
@@ -185,8 +183,6 @@ class S3AddSubuser(Input):
 class S3RemoveSubuser(AcceptsRisks):
     subuser: Name
     """The subuser's name, without the user's id"""
-    force: bool = False
-    """Delete the subuser even if an NFS export uses one of its keys"""
 
 
 RESOURCE = Resource(
@@ -201,13 +197,31 @@ RESOURCE = Resource(
     bulk=False,
     written="keys subusers account disabled_limits",
     query=(FRESH,),
-    create=Operation("Create an S3 user with one key", CREATE, WITH_KEY, S3UserCreate),
+    create=Operation(
+        "Create an S3 user with one key",
+        CREATE,
+        WITH_KEY,
+        S3UserCreate,
+        harmless="A new user owns nothing, and gets no admin caps.",
+    ),
     update=Operation("Change the user's settings and quotas", UPDATE, WITH_KEY, S3UserUpdate),
     delete=Operation("Delete the user if it owns no buckets", DELETE, WITH_KEY),
     commands={
-        "add_key": Operation("Add a key to the user", UPDATE, WITH_KEY, S3AddKey),
+        "add_key": Operation(
+            "Add a key to the user",
+            UPDATE,
+            WITH_KEY,
+            S3AddKey,
+            harmless="The new key allows only what the named user may do already.",
+        ),
         "remove_key": Operation("Delete one of the user's keys", DELETE, WITH_KEY, S3RemoveKey),
-        "add_subuser": Operation("Add a subuser with one key", UPDATE, WITH_KEY, S3AddSubuser),
+        "add_subuser": Operation(
+            "Add a subuser with one key",
+            UPDATE,
+            WITH_KEY,
+            S3AddSubuser,
+            harmless="The subuser that it names can do at most what its user may do already.",
+        ),
         "remove_subuser": Operation(
             "Delete a subuser with its keys", DELETE, WITH_KEY, S3RemoveSubuser
         ),

@@ -21,7 +21,7 @@ from calamari_api.declaration import (
 from calamari_api.formats import PATH, Time, one_of
 from calamari_api.inputs import BLANK, UNSET, Bytes, Id, Input, Int32, InvalidInput, Name, Unset
 from calamari_api.owners import Owner
-from calamari_api.risks import AcceptedRisks, AcceptsRisks, require_known
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 MAX_MEASURED = 200
@@ -112,17 +112,22 @@ class SubvolumeMount(msgspec.Struct):
     """The command for the kernel client, which needs mount.ceph"""
 
 
+def check_new_name(name: str) -> None:
+    """Check the name of a new subvolume, group or snapshot. Raises InvalidInput."""
+    # Ceph writes names into caps without quotes, and reserves those that begin with `_`
+    if not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9_.-]{0,99}", name):
+        rule = "up to 100 ASCII letters, digits or _ . - and begin with a letter or digit"
+        raise InvalidInput.of("name", f"Must be {rule}")
+
+
 class NewName(Input):
-    """The base of the inputs that create a subvolume, a group or a snapshot."""
+    """The base of the inputs that create a subvolume or a group."""
 
     name: Name
     """The new name: up to 100 ASCII letters, digits and `_ . -`"""
 
     def check(self) -> None:
-        # Ceph writes names into caps without quotes, and reserves those that begin with `_`
-        if not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9_.-]{0,99}", self.name):
-            rule = "up to 100 ASCII letters, digits or _ . - and begin with a letter or digit"
-            raise InvalidInput.of("name", f"Must be {rule}")
+        check_new_name(self.name)
 
 
 class SubvolumeCreate(NewName):
@@ -158,19 +163,7 @@ class SubvolumeUpdate(AcceptsRisks):
     """Set the quota even if it is below the used bytes, which stops all writing"""
 
 
-class SubvolumeRemove(ConfirmedRemoval):
-    accept_risks: AcceptedRisks = []
-    """Proceed despite these risks: `owned`, or the entries `accept` of a refusal's `risks`"""
-
-    def check(self) -> None:
-        require_known(self.accept_risks)
-
-
-class SubvolumeCancelClone(AcceptsRisks):
-    pass
-
-
-class SubvolumeAuthorize(Input):
+class SubvolumeAuthorize(AcceptsRisks):
     user: Name
     """The cephx user, such as client.web. It is created if it does not exist"""
     access: Annotated[str, one_of("rw", "r")] = "rw"
@@ -180,9 +173,9 @@ class SubvolumeAuthorize(Input):
 class SubvolumeDeauthorize(Input):
     user: Name
     """The cephx user, such as client.web. It is deleted"""
-    evict: bool = False
-    """Also evict the user's clients, which lose their unwritten data. Otherwise they keep their
-    access until they unmount"""
+    evict: bool | Unset = UNSET
+    """true evicts the user's clients, which lose their unwritten data. With false, they keep their
+    access until they unmount. It is required if the user has, or may have, such clients"""
 
 
 RESOURCE = Resource(
@@ -212,7 +205,13 @@ RESOURCE = Resource(
         "access": Detail("The cephx users that have access to the subvolume", list[SubvolumeUser]),
         "mount": Detail("The commands that mount the subvolume", list[SubvolumeMount]),
     },
-    create=Operation("Create a subvolume, or clone a snapshot", CREATE, WITH_KEY, SubvolumeCreate),
+    create=Operation(
+        "Create a subvolume, or clone a snapshot",
+        CREATE,
+        WITH_KEY,
+        SubvolumeCreate,
+        harmless="It adds a directory under a free name, and gives no user access to it.",
+    ),
     update=Operation("Change the subvolume's quota", UPDATE, WITH_KEY, SubvolumeUpdate),
     delete=Operation("Delete the subvolume if it is empty and unused", DELETE, WITH_KEY),
     commands={
@@ -220,13 +219,15 @@ RESOURCE = Resource(
             "Give a cephx user access to the subvolume", UPDATE, WITH_KEY, SubvolumeAuthorize
         ),
         "deauthorize": Operation(
-            "Revoke a cephx user's access to the subvolume", UPDATE, WITH_KEY, SubvolumeDeauthorize
+            "Revoke a cephx user's access to the subvolume",
+            UPDATE,
+            WITH_KEY,
+            SubvolumeDeauthorize,
+            harmless="It locks out only the user that it names, which has no other caps.",
         ),
-        "cancel_clone": Operation(
-            "Cancel a clone that is being copied", UPDATE, WITH_KEY, SubvolumeCancelClone
-        ),
+        "cancel_clone": Operation("Cancel a clone that is being copied", UPDATE, WITH_KEY),
         "remove": Operation(
-            "Delete the subvolume with all its data", DELETE, WITH_KEY, SubvolumeRemove
+            "Delete the subvolume with all its data", DELETE, WITH_KEY, ConfirmedRemoval
         ),
     },
 )

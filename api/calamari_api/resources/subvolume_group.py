@@ -8,7 +8,6 @@ from calamari_api.declaration import CREATE, DELETE, WITH_KEY, Operation, Resour
 from calamari_api.formats import PATH
 from calamari_api.inputs import Name
 from calamari_api.resources.subvolume import NewName
-from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 
@@ -29,11 +28,6 @@ class SubvolumeGroupCreate(NewName):
     filesystem: Name
 
 
-class SubvolumeGroupRemove(AcceptsRisks):
-    force: bool = False
-    """Delete the group even if it is or may be in use (see `used_by`)"""
-
-
 RESOURCE = Resource(
     name="subvolume_group",
     scope=Scope.CEPHFS,
@@ -43,11 +37,13 @@ RESOURCE = Resource(
     id_pattern=PATH,
     timeout=70,
     bulk=False,
-    create=Operation("Create a subvolume group", CREATE, WITH_KEY, SubvolumeGroupCreate),
-    delete=Operation("Delete the group if it is empty and unused", DELETE, WITH_KEY),
-    commands={
-        "remove": Operation(
-            "Delete the group if it is empty", DELETE, WITH_KEY, SubvolumeGroupRemove
-        )
-    },
+    create=Operation(
+        "Create a subvolume group",
+        CREATE,
+        WITH_KEY,
+        SubvolumeGroupCreate,
+        harmless="It adds an empty directory under a free name.",
+    ),
+    delete=Operation("Delete the group if it is empty", DELETE, WITH_KEY),
+    commands={"remove": Operation("Delete the group if it is empty", DELETE, WITH_KEY)},
 )

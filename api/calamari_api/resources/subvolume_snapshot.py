@@ -6,9 +6,9 @@ import msgspec
 
 from calamari_api.declaration import CREATE, DELETE, WITH_KEY, Operation, Parameter, Resource
 from calamari_api.formats import PATH
-from calamari_api.inputs import Id
-from calamari_api.resources.subvolume import NewName
-from calamari_api.risks import AcceptedRisks, AcceptsRisks, require_known
+from calamari_api.inputs import Id, Name
+from calamari_api.resources.subvolume import check_new_name
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 
@@ -29,18 +29,14 @@ class SubvolumeSnapshotRow(msgspec.Struct):
     """The ids of those clones, as far as Ceph reports them"""
 
 
-class SubvolumeSnapshotCreate(NewName):
+class SubvolumeSnapshotCreate(AcceptsRisks):
+    name: Name
+    """The new name: up to 100 ASCII letters, digits and `_ . -`"""
     subvolume: Id
-    accept_risks: AcceptedRisks = []
-    """Proceed despite these risks: `owned`, or the entries `accept` of a refusal's `risks`"""
 
     def check(self) -> None:
         super().check()
-        require_known(self.accept_risks)
-
-
-class SubvolumeSnapshotRemove(AcceptsRisks):
-    pass
+        check_new_name(self.name)
 
 
 RESOURCE = Resource(
@@ -63,7 +59,5 @@ RESOURCE = Resource(
     ),
     create=Operation("Create a snapshot of a subvolume", CREATE, WITH_KEY, SubvolumeSnapshotCreate),
     delete=Operation("Delete the snapshot", DELETE, WITH_KEY),
-    commands={
-        "remove": Operation("Delete the snapshot", DELETE, WITH_KEY, SubvolumeSnapshotRemove)
-    },
+    commands={"remove": Operation("Delete the snapshot", DELETE, WITH_KEY)},
 )

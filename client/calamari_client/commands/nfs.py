@@ -10,7 +10,7 @@ from .subjects import Subject
 
 
 def _clients(text: str) -> list[str]:
-    return [] if text == "all" else given.text(text).split(",")
+    return ["*"] if text == "all" else given.text(text).split(",")
 
 
 def _source(row: Row) -> str:

@@ -18,17 +18,20 @@ EVERYBODY = "everybody"
 
 
 class Opening(msgspec.Struct, frozen=True):
-    """Access that a change gives to somebody who does not have it now."""
+    """Access that is a risk: for everybody, as root or administrator, or more than an existing
+    object allows. A new object that admits only those it names has none."""
 
     field: str
     to: str
     """EVERYBODY, or a user or network."""
     message: str
     """A sentence that says who may then do what."""
+    about: tuple[str, ...]
+    """The object, who gains access and which, as in `Risk.of`."""
 
     @property
     def risk(self) -> Risk:
-        return Risk.of(WIDER_ACCESS, self.message, [self.to])
+        return Risk.of(WIDER_ACCESS, self.message, self.about)
 
 
 def risks_of(openings: Iterable[Opening]) -> list[Risk]:

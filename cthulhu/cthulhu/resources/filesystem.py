@@ -13,12 +13,13 @@ from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import CalamariError
 from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.storage.cephfs import clients, filesystems, pools, ranks, removal
+from cthulhu.storage.subvolumes.owned import FilesystemWithSubvolumes
 
 
 class FilesystemResource(FetchedResource):
     maps = (SyncType.MDS_MAP, SyncType.OSD_MAP)
     also_follows = (SyncType.HEALTH,)
-    factory = filesystems.FilesystemRequestFactory
+    factory = FilesystemWithSubvolumes
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:
         rows, systems = filesystems.current(view), ranks.by_name(ranks.mirrored(view))

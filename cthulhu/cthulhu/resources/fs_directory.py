@@ -7,10 +7,11 @@ import time
 from cthulhu.cluster.view import ClusterView
 from cthulhu.resource import Fetched, FetchedResource, Query
 from cthulhu.storage.cephfs import directories, ranks
+from cthulhu.storage.subvolumes.owned import DirectoryOfSubvolume
 
 
 class FsDirectoryResource(FetchedResource):
-    factory = directories.FsDirectoryRequestFactory
+    factory = DirectoryOfSubvolume
     factory_checks = True
 
     def fetch(self, view: ClusterView, query: Query) -> Fetched:

@@ -8,7 +8,6 @@ from typing import Any
 import msgspec
 
 from calamari_api.resources.fs_directory import FsDirectoryRow, FsDirectoryUpdate
-from calamari_api.resources.preview import Warned
 
 from ...base.clock import from_epoch, iso
 from ...cluster import agent_commands
@@ -18,6 +17,7 @@ from ...cluster.view import ClusterView
 from ...errors import CommandRefused, Conflict, Invalid, NotFound
 from ...requests.factory import RequestFactory
 from ...requests.plan import Command, Plan
+from ..quotas import risks_of_quota
 from . import paths, ranks
 from .kinds import FilesystemChange
 
@@ -81,15 +81,16 @@ class FsDirectoryRequestFactory(RequestFactory):
             raise Invalid(f"Must be a multiple of {BLOCK} bytes", field="quota_bytes")
         if ".snap" in path.split("/"):
             raise Conflict("A snapshot cannot be changed")
-        used = {"quota_bytes": row.used_bytes, "quota_files": row.files}
+        used = {"quota_bytes": row.used_bytes, "quota_files": row.files + row.subdirectories}
+        what = f"directory {row.id}"
         return Plan(
             kind=FilesystemChange.name,
             headline=f"Changing the quotas of {path} in the file system {name}",
             commands=[_setting(row, *each) for each in changes.items()],
-            warnings=[
-                Warned(field, "The directory already exceeds this quota, so clients cannot write")
+            risks=[
+                risk
                 for field, value in changes.items()
-                if 0 < value < used[field]
+                for risk in risks_of_quota(what, field, getattr(row, field), value, used[field])
             ],
         )
 

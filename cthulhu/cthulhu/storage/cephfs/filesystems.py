@@ -21,7 +21,7 @@ from ...errors import Conflict, Invalid
 from ...requests.factory import RequestFactory
 from ...requests.plan import Command, Plan
 from ..confirmation import require_confirmed
-from . import pools, ranks, removal
+from . import pools, ranks, removal, standbys
 from .kinds import NO_MDS, Creating, MapChange
 from .verdicts import verdict_of
 
@@ -80,6 +80,7 @@ class FilesystemRequestFactory(RequestFactory):
             ],
             about=["filesystem", name],
             note={"filesystem": name},
+            risks=standbys.risks_of(mds_map, name, new),
             warnings=[] if mds_map.standbys else [Warned("name", NO_MDS.format(name=name))],
         )
 
@@ -97,6 +98,7 @@ class FilesystemRequestFactory(RequestFactory):
             headline=f"Modifying the file system {name} ({told})",
             commands=_setting(name, changes),
             identities=[(FILESYSTEM, name, row.fscid)],
+            risks=standbys.risks_of(mds_map, name, change),
             note={"filesystem": name},
         )
 

@@ -16,11 +16,12 @@ from calamari_api.resources.fs_schedule import (
     FsScheduleUpdate,
 )
 from calamari_api.resources.preview import Warned
+from calamari_api.risks import DATA_LOST, Risk
 
 from ...base.clock import now
 from ...cluster.command_output import read_reply
 from ...cluster.maps import FileSystem
-from ...errors import Conflict, Invalid, NotFound
+from ...errors import CalamariError, Conflict, Invalid, NotFound
 from ...requests.factory import RequestFactory
 from ...requests.plan import Command, Plan
 from . import directories, paths, ranks, schedule_room, schedules
@@ -48,13 +49,16 @@ class FsScheduleRequestFactory(RequestFactory):
         if snapshots and retention:
             raise Conflict(
                 f"{path} has {snapshots} snapshots of an earlier schedule, which this retention "
-                "could delete. Create the schedule without one, then set it with allow_deletion",
+                "could delete. Create the schedule without one, then change it",
                 field=field,
             )
         commands = _setting(system, path, [interval], [], retention, new.active is not False)
         name = system.mdsmap.fs_name
         plan = _plan(f"Creating a snapshot schedule for {path} in {name}", commands)
         plan.about = ["fs_schedule", paths.id_of(name, path)]
+        if snapshots:
+            why = f"{path} has {snapshots} snapshots of an earlier schedule"
+            plan.risks = [_risk_to_snapshots(paths.id_of(name, path), why)]
         self._warn_of_limit(plan, system, path, retention)
         if not held.enabled:
             plan.commands.insert(0, ("mgr module enable", {"module": agent.SCHEDULE_MODULE}))
@@ -73,10 +77,11 @@ class FsScheduleRequestFactory(RequestFactory):
         active = row.active if change.active is UNSET else change.active
         if (intervals, retention, active) == (None, before, row.active):
             return None
-        if not change.allow_deletion:
-            _require_no_loss(letters, row, retention, intervals)
         commands = _setting(system, path, intervals, held.schedules, retention, bool(active))
         plan = _plan(f"Changing the snapshot schedule of {path} in {row.filesystem}", commands)
+        why = _why_deleted_sooner(letters, row, retention, intervals)
+        if why and not change.allow_deletion and self._may_have_snapshots(row):
+            plan.risks = [_risk_to_snapshots(row.id, why)]
         if active:
             self._warn_of_limit(plan, system, path, retention)
         return plan
@@ -87,6 +92,17 @@ class FsScheduleRequestFactory(RequestFactory):
         words = _words(system, path, "remove")
         command = "calamari cephfs schedule rm", {**_which(system, path), "__words__": words}
         return _plan(f"Deleting the snapshot schedule of {path} in {name}", [command])
+
+    def _may_have_snapshots(self, row: FsScheduleRow) -> bool:
+        """Tell whether the directory may have snapshots of this or an earlier schedule."""
+        if row.created != 0:
+            return True
+        try:
+            ranks.require_serving(ranks.named(ranks.mirrored(self.view), row.filesystem))
+            where = {"filesystem": row.filesystem, "path": row.path}
+            return bool(directories.ask(self.view, "schedule target", **where)["snapshots"] != 0)
+        except CalamariError:
+            return True
 
     def _warn_of_limit(
         self, plan: Plan, system: FileSystem, path: str, retention: dict[str, int]
@@ -193,23 +209,26 @@ def _new_intervals(
     return [(spec, start)]
 
 
-def _require_no_loss(
+def _why_deleted_sooner(
     letters: Letters,
     row: FsScheduleRow,
     retention: dict[str, int],
     intervals: list[Interval] | None,
-) -> None:
+) -> str:
     kept = letters.kept(retention)
     shortest = min(each.every * UNIT_SECONDS[each.unit] for each in row.intervals)
     if any(count < getattr(row, field) for field, count in kept.items()):
-        why = "The schedule would keep fewer snapshots"
-    elif retention and not any(getattr(row, field) for field in kept):
-        why = "Without a retention, the schedule has kept as many snapshots as Ceph allows"
-    elif intervals and letters.seconds(intervals[0][0]) < shortest:
-        why = "The schedule would make snapshots more often"
-    else:
-        return
-    raise Conflict(f"{why}: older ones may be deleted at its next runs", field="allow_deletion")
+        return "The schedule would keep fewer snapshots"
+    if retention and not any(getattr(row, field) for field in kept):
+        return "Without a retention, the schedule has kept as many snapshots as Ceph allows"
+    if intervals and letters.seconds(intervals[0][0]) < shortest:
+        return "The schedule would make snapshots more often"
+    return ""
+
+
+def _risk_to_snapshots(identifier: str, why: str) -> Risk:
+    detail = f"{why}: older ones may be deleted at its next runs"
+    return Risk.of(DATA_LOST, detail, [f"snapshots of {identifier}"])
 
 
 def _setting(

@@ -9,20 +9,19 @@ from calamari_agent.protocol.cephx import words_of
 from calamari_api.inputs import UNSET
 from calamari_api.resources import cephx_user as api
 from calamari_api.resources.cephx_user import (
-    CephxForce,
     CephxRotate,
     CephxUserCreate,
     CephxUserUpdate,
 )
 from calamari_api.resources.preview import Warned
-from calamari_api.risks import Override
+from calamari_api.risks import Risk
 
 from ...cluster import dependents
 from ...errors import Conflict, Invalid
 from ...requests.factory import RequestFactory
 from ...requests.plan import Opening, Plan, risks_of
 from ...requests.query_expectations import AnswerHas
-from . import caps, templates, users
+from . import caps, reach, templates, users
 from .protection import protection_of, require_unprotected
 from .users import User
 
@@ -57,17 +56,23 @@ class CephxUserRequestFactory(RequestFactory):
 
     @staticmethod
     def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
-        name, before = given["name"], held.get("caps", {})
-        return [
-            Opening(f"caps.{service}", name, f"{name} gains {service} '{', '.join(grants)}'")
-            for service, cap in given.get("caps", {}).items()
-            if (grants := caps.gained(before.get(service, ""), cap))
-        ]
+        name, found = given["name"], []
+        for service, cap in given.get("caps", {}).items():
+            unlimited = reach.unlimited(service, cap)
+            grants = caps.gained(held["caps"].get(service, ""), cap) if held else unlimited
+            if not grants:
+                continue
+            message = f"{name} gains {service} '{', '.join(grants)}'"
+            if not set(grants).isdisjoint(unlimited):
+                message += f", with which it can {reach.power_of(service)}"
+            about = tuple(f"{name} {service} {grant}" for grant in grants)
+            found.append(Opening(f"caps.{service}", name, message, about))
+        return found
 
     def _with_risks(
-        self, plan: Plan, name: str, before: Mapping[str, str], wanted: Mapping[str, str]
+        self, plan: Plan, name: str, held: Mapping[str, Any], wanted: Mapping[str, str]
     ) -> Plan:
-        plan.risks += risks_of(self.openings({"caps": before}, {"name": name, "caps": wanted}))
+        plan.risks += risks_of(self.openings(held, {"name": name, "caps": wanted}))
         missing = caps.pools_in(wanted["osd"]) - {pool.name for pool in self.view.osd_map.pools}
         plan.warnings = [Warned("caps.osd", f"There is no pool {it}") for it in sorted(missing)]
         return plan
@@ -89,10 +94,17 @@ class CephxUserRequestFactory(RequestFactory):
             ["caps", name, *words_of(wanted)],
             [_has(name, caps=wanted)],
         )
-        return self._with_risks(plan, name, user.caps, wanted)
+        lost = [
+            f"{service} '{', '.join(grants)}'"
+            for service, cap in user.caps.items()
+            if (grants := caps.gained(wanted.get(service, ""), cap))
+        ]
+        if lost:
+            plan.risks += self._risks_to_clients(name, f"{name} loses {' and '.join(lost)}, but")
+        return self._with_risks(plan, name, {"caps": user.caps}, wanted)
 
     def delete(self, name: str) -> Plan:
-        return self.remove(name, CephxForce())
+        return self.remove(name)
 
     def valid_commands(self, names: Iterable[str]) -> dict[str, list[str]]:
         own = users.recent(self.view).value.own
@@ -109,25 +121,25 @@ class CephxUserRequestFactory(RequestFactory):
             [_has(name, key_created=user.key_created, pending_created=None)],
         )
 
-    def commit_key(self, name: str, arguments: CephxForce) -> Plan | None:
+    def commit_key(self, name: str) -> Plan | None:
         if (pending := self._changeable(name).pending_created) is None:
             return None
-        self._require_unused(name, arguments.override)
         return _plan(
             f"Replacing the key of {name} with its pending key",
             ("commit", name, {"pending_created": pending}),
             ["commit-pending", name],
             [_has(name, key_created=pending)],
+            risks=self._risks_to_clients(name),
         )
 
-    def remove(self, name: str, arguments: CephxForce) -> Plan:
+    def remove(self, name: str) -> Plan:
         user = self._changeable(name)
-        self._require_unused(name, arguments.override)
         return _plan(
             f"Deleting the cephx user {name}",
             ("rm", name, {"key_created": user.key_created}),
             ["rm", name],
             [_has(name, present=False)],
+            risks=self._risks_to_clients(name),
         )
 
     def rotate(self, name: str, arguments: CephxRotate) -> Plan | None:
@@ -135,10 +147,15 @@ class CephxUserRequestFactory(RequestFactory):
         old = {"key_created": user.key_created}
         command = ("rotate", name, {**old, "immediately": arguments.immediately})
         if arguments.immediately:
-            self._require_unused(name, arguments.override)
             # No single command does this on all releases.
             proof = [_has(name), _has(name, False, **old)]
-            return _plan(f"Replacing the key of {name}", command, [], proof)
+            return _plan(
+                f"Replacing the key of {name}",
+                command,
+                [],
+                proof,
+                risks=self._risks_to_clients(name),
+            )
         if not users.recent(self.view).value.pending_keys:
             raise Conflict(
                 "This cluster has no pending keys, which need Ceph 18. The key can only be "
@@ -159,8 +176,8 @@ class CephxUserRequestFactory(RequestFactory):
         require_unprotected(name, known.own)
         return known.get(name)
 
-    def _require_unused(self, name: str, override: Override) -> None:
-        dependents.require_unused_or_accepted(self.view, "cephx_user", name, name, override)
+    def _risks_to_clients(self, name: str, what: str = "") -> list[Risk]:
+        return dependents.risks_of_deleting(self.view, "cephx_user", name, what or name)
 
 
 def _plan(
@@ -169,6 +186,7 @@ def _plan(
     words: Sequence[str],
     proof: Sequence[AnswerHas],
     about: Sequence[str] = (),
+    risks: Sequence[Risk] = (),
 ) -> Plan:
     """`words` follow `ceph auth` in the equivalent command line."""
     verb, name, arguments = command
@@ -179,6 +197,7 @@ def _plan(
         commands=[(f"calamari cephx {verb}", {"entity": name, **arguments, "__words__": line})],
         asks=list(proof),
         about=list(about),
+        risks=list(risks),
     )
 
 

@@ -7,10 +7,10 @@ from typing import Any
 
 import msgspec
 
-from calamari_agent.protocol.nfs_rules import OTHERS, squash_word
+from calamari_agent.protocol.nfs_rules import squash_word
 from calamari_api.inputs import UNSET
 from calamari_api.resources.nfs_export import NfsAccess, NfsExportCreate, NfsExportUpdate, NfsRule
-from calamari_api.resources.preview import Warned
+from calamari_api.risks import CLIENTS_DISCONNECTED, Risk
 
 from ...errors import Conflict, Invalid, NotFound, listed
 from ...requests.factory import RequestFactory
@@ -22,21 +22,15 @@ from ..subvolumes.deletion import overlap
 from . import exposure, inventory, values
 from .inventory import Access, Export, NfsInventory
 from .kinds import ExportChange
-
-BEHIND_PROXY = (
-    "The ingress hides the addresses of clients. If its hosts are admitted, so is everybody who can"
-    " reach the virtual IP address; otherwise nobody can mount through it"
-)
-NEW_USER = (
-    "This export is from before Ceph 19. Ceph gives it another cephx user, and restarts the gateways"
-    " if it has an orchestrator"
-)
+from .rows import gateways
 
 
 class NfsExportRequestFactory(RequestFactory):
     @staticmethod
     def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
-        return exposure.openings(*rules_around(held, given), held.get("security", ()))
+        place = {**given, **held}
+        name = _name(place.get("nfs_cluster", ""), place.get("pseudo_path", ""))
+        return exposure.openings(*rules_around(held, given), held.get("security", ()), name)
 
     def create(self, new: NfsExportCreate) -> Plan:
         pseudo_path = values.path(new.pseudo_path, "pseudo_path")
@@ -66,8 +60,7 @@ class NfsExportRequestFactory(RequestFactory):
             words,
             asks=[AnswerHas(inventory.LIST, {"exports": [{**export, "access": wanted}]})],
             about=["nfs_export"],
-            warnings=_warnings(known, cluster, access.rules()),
-            risks=risks_of(exposure.openings([], access.rules())),
+            risks=_risks(known, cluster, pseudo_path, [], access.rules()),
         )
 
     def update(self, identifier: str, given: NfsExportUpdate) -> Plan | None:
@@ -86,27 +79,44 @@ class NfsExportRequestFactory(RequestFactory):
             _check_custom(export, access, rules, given)
             # This also stops an older agent, which would replace rules that are to be kept
             before |= {"rules": export.rules} if export.rules else {}
-        warnings = _warnings(known, export.nfs_cluster, rules)
-        if export.lacks_mount_path and (self.view.release or 0) >= 19:
-            warnings.append(Warned("id", NEW_USER))
+        risks = _risks(
+            known, export.nfs_cluster, export.pseudo_path, export.rules, rules, export.security
+        )
         change = {"export": export.identity, "before": before, "access": access}
         # No `asks`: a stored export does not prove that the gateways have been told.
         return _plan(
             f"Changing the NFS export {export.pseudo_path} of {export.nfs_cluster}",
             ("update", msgspec.to_builtins(change)),
             [],
-            warnings=warnings,
-            risks=risks_of(exposure.openings(export.rules, rules, export.security)),
+            risks=[*risks, *self._risks_of_restart(known, export)],
         )
 
     def delete(self, identifier: str) -> Plan:
-        export = inventory.current(self.view).get(identifier)
+        known = inventory.current(self.view)
+        export = known.get(identifier)
         return _plan(
             f"Deleting the NFS export {export.pseudo_path} of {export.nfs_cluster}",
             ("rm", {"export": export.identity}),
             ["rm", export.nfs_cluster, export.pseudo_path],
             asks=[AnswerHas(inventory.LIST, {"exports": [export.identity]}, present=False)],
+            risks=_risks(known, export.nfs_cluster, export.pseudo_path, export.rules, []),
         )
+
+    def _risks_of_restart(self, known: NfsInventory, export: Export) -> list[Risk]:
+        """Return the risk that Ceph has its orchestrator restart the gateways for this update."""
+        if not export.filesystem:
+            why = "is that of a bucket"
+        elif export.lacks_mount_path and (self.view.release or 0) >= 19:
+            why = "is from before Ceph 19, and gets another cephx user"
+        else:
+            return []
+        if not gateways(self.view, known)[export.nfs_cluster]:
+            return []
+        detail = (
+            f"This export {why}, so Ceph restarts the gateways of {export.nfs_cluster}. All their "
+            "clients then wait for up to 90 seconds"
+        )
+        return [Risk.of(CLIENTS_DISCONNECTED, detail, [f"nfs.{export.nfs_cluster}"])]
 
     def _source(self, new: NfsExportCreate) -> tuple[str | None, str]:
         """The file system and the path in it, or None and the bucket."""
@@ -185,10 +195,23 @@ def _check_custom(export: Export, access: Access, rules: list[NfsRule], given: N
         )
 
 
-def _warnings(known: NfsInventory, cluster: str, rules: list[NfsRule]) -> list[Warned]:
-    if known.is_behind_proxy(cluster) and any(rule.clients != [OTHERS] for rule in rules):
-        return [Warned("clients", BEHIND_PROXY)]
-    return []
+def _name(cluster: str, pseudo_path: str) -> str:
+    return f"{cluster}:{pseudo_path}"
+
+
+def _risks(
+    known: NfsInventory,
+    cluster: str,
+    pseudo_path: str,
+    before: list[NfsRule],
+    after: list[NfsRule],
+    security: Sequence[str] = (),
+) -> list[Risk]:
+    name = _name(cluster, pseudo_path)
+    risks = risks_of(exposure.openings(before, after, security, name))
+    if known.is_behind_proxy(cluster):
+        risks += exposure.risks_behind_proxy(before, after, name)
+    return risks + exposure.risks_to_clients(before, after, name)
 
 
 def _plan(

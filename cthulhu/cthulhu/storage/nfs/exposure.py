@@ -10,6 +10,7 @@ from msgspec.structs import asdict
 
 from calamari_agent.protocol.nfs_rules import LEVELS, OTHERS, adjusted
 from calamari_api.resources.nfs_export import NfsRule
+from calamari_api.risks import IN_USE, WIDER_ACCESS, Risk
 
 from ...errors import listed
 from ...requests.plan import EVERYBODY, Opening
@@ -36,23 +37,57 @@ def is_public(rules: Rules, security: Sequence[str]) -> bool:
     return rule_for_everybody(rules).access != "none" and not _needs_kerberos(security)
 
 
-def openings(before: Rules, after: Rules, security: Sequence[str] = ()) -> list[Opening]:
-    """The access that clients gain. Swap `before` and `after` for the access that they lose."""
-    groups: dict[tuple[str, str], list[str]] = {}
+def openings(
+    before: Rules, after: Rules, security: Sequence[str] = (), name: str = ""
+) -> list[Opening]:
+    """Return the access that clients gain to the export `name`. A new export, which has no rules
+    `before`, opens something only if it admits everybody or does not squash root."""
+    groups: dict[tuple[str, str, str], list[str]] = {}
     for client, field, rule in _gains(before, after):
-        may = "read" if rule.access == "ro" else "read, change and delete"
-        what = f"may {may} the data{_AS.get(rule.squash, ' as any user but root')}"
-        groups.setdefault((field, what), []).append(client)
+        if before or client == OTHERS:
+            groups.setdefault((field, rule.access, rule.squash), []).append(client)
+        elif rule.squash == "none":
+            groups.setdefault(("squash", rule.access, rule.squash), []).append(client)
     found = []
-    for (field, what), clients in groups.items():
+    for (field, access, squash), clients in groups.items():
         if OTHERS not in clients:
             to = who = listed(clients, MAX_NAMED)
         elif _needs_kerberos(security):
             to = who = "Kerberos users"
         else:
             to, who = EVERYBODY, "Everybody who can reach a gateway"
-        found.append(Opening(field, to, f"{who} {what}"))
+        may = "read" if access == "ro" else "read, change and delete"
+        message = f"{who} may {may} the data{_AS.get(squash, ' as any user but root')}"
+        about = [f"export {name} to {_named(it)} {access} squash {squash}" for it in clients]
+        found.append(Opening(field, to, message, tuple(about)))
     return found
+
+
+def risks_behind_proxy(before: Rules, after: Rules, name: str) -> list[Risk]:
+    """Return the risk of admitting named clients where the gateways see only a proxy's address."""
+    if rule_for_everybody(after).access != "none" or not any(_gains(before, after)):
+        return []
+    detail = (
+        "The ingress hides the addresses of clients. If its hosts are admitted, so is everybody "
+        "who can reach the virtual IP address; otherwise nobody can mount through it"
+    )
+    return [Risk.of(WIDER_ACCESS, detail, [f"export {name} to the ingress"])]
+
+
+def risks_to_clients(before: Rules, after: Rules, name: str) -> list[Risk]:
+    """Return the risk to those who lose access. Ceph does not know who has mounted an export."""
+    losing = [_named(client) for client, _, _ in _gains(after, before)]
+    if not losing:
+        return []
+    detail = (
+        f"These clients may have mounted the export {name}, and would lose some or all of their "
+        f"access: {listed(losing, MAX_NAMED)}"
+    )
+    return [Risk.of(IN_USE, detail, [f"export {name} by {each}" for each in losing])]
+
+
+def _named(client: str) -> str:
+    return EVERYBODY if client == OTHERS else client
 
 
 def _needs_kerberos(security: Sequence[str]) -> bool:

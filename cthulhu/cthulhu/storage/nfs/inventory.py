@@ -24,7 +24,7 @@ MAX_AGE = 5.0
 
 class Access(msgspec.Struct):
     read_only: bool = False
-    squash: str = "none"
+    squash: str = "root"
     clients: list[str] = []
     custom: bool = False
 

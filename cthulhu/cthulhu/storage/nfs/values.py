@@ -11,14 +11,14 @@ from ipaddress import ip_network
 
 import msgspec
 
+from calamari_agent.protocol.nfs_rules import OTHERS
 from calamari_api.inputs import UNSET
-from calamari_api.resources.nfs_export import NfsAccess
+from calamari_api.resources.nfs_export import MAX_CLIENTS, NfsAccess
 
 from ...errors import Invalid
 from .inventory import Access
 
-ACCESS_FIELDS = NfsAccess.__struct_fields__
-MAX_CLIENTS = 256
+ACCESS_FIELDS = ("read_only", "squash", "clients")
 
 
 def plain(given: str, field: str, what: str = "The value") -> str:
@@ -53,13 +53,15 @@ def merged(before: Access, given: NfsAccess, keep_rules: bool = True) -> Access:
     """As `access`, without its checks. A change of the clients replaces custom rules."""
     fields = {name: it for name, it in given.given().items() if name in ACCESS_FIELDS}
     after = msgspec.structs.replace(before, **fields, custom=False)
+    if after.clients == [OTHERS] != before.clients:
+        after.clients = []
     if before.custom and keep_rules and same_clients(after.clients, before.clients):
         after.clients, after.custom = before.clients, True
     return after
 
 
 def same_clients(some: list[str], others: list[str]) -> bool:
-    return set(map(_canonical, some)) == set(map(_canonical, others))
+    return set(map(_canonical, some or [OTHERS])) == set(map(_canonical, others or [OTHERS]))
 
 
 def _canonical(client: str) -> str:
@@ -73,6 +75,8 @@ def clients(given: list[str], held: list[str]) -> list[str]:
     """The export's present clients stay valid, such as a host name set with Ceph's tools."""
     if given == held:
         return held
+    if given == [OTHERS]:
+        return []
     if len(given) > MAX_CLIENTS:
         raise Invalid(f"Must be a list of at most {MAX_CLIENTS} addresses", field="clients")
     return list(dict.fromkeys(it if it in held else _client(it) for it in given))
@@ -87,7 +91,7 @@ def _client(given: str) -> str:
     # Ganesha takes 0.0.0.0 for everybody, and cannot parse a prefix of 0 or of three digits
     if network.network_address.is_unspecified:
         raise Invalid(
-            f"{given} is not a valid client. To allow all clients, leave `clients` empty",
+            f"{given} is not a valid client. To admit everybody, give only *",
             field="clients",
         )
     if network.num_addresses == 1:

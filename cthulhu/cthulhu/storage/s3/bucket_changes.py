@@ -16,6 +16,7 @@ from calamari_api.resources import bucket as api
 from calamari_api.resources.bucket import BucketRow, BucketUpdate
 from calamari_api.resources.preview import Warned
 from calamari_api.resources.s3_user import S3Restriction, S3UserRow
+from calamari_api.risks import IN_USE, Risk
 
 from ...cluster import dependents, s3_gateways
 from ...cluster.command_output import typed
@@ -24,7 +25,7 @@ from ...errors import Conflict, Invalid, NotFound, listed
 from ...requests.factory import RequestFactory
 from ...requests.plan import Command, Opening, Plan, risks_of
 from ..confirmation import deletion_of, require_confirmed
-from . import buckets, documents, lifecycle_changes, policy_changes, users
+from . import buckets, documents, lifecycle_changes, policy_changes, quota_risks, users
 from .garbage import ClusterFull
 from .gateways import require_gateway
 from .plans import command, plan, quota_changes, quota_warnings, quota_words, require
@@ -53,9 +54,11 @@ class BucketRequestFactory(RequestFactory):
 
     @staticmethod
     def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
-        found = policy_changes.openings(held, given["policy"]) if "policy" in given else []
+        bucket = held.get("id") or _id_of(given.get("name", ""), given.get("owner", ""))
+        found = policy_changes.openings(bucket, held, given["policy"]) if "policy" in given else []
         if held and (owner := given.get("owner")) not in (None, held.get("owner")):
-            found.append(Opening("owner", str(owner), f"{owner} gets the bucket and its objects"))
+            message = f"{owner} gets the bucket and its objects"
+            found.append(Opening("owner", str(owner), message, (f"bucket {bucket} to {owner}",)))
         return found
 
     def create(self, new: api.BucketCreate) -> Plan:
@@ -75,7 +78,7 @@ class BucketRequestFactory(RequestFactory):
         creation = command("bucket create", line, bucket=identifier, owner=owner, object_lock=lock)
         made = _plan(f"Creating the bucket {identifier}", identifier, [creation, *settings], owner)
         made.risks += risks_of(self.openings({}, change.given()))
-        made.warnings = list(_warnings(row, change))
+        made.risks += _risks_of_documents(row, change)
         return made
 
     def update(self, identifier: str, change: BucketUpdate) -> Plan | None:
@@ -89,7 +92,11 @@ class BucketRequestFactory(RequestFactory):
         require(identifier, row.restrictions, "update")
         made = _plan(f"Changing the bucket {identifier}", identifier, commands, row.owner, owner)
         made.risks += risks_of(self.openings(msgspec.structs.asdict(row), change.given()))
-        made.warnings = list(_warnings(row, change))
+        made.risks += _risks_of_documents(row, change)
+        made.risks += quota_risks.of_bucket(self.view, row, change)
+        if owner != row.owner:
+            made.risks.append(_risk_to_former_owner(row))
+        made.warnings = list(quota_warnings(row, change))
         return made
 
     def delete(self, identifier: str) -> Plan:
@@ -129,7 +136,8 @@ class BucketRequestFactory(RequestFactory):
         headline = f"Aborting unfinished uploads of the bucket {identifier}"
         made = _plan(headline, identifier, [abort], row.owner)
         if arguments.older_than < api.IDLE_SECONDS:
-            made.warnings = [Warned("older_than", "Uploads that are still in progress may fail")]
+            detail = f"Uploads to {identifier} that are still in progress may fail"
+            made.risks.append(Risk.of(IN_USE, detail, [f"bucket {identifier} by its uploads"]))
         return made
 
     def _with_documents(self, row: BucketRow, given: BucketUpdate) -> BucketUpdate:
@@ -180,6 +188,11 @@ def id_of_new(name: str, owner: str) -> str:
         raise Invalid(f"The name {name} is reserved for Ceph", field="name")
     if given not in ("", tenant):
         raise Invalid(f"{owner} is not in the tenant {given}", field="name")
+    return _id_of(name, owner)
+
+
+def _id_of(name: str, owner: str) -> str:
+    tenant, name = users.names_of(owner)[0], buckets.names_of(name)[1]
     return f"{tenant}/{name}" if tenant else name
 
 
@@ -198,13 +211,19 @@ def _contents(view: ClusterView, identifier: str) -> _Contents:
     return contents
 
 
-def _warnings(row: BucketRow, change: BucketUpdate) -> Iterator[Warned]:
-    yield from quota_warnings(row, change)
+def _risks_of_documents(row: BucketRow, change: BucketUpdate) -> Iterator[Risk]:
     if isinstance(change.lifecycle, dict):
-        yield from lifecycle_changes.warnings(change.lifecycle)
-    if row.acl and change.owner not in (UNSET, row.owner):
-        grantees = listed(sorted({each.grantee for each in row.acl}), 3)
-        yield Warned("owner", f"Ceph resets the bucket's ACL, which grants access to {grantees}")
+        yield from lifecycle_changes.risks(row, change.lifecycle)
+    if row.instance and (change.policy is None or isinstance(change.policy, str)):
+        yield from policy_changes.risks_to_clients(row, change.policy)
+
+
+def _risk_to_former_owner(row: BucketRow) -> Risk:
+    grantees = sorted({each.grantee for each in row.acl or ()})
+    detail = f"The clients of {row.owner} would lose access to {row.id}"
+    if grantees:
+        detail += f". Ceph also resets its ACL, which grants access to {listed(grantees, 3)}"
+    return Risk.of(IN_USE, detail, [f"bucket {row.id} by {it}" for it in (row.owner, *grantees)])
 
 
 def _settings(row: BucketRow, change: BucketUpdate) -> Iterator[Command]:

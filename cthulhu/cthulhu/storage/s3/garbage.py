@@ -10,7 +10,6 @@ from dataclasses import dataclass, field, replace
 import msgspec
 
 from calamari_api.resources.garbage_collection import GarbageCollectionInput
-from calamari_api.resources.preview import Warned
 
 from ...cluster.command_output import typed
 from ...cluster.full_read import JOB_TIMEOUT
@@ -142,5 +141,4 @@ class GarbageRequestFactory(RequestFactory):
             kind="s3_long",
             headline="Running the garbage collection of the S3 gateway",
             commands=[command("gc process", line, include_all=given.include_all)],
-            warnings=[Warned("include_all", EARLY_RISK)] * given.include_all,
         )

@@ -1,13 +1,13 @@
-"""Checks new lifecycle rules against the cluster and the date."""
+"""Checks new lifecycle rules against the cluster, the bucket's objects and the date."""
 
 from __future__ import annotations
 
 import time
 from collections.abc import Iterator, Mapping
-from typing import Any
+from typing import Any, NamedTuple
 
 from calamari_api.resources.bucket import BucketRow
-from calamari_api.resources.preview import Warned
+from calamari_api.risks import DATA_LOST, Risk
 
 from ...cluster.view import ClusterView
 from ...errors import Invalid
@@ -30,17 +30,56 @@ def check(view: ClusterView, row: BucketRow, lifecycle: Lifecycle) -> None:
             )
 
 
-def warnings(lifecycle: Lifecycle) -> Iterator[Warned]:
+def risks(row: BucketRow, lifecycle: Lifecycle) -> Iterator[Risk]:
+    """Yield a risk for each rule that deletes stored objects sooner than the present rules do, or
+    that deletes even new objects at once. `row` has no `instance` if the bucket is new."""
     today = time.strftime("%Y-%m-%d", time.gmtime())
-    for rule in _rules(lifecycle):
-        date = (rule.get("Expiration") or {}).get("Date", "")[:10]
-        if rule["Status"] == "Enabled" and date and date <= today:
-            which = " that it matches" if rule.get("Filter") or rule.get("Prefix") else ""
-            yield Warned(
-                "lifecycle",
-                f"The rule {rule['ID']} expires everything{which} now, and new objects too: "
-                f"its date {date} has passed",
-            )
+    has_objects = bool(row.instance) and row.objects != 0
+    at_stake = {"objects": has_objects, "old versions": has_objects and row.old_version_bytes != 0}
+    present = list(_expiries(row.lifecycle))
+    for new in _expiries(lifecycle):
+        if any(old.includes(new) for old in present):
+            continue
+        which = " that it matches" if new.selection else ""
+        if isinstance(new.when, str) and new.when <= today:
+            effect = f"all objects{which} now, and new ones too: its date {new.when} has passed"
+        elif not at_stake[new.kind]:
+            continue
+        elif isinstance(new.when, str):
+            effect = f"the {new.kind}{which} on {new.when}"
+        else:
+            effect = f"the {new.kind}{which} after {new.when} days, also those that are stored now"
+        about = f"bucket {row.id} rule {new.rule} {new.kind} {new.when}"
+        yield Risk.of(DATA_LOST, f"The rule {new.rule} of {row.id} deletes {effect}", [about])
+
+
+class _Expiry(NamedTuple):
+    rule: str
+    kind: str
+    when: int | str
+    """An age in days, or a date."""
+    selection: dict[str, Any]
+    """All that limits it to some objects."""
+
+    def includes(self, other: _Expiry) -> bool:
+        """Tell whether this deletes all that `other` does, and no later."""
+        if self.kind != other.kind or self.selection not in ({}, other.selection):
+            return False
+        if isinstance(self.when, int):
+            return isinstance(other.when, int) and self.when <= other.when
+        return isinstance(other.when, str) and self.when <= other.when
+
+
+def _expiries(lifecycle: Lifecycle) -> Iterator[_Expiry]:
+    for rule in (each for each in _rules(lifecycle) if each.get("Status") == "Enabled"):
+        given = {"Prefix": rule.get("Prefix"), **(rule.get("Filter") or {})}
+        selection = {name: value for name, value in given.items() if value}
+        current = rule.get("Expiration") or {}
+        if when := current.get("Days") or current.get("Date", "")[:10]:
+            yield _Expiry(rule.get("ID", ""), "objects", when, selection)
+        old = dict(rule.get("NoncurrentVersionExpiration") or {})
+        if days := old.pop("NoncurrentDays", None):
+            yield _Expiry(rule.get("ID", ""), "old versions", days, selection | old)
 
 
 def _rules(lifecycle: Lifecycle) -> list[Any]:

@@ -68,14 +68,6 @@ def quota_changes(row: Row | None, change: Change, prefix: str = "") -> dict[str
 
 def quota_warnings(row: Row, change: Change, prefix: str = "") -> Iterator[Warned]:
     limits = {prefix + name: it for name, it in quota_changes(row, change, prefix).items()}
-    for name, used in zip(QUOTA, (row.used_bytes, row.objects), strict=True):
-        if used and 0 < (limits.get(name) or 0) < used:
-            amount = _amount(name, used) + " objects" * (name == "quota_objects")
-            yield Warned(
-                name,
-                f"{row.id} holds {amount}, which is more than this quota: its clients cannot "
-                "write until objects are deleted",
-            )
     if limits:
         others = {prefix + name for name in QUOTA} - limits.keys()
         yield from dropped_limits(row, others, next(iter(limits)))

@@ -1,15 +1,19 @@
-"""Checks a new policy against its bucket, and tells who gains access by it."""
+"""Checks a new policy against its bucket, and tells who gains or loses access by it."""
 
 from __future__ import annotations
 
+import hashlib
+import json
 from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
+from ipaddress import ip_network
 from typing import Any
 
 from calamari_agent.protocol.s3_policies import ANYBODY, Statement, is_public, statements_of
 from calamari_api.resources.bucket import BucketRow
+from calamari_api.risks import IN_USE, Risk
 
-from ...errors import Conflict, Invalid
+from ...errors import Conflict, Invalid, listed
 from ...requests.plan import EVERYBODY, Opening
 
 
@@ -34,24 +38,58 @@ def check(row: BucketRow, policy: str | None) -> None:
         )
 
 
-def openings(held: Mapping[str, Any], policy: str | None) -> list[Opening]:
-    """`held` is the bucket's row, as in `RequestFactory.openings`."""
+def openings(bucket: str, held: Mapping[str, Any], policy: str | None) -> list[Opening]:
+    """Return who gains access. `held` is the bucket's row, as in `RequestFactory.openings`. The
+    policy of a new bucket opens nothing by admitting the users or networks that it names."""
     if policy == held.get("policy"):
         return []
     old, new = statements_of(held.get("policy")), statements_of(policy)
     if old is None or new is None:
         message = "The policies cannot be compared, so the new one may admit anybody"
-        return [Opening("policy", EVERYBODY, message)]
+        return [Opening("policy", EVERYBODY, message, (f"bucket {bucket} to {EVERYBODY}",))]
     found = []
     for statement, who in _only_in(new, old, denies=False):
+        if not held and (who != EVERYBODY or _is_for_networks(statement)):
+            continue
         where = ", under a condition" if statement.condition else ""
-        found.append(Opening("policy", who, f"The policy allows {who} {_scope(statement)}{where}"))
+        message = f"The policy allows {who} {_scope(statement)}{where}"
+        found.append(Opening("policy", who, message, (_entry(bucket, "to", who, statement),)))
     is_open = is_public(policy) is not False or "acl" in held.get("public_by", ())
     for statement, who in _only_in(old, new, denies=True):
         to = who if who != EVERYBODY or is_open else "the bucket's users"
         message = f"The policy drops or weakens a Deny of {_scope(statement)} for {to}"
-        found.append(Opening("policy", to, message))
+        found.append(Opening("policy", to, message, (_entry(bucket, "to", to, statement),)))
     return list(dict.fromkeys(found))
+
+
+def risks_to_clients(row: BucketRow, policy: str | None) -> list[Risk]:
+    """Return the risk to those who lose access. The gateway does not know who uses a bucket."""
+    old, new = statements_of(row.policy), statements_of(policy)
+    if old is None or new is None:
+        detail = "The policies cannot be compared, so the new one may lock out any client"
+        return [Risk.of(IN_USE, detail, [f"bucket {row.id} by {EVERYBODY}"])]
+    losses = [*_only_in(new, old, denies=True), *_only_in(old, new, denies=False)]
+    if not losses:
+        return []
+    told = listed(list(dict.fromkeys(f"{who} ({_scope(it)})" for it, who in losses)), 3)
+    detail = f"The policy of {row.id} would deny, or no longer allow, requests of {told}"
+    return [Risk.of(IN_USE, detail, [_entry(row.id, "by", who, it) for it, who in losses])]
+
+
+def _entry(bucket: str, preposition: str, who: str, statement: Statement) -> str:
+    """Return a short name of a statement's effect, which changes with all but its `Sid`."""
+    effect = {name: it for name, it in statement.given.items() if name not in ("Sid", "Principal")}
+    digest = hashlib.sha256(json.dumps(effect, sort_keys=True).encode()).hexdigest()[:8]
+    return f"bucket {bucket} {preposition} {who} {digest}"
+
+
+def _is_for_networks(statement: Statement) -> bool:
+    try:
+        given = statement.condition["IpAddress"]["aws:SourceIp"]
+        named = given if isinstance(given, list) else [given]
+        return all(ip_network(each, strict=False).prefixlen > 1 for each in named)
+    except (KeyError, TypeError, ValueError):
+        return False
 
 
 def _only_in(

@@ -14,14 +14,13 @@ from calamari_agent.protocol.s3_protection import AGENT, refusal_of
 from calamari_api.resources import s3_user as api
 from calamari_api.resources.preview import Warned
 from calamari_api.resources.s3_user import S3RateLimit, S3UserRow, S3UserUpdate
-from calamari_api.risks import Override
+from calamari_api.risks import IN_USE, Risk
 
 from ...cluster import dependents
 from ...errors import CalamariError, Conflict, InUse, Invalid, NotFound
 from ...requests.factory import RequestFactory
 from ...requests.plan import Command, Opening, Plan, risks_of
-from ...risk_check import require_accepted
-from . import users
+from . import quota_risks, users
 from .gateways import require_gateway
 from .plans import (
     command,
@@ -53,7 +52,7 @@ class S3UserRequestFactory(RequestFactory):
     def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
         if held.get("suspended") and given.get("suspended") is False:
             message = f"The keys of {held['id']} work again, and its buckets can be used"
-            return [Opening("suspended", held["id"], message)]
+            return [Opening("suspended", held["id"], message, (f"S3 user {held['id']}",))]
         return []
 
     def create(self, new: api.S3UserCreate) -> Plan:
@@ -89,6 +88,9 @@ class S3UserRequestFactory(RequestFactory):
         require(uid, user.restrictions, "update")
         made = _plan_for(user, f"Changing the S3 user {uid}", *commands)
         made.risks += risks_of(self.openings(msgspec.structs.asdict(user), change.given()))
+        made.risks += quota_risks.of_user(self.view, user, change)
+        if change.suspended is True and not user.suspended:
+            made.risks += self._risks_of_suspending(user)
         made.warnings = list(_warnings(user, change))
         return made
 
@@ -99,9 +101,10 @@ class S3UserRequestFactory(RequestFactory):
                 f"{uid} owns {user.buckets} bucket{'' if user.buckets == 1 else 's'}: delete them, "
                 "or give them to another user"
             )
-        dependents.require_unused(self.view, "s3_user", uid, uid, field=None, only=["nfs_export"])
         removal = command("user rm", _line("user rm", uid), uid=uid)
-        return _plan_for(user, f"Deleting the S3 user {uid}", removal)
+        made = _plan_for(user, f"Deleting the S3 user {uid}", removal)
+        made.risks += dependents.risks_of_deleting(self.view, "s3_user", uid, uid, ["nfs_export"])
+        return made
 
     def add_key(self, uid: str, arguments: api.S3AddKey) -> Plan:
         user, name, key = self._changeable(uid), arguments.subuser or None, _new_access_key()
@@ -114,10 +117,11 @@ class S3UserRequestFactory(RequestFactory):
         user, key = self._changeable(uid), arguments.access_key
         if not any(each.access_key == key for each in user.keys):
             raise NotFound(f"{uid} has no key {key}", field="access_key")
-        self._require_unused(uid, [key], arguments.override)
         line = _line("key rm", uid, {"key_type": "s3", "access_key": key})
         removal = command("key rm", line, uid=uid, access_key=key)
-        return _plan_for(user, f"Deleting the key {key} of the S3 user {uid}", removal)
+        made = _plan_for(user, f"Deleting the key {key} of the S3 user {uid}", removal)
+        made.risks += self._risks_of_deleting(uid, [key])
+        return made
 
     def add_subuser(self, uid: str, arguments: api.S3AddSubuser) -> Plan:
         user, name, access = self._changeable(uid), arguments.subuser, arguments.access
@@ -125,27 +129,31 @@ class S3UserRequestFactory(RequestFactory):
             raise Conflict(f"{uid} has the subuser {name} already", field="subuser")
         key = _new_access_key()
         addition = _key_command("subuser create", uid, subuser=name, access=access, access_key=key)
-        made = _plan_for(user, f"Creating the subuser {uid}:{name}", addition)
-        message = f"{uid}:{name} gets {access} access to the buckets of {uid}"
-        made.risks += risks_of([Opening("access", f"{uid}:{name}", message)])
-        return made
+        return _plan_for(user, f"Creating the subuser {uid}:{name}", addition)
 
     def remove_subuser(self, uid: str, arguments: api.S3RemoveSubuser) -> Plan:
         user, name = self._changeable(uid), arguments.subuser
         _require_subuser(user, name)
         keys = [key.access_key for key in user.keys if key.subuser == name]
-        self._require_unused(uid, keys, arguments.override)
         line = [*_line("subuser rm", uid, {"subuser": name}), "--purge-keys"]
         removal = command("subuser rm", line, uid=uid, subuser=name)
-        return _plan_for(user, f"Deleting the subuser {uid}:{name}", removal)
+        made = _plan_for(user, f"Deleting the subuser {uid}:{name}", removal)
+        made.risks += self._risks_of_deleting(uid, keys)
+        return made
 
-    def _require_unused(self, uid: str, keys: list[str], override: Override) -> None:
-        risks = []
-        for key in () if override.force else keys:
-            risks += dependents.risks_of_deleting(
-                self.view, "s3_key", f"{uid}/{key}", f"The key {key}"
-            )
-        require_accepted(override, risks, InUse)
+    def _risks_of_deleting(self, uid: str, keys: list[str]) -> Iterator[Risk]:
+        for key in keys:
+            what = f"The key {key}"
+            yield from dependents.risks_of_deleting(self.view, "s3_key", f"{uid}/{key}", what)
+
+    def _risks_of_suspending(self, user: S3UserRow) -> list[Risk]:
+        """Return who is locked out beside the user. An object's ACL can admit any client."""
+        uid = user.id
+        risks = dependents.risks_of_deleting(self.view, "s3_user", uid, uid, ["nfs_export"])
+        if user.buckets:
+            detail = f"No client could use the buckets of {uid}, not even one with another key"
+            risks.append(Risk.of(IN_USE, detail, [f"{uid} by the clients of its buckets"]))
+        return risks
 
     def _changeable(self, uid: str, operation: str = "update") -> S3UserRow:
         user = unprotected(users.inventory(self.view).get(uid))

@@ -7,9 +7,11 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from calamari_agent.protocol.subvolumes import PREFIX
+from calamari_api.inputs import UNSET
 from calamari_api.resources import subvolume as api
-from calamari_api.resources.preview import Warned
+from calamari_api.resources.fs_client import FsClientRow
 from calamari_api.resources.subvolume import SubvolumeMount, SubvolumeRow, SubvolumeUser
+from calamari_api.risks import CANNOT_CHECK, IN_USE, Risk
 
 from ...cluster.command_output import typed
 from ...cluster.view import ClusterView
@@ -82,15 +84,27 @@ def plan_authorize(
         [answers("authorized", place, {user: access})],
     )
     planned.risks += risks_of(openings({"access": held}, {"user": user, "access": access}))
+    if held == "rw":
+        planned.risks += _risks_to_writers(view, place, user)
     return planned
 
 
 def openings(held: Mapping[str, Any], given: Mapping[str, Any]) -> list[Opening]:
-    user, access = given.get("user"), given.get("access", "rw")
-    if not user or held.get("access") in ("rw", access):
+    """Return the opening if a user that may only read may then write too."""
+    user = given.get("user")
+    if not user or (held.get("access"), given.get("access", "rw")) != ("r", "rw"):
         return []
-    may = "read" if access == "r" else "read and write"
-    return [Opening("access", user, f"{user} may {may} the subvolume")]
+    return [Opening("access", user, f"{user} may then write to the subvolume", (f"{user} rw",))]
+
+
+def _risks_to_writers(view: ClusterView, place: SubvolumeId, user: str) -> list[Risk]:
+    mounted = _mounted(_clients(view, place), place, user)
+    if mounted is None:
+        detail = f"Clients of {user} may be writing to {place}, but that is not known"
+        return [Risk.of(CANNOT_CHECK, detail, [f"{user} by any fs_client"])]
+    labels = [each.label for each in mounted]
+    detail = f"These clients could no longer write to {place}: {listed(labels, 5)}"
+    return [Risk.of(IN_USE, detail, [f"{user} by {it}" for it in labels])] if labels else []
 
 
 def plan_deauthorize(
@@ -109,16 +123,18 @@ def plan_deauthorize(
         [answers("authorized", place, {user: access}, False) for access in ("rw", "r")],
     )
     found = _clients(view, place)
-    rows = found.of(place.filesystem)
-    mounted = None if rows is None else [each for each in rows if each.user == user]
+    mounted = _mounted(found, place, user)
     names = listed([each.label for each in mounted or ()], 5)
+    if given.evict is UNSET and mounted != []:
+        why = f". {found.lack.message}" if found.lack else ", because an MDS does not answer"
+        raise Conflict(
+            f"Clients of {user} keep their access until they unmount: {names or f'not known{why}'}. "
+            "Set evict to true (--evict) to evict them, which loses their unwritten data, or to "
+            "false (--no-evict) to let them go on",
+            field="evict",
+        )
     if not given.evict:
-        if mounted != []:
-            why = f". {found.lack.message}" if found.lack else ", because an MDS does not answer"
-            who = names or f"not known{why}"
-            left = f"Clients that keep their access until they unmount or are evicted: {who}"
-            planned.warnings = [Warned("evict", left)]
-            planned.headline += f" (still mounted by {names})" if names else ""
+        planned.headline += f" (still mounted by {names})" if names else ""
     elif mounted is None:
         why = f"The clients of {user} are not known: an MDS does not answer"
         raise found.why_unknown(why, "evict")
@@ -127,8 +143,13 @@ def plan_deauthorize(
         planned.commands += map(eviction.command_for, mounted)
         planned.asks = []
         planned.headline += f", and evicting {names}"
-        planned.warnings = [Warned("evict", f"These clients lose their unwritten data: {names}")]
     return planned
+
+
+def _mounted(found: clients.Clients, place: SubvolumeId, user: str) -> list[FsClientRow] | None:
+    """Return the user's clients, or None if they are not known."""
+    rows = found.of(place.filesystem)
+    return None if rows is None else [each for each in rows if each.user == user]
 
 
 def _clients(view: ClusterView, place: SubvolumeId) -> clients.Clients:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from calamari_agent.protocol.subvolumes import CLONING
+from calamari_api.common import ConfirmedRemoval
 from calamari_api.inputs import UNSET
 from calamari_api.resources import subvolume as api
 from calamari_api.resources.subvolume import SubvolumeRow, SubvolumeUpdate
@@ -10,18 +11,14 @@ from calamari_api.resources.subvolume import SubvolumeRow, SubvolumeUpdate
 from ...errors import Conflict
 from ...requests.factory import RequestFactory
 from ...requests.plan import Plan
-from ..confirmation import rounded_size
 from ..owner_risks import Unsafe, risks_for
+from ..quotas import risks_of_quota
 from . import access, inventory
 from .command_lines import line
 from .creation import plan_creation
 from .deletion import plan_removal
 from .names import parse_subvolume
 from .plans import answers, plan
-
-
-class QuotaBelowUsed(Conflict):
-    code, title = "quota_below_used", "The quota is below the used bytes"
 
 
 class SubvolumeRequestFactory(RequestFactory):
@@ -36,13 +33,10 @@ class SubvolumeRequestFactory(RequestFactory):
         if change.quota_bytes is UNSET or quota == row.quota_bytes:
             return None
         place = parse_subvolume(identifier)
-        used, below = row.used_bytes or 0, change.allow_below_used
-        if quota and quota < used and not below:
-            raise QuotaBelowUsed(
-                f"{place} holds {rounded_size(used)}, so its clients could no longer write; "
-                "allow_below_used sets the quota anyway",
-                field="quota_bytes",
-            )
+        used, what = row.used_bytes, f"subvolume {place}"
+        blocking = risks_of_quota(what, "quota_bytes", row.quota_bytes, quota, used)
+        # Otherwise Ceph refuses the quota if the usage passes it before the command runs
+        below = change.allow_below_used or bool(quota and quota <= (used or 0))
         wanted = {"path": row.path, "quota_bytes": quota}
         planned = plan(
             f"Changing the quota of the subvolume {place}",
@@ -53,12 +47,13 @@ class SubvolumeRequestFactory(RequestFactory):
             [answers("contents", place, wanted)],
         )
         planned.risks = risks_for(row.owner, row.id, [Unsafe.QUOTA])
+        planned.risks += [] if change.allow_below_used else blocking
         return planned
 
     def delete(self, identifier: str) -> Plan:
-        return self.remove(identifier, api.SubvolumeRemove())
+        return self.remove(identifier, ConfirmedRemoval())
 
-    def remove(self, identifier: str, arguments: api.SubvolumeRemove) -> Plan:
+    def remove(self, identifier: str, arguments: ConfirmedRemoval) -> Plan:
         planned = plan_removal(self.view, parse_subvolume(identifier), arguments)
         row = inventory.one(self.view, identifier)
         planned.risks = risks_for(row.owner, row.id, [Unsafe.REMOVE])
@@ -70,7 +65,7 @@ class SubvolumeRequestFactory(RequestFactory):
     def deauthorize(self, identifier: str, arguments: api.SubvolumeDeauthorize) -> Plan | None:
         return access.plan_deauthorize(self.view, self._complete(identifier), arguments)
 
-    def cancel_clone(self, identifier: str, arguments: api.SubvolumeCancelClone) -> Plan | None:
+    def cancel_clone(self, identifier: str) -> Plan | None:
         row = inventory.one(self.view, identifier)
         if row.state == "canceled":
             return None

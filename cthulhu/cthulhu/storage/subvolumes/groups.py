@@ -53,9 +53,9 @@ class SubvolumeGroupRequestFactory(RequestFactory):
         return _plan("Creating", "create_group", "create", place)
 
     def delete(self, identifier: str) -> Plan:
-        return self.remove(identifier, api.SubvolumeGroupRemove())
+        return self.remove(identifier)
 
-    def remove(self, identifier: str, arguments: api.SubvolumeGroupRemove) -> Plan:
+    def remove(self, identifier: str) -> Plan:
         place = SubvolumeId(*parts_of("subvolume_group", identifier))
         try:
             members = of_filesystem(self.view, place.filesystem).get(place.group)
@@ -65,10 +65,11 @@ class SubvolumeGroupRequestFactory(RequestFactory):
             raise NotFound.of("subvolume_group", identifier)
         if members:
             raise Conflict(f"{place} is not empty: delete its subvolumes first")
-        dependents.require_unused_or_accepted(
-            self.view, "subvolume_group", identifier, identifier, arguments.override
+        planned = _plan("Deleting", "remove_group", "rm", place)
+        planned.risks = dependents.risks_of_deleting(
+            self.view, "subvolume_group", identifier, identifier
         )
-        return _plan("Deleting", "remove_group", "rm", place)
+        return planned
 
 
 def _plan(doing: str, verb: str, word: str, place: SubvolumeId) -> Plan:

@@ -70,9 +70,9 @@ class SubvolumeSnapshotRequestFactory(RequestFactory):
         return planned
 
     def delete(self, identifier: str) -> Plan:
-        return self.remove(identifier, api.SubvolumeSnapshotRemove())
+        return self.remove(identifier)
 
-    def remove(self, identifier: str, arguments: api.SubvolumeSnapshotRemove) -> Plan:
+    def remove(self, identifier: str) -> Plan:
         row = one(self.view, identifier)
         if row.has_pending_clones:
             clones = listed(row.pending_clones, 3) or "its clones"
