@@ -6,6 +6,7 @@ import sys
 from contextlib import suppress
 from functools import cached_property
 from typing import Any
+from urllib.parse import urlencode
 
 from .client import Client
 from .commands.output import printable
@@ -61,7 +62,8 @@ class RestTransport:
             method, path, body = "POST", "preview/commands", {"changes": changes}
             return client.send(method, path, body, timeout=timeout)
         if (call.resource, method) == ("crush_map", "POST"):  # the body is the text itself
-            query, body = {**body, "text": None}, body["text"].encode()
+            path += "?" + urlencode({"accept_risks": body.get("accept_risks", ())}, doseq=True)
+            query, body = {"prior_version": body.get("prior_version")}, body["text"].encode()
         if call.resource == "osd" and "," in (call.id or ""):  # a question about several OSDs
             path, query = f"cluster/{call.fsid}/osd/{call.name}", {"ids": call.id}
         return client.send(method, path, body, query=query, timeout=timeout, if_match=call.if_match)

@@ -8,10 +8,11 @@ from collections.abc import Iterable, Sequence
 def advised(risks: Iterable[tuple[str, Sequence[str]]]) -> list[str]:
     """Return the entries for `accept_risks`, from the `code` and the `accept` of each risk.
 
-    For the outage of certain pools, these are the pools. The code would give up all others too.
+    For the outage of certain pools, these are the pools, and for findings the checks. The code would
+    accept all others too.
     """
     found: list[str] = []
     for code, entries in risks:
-        is_about_pools = all(entry.startswith("pgs_inactive:pool ") for entry in entries)
-        found += entries if entries and is_about_pools else [code]
+        is_narrow = all(entry.startswith(("pgs_inactive:pool ", "finding:")) for entry in entries)
+        found += entries if entries and is_narrow else [code]
     return list(dict.fromkeys(found))

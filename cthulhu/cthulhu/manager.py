@@ -19,6 +19,7 @@ from .foreign_orchestrator.clusters import ForeignClusters
 from .foreign_orchestrator.listed_work import CephadmWork
 from .foreign_orchestrator.watch import CephadmWatch
 from .history.history import History
+from .incidents import repairs
 from .incidents.incidents import Incidents
 from .maintenance.keeper import MaintenanceKeeper
 from .mgr.modules import Modules
@@ -84,7 +85,7 @@ from .storage.subvolumes import kinds as subvolume_kinds
 from .storage.usage import owners
 from .storage.usage.load.watch import LoadWatch
 from .storage.usage.quotas import Quotas
-from .storage.used_by import finders
+from .storage.used_by import finders, pool_access
 from .work.stalls import Stalls
 
 
@@ -158,6 +159,7 @@ class Manager(Core):
         )
         self.surveys = Surveys(config, self.clusters, self.movements.ledger_of)
         self.checkups = Checkups(config, store, self.clusters, self._intended_flags, self.work.of)
+        self.guard.rules += [self.checkups.risks_of, pool_access.risks_of, repairs.risks_of]
         self.history = History(store, self.cluster)
         self.incidents = Incidents(
             config, store, eventer, self.cluster_table, self.hosts, self.work

@@ -143,7 +143,7 @@ def _pools(cluster: SimulatedCluster, _arguments: Arguments) -> list[dict[str, A
 def _pg_dump(cluster: SimulatedCluster, arguments: Arguments) -> dict[str, Any]:
     if arguments.get("dumpcontents") != ["pools"]:
         return {"pg_stats": maps.pg_rows(cluster)}
-    counts = {"num_objects": 0, "num_object_clones": 0}
+    counts = {"num_objects": 0, "num_bytes": 0, "num_object_clones": 0}
     return {
         "pool_stats": [{"poolid": pool.id, "stat_sum": counts} for pool in cluster.pools.values()]
     }
@@ -223,5 +223,6 @@ _COMMANDS: dict[str, Callable[[SimulatedCluster, Arguments], Any]] = {
     "calamari cephx ls": _cephx_users,
     cephx_sessions.COMMAND: lambda _cluster, given: {name: [] for name in given["monitors"]},
     checks.LIVE_STATE: _live_state,
+    "calamari usage list_objects": lambda *_: {"slices": 1, "groups": []},
     "pg dump": _pg_dump,
 }

@@ -155,8 +155,8 @@ def rbd_images(
 def crush_check(fsid: str, cluster_name: str, text: str) -> dict[str, Any]:
     """Check that a text compiles to a CRUSH map. Changes nothing.
 
-    Returns `{"ok", "version", "digest", "rules"}`, or `{"ok", "message", "line"}` with crushtool's
-    error. Raises CommandExecutionError.
+    Returns `{"ok", "version", "digest", "rules", "crush"}`, or `{"ok", "message", "line"}` with
+    crushtool's error. Raises CommandExecutionError.
     """
     return _salt_call(_agent.crush_check, fsid, cluster_name, text)
 

@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from types import SimpleNamespace
-
 import pytest
 
-from calamari_api.risks import NOTHING_ACCEPTED, OWNED, Risk
+from cthulhu.availability.change import Change
 from cthulhu.availability.never_clean import Foresight
 from cthulhu.cluster.sync_objects import SyncType
-from cthulhu.errors import Conflict
 from cthulhu.rados.osds.preview import Changes, Sums, build_preview
-from cthulhu.requests.plan import Plan
 from tests.checkup.generated import cluster
 from tests.fixtures.service.maps_only import Maps
 
@@ -60,6 +56,10 @@ def erasure_pool(profile):
     return "osd pool create", given
 
 
+def foresee(view, commands, earlier=()):
+    return Foresight(Change(view, commands, earlier))
+
+
 def entries(foresight):
     return [entry for risk in foresight.risks() for entry in risk.accept]
 
@@ -90,7 +90,7 @@ BY_RACK = {"rule": {"id": 0, "steps": [[1, -6, 0], [6, 0, 3], [4, 0, 0]]}}
     ],
 )
 def test_the_risk_says_why_the_rule_cannot_be_met(commands, words):
-    assert words in Foresight(three_hosts(), commands).risks()[0].detail
+    assert words in foresee(three_hosts(), commands).risks()[0].detail
 
 
 @pytest.mark.parametrize(
@@ -107,7 +107,7 @@ def test_the_risk_says_why_the_rule_cannot_be_met(commands, words):
     ],
 )
 def test_a_change_that_leaves_enough_hosts_has_no_risk(commands):
-    foresight = Foresight(three_hosts(), commands)
+    foresight = foresee(three_hosts(), commands)
     assert (foresight.risks(), foresight.why_not_clean()) == ([], "")
 
 
@@ -125,16 +125,16 @@ def test_a_change_that_leaves_enough_hosts_has_no_risk(commands):
     ],
 )
 def test_min_size_is_a_risk_of_its_own_and_an_old_shortage_is_none(before, command, expected):
-    assert entries(Foresight(three_hosts(before), [command])) == expected
+    assert entries(foresee(three_hosts(before), [command])) == expected
 
 
 def test_a_request_that_is_not_in_the_map_yet_counts_as_made():
-    assert entries(Foresight(three_hosts(), [out(5)], earlier=[out(4)])) == [UNCLEAN]
-    assert entries(Foresight(three_hosts(), [out(0)], earlier=[out(4, 5)])) == []
+    assert entries(foresee(three_hosts(), [out(5)], earlier=[out(4)])) == [UNCLEAN]
+    assert entries(foresee(three_hosts(), [out(0)], earlier=[out(4, 5)])) == []
 
 
 def test_a_preview_also_names_a_shortage_that_remains():
-    why = Foresight(three_hosts(out=(4, 5)), [out(0)]).why_not_clean()
+    why = foresee(three_hosts(out=(4, 5)), [out(0)]).why_not_clean()
     assert "pool data would still not be clean" in why
 
 
@@ -142,13 +142,3 @@ def test_a_preview_is_not_ok_if_crush_runs_out_of_tries():
     preview = build_preview(three_hosts().osd_map, Changes(), Sums(pgs=128, staying=2))
     assert (preview.verdict.state, preview.verdict.reason) == ("warning", preview.why_not_clean)
     assert "2 PGs would stay remapped" in preview.verdict.reason
-
-
-def test_a_cluster_that_protects_volumes_only_warns_scripts_of_a_shortage():
-    view = SimpleNamespace(protects_owned=True)
-    risks = Foresight(three_hosts(), [out(4, 5)]).risks()
-    plan = Plan(kind="osd_map", headline="", commands=[], risks=risks)
-    assert risks.enforce(view, plan, NOTHING_ACCEPTED, False) == [risks[0].detail]
-    plan.risks = [Risk.of(OWNED, "It has an owner", [])]
-    with pytest.raises(Conflict):
-        risks.enforce(view, plan, NOTHING_ACCEPTED, False)

@@ -9,7 +9,7 @@ import msgspec
 from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import one_of
 from calamari_api.inputs import MAX_INT32, UNSET, Bytes, Int32, Name, Seconds, Unset, at_most
-from calamari_api.risks import AcceptsRisks
+from calamari_api.risks import CACHE_NOT_EMPTY, AcceptsRisks
 from calamari_api.scopes import Scope
 
 HIT_SETS = ("bloom", "explicit_hash", "explicit_object", "none")
@@ -53,8 +53,6 @@ class CacheTierUpdate(AcceptsRisks):
     hit_set_count: Int32 | Unset = UNSET
     target_max_bytes: Bytes | Unset = UNSET
     target_max_objects: int | Unset = UNSET
-    force: bool = False
-    """Allow the mode readonly, and allow adding a cache pool that is not empty"""
 
 
 class CacheTierCreate(CacheTierUpdate, kw_only=True):
@@ -62,6 +60,9 @@ class CacheTierCreate(CacheTierUpdate, kw_only=True):
     cache_pool: Name
     mode: Annotated[str, one_of(*MODES)] = "writeback"
     overlay: bool = True
+    force: bool = False
+    """Add a cache pool that is not empty"""
+    forces = (CACHE_NOT_EMPTY,)
 
 
 RESOURCE = Resource(
@@ -76,5 +77,10 @@ RESOURCE = Resource(
     unmeasured=True,
     create=Operation("Add a cache tier to a pool", CREATE, WITH_KEY, CacheTierCreate),
     update=Operation("Change the cache tier", UPDATE, WITH_KEY, CacheTierUpdate),
-    delete=Operation("Flush the cache tier and remove it", DELETE, WITH_KEY),
+    delete=Operation(
+        "Flush the cache tier and remove it",
+        DELETE,
+        WITH_KEY,
+        harmless="It flushes all objects first, and stops if that fails.",
+    ),
 )

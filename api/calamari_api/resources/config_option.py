@@ -16,7 +16,8 @@ from calamari_api.declaration import (
     Parameter,
     Resource,
 )
-from calamari_api.inputs import BLANK, EXACT, Input, at_most, matching
+from calamari_api.inputs import BLANK, EXACT, at_most, matching
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 
@@ -56,7 +57,7 @@ class ConfigOptionRow(msgspec.Struct):
     """If false, the option can only be set in ceph.conf"""
 
 
-class ConfigOptionUpdate(Input):
+class ConfigOptionUpdate(AcceptsRisks):
     value: Annotated[str, at_most(65536), BLANK, EXACT]
     """The new value, in the form that `ceph config set` takes"""
 

@@ -6,12 +6,13 @@ from typing import Annotated
 
 from calamari_api.common import RequestAccepted
 from calamari_api.declaration import UPDATE, WITH_KEY, Operation, Resource
-from calamari_api.inputs import EXACT, UNSET, Input, Int32, Unset
+from calamari_api.inputs import EXACT, UNSET, Int32, Unset
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 
-class CrushMapText(Input):
-    """In the REST API, the text is the body, and the version is a query parameter."""
+class CrushMapText(AcceptsRisks):
+    """In the REST API, the text is the body, and the other fields are query parameters."""
 
     text: Annotated[str, EXACT]
     """The CRUSH map, in the format that `crushtool -d` writes"""

@@ -100,12 +100,23 @@ RESOURCE = Resource(
     unmeasured=True,
     create=Operation("Create a CRUSH bucket", CREATE, WITH_KEY, CrushNodeCreate),
     update=Operation("Change the CRUSH bucket or its items", UPDATE, WITH_KEY, CrushNodeUpdate),
-    delete=Operation("Delete the CRUSH bucket if it is empty", DELETE, WITH_KEY),
+    delete=Operation(
+        "Delete the CRUSH bucket if it is empty",
+        DELETE,
+        WITH_KEY,
+        harmless="Only an empty bucket is deleted.",
+    ),
     commands={
         "move": Operation(
             "Move the CRUSH bucket to another parent", UPDATE, WITH_KEY, CrushNodeMove
         ),
-        "rename": Operation("Rename the CRUSH bucket", UPDATE, WITH_KEY, CrushNodeRename),
+        "rename": Operation(
+            "Rename the CRUSH bucket",
+            UPDATE,
+            WITH_KEY,
+            CrushNodeRename,
+            harmless="Rules refer to a bucket by its id.",
+        ),
         "reweight": Operation(
             "Set the CRUSH weight of each OSD below the bucket", UPDATE, WITH_KEY, CrushNodeReweight
         ),

@@ -154,7 +154,18 @@ RESOURCE = Resource(
     in_cluster=True,
     query=(AT,),
     unmeasured=True,
-    create=Operation("Create a CRUSH rule", CREATE, WITH_KEY, CrushRuleCreate),
+    create=Operation(
+        "Create a CRUSH rule",
+        CREATE,
+        WITH_KEY,
+        CrushRuleCreate,
+        harmless="No pool uses a new rule.",
+    ),
     update=Operation("Change the CRUSH rule", UPDATE, WITH_KEY, CrushRuleUpdate),
-    delete=Operation("Delete the CRUSH rule if no pool uses it", DELETE, WITH_KEY),
+    delete=Operation(
+        "Delete the CRUSH rule if no pool uses it",
+        DELETE,
+        WITH_KEY,
+        harmless="A rule that a pool uses is never deleted.",
+    ),
 )

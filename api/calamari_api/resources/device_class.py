@@ -43,7 +43,24 @@ RESOURCE = Resource(
     id_pattern=r"[A-Za-z0-9_.-]{1,64}",
     written="osds",
     unmeasured=True,
-    create=Operation("Create a device class", CREATE, WITH_KEY, DeviceClassCreate),
-    update=Operation("Rename the device class", UPDATE, WITH_KEY, DeviceClassUpdate),
-    delete=Operation("Delete the device class if nothing uses it", DELETE, WITH_KEY),
+    create=Operation(
+        "Create a device class",
+        CREATE,
+        WITH_KEY,
+        DeviceClassCreate,
+        harmless="No OSD or rule has a new class.",
+    ),
+    update=Operation(
+        "Rename the device class",
+        UPDATE,
+        WITH_KEY,
+        DeviceClassUpdate,
+        harmless="OSDs and rules refer to a class by its id.",
+    ),
+    delete=Operation(
+        "Delete the device class if nothing uses it",
+        DELETE,
+        WITH_KEY,
+        harmless="A class that an OSD or a rule has is never deleted.",
+    ),
 )

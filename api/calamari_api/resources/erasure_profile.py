@@ -10,7 +10,7 @@ from calamari_api.declaration import CREATE, DELETE, WITH_KEY, Operation, Resour
 from calamari_api.formats import one_of
 from calamari_api.inputs import MAX_INT32, UNSET, Bytes, Name, Unset, at_most, between
 from calamari_api.resources.pool import PrintableInput
-from calamari_api.risks import AcceptsRisks
+from calamari_api.risks import REPLACES_PROFILE, AcceptsRisks
 from calamari_api.scopes import Scope
 
 PLUGINS = ("jerasure", "isa", "lrc", "shec", "clay")
@@ -76,6 +76,7 @@ class ErasureProfileCreate(AcceptsRisks, PrintableInput):
     """The plugin that clay builds on"""
     force: bool = False
     """Replace an existing profile with this name, unless a pool uses it"""
+    forces = (REPLACES_PROFILE,)
     k: Count | Unset = UNSET
     m: Count | Unset = UNSET
     l: Count | Unset = UNSET  # noqa: E741
@@ -99,5 +100,10 @@ RESOURCE = Resource(
     written="parameters",
     unmeasured=True,
     create=Operation("Create an erasure code profile", CREATE, WITH_KEY, ErasureProfileCreate),
-    delete=Operation("Delete the profile if no pool uses it", DELETE, WITH_KEY),
+    delete=Operation(
+        "Delete the profile if no pool uses it",
+        DELETE,
+        WITH_KEY,
+        harmless="A profile that a pool uses is never deleted.",
+    ),
 )

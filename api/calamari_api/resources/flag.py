@@ -77,5 +77,10 @@ RESOURCE = Resource(
     id_pattern=rf"[a-z-]{{1,32}}(?:\.(?:{'|'.join(SCOPES[1:])})\.[A-Za-z0-9_.-]{{1,255}})?",
     identity="set_by since",
     create=Operation("Set a flag", CREATE, WITH_KEY, FlagCreate),
-    delete=Operation("Unset the flag", DELETE, WITH_KEY),
+    delete=Operation(
+        "Unset the flag",
+        DELETE,
+        WITH_KEY,
+        harmless="No flag protects data, and one that work holds is not unset.",
+    ),
 )

@@ -59,5 +59,11 @@ RESOURCE = Resource(
     in_cluster=True,
     id_pattern=WORD,
     unmeasured=True,
-    update=Operation("Enable or disable the module", UPDATE, WITH_KEY, MgrModuleUpdate),
+    update=Operation(
+        "Enable or disable the module",
+        UPDATE,
+        WITH_KEY,
+        MgrModuleUpdate,
+        harmless="Clients read and write without the manager and its modules.",
+    ),
 )

@@ -19,7 +19,7 @@ from calamari_api.declaration import (
 from calamari_api.formats import Time, one_of
 from calamari_api.inputs import UNSET, Input, Int32, InvalidInput, Unset, between, matching
 from calamari_api.resources.crush_node import CrushParent
-from calamari_api.risks import AcceptsRisks
+from calamari_api.risks import CANNOT_CHECK, NOT_SAFE_TO_DESTROY, AcceptsRisks
 from calamari_api.scopes import Scope
 from calamari_api.verdict import Verdict
 
@@ -160,6 +160,7 @@ class OsdLost(Input):
 class OsdEnd(AcceptsRisks):
     force: bool = False
     """Proceed even if Ceph reports that data would be lost"""
+    forces = (NOT_SAFE_TO_DESTROY, CANNOT_CHECK)
 
 
 class OsdMove(AcceptsRisks):
@@ -196,10 +197,26 @@ RESOURCE = Resource(
         OsdUpdate,
     ),
     commands={
-        "scrub": Operation("Scrub the OSD's placement groups", UPDATE, WITH_KEY),
-        "deep_scrub": Operation("Deep-scrub the OSD's placement groups", UPDATE, WITH_KEY),
+        "scrub": Operation(
+            "Scrub the OSD's placement groups",
+            UPDATE,
+            WITH_KEY,
+            harmless="A scrub only reads and compares the replicas.",
+        ),
+        "deep_scrub": Operation(
+            "Deep-scrub the OSD's placement groups",
+            UPDATE,
+            WITH_KEY,
+            harmless="A scrub only reads and compares the replicas.",
+        ),
         "repair": Operation("Repair the OSD's placement groups", UPDATE, WITH_KEY),
-        "lost": Operation("Declare the data on the OSD lost", DELETE, WITH_KEY, OsdLost),
+        "lost": Operation(
+            "Declare the data on the OSD lost",
+            DELETE,
+            WITH_KEY,
+            OsdLost,
+            harmless="It gives up only the data of the OSD that it names, and needs `confirm`.",
+        ),
         "destroy": Operation(
             "Destroy the OSD and keep its id for a replacement", DELETE, WITH_KEY, OsdEnd
         ),

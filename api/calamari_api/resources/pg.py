@@ -92,8 +92,18 @@ RESOURCE = Resource(
     ),
     details={"query": Detail("The output of `ceph pg query`", dict[str, Any])},
     commands={
-        "scrub": Operation("Scrub the placement group", UPDATE, WITH_KEY),
-        "deep_scrub": Operation("Deep-scrub the placement group", UPDATE, WITH_KEY),
+        "scrub": Operation(
+            "Scrub the placement group",
+            UPDATE,
+            WITH_KEY,
+            harmless="A scrub only reads and compares the replicas.",
+        ),
+        "deep_scrub": Operation(
+            "Deep-scrub the placement group",
+            UPDATE,
+            WITH_KEY,
+            harmless="A scrub only reads and compares the replicas.",
+        ),
         "repair": Operation("Repair the placement group", UPDATE, WITH_KEY),
     },
 )

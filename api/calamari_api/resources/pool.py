@@ -225,9 +225,16 @@ class PoolCreate(PoolUpdate, kw_only=True):
             raise InvalidInput.of("size", message)
 
 
+class PoolDeletion(UsedBy, kw_only=True):
+    """What uses a pool, read from the cluster for this call."""
+
+    confirm: str | None
+    """What `remove` needs as `confirm`; null: the pool is empty"""
+
+
 class PoolRemove(AcceptsRisks):
-    force: bool = False
-    """Delete the pool even if it is in use (see `used_by`), or if that is unknown"""
+    confirm: Annotated[str, at_most(2048)] | Unset = UNSET
+    """Needed if the pool has objects: the sentence `confirm` of its `deletion`"""
 
 
 RESOURCE = Resource(
@@ -248,10 +255,10 @@ RESOURCE = Resource(
     ),
     details={
         "contents": Detail("What is stored in the pool", PoolContents),
-        "deletion": Detail("What deleting the pool would damage", UsedBy),
+        "deletion": Detail("What deleting the pool would damage", PoolDeletion),
     },
     create=Operation("Create a pool", CREATE, WITH_KEY, PoolCreate),
     update=Operation("Change the pool's settings", UPDATE, WITH_KEY, PoolUpdate),
-    delete=Operation("Delete the pool with its data, unless it is in use", DELETE, WITH_KEY),
+    delete=Operation("Delete the pool if it is empty", DELETE, WITH_KEY),
     commands={"remove": Operation("Delete the pool with its data", DELETE, WITH_KEY, PoolRemove)},
 )

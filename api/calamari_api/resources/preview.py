@@ -148,5 +148,6 @@ RESOURCE = Resource(
         ALWAYS,
         PreviewInput,
         replies={200: PreviewRow},
+        harmless="It changes nothing.",
     ),
 )

@@ -49,6 +49,12 @@ RESOURCE = Resource(
     id_pattern=FULL,
     bulk=False,
     identity="set_by since",
-    create=Operation("Raise the full ratio for a while", CREATE, WITH_KEY, RaisedRatioCreate),
+    create=Operation(
+        "Raise the full ratio for a while",
+        CREATE,
+        WITH_KEY,
+        RaisedRatioCreate,
+        harmless="It lets writes go on, and stays below the OSDs' failsafe ratio.",
+    ),
     delete=Operation("Restore the full ratio now", DELETE, WITH_KEY),
 )

@@ -31,9 +31,6 @@ class SnapshotCreate(AcceptsRisks, PrintableInput):
     """Name of the snapshot"""
     pool: Int32 | Unset = UNSET
     """Id of the pool. It is required unless the URL is below `pool/<id>`"""
-    force: bool = False
-    """Take the snapshot even in an RBD or CephFS pool, which then can no longer have self-managed
-    snapshots"""
 
 
 RESOURCE = Resource(
@@ -50,5 +47,10 @@ RESOURCE = Resource(
     unmeasured=True,
     query=(Parameter("pool", Int32, "Only snapshots of the pool with this id"),),
     create=Operation("Create a snapshot of a pool", CREATE, WITH_KEY, SnapshotCreate),
-    delete=Operation("Delete the snapshot", DELETE, WITH_KEY),
+    delete=Operation(
+        "Delete the snapshot",
+        DELETE,
+        WITH_KEY,
+        harmless="It deletes only the snapshot that it names.",
+    ),
 )

@@ -84,17 +84,20 @@ def pool_remove(options: argparse.Namespace, calls: Calls) -> None:
     pool = calls.id_of("pool", options.id)
     tag = calls.send("pool", "get", pool).etag
     found = print_dependents(calls, calls.read("pool", pool, "deletion"))
-    if options.confirm != options.id:
-        way = f"--confirm {shlex.quote(options.id)}"
-        if any(each["damaged"] for each in found["dependents"]):
-            way += " --accept-risk in_use"
+    expected = found["confirm"] or options.id
+    if options.confirm != expected:
+        way = f"--confirm {shlex.quote(expected)}"
+        kinds = {each["kind"] for each in found["dependents"] if each["damaged"]}
+        way += " --accept-risk owned" * ("owner" in kinds)
+        way += " --accept-risk in_use" * bool(kinds - {"owner"})
         if any(each["damaged"] for each in found["unknown"]):
             way += " --accept-risk cannot_check"
         way += f" --if-match {shlex.quote(tag)}" if tag else ""
         harm = ", and what uses it would be damaged" * found["in_use"]
         detail = f"It cannot be undone{harm}. To delete it with all data, add {way}"
         raise CommandError(detail, code="confirmation_required")
-    calls.follow(calls.send("pool", "remove", pool, options.fields).data["request_id"])
+    body = {**options.fields, "confirm": found["confirm"]}
+    calls.follow(calls.send("pool", "remove", pool, body).data["request_id"])
 
 
 def print_dependents(calls: Calls, found: Row) -> Row:
@@ -222,7 +225,8 @@ SUBJECTS = (
         command("list", "list", run=pool_list, columns=fields(
             "id", "name", "type", "pg_num", "applications", "size")),
         command("deletion", "get deletion", run=pool_deletion),
-        command("remove", "remove", local("--confirm", "The pool's name once more", metavar="POOL"),
+        command("remove", "remove", local("--confirm", "The sentence that the refusal gives, or the name of an empty pool", metavar="TEXT"),
+                without="confirm",
                 help="Show what uses a pool, and delete it with its data", run=pool_remove)]),
     Subject("pool snap", "snapshot", commands=[
         command("create", "create", argument("POOL", help=POOL.help), argument("NAME"))]),

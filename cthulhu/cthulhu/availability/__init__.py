@@ -7,5 +7,6 @@ places them again, `worst_case` counts what is left in any placement that the po
 `guard` asks both for the commands of a request. The admission check of the orchestrator asks for
 daemons that are to stop, and adds the rules for monitors, managers and gateways.
 
-`never_clean` says whether the rules can still be met after a change, in the map that `map_after` derives.
+`guard` also gives its rules the `change`: the map before a plan, and the one that `map_after` derives.
+`never_clean`, `redundancy` and `blocked_io` are such rules.
 """

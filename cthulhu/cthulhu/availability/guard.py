@@ -1,4 +1,5 @@
-"""ChangeGuard: refuses commands that would stop I/O, break a grant, or undo what work holds."""
+"""ChangeGuard: the one gate of all plans. It refuses each risk that the caller has not accepted, and
+commands that undo what work holds."""
 
 from __future__ import annotations
 
@@ -21,10 +22,12 @@ from ..requests.user_request import UserRequest
 from ..risk_check import require_accepted
 from ..work.claims import Claims, HeldByWork
 from ..work.register import Register
-from . import live_state
+from . import blocked_io, live_state
+from .change import Change, Rule
 from .effects import Effects, effects_of, layout_of_new_pool, relevant, resized_pools, written
-from .never_clean import Foresight
+from .never_clean import shortages
 from .pg_availability import PgAvailability
+from .redundancy import lost_redundancy
 from .worst_case import WorstCase
 
 
@@ -34,6 +37,15 @@ class ChangeGuard:
         self._requests = requests
         self.interrupted: Callable[[str], Iterable[str]] = lambda fsid: ()
         """The daemons that requests are stopping or restarting."""
+        self.rules: list[Rule] = [
+            shortages,
+            lost_redundancy,
+            blocked_io.pause,
+            blocked_io.quotas,
+            blocked_io.min_size_before_replicas,
+            blocked_io.osds_kept_down,
+        ]
+        """Manager adds those of the features above, such as the checkup."""
 
     @contextmanager
     def admitting(
@@ -42,11 +54,13 @@ class ChangeGuard:
         plan: Plan,
         override: Override | None = None,
         work_id: str | None = None,
+        together: Sequence[Risk] | None = None,
     ) -> Iterator[None]:
         """Check the plan, which the caller then submits within the block.
 
         `override` is None for a step of Calamari's own, which waits in place of a refusal. `work_id`
-        is given for an automatic change. Raises HeldByWork, NoReply, and Conflict with the risks.
+        is given for an automatic change, and `together` as for `risks_of`.
+        Raises HeldByWork, NoReply, and Conflict with the risks.
         """
         commands = relevant(plan.commands)
         # A check that waits for a hanging manager must not delay `noout`
@@ -54,20 +68,49 @@ class ChangeGuard:
         with self.work.checking(view.fsid) if is_locked else nullcontext():
             if commands and (why := why_held(self.work.claims(view.fsid), commands, work_id)):
                 raise HeldByWork(why)
-            risks = self.risks_of(view, plan)
+            risks = self.risks_of(view, plan, together)
             if override is not None:
                 require_accepted(override, risks)
             elif risks:
                 raise HeldByWork(". ".join(risk.detail for risk in risks), risks=risks)
             yield
 
-    def risks_of(self, view: ClusterView, plan: Plan) -> list[Risk]:
-        """Return all risks of the plan. It may query the cluster."""
+    def risks_of(
+        self, view: ClusterView, plan: Plan, together: Sequence[Risk] | None = None
+    ) -> list[Risk]:
+        """Return all risks of the plan. It may query the cluster.
+
+        For a part of a bulk call, `together` is what `judge` has found for all its parts.
+        """
+        if together is None:
+            judged = self.judge(self.change(view, plan.commands))
+        else:
+            judged = [*together] if _may_affect_pgs(view, relevant(plan.commands)) else []
         commands = relevant(plan.commands)
-        return [*plan.risks, *(self.risks(view, commands) if commands else ())]
+        return [*plan.risks, *judged, *(self.risks(view, commands) if commands else ())]
+
+    def change(self, view: ClusterView, commands: Sequence[Command]) -> Change:
+        """Return the change that the commands make after the requests that precede them."""
+        under_way = self._requests.under_way(view.fsid) if relevant(commands) else []
+        plans = (request.plan for request in under_way if not _is_in_map(view, request))
+        return Change(view, commands, [command for plan in plans for command in plan.commands])
+
+    def judge(self, change: Change) -> list[Risk]:
+        """Return what the rules find in the state after a change."""
+        risks: list[Risk] = []
+        unknown: dict[str, None] = {}
+        for rule in self.rules:
+            try:
+                risks.extend(rule(change))
+            except CalamariError as error:
+                unknown[error.detail.removesuffix(".")] = None
+        if unknown:
+            detail = f"It is not known whether this change is safe: {'. '.join(unknown)}"
+            risks.append(Risk.of(CANNOT_CHECK, detail, ["result"]))
+        return risks
 
     def risks(self, view: ClusterView, commands: Sequence[Command]) -> list[Risk]:
-        """Return how the commands could stop I/O. It may query the cluster."""
+        """Return how the commands could stop I/O while OSDs are down or reserved. It may query the cluster."""
         commands = relevant(commands)
         risks = self._risks_to_grants(view, commands) + self._risks_to_stops(view, commands)
         if any(risk.code == PGS_INACTIVE for risk in risks):
@@ -84,12 +127,6 @@ class ChangeGuard:
             )
             risks.append(Risk.of(PGS_INACTIVE, detail, [f"pool {name}"]))
         return risks
-
-    def foresee(self, view: ClusterView, commands: Sequence[Command]) -> Foresight:
-        """Judge the placement after the commands, and after the requests that precede them."""
-        under_way = self._requests.under_way(view.fsid) if relevant(commands) else []
-        plans = (request.plan for request in under_way if not _is_in_map(view, request))
-        return Foresight(view, commands, [command for plan in plans for command in plan.commands])
 
     def stopped_pgs(self, view: ClusterView, commands: Sequence[Command]) -> dict[str, int]:
         """Count by pool the PGs that a higher `min_size` would stop. Raises as `ClusterView.ask`."""

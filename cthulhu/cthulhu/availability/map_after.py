@@ -5,10 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
+from msgspec.structs import replace
+
+from ..cluster import crush_text
 from ..cluster.crush import ONE, Crush
 from ..cluster.crush_steps import CHOOSES, NAMES, Triple
-from ..cluster.osd_map import ERASURE, REPLICATED, OsdMap, Pool
+from ..cluster.osd_map import ERASURE, REPLICATED, OsdMap, Pool, tree_of
 from ..cluster.view import ClusterView
+from ..errors import NotReady
 from ..requests.plan import Command
 from ..unclean.edited_map import EditedMap
 from .effects import Arguments, layout_of_new_pool, relevant, rule_of_new_pool
@@ -18,17 +22,20 @@ _OWN_RULES = frozenset({"layers", "crush-steps", "crush-locality"})
 
 
 def map_after(view: ClusterView, commands: Iterable[Command]) -> OsdMap:
-    """Return the map as far as `shortage` reads it; the view's own if nothing of that changes.
+    """Return the map with its pools, weights and CRUSH; the view's own if none of that changes.
 
-    A CRUSH map that is replaced as text is not foreseen.
+    Raises a CalamariError if the text of a CRUSH map cannot be compiled now.
     """
     osd_map = view.osd_map
     edited = EditedMap(osd_map)
     for prefix, given in relevant(commands):
         if prefix == "osd pool create":
             _create_pool(edited, view, given)
-        elif prefix == "osd pool set":
-            _set_pool(edited, osd_map, given["pool"], given["var"], given["val"])
+        elif prefix.startswith("osd pool "):
+            _change_pool(edited, osd_map, prefix.removeprefix("osd pool "), given)
+        elif prefix == "calamari crush text":
+            osd_map = _with_crush(edited.result(), view, given["text"])
+            edited = EditedMap(osd_map)
         elif prefix == "calamari crush edit":
             _edit_crush(edited, osd_map.crush, given)
         elif prefix.startswith("osd crush "):
@@ -36,6 +43,13 @@ def map_after(view: ClusterView, commands: Iterable[Command]) -> OsdMap:
         else:
             _change_osds(edited, prefix, given)
     return edited.result() if edited else osd_map
+
+
+def _with_crush(osd_map: OsdMap, view: ClusterView, text: str) -> OsdMap:
+    crush = crush_text.compiled(view, text).crush
+    if crush is None:
+        raise NotReady("The agent has not reported what the text of the CRUSH map compiles to")
+    return replace(osd_map, crush=crush, tree=tree_of(crush))
 
 
 def _change_osds(edited: EditedMap, prefix: str, given: Arguments) -> None:
@@ -99,9 +113,30 @@ def _dumped(step: Triple, types: dict[int, str]) -> dict[str, Any]:
     return {"op": operation, "item" if operation == "take" else "num": argument}
 
 
+def _change_pool(edited: EditedMap, osd_map: OsdMap, verb: str, given: Arguments) -> None:
+    pool = edited.pool(name := given.get("pool") or given.get("srcpool", ""))
+    if pool is None:
+        return
+    applications = pool.application_metadata
+    match verb:
+        case "set":
+            _set_pool(edited, osd_map, name, given["var"], given["val"])
+        case "set-quota":
+            edited.change_pool(name, **{f"quota_{given['field']}": int(given["val"])})
+        case "rename":
+            edited.change_pool(name, name=given["destpool"])
+        case "application enable":
+            edited.change_pool(name, application_metadata={given["app"]: {}} | applications)
+        case "application disable":
+            others = {key: value for key, value in applications.items() if key != given["app"]}
+            edited.change_pool(name, application_metadata=others)
+
+
 def _set_pool(edited: EditedMap, osd_map: OsdMap, name: str, setting: str, value: str) -> None:
     if setting in ("size", "min_size"):
         edited.change_pool(name, **{setting: int(value)})
+    elif setting == "pg_num":
+        edited.change_pool(name, pg_num=int(value), pg_num_target=int(value))
     elif setting == "crush_rule" and value in osd_map.rule_by_name:
         edited.change_pool(name, crush_rule=osd_map.rule_by_name[value].rule_id)
 
@@ -113,4 +148,6 @@ def _create_pool(edited: EditedMap, view: ClusterView, given: Arguments) -> None
         return
     rule_id = rule.rule_id if rule else edited.add_rule(layout.name, [*map(dict, layout.steps)])
     kind = ERASURE if given.get("pool_type") == "erasure" else REPLICATED
-    edited.add_pool(Pool(-1, layout.name, kind, layout.size, layout.min_size, crush_rule=rule_id))
+    pool = Pool(-1, layout.name, kind, layout.size, layout.min_size, crush_rule=rule_id)
+    profile_name = given.get("erasure_code_profile", "default") if kind == ERASURE else ""
+    edited.add_pool(replace(pool, pg_num=given.get("pg_num", 0), erasure_code_profile=profile_name))

@@ -7,34 +7,28 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from calamari_api.risks import NEVER_CLEAN, Risk
 
-from ..cluster.sync_objects import SyncType
-from ..cluster.view import ClusterView
 from ..errors import listed
-from ..requests.plan import Command
 from ..unclean.shortage import Places, Shortage, falls_below_min_size, lacks_more
 from ..unclean.unmet_rule import cause_of
+from .change import Change
 from .effects import effects_of, relevant
-from .map_after import map_after
 
 MOST_POOLS = 5
 
 
 class Foresight:
-    """The shortages after `commands`. `earlier` commands are accepted, but not in the map yet."""
+    """The shortages after a change."""
 
-    def __init__(
-        self, view: ClusterView, commands: Sequence[Command], earlier: Sequence[Command] = ()
-    ) -> None:
-        self._view, self._commands = view, relevant(commands)
-        self._old: dict[str, Shortage] = {}
+    def __init__(self, change: Change) -> None:
+        self._view, self._commands = change.view, relevant(change.commands)
+        self._old: dict[int, Shortage] = {}
         self._shortages: list[Shortage] = []
-        if not may_cause_shortage(view, commands):
+        if not change.edits_map:
             return
-        self._after = Places(map_after(view, [*earlier, *commands]))
+        self._after = change.places_after
         self._shortages = [*_shortages_in(self._after)]
         if self._shortages:
-            before = Places(map_after(view, earlier))
-            self._old = {each.pool.name: each for each in _shortages_in(before)}
+            self._old = {each.pool.id: each for each in _shortages_in(change.places_before)}
 
     def risks(self) -> list[Risk]:
         """Return what the commands cause or make worse."""
@@ -80,17 +74,15 @@ class Foresight:
         return f"After this change, the PGs of {_named(alike)} {outcome}, because {cause}"
 
     def _lacks_more(self, new: Shortage) -> bool:
-        return lacks_more(new, self._old.get(new.pool.name))
+        return lacks_more(new, self._old.get(new.pool.id))
 
     def _falls_below_min_size(self, new: Shortage) -> bool:
-        return falls_below_min_size(new, self._old.get(new.pool.name))
+        return falls_below_min_size(new, self._old.get(new.pool.id))
 
 
-def may_cause_shortage(view: ClusterView, commands: Sequence[Command]) -> bool:
-    """Return whether the commands change anything on which the placement depends."""
-    if not relevant(commands) or view.sync_objects.peek(SyncType.OSD_MAP) is None:
-        return False
-    return map_after(view, commands) is not view.osd_map
+def shortages(change: Change) -> list[Risk]:
+    """Return the risks of `Foresight`, as a rule of the guard."""
+    return Foresight(change).risks()
 
 
 def _shortages_in(places: Places) -> Iterator[Shortage]:

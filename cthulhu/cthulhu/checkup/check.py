@@ -24,6 +24,8 @@ ERROR, WARNING, INFO = SEVERITIES = "ERROR", "WARNING", "INFO"
 DOCS = "https://docs.ceph.com/en/latest/"
 MAX_FINDINGS = 200
 """Findings of one check."""
+MAX_COMPARED = 100_000
+"""The same when a change is judged. It only ends a plugin's endless loop."""
 
 
 @dataclass(frozen=True)
@@ -39,6 +41,8 @@ class Found:
     source: str = ""
     remedy: str = ""
     """A sentence before the advice. Findings that have the same one are shown as one."""
+    pools: Sequence[int] = ()
+    """The ids of its pools, if it groups several and `about` does not name one."""
 
 
 @dataclass(frozen=True)
@@ -80,6 +84,9 @@ class Check:
     scope: Scope
     """Whoever reads its findings needs this scope too."""
     function: Function
+    guards: bool = True
+    """A change is refused if the check would find a new error or warning after it. It is False if
+    no finding means blocked I/O, lost data or redundancy, a client without access, or wider access."""
 
     @cached_property
     def needs(self) -> dict[type, bool]:
@@ -113,6 +120,19 @@ class Check:
         state = "found" if rows else "partly_checked" if gaps else "passed"
         return self._outcome(state, gaps, [*rows.values()])
 
+    def found(self, facts: Facts) -> list[Found]:
+        """Return all that it finds, without the limit of `run`. It never raises either."""
+        given = [facts.get(kind, LACKING) for kind in self.needs]
+        pairs = zip(given, self.needs.values(), strict=True)
+        if any(is_required and isinstance(fact, Unknown) for fact, is_required in pairs):
+            return []
+        try:
+            arguments = [None if isinstance(fact, Unknown) else fact for fact in given]
+            return [*filter(_is_found, islice(self.function(*arguments), MAX_COMPARED))]
+        except Exception:
+            log.exception("The check %s failed", self.name)
+            return []
+
     def _outcome(self, state: str, gaps: list[Unknown], findings: list[FindingRow]) -> Outcome:
         note = ". ".join(dict.fromkeys(gap.reason for gap in gaps)) or None
         if any(finding.severity == ERROR for finding in findings):
@@ -144,12 +164,20 @@ def _is_found(result: Found | Unknown) -> typing.TypeGuard[Found]:
 
 
 def check(
-    severity: str, title: str, consequence: str, source: str, scope: Scope = Scope.HEALTH
+    severity: str,
+    title: str,
+    consequence: str,
+    source: str,
+    scope: Scope = Scope.HEALTH,
+    *,
+    guards: bool = True,
 ) -> Callable[[Function], Check]:
     """Declares a check that has the name of the function."""
 
     def declare(function: Function) -> Check:
-        return Check(function.__name__, severity, title, consequence, source, scope, function)
+        return Check(
+            function.__name__, severity, title, consequence, source, scope, function, guards
+        )
 
     return declare
 

@@ -112,14 +112,8 @@ class Checkup:
             # The sign could return to its earlier value before `due` compares it
             reading.sign = CHANGED_WHILE_READ
 
-    def run(
-        self,
-        view: ClusterView,
-        checks: Sequence[Check],
-        intended: IntendedFlags,
-        work: WorkUnderWay = NO_WORK,
-    ) -> bool:
-        """Runs the checks whose facts have changed. Returns whether any outcome has."""
+    def facts(self, view: ClusterView) -> dict[type, Any]:
+        """Return the maps, and the last reading of each source. It never blocks."""
         facts = {kind: it.value for kind, it in self._readings.items()}
         for kind, name in MAPS.items():
             held = view.sync_objects.peek(name)
@@ -131,7 +125,17 @@ class Checkup:
             if standbys is None
             else Managers(standbys)
         )
-        facts |= {Today: Today(now().date()), IntendedFlags: intended, WorkUnderWay: work}
+        return facts | {Today: Today(now().date())}
+
+    def run(
+        self,
+        view: ClusterView,
+        checks: Sequence[Check],
+        intended: IntendedFlags,
+        work: WorkUnderWay = NO_WORK,
+    ) -> bool:
+        """Runs the checks whose facts have changed. Returns whether any outcome has."""
+        facts = self.facts(view) | {IntendedFlags: intended, WorkUnderWay: work}
         options = facts[Options]
         view.state(KnownMismatches).by_check = (
             mismatches(options) if isinstance(options, Options) else {}

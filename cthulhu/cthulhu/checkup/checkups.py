@@ -15,7 +15,9 @@ from gevent.lock import Semaphore
 from calamari_api.inputs import TEN_YEARS
 from calamari_api.resources.checkup import CheckRow
 from calamari_api.resources.finding import Acceptance, FindingAccept, FindingRow
+from calamari_api.risks import Risk
 
+from ..availability.change import Change
 from ..base.clock import iso, now
 from ..base.hooks import Hooks
 from ..cluster.monitor import ClusterMonitor
@@ -26,6 +28,7 @@ from ..monitoring.alerts.measures import Sampled
 from ..persistence import acceptances as table
 from ..persistence.store import Store
 from ..work.claims import Work
+from . import new_findings
 from .catalogue import all_checks
 from .check import SEVERITIES, Check, by_severity
 from .checkup import Checkup
@@ -103,6 +106,12 @@ class Checkups:
         return by_severity(
             row for check, row in self.findings_with_checks(cluster) if check.scope not in hidden
         )
+
+    def risks_of(self, change: Change) -> Iterator[Risk]:
+        """Yield the findings that a change would add, as a rule of the guard."""
+        if change.edits_map or change.arguments_of("config set", "config rm"):
+            known = change.view.state(_State).checkup.facts(change.view)
+            yield from new_findings.risks_of(change, self._checks, known)
 
     def versions(self, cluster: ClusterMonitor) -> list[str]:
         """Those that the daemons ran when they were last read."""

@@ -13,10 +13,11 @@ from typing import NamedTuple
 import gevent
 
 from calamari_api.resources.used_by import Dependent, UnknownDependents
-from calamari_api.risks import CANNOT_CHECK, IN_USE, Override, Risk
+from calamari_api.risks import CANNOT_CHECK, IN_USE, OWNED, Override, Risk
 
 from ..errors import CalamariError, InUse, listed
 from ..risk_check import require_accepted
+from .osd_map import Pool
 from .view import ClusterView
 
 TIMEOUT = 35.0
@@ -50,6 +51,13 @@ FINDERS: dict[str, Sequence[Finder]] = {}
 class Found(NamedTuple):
     dependents: list[Dependent]
     unknown: list[UnknownDependents]
+
+    def damaged(self) -> Found:
+        """Return those that a deletion would damage."""
+        return Found(
+            [each for each in self.dependents if each.damaged],
+            [each for each in self.unknown if each.damaged],
+        )
 
     def names(self) -> list[str] | None:
         """None: not all are known."""
@@ -95,19 +103,30 @@ def damaged(
     finders = [it for it in guards if only is None or it.kinds[0] in only]
     if not finders:
         return Found([], [UnknownDependents(kind, f"No check is registered for a {kind}")])
-    found = find(Subject(view, identifier, fresh=True), finders)
-    return Found(
-        [each for each in found.dependents if each.damaged],
-        [each for each in found.unknown if each.damaged],
-    )
+    return find(Subject(view, identifier, fresh=True), finders).damaged()
 
 
 def risks_of_deleting(
     view: ClusterView, kind: str, identifier: str, what: str, only: Container[str] | None = None
 ) -> list[Risk]:
     """That the object is in use, and that not all its users are known. `what` begins the details."""
-    found, risks = damaged(view, kind, identifier, only), []
-    if labels := [each.label for each in found.dependents]:
+    return risks_to(damaged(view, kind, identifier, only), identifier, what)
+
+
+def risks_of_renaming(view: ClusterView, pool: Pool, only: Container[str]) -> list[Risk]:
+    """Return the same for a pool's new name. Clones and data pools are found by the id."""
+    found = damaged(view, "pool", str(pool.id), only)
+    by_name = [each for each in found.dependents if each.kind != "rbd_image"]
+    return risks_to(Found(by_name, found.unknown), str(pool.id), f"The name of pool {pool.name}")
+
+
+def risks_to(found: Found, identifier: str, what: str) -> list[Risk]:
+    """Return the risks if the object with these dependents goes."""
+    risks = []
+    if owners := [*dict.fromkeys(it.label for it in found.dependents if it.kind == "owner")]:
+        detail = f"{what} is used for volumes of {listed(owners, 8)}, which would lose them"
+        risks.append(Risk.of(OWNED, detail, [f"{identifier} of {owner}" for owner in owners]))
+    if labels := [each.label for each in found.dependents if each.kind != "owner"]:
         detail = f"{what} is in use by {listed(labels, 8)}. Whatever uses it would lose access"
         risks.append(Risk.of(IN_USE, detail, [f"{identifier} by {label}" for label in labels]))
     if found.unknown:

@@ -45,7 +45,7 @@ def damaged(case: Case) -> list[DamagedPg]:
             [row(it, shard) for it in pg.objects for shard in it.shards if shard.errors][
                 :MOST_SHARDS
             ],
-            *_verdict(case.layout.osd_map, pgid, pg),
+            *repair_verdict(case.layout.osd_map, pgid, pg),
         )
         for pgid, pg in case.now.inconsistent.items()
     ]
@@ -66,8 +66,9 @@ def bad_shards(pg: InconsistentPg) -> Iterator[tuple[str, Shard]]:
     return ((it.name, shard) for it in pg.objects for shard in it.shards if shard.errors)
 
 
-def _verdict(osd_map: OsdMap, pgid: str, pg: InconsistentPg) -> tuple[bool | None, str]:
-    """A repair overwrites shards, so anything that is not known counts against it."""
+def repair_verdict(osd_map: OsdMap, pgid: str, pg: InconsistentPg) -> tuple[bool | None, str]:
+    """Return whether a repair is safe, or None, and why. It overwrites shards, so
+    anything that is not known counts against it."""
     pool = osd_map.pool_by_id.get(int(pgid.partition(".")[0]))
     unknown = "It is not known whether a repair is safe"
     if pg.gap:

@@ -102,9 +102,13 @@ def _add(view: ClusterView, found: DamagedObjectRow, pgid: str, problem: str) ->
         found.gaps.append(f"Ceph lists no {problem} object of PG {pgid}")
 
 
-def _inconsistent(view: ClusterView, pgid: str) -> tuple[list[str], int]:
+def inconsistent_objects(view: ClusterView, pgid: str) -> InconsistentPg:
     reply = agent_commands.ask(view, "calamari inconsistent objects", TIMEOUT, pgid=pgid)
-    listing = typed(reply, InconsistentPg)
+    return typed(reply, InconsistentPg)
+
+
+def _inconsistent(view: ClusterView, pgid: str) -> tuple[list[str], int]:
+    listing = inconsistent_objects(view, pgid)
     return [entry.name for entry in listing.objects], listing.count
 
 

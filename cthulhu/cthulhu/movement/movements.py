@@ -25,6 +25,7 @@ from calamari_api.resources.movement_plan import BALANCE, TAKE_OVER, MovementPla
 from calamari_api.resources.osd_removal import OsdRemovalCreate
 from calamari_api.resources.work import Kind
 
+from ..availability.change import Change
 from ..availability.guard import ChangeGuard
 from ..availability.never_clean import Foresight
 from ..base.clock import now
@@ -144,7 +145,7 @@ class Movements:
         if found.plan.refusal and not goal.new_disks:
             # The model counts the PGs, but does not know which host the rule lacks
             commands = commands_of(view.osd_map, outcome.merged(found.early, found.late))
-            causes = [risk.detail for risk in Foresight(view, commands).risks()]
+            causes = [risk.detail for risk in Foresight(Change(view, commands)).risks()]
             found.plan.refusal = ". ".join([found.plan.refusal, *causes])
         if self._holds.work.claims(fsid).absences:
             warning = "While hosts are reserved or in maintenance, steps that could stop I/O wait"

@@ -9,6 +9,7 @@ from calamari_api.unclean_pgs import StepFix
 
 from ..base.clock import from_epoch
 from ..cluster import s3_gateways
+from ..cluster.confirmation import rounded_size
 from ..cluster.osd_map import OsdMap, Pool
 from ..errors import Conflict, listed
 from ..events.event import Severity
@@ -19,7 +20,6 @@ from ..persistence.alerts import Alert, Rule
 from ..rados.holds import headroom
 from ..rados.holds.full_ratio import Raised
 from ..rados.holds.headroom import Figures, Fills, percent
-from ..storage.confirmation import rounded_size
 from ..unclean.words import MOST_NAMES, counted, is_or_are, named_osds
 from ..work.objects import Objects
 from .full_contents import Contents, growth_lines

@@ -9,9 +9,9 @@ from calamari_api.breakdown import BreakdownRow, LargeObject
 from calamari_api.resources.breakdown import ClusterBreakdown
 from calamari_api.scopes import Scope
 
+from ..cluster.confirmation import rounded_size
 from ..cluster.osd_map import Pool
 from ..incidents.evidence import Growth
-from ..storage.confirmation import rounded_size
 from ..unclean.words import duration
 
 MIB = 1 << 20

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 
 from calamari_api.verdict import Verdict
 
+from ..cluster.confirmation import rounded_size
 from ..errors import listed
-from ..storage.confirmation import rounded_size
 from ..storage.rbd.mirror_pairs import moment
 from .named_verdicts import worst_of
 from .plan import BLOCK

@@ -10,12 +10,12 @@ from typing import NamedTuple
 from calamari_api.resources.recovery_plan import ReadinessCheck
 from calamari_api.verdict import Verdict
 
+from ..cluster.confirmation import rounded_size
 from ..cluster.pg_reports import why_figures_are_missing
 from ..cluster.space import available
 from ..errors import CalamariError, ClusterUnavailable, listed
 from ..storage.cephfs.pools import Space, space
 from ..storage.cephx import users
-from ..storage.confirmation import rounded_size
 from ..storage.rbd.mirror_copies import NO_SCHEDULES, Listed
 from ..storage.rbd.mirror_pairs import duration, is_whole
 from ..storage.rbd.mirror_sites import Site, is_in_contact

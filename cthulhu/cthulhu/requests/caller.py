@@ -36,7 +36,7 @@ class Caller:
     covered: tuple[str, ...] = ()
     """The members of an object that its ETag covers; none: all."""
     bulk_risks: tuple[Risk, ...] | None = None
-    """For a part of a bulk call that was judged as a whole: the risks to the placement."""
+    """For a part of a bulk call that was judged as a whole: the risks of all its parts."""
 
     def has(self, fsid: str | None) -> bool:
         return self.clusters is None or fsid in self.clusters

@@ -6,6 +6,7 @@ from typing import Any
 
 from calamari_api.inputs import UNSET
 from calamari_api.resources.crush_map import CrushMapText
+from cthulhu.cluster import crush_text
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, Invalid, NotReady
@@ -13,8 +14,6 @@ from cthulhu.requests.crush_expectations import CrushTextIs
 from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import ClusterResource
-
-COMPILE_TIMEOUT = 60.0
 
 
 class CrushMapRequestFactory(RequestFactory):
@@ -24,23 +23,19 @@ class CrushMapRequestFactory(RequestFactory):
         text, prior = body.text, body.prior_version
         if not text.strip():
             raise Invalid("The body must be the text of a CRUSH map", field="text")
-        checked = self.view.call(
-            "ceph.crush_check", self.view.fsid, self.view.conf_name, text, timeout=COMPILE_TIMEOUT
-        )
-        if not checked["ok"]:
-            raise Invalid(str(checked["message"]), field="text")
-        version = int(checked["version"])
+        checked = crush_text.compiled(self.view, text, fresh=True)
+        version = checked.version
         if prior not in (UNSET, version):
             raise Conflict(
                 f"The CRUSH map has changed since version {prior}: it has version {version} now",
                 field="prior_version",
             )
-        self._check_rules_in_use(set(checked["rules"]))
+        self._check_rules_in_use(checked.rules)
         return Plan(
             kind="osd_map",
             headline=f"Replacing CRUSH map in {self.view.name}",
             commands=[("calamari crush text", {"text": text, "prior_version": version})],
-            expect=[CrushTextIs(str(checked["digest"]))],
+            expect=[CrushTextIs(checked.digest)],
         )
 
     def _check_rules_in_use(self, rules: set[int]) -> None:

@@ -4,14 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from calamari_api.resources.pool import PoolContents, PoolRow
-from calamari_api.resources.used_by import UsedBy
+from msgspec.structs import asdict
+
+from calamari_api.resources.pool import PoolContents, PoolDeletion, PoolRow
+from cthulhu.cluster.dependents import Found
 from cthulhu.cluster.osd_map import OsdMap, Pool
 from cthulhu.cluster.pool_attributes import OPTIONS, PERMANENT, current, type_of
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import NotFound, NotReady
 from cthulhu.rados.pools.changes import PoolRequestFactory
+from cthulhu.rados.pools.deletion import contents_of
 from cthulhu.rados.pools.settings import number
 from cthulhu.rados.pools.sizes import default_rule, min_size
 from cthulhu.resource import ClusterResource, Query
@@ -29,10 +32,12 @@ class PoolResource(ClusterResource):
 
     def detail(
         self, view: ClusterView, identifier: str, name: str, query: Query
-    ) -> PoolContents | UsedBy:
-        if name == "deletion":
-            return used_by(view, self.name, identifier, {**query, "fresh": ["True"]})
+    ) -> PoolContents | PoolDeletion:
         pool = view.osd_map.pool_by_id.get(self.parse_id(identifier))
+        if pool and name == "deletion":
+            users = used_by(view, self.name, identifier, {**query, "fresh": ["True"]})
+            held = contents_of(view, pool, Found(users.dependents, users.unknown).damaged())
+            return PoolDeletion(**asdict(users), confirm=held.confirm)
         if pool is None or name != "contents":
             raise NotFound.of(self.name, identifier)
         return contents.with_breakdown(view, pool, query)

@@ -11,6 +11,7 @@ import msgspec
 
 from calamari_api.resources.preview import PreviewInput, Warned
 from calamari_api.verdict import Verdict
+from cthulhu.availability.never_clean import Foresight
 from cthulhu.cluster.command_output import typed
 from cthulhu.cluster.pg_reports import why_figures_are_missing
 from cthulhu.errors import CalamariError, NotFound
@@ -22,7 +23,6 @@ from cthulhu.resource import Caller, ClusterResource, Result, plan_call
 from cthulhu.resources.shared.bases import PostOnlyResource
 
 TIMEOUT = 45.0
-REMOVALS = frozenset({"destroy", "purge"})
 POOL = "pool"
 
 
@@ -58,8 +58,7 @@ class PreviewResource(PostOnlyResource):
                 resource,
                 call.method,
                 rest,
-                # A preview skips the safety check.
-                call.body | ({"force": True} if REMOVALS & {*rest} else {}),
+                call.body,
                 partial(existing, resource),
             )
             if plan is not None:
@@ -73,13 +72,12 @@ class PreviewResource(PostOnlyResource):
             answer = view.call("ceph.preview", view.fsid, view.conf_name, given, timeout=TIMEOUT)
             sums = typed(answer, Sums)
         missing = why_figures_are_missing(view)
-        foresight = manager.guard.foresee(view, commands)
-        advisory = foresight.risks()
-        warnings += [Warned("accept_risks", risk.detail) for risk in advisory]
+        change = manager.guard.change(view, commands)
+        foresight = Foresight(change)
         preview = build_preview(
             view.osd_map, changes, sums, uncounted, warnings, missing, foresight.why_not_clean()
         )
-        preview.risks = advisory
+        preview.risks = manager.guard.judge(change)
         errors = [Verdict.error(risk.detail) for risk in foresight.risks_to_io()]
         preview.verdict = Verdict.worst([*errors, preview.verdict], if_none="")
         if risks := manager.guard.risks(view, commands):

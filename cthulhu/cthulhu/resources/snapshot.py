@@ -17,7 +17,6 @@ from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.requests.pool_expectations import SnapshotIs
 from cthulhu.resource import ClusterResource, Query, integer_of
-from cthulhu.risk_check import require_accepted
 
 SELF_MANAGED = ("rbd", "cephfs")
 """Applications that use self-managed snapshots, which exclude pool snapshots."""
@@ -28,6 +27,7 @@ class SnapshotRequestFactory(RequestFactory):
         if body.pool is UNSET:  # optional only because the URL may have it
             raise Invalid("Required during POST", field="pool")
         pool, name = _pool(self.view, body.pool), body.name
+        risks: list[Risk] = []
         if any(snap.name == name for snap in pool.pool_snaps):
             raise Conflict(f"pool {pool.name} snap {name} already exists", field="name")
         if "selfmanaged_snaps" in pool.flags:
@@ -41,13 +41,13 @@ class SnapshotRequestFactory(RequestFactory):
                 f"Pool {pool.name} belongs to {', '.join(clients)}: a pool snapshot would prevent"
                 " self-managed snapshots (and new RBD images)"
             )
-            risk = Risk.of(BLOCKS_SNAPSHOTS, detail, [pool.name])
-            require_accepted(body.override, [risk], field=None)
+            risks.append(Risk.of(BLOCKS_SNAPSHOTS, detail, [pool.name]))
         return Plan(
             kind="osd_map",
             headline=f"Creating snapshot '{name}' of pool '{pool.name}'",
             commands=[("osd pool mksnap", {"pool": pool.name, "snap": name})],
             expect=[SnapshotIs(pool.id, name, True)],
+            risks=risks,
         )
 
     def delete(self, identifier: tuple[int, int]) -> Plan | None:

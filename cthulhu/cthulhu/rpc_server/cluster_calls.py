@@ -20,7 +20,6 @@ from calamari_api.catalogue import declarations
 from calamari_api.common import AT, RequestAccepted
 from calamari_api.risks import Risk
 
-from ..availability.never_clean import may_cause_shortage
 from ..base.yielding import Yielder, yielding
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.query_cache import Cached
@@ -302,12 +301,13 @@ class ClusterCalls:
         if plan is None:
             return Answer.of(dry_run_of(None)) if caller.dry_run else Answer(304)
         override = accepted_by(resource.name, method, "".join(rest[2:]), attributes)
-        plan.risks = [*plan.risks, *self._placement_risks(cluster.view, plan, caller)]
         plan.about = plan.about or [resource.name, *rest[:1]]
         if resource.takes_json:
             parts = ["cluster", fsid, resource.name, *rest]
             caller = replace(caller, call=call_of(method, parts, attributes))
-        with self._manager.guard.admitting(cluster.view, plan, override):
+        with self._manager.guard.admitting(
+            cluster.view, plan, override, together=caller.bulk_risks
+        ):
             if caller.dry_run:
                 return Answer.of(dry_run_of(plan))
             request = self._manager.requests.submit(fsid, plan, caller)
@@ -316,20 +316,15 @@ class ClusterCalls:
     def risks_of_bulk(
         self, resource: ClusterResource, fsid: str, updates: Mapping[str, dict[str, Any]]
     ) -> tuple[Risk, ...]:
-        """Return the risks to the placement if all updates, by the object's id, are made."""
+        """Return the risks if all updates, by the object's id, are made."""
         cluster = self._manager.cluster(fsid)
         commands: list[Command] = []
         for identifier, attributes in yielding(updates.items()):
             with suppress(CalamariError):  # the object's own result reports it
                 plan = self._plan(cluster, resource, "PATCH", [identifier], attributes)
                 commands += plan.commands if plan else []
-        return tuple(self._manager.guard.foresee(cluster.view, commands).risks())
-
-    def _placement_risks(self, view: ClusterView, plan: Plan, caller: Caller) -> Sequence[Risk]:
-        if caller.bulk_risks is None:
-            return self._manager.guard.foresee(view, plan.commands).risks()
-        takes_part = caller.bulk_risks and may_cause_shortage(view, plan.commands)
-        return caller.bulk_risks if takes_part else ()
+        guard = self._manager.guard
+        return tuple(guard.judge(guard.change(cluster.view, commands)))
 
     def _plan(
         self,

@@ -1,4 +1,4 @@
-"""Copies of an OSD map as it would be after a change, for `shortage` to judge.
+"""Copies of an OSD map as it would be after a change, for `shortage` and the checkup to judge.
 
 `shortage` reads the buckets without their shadows, and adds up their weights itself. So neither
 the shadow buckets nor the weights of buckets are kept up to date here.
@@ -13,7 +13,7 @@ from typing import Any
 from msgspec.structs import replace
 
 from ..cluster.crush import ONE, CrushBucket, CrushItem, CrushRule
-from ..cluster.osd_map import OsdMap, Pool
+from ..cluster.osd_map import OsdMap, Pool, tree_of
 
 
 def with_weights(osd_map: OsdMap, weights: Mapping[int, float]) -> OsdMap:
@@ -44,7 +44,11 @@ class EditedMap:
         return any((self._weights, self._classes, self._buckets, self._rules, self._pools))
 
     def result(self) -> OsdMap:
+        edited = with_weights(self._map, self._weights) if self._weights else self._map
+        pools = [*(self._map.pool_by_name | self._pools).values()]
         crush = self._map.crush
+        if not (self._classes or self._buckets or self._rules):
+            return replace(edited, pools=pools)  # the same CRUSH map keeps what it has derived
         devices = [
             replace(device, device_class=self._classes[device.id])
             if device.id in self._classes
@@ -53,11 +57,8 @@ class EditedMap:
         ]
         buckets = [*(crush.bucket_by_id | self._buckets).values()]
         rules = [*(crush.rule_by_id | self._rules).values()]
-        return replace(
-            with_weights(self._map, self._weights),
-            crush=replace(crush, devices=devices, buckets=buckets, rules=rules),
-            pools=[*(self._map.pool_by_name | self._pools).values()],
-        )
+        crush = replace(crush, devices=devices, buckets=buckets, rules=rules)
+        return replace(edited, crush=crush, tree=tree_of(crush), pools=pools)
 
     def id_of(self, name: str) -> int | None:
         """Return the id of the OSD or the bucket with this name."""
@@ -136,11 +137,17 @@ class EditedMap:
         return rule_id
 
     def add_pool(self, pool: Pool) -> None:
-        if pool.name not in self._map.pool_by_name:
-            self._pools.setdefault(pool.name, pool)
+        """Add a pool, which gets an id that no other has."""
+        if self.pool(pool.name) is None:
+            ids = [0, *self._map.pool_by_id, *(each.id for each in self._pools.values())]
+            self._pools[pool.name] = replace(pool, id=max(ids) + 1)
 
-    def change_pool(self, name: str, **fields: int) -> None:
-        if pool := self._pools.get(name) or self._map.pool_by_name.get(name):
+    def pool(self, name: str) -> Pool | None:
+        """Return the pool that had this name before any change, as it is now."""
+        return self._pools.get(name) or self._map.pool_by_name.get(name)
+
+    def change_pool(self, name: str, /, **fields: Any) -> None:
+        if pool := self.pool(name):
             self._pools[name] = replace(pool, **fields)
 
     def _bucket(self, bucket_id: int) -> CrushBucket | None:

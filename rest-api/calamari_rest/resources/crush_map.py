@@ -23,6 +23,12 @@ PRIOR_VERSION = Parameter(
     WholeNumber(max_value=2**31 - 1),
     "Version of the map that was edited (`version` of `crush_dump`); 409 if it is outdated",
 )
+ACCEPT_RISKS = Parameter(
+    "accept_risks",
+    serializers.CharField(trim_whitespace=False),
+    "A risk to accept: its code, or an entry `accept` of a refusal's `risks`",
+    many=True,
+)
 
 
 class PlainTextParser(BaseParser):
@@ -43,7 +49,7 @@ class PlainTextParser(BaseParser):
 
 
 class CrushMapSchema(EndpointSchema):
-    """The body is text; the version is a query parameter."""
+    """The body is text; the other fields are query parameters."""
 
     def get_request_serializer(self) -> Any:
         return str if self.method == "POST" else None
@@ -51,7 +57,7 @@ class CrushMapSchema(EndpointSchema):
     def get_override_parameters(self) -> list[Any]:
         parameters = super().get_override_parameters()
         if self.method == "POST":
-            parameters.append(self._query_parameter(PRIOR_VERSION))
+            parameters += map(self._query_parameter, (PRIOR_VERSION, ACCEPT_RISKS))
         return parameters
 
 
@@ -66,6 +72,8 @@ class CrushMapViewSet(ResourceViewSet):
         body: dict[str, Any] = {"text": text}
         for name, value in read_parameters(request, (PRIOR_VERSION,)):
             body[name] = int(value)
+        if accepted := read_parameters(request, (ACCEPT_RISKS,)):
+            body["accept_risks"] = [entry for _, entry in accepted]
         reply = rpc().create(
             self.endpoint.name, body, fsid=fsid, caller=caller_of(request), timeout=TIMEOUT
         )

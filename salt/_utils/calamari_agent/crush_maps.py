@@ -51,7 +51,8 @@ def check_text(client: MonClient, text: str) -> dict[str, Any]:
     """Compile the text against the current map, without changing it.
 
     `{"ok": true, "version": of the current map, "digest": MD5 of the text that Ceph will show,
-    "rules": [ids]}`, or `{"ok": false, "message", "line"}` with crushtool's error.
+    "rules": [ids], "crush": as `osd crush dump`}`, or
+    `{"ok": false, "message", "line"}` with crushtool's error.
     """
     version, present = _present(client)
     try:
@@ -64,7 +65,17 @@ def check_text(client: MonClient, text: str) -> dict[str, Any]:
         "version": version,
         "digest": text_digest(crush_text(compiled, client.tools)),
         "rules": [number for number, rule in enumerate(rules) if rule is not None],
+        "crush": _dumped(compiled, client.tools),
     }
+
+
+def _dumped(compiled: bytes, tools: Tools) -> Any:
+    """Return a compiled map in the form of `osd crush dump`; None if crushtool fails."""
+    with tempfile.NamedTemporaryFile(prefix="calamari-crush-") as source:
+        source.write(compiled)
+        source.flush()
+        done = run(tools.command(["crushtool", "-i", Path(source.name), "--dump"]))
+    return None if done["status"] else json.loads(done["out"])
 
 
 def text_digest(text: str | None) -> str:

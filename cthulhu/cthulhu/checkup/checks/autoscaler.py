@@ -21,6 +21,7 @@ MOST_NAMES = 5
     "These pools keep their number of PGs however they grow. Only the manager's log says so.",
     f"{DOCS}rados/operations/placement-groups/#viewing-pg-scaling-recommendations",
     Scope.POOL,
+    guards=False,
 )
 def overlapping_roots(osd_map: OsdMap) -> Iterator[Found]:
     by_root = _overlapping(osd_map)

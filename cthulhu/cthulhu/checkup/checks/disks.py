@@ -83,6 +83,7 @@ def disk_has_had_errors(disks: Disks) -> Iterator[Found | Unknown]:
     "Neither Ceph nor Calamari can warn of these disks before they fail.",
     DEVICES,
     Scope.OSD,
+    guards=False,
 )
 def smart_data_stopped(disks: Disks, options: Options | None) -> Iterator[Found | Unknown]:
     given = [it.value for it in options.settings if it.name == FREQUENCY] if options else []

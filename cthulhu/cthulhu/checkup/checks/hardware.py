@@ -29,6 +29,7 @@ def _running(osd_map: OsdMap) -> list[OsdMetadata]:
     "They are slow, and during a recovery the kernel can kill them for lack of memory.",
     HARDWARE,
     Scope.OSD,
+    guards=False,
 )
 def too_little_memory(osd_map: OsdMap) -> Iterator[Found | Unknown]:
     running = _running(osd_map)
@@ -55,6 +56,7 @@ def too_little_memory(osd_map: OsdMap) -> Iterator[Found | Unknown]:
     "It limits their speed, and all of them are lost if it fails.",
     HARDWARE,
     Scope.OSD,
+    guards=False,
 )
 def shared_db_device(osd_map: OsdMap) -> Iterator[Found | Unknown]:
     reporting = {osd.id for osd in osd_map.osd_metadata if osd.hostname}

@@ -19,7 +19,7 @@ MANY_OSD_MAPS = 20_000
 """They trim to 500 while all PGs are clean. A recovery of some days adds thousands."""
 
 
-@check(WARNING, "There are too few monitors", NO_QUORUM, MONITORS)
+@check(WARNING, "There are too few monitors", NO_QUORUM, MONITORS, guards=False)
 def too_few_monitors(mon_map: MonMap, osd_map: OsdMap) -> Iterator[Found]:
     if len(mon_map.mons) < 3 and (hosts := osd_hosts(osd_map)) > 1:
         count = "one monitor" if len(mon_map.mons) == 1 else "two monitors"
@@ -30,7 +30,7 @@ def too_few_monitors(mon_map: MonMap, osd_map: OsdMap) -> Iterator[Found]:
         )
 
 
-@check(WARNING, "The quorum depends on one host, rack or site", NO_QUORUM, MONITORS)
+@check(WARNING, "The quorum depends on one host, rack or site", NO_QUORUM, MONITORS, guards=False)
 def monitors_together(mon_map: MonMap, hosts: MonitorHosts, osd_map: OsdMap) -> Iterator[Found]:
     total, crush = len(mon_map.mons), osd_map.crush
     if total < 3 or osd_hosts(osd_map) < 2:
@@ -84,6 +84,7 @@ def osd_maps_not_trimmed(kept: KeptOsdMaps) -> Iterator[Found]:
     "While the manager is down, there are no statistics, and no orchestrator, balancer or "
     "management of CephFS volumes.",
     f"{DOCS}mgr/administrator/#high-availability",
+    guards=False,
 )
 def no_standby_manager(
     managers: Managers, osd_map: OsdMap, work: WorkUnderWay | None
@@ -102,6 +103,7 @@ def no_standby_manager(
     "Its clients are blocked until the failed MDS runs again.",
     f"{DOCS}cephfs/standby/#managing-failover",
     Scope.CEPHFS,
+    guards=False,
 )
 def no_standby_mds(mds_map: MdsMap, osd_map: OsdMap, work: WorkUnderWay | None) -> Iterator[Found]:
     standbys = len(mds_map.standbys) + (work or NO_WORK).absent_mds

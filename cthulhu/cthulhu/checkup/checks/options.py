@@ -40,6 +40,7 @@ def _said(it: Setting) -> str:
     "Daemons get slower, and their logs can fill the disk. A monitor stops when its disk is full.",
     f"{DOCS}rados/troubleshooting/log-and-debug/#ceph-subsystems",
     Scope.CONFIG,
+    guards=False,
 )
 def debug_logging(options: Options) -> Iterator[Found]:
     for it in options.settings:

@@ -96,6 +96,7 @@ def replicas_share_a_host(osd_map: OsdMap) -> Iterator[Found | Unknown]:
                 f"least {pool.size} hosts.",
                 _key(osd_map, pool),
                 severity=ERROR if is_lost else WARNING,
+                pools=[it.id for it in each[0]],
             )
 
 
@@ -106,6 +107,7 @@ def replicas_share_a_host(osd_map: OsdMap) -> Iterator[Found | Unknown]:
     "clients or loses data sooner.",
     PROFILES,
     Scope.POOL,
+    guards=False,
 )
 def cannot_heal(osd_map: OsdMap) -> Iterator[Found | Unknown]:
     """A pool that lacks replicas already has the finding `rule_finds_too_few_osds` instead."""
@@ -145,6 +147,7 @@ def single_host(osd_map: OsdMap) -> Iterator[Found]:
     "blocked, even while Ceph still shows the PGs as active.",
     f"{DOCS}rados/operations/crush-map/",
     Scope.POOL,
+    guards=False,  # the risk `never_clean` does
 )
 def rule_finds_too_few_osds(osd_map: OsdMap) -> Iterator[Found]:
     places = Places(osd_map)
@@ -161,6 +164,7 @@ def rule_finds_too_few_osds(osd_map: OsdMap) -> Iterator[Found]:
                 _key(osd_map, pool),
                 fix=_as_single_call(cause.fix),
                 severity=ERROR if shortage.blocks_io else WARNING,
+                pools=[it.id for it in pools],
             )
 
 
@@ -170,6 +174,7 @@ def rule_finds_too_few_osds(osd_map: OsdMap) -> Iterator[Found]:
     "The recovery stops at backfillfull_ratio, and PGs stay degraded until the host is back.",
     f"{DOCS}rados/configuration/mon-config-ref/#storage-capacity",
     Scope.POOL,
+    guards=False,
 )
 def no_room_to_heal(osd_map: OsdMap, usage: PoolUsage) -> Iterator[Found | Unknown]:
     """Find the buckets that a recovery would overfill, with the data of all pools on their OSDs.

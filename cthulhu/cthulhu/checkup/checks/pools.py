@@ -105,6 +105,7 @@ def _weights(osd_map: OsdMap) -> dict[int, list[float]]:
     "OSDs fill unevenly, so the cluster is full early, and few OSDs share the work of a recovery.",
     PG_NUMBERS,
     Scope.POOL,
+    guards=False,
 )
 def too_few_pgs(osd_map: OsdMap, usage: PoolUsage) -> Iterator[Found]:
     weights = _weights(osd_map)

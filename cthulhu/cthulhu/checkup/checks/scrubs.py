@@ -36,7 +36,7 @@ MORE_SCRUBS = (
 )
 
 
-@check(WARNING, "Deep scrubs cannot keep up", UNNOTICED, SCRUBBING, Scope.PG)
+@check(WARNING, "Deep scrubs cannot keep up", UNNOTICED, SCRUBBING, Scope.PG, guards=False)
 def scrubs_too_slow(scrubs: Scrubs, options: Options, osd_map: OsdMap) -> Iterator[Found | Unknown]:
     speeds = _speeds([pg for pgs in scrubs.by_osd.values() for pg in pgs])
     for osd, pgs in scrubs.by_osd.items():
@@ -63,7 +63,7 @@ def scrubs_too_slow(scrubs: Scrubs, options: Options, osd_map: OsdMap) -> Iterat
             )
 
 
-@check(WARNING, "Many PGs are late for a deep scrub", UNNOTICED, SCRUBBING, Scope.PG)
+@check(WARNING, "Many PGs are late for a deep scrub", UNNOTICED, SCRUBBING, Scope.PG, guards=False)
 def scrubs_overdue(late: LateScrubs, osd_map: OsdMap, options: Options | None) -> Iterator[Found]:
     total = sum(pool.pg_num for pool in osd_map.pools)
     if late.pgs <= MANY_LATE * total:

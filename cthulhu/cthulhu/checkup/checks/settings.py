@@ -38,6 +38,7 @@ FAILSAFE = 0.97
     "Flags are meant for maintenance. While one is set, Ceph does not fully protect the data.",
     f"{DOCS}rados/operations/health-checks/#osdmap-flags",
     Scope.OSD,
+    guards=False,
 )
 def flag_left_on(
     osd_map: OsdMap, intended: IntendedFlags | None, work: WorkUnderWay | None

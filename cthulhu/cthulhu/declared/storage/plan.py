@@ -11,6 +11,7 @@ import gevent
 
 from calamari_api.resources.cluster_spec import PlannedRow
 
+from ...availability.change import Change
 from ...availability.never_clean import Foresight
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, Invalid, listed
@@ -114,7 +115,9 @@ def _check(view: ClusterView, differences: Iterable[Difference]) -> list[str]:
             try:
                 if time.monotonic() < deadline and not each.conflict and (plan := each.plan(view)):
                     texts = [it.message for it in plan.warnings]
-                    texts += [risk.detail for risk in Foresight(view, plan.commands).risks()]
+                    texts += [
+                        risk.detail for risk in Foresight(Change(view, plan.commands)).risks()
+                    ]
                     warnings.extend(f"{each.entry.key}: {text}" for text in texts)
             except Invalid as error:
                 return _refusal(each.entry, error)

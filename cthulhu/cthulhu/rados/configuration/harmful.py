@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from ...cluster.advisories import MULTISITE_OPTION
 
-OFF = r"false|0*\.?0*"
+OFF = r"(?i:false|no|off)|0*\.?0*"
 ON = rf"(?!(?:{OFF})$).*"
 CEPHX = "anybody who reaches the cluster's network can read and delete all data"
 
@@ -33,6 +33,11 @@ HARMS = (
         "bluestore_debug_omit_(block_device_write|kv_commit)|objectstore_blackhole",
         ON,
         "OSDs discard what clients write",
+    ),
+    Harm(
+        "osd_failsafe_full_ratio",
+        r"0*(\.([0-7]\d*)?)?",
+        "OSDs stop taking writes long before Ceph warns that they are full",
     ),
     Harm(
         "mon_osd_down_out_interval",

@@ -9,9 +9,13 @@ import time
 from copy import copy
 from dataclasses import dataclass
 
+from calamari_api.risks import CANNOT_CHECK, IO_BLOCKED, Risk
+
 from ...cluster.monitor import ClusterMonitor
-from ...errors import Conflict, NotFound
+from ...cluster.view import ClusterView
+from ...errors import CalamariError, Conflict, NotFound, listed
 from ...requests.caller import Caller
+from ...risk_check import require_accepted
 from . import headroom
 from .hold import PERSON, Hold, Holder
 from .keeper import Holds, new_hold
@@ -92,6 +96,8 @@ def value_to_restore(holds: Holds, cluster: ClusterMonitor) -> str:
 def restore_ratio(holds: Holds, cluster: ClusterMonitor, caller: Caller) -> str:
     """Return the id of the request. Raises NotFound, Conflict."""
     cluster.require_writable()
+    ratio = float(value_to_restore(holds, cluster))
+    require_accepted(caller.override, _risks_of_restoring(cluster.view, ratio))
     with holds.lock:
         former = _hold_of(holds, cluster.fsid)
         if former and former.request:
@@ -101,6 +107,18 @@ def restore_ratio(holds: Holds, cluster: ClusterMonitor, caller: Caller) -> str:
         hold = copy(former)
         hold.remove(hold.holders)
         return holds.write_now(cluster, hold, former, value, caller)
+
+
+def _risks_of_restoring(view: ClusterView, ratio: float) -> list[Risk]:
+    if headroom.full_osds(view.osd_map):
+        return []  # writes are blocked already
+    try:
+        fills = headroom.read_figures(view).fills
+    except CalamariError as error:
+        return [Risk.of(CANNOT_CHECK, error.detail, ["full_ratio"])]
+    names = [f"osd.{osd}" for osd, fill in sorted(fills.items()) if fill.ratio >= ratio]
+    detail = f"{listed(names, 5)} would be full at {headroom.percent(ratio)}, which blocks writes"
+    return [Risk.of(IO_BLOCKED, detail, ["full_ratio"])] if names else []
 
 
 def end_if_there_is_room(holds: Holds, cluster: ClusterMonitor, fills: headroom.Fills) -> None:

@@ -6,7 +6,6 @@ from collections.abc import Iterable
 from typing import Any
 
 from calamari_api.resources import osd as api
-from calamari_api.risks import Override
 
 from ...cluster.crush_moves import bucket_named, placing, staying
 from ...cluster.osd_map import Osd
@@ -15,7 +14,6 @@ from ...requests.factory import RequestFactory
 from ...requests.osd_expectations import OsdDestroyed, OsdGone, OsdLost
 from ...requests.plan import Command, Plan
 from ...requests.query_expectations import OptionIs
-from ...risk_check import require_accepted
 from .changes import plan_change
 from .safety import risk_of_destroying
 
@@ -68,10 +66,10 @@ class OsdRequestFactory(RequestFactory):
         )
 
     def destroy(self, osd_id: int, body: api.OsdEnd) -> Plan:
-        return self._remove(self._osd(osd_id), "destroy", body.override)
+        return self._remove(self._osd(osd_id), "destroy")
 
     def purge(self, osd_id: int, body: api.OsdEnd) -> Plan:
-        return self._remove(self._osd(osd_id), "purge", body.override)
+        return self._remove(self._osd(osd_id), "purge")
 
     def move(self, osd_id: int, body: api.OsdMove) -> Plan | None:
         """Leaves the bucket's other items alone."""
@@ -94,16 +92,15 @@ class OsdRequestFactory(RequestFactory):
         command: Command = (f"osd {verb}", {"who": str(osd_id)})
         return Plan(kind="rados", headline=headline, commands=[command])
 
-    def _remove(self, osd: Osd, command: str, override: Override) -> Plan:
+    def _remove(self, osd: Osd, command: str) -> Plan:
         """The mgr runs destroy and purge, and checks again that they are safe.
 
         It treats `yes_i_really_mean_it` as `force`, so that is never sent.
         """
-        force = override.force
-        if not force and (risk := risk_of_destroying(self.view, osd.id)):
-            require_accepted(override, [risk])
-            force = True
-        return plan_removal(osd, self._name(osd.id), command, force)
+        risk = risk_of_destroying(self.view, osd.id)
+        plan = plan_removal(osd, self._name(osd.id), command, force=risk is not None)
+        plan.risks = [risk] if risk else []
+        return plan
 
     def _osd(self, osd_id: int) -> Osd:
         return self.view.osd_map.osd_by_id[osd_id]

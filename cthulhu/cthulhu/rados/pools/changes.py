@@ -6,15 +6,20 @@ from typing import Any
 
 import msgspec
 
+from calamari_api.common import Deletion
 from calamari_api.resources import pool as api
 
+from ...cluster.confirmation import ConfirmationRequired, require_confirmed
+from ...cluster.dependents import risks_to
 from ...cluster.pool_attributes import current
+from ...errors import InUse
 from ...requests.expectations import Expectation
 from ...requests.factory import RequestFactory
 from ...requests.plan import Command, Plan
 from ...requests.pool_expectations import PoolExists, PoolGone, PoolIs
+from ...risk_check import require_accepted
 from .commands import changes_for_new, changes_of, commands_for
-from .deletion import check_deletion, check_dependents, deletion_of
+from .deletion import check_deletion, contents_of, deletion_of, dependents_of
 from .sizes import rule_of
 from .validation import check_change, check_new
 from .warnings import pool_warnings
@@ -75,18 +80,34 @@ class PoolRequestFactory(RequestFactory):
         )
 
     def delete(self, pool_id: int) -> Plan | None:
-        return self.remove(pool_id, api.PoolRemove())
+        plan, contents = self._deletion(pool_id)
+        if contents.confirm:
+            raise ConfirmationRequired(
+                "The pool is not known to be empty. To delete it with all data, use its command "
+                f"remove, and confirm with: {contents.confirm}",
+                field="confirm",
+            )
+        return plan
 
     def remove(self, pool_id: int, body: api.PoolRemove) -> Plan | None:
+        plan, contents = self._deletion(pool_id)
+        # A person is to read the risks before typing the confirmation
+        require_accepted(body.override, plan.risks, InUse)
+        require_confirmed(contents, body.confirm)
+        return plan
+
+    def _deletion(self, pool_id: int) -> tuple[Plan, Deletion]:
         pool = self.view.osd_map.pool_by_id[pool_id]
         check_deletion(self.view, pool)
-        check_dependents(self.view, pool, body.override)
-        return Plan(
+        users = dependents_of(self.view, pool)
+        plan = Plan(
             kind="osd_map",
             headline=f"Deleting pool '{pool.name}'",
             commands=[deletion_of(pool)],
             expect=[PoolGone(pool_id)],
+            risks=risks_to(users, str(pool.id), f"Pool {pool.name}"),
         )
+        return plan, contents_of(self.view, pool, users)
 
 
 def _listed(value: Any) -> str:

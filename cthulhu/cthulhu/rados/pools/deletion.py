@@ -2,15 +2,23 @@
 
 from __future__ import annotations
 
-from calamari_api.risks import Override
+from typing import Any
 
-from ...cluster import dependents
+import msgspec
+
+from calamari_agent.protocol.space import LIST_OBJECTS
+from calamari_api.common import Deletion
+
+from ...cluster import agent_commands, confirmation, dependents
+from ...cluster.command_output import typed
 from ...cluster.osd_map import Pool
+from ...cluster.space import read_quota_usage
 from ...cluster.view import ClusterView
-from ...errors import Conflict, InUse
+from ...errors import CalamariError, Conflict, InUse
 from ...requests.plan import Command
 from .settings import allows
 
+LISTING_TIMEOUT = 15.0
 OPTION = "mon_allow_pool_delete"
 DISABLED = (
     f"Pool deletion is disabled on this cluster ({OPTION} is false). To allow it: `ceph config set"
@@ -45,12 +53,38 @@ def check_deletion(view: ClusterView, pool: Pool) -> None:
         raise Conflict(DISABLED)
 
 
-def check_dependents(view: ClusterView, pool: Pool, override: Override) -> None:
-    """Raises InUse. Ceph deletes no pool of a file system, so that cannot be accepted."""
-    identifier, what = str(pool.id), f"Pool {pool.name}"
-    for system in dependents.damaged(view, "pool", identifier, ["filesystem"]).dependents:
+def dependents_of(view: ClusterView, pool: Pool) -> dependents.Found:
+    """Return what the deletion would damage. Raises InUse for a pool of a file system, which Ceph
+    does not delete."""
+    found = dependents.damaged(view, "pool", str(pool.id))
+    for system in (each for each in found.dependents if each.kind == "filesystem"):
         other_way = ", or remove the pool from it (ceph fs rm_data_pool)" * (
             system.relation == "data"
         )
-        raise InUse(f"{what} is in use by {system.label}: delete that first{other_way}")
-    dependents.require_unused_or_accepted(view, "pool", identifier, what, override)
+        raise InUse(f"Pool {pool.name} is in use by {system.label}: delete that first{other_way}")
+    return found
+
+
+def contents_of(view: ClusterView, pool: Pool, users: dependents.Found) -> Deletion:
+    """Return what the pool holds. What is not known counts as data."""
+    try:
+        size, objects = _usage(view, pool)
+    except CalamariError:
+        return confirmation.deletion_of(pool.name, None, None, users.names())
+    return confirmation.deletion_of(pool.name, size, objects, users.names() if objects else [])
+
+
+class _Listing(msgspec.Struct):
+    groups: list[tuple[str, str, int, int]]
+    """The namespace and the prefix of some objects, their number, and their bytes."""
+
+
+def _usage(view: ClusterView, pool: Pool) -> tuple[int, int]:
+    """Return bytes and objects. The statistics lag by seconds, so only a listing shows none."""
+    used = read_quota_usage(view).get(pool.id)
+    if used and used.num_objects:
+        return used.num_bytes, used.num_objects
+    whole: dict[str, Any] = {"first": 0, "slices": 1, "unit": 1, "seconds": 1}
+    reply = agent_commands.ask(view, LIST_OBJECTS, LISTING_TIMEOUT, pool_id=pool.id, **whole)
+    groups = typed(reply, _Listing).groups
+    return sum(size for *_, size in groups), sum(count for *_, count, _ in groups)

@@ -6,14 +6,13 @@ from typing import Any
 
 from calamari_api.inputs import UNSET
 from calamari_api.resources.cache_tier import CacheTierCreate, CacheTierUpdate
-from calamari_api.risks import CACHE_NOT_EMPTY, STALE_READS, Override, Risk
+from calamari_api.risks import CACHE_NOT_EMPTY, DATA_LOST, STALE_READS, Risk
 
 from ...cluster.osd_map import ERASURE, OsdMap, Pool
 from ...errors import Conflict, Invalid
 from ...requests.factory import RequestFactory
 from ...requests.plan import Command, Plan
 from ...requests.pool_expectations import TierIs
-from ...risk_check import require_accepted
 
 DEFAULTS = {"hit_set_type": "bloom", "hit_set_period": 1200, "hit_set_count": 4}
 """As in `osd tier add-cache`; without a hit set Ceph raises a health warning."""
@@ -27,7 +26,7 @@ class CacheTierRequestFactory(RequestFactory):
         base = _pool_named(osd_map, "pool", body.pool)
         cache = _pool_named(osd_map, "cache_pool", body.cache_pool)
         _check_pair(osd_map, base, cache)
-        _check_readonly(cache, mode, body.override)
+        _check_limit(cache, mode, body)
         adding: dict[str, Any] = {"pool": base.name, "tierpool": cache.name}
         if body.override.accepts_for(CACHE_NOT_EMPTY, cache.name):
             adding["force_nonempty"] = "--force-nonempty"
@@ -44,6 +43,7 @@ class CacheTierRequestFactory(RequestFactory):
             headline=f"Adding cache tier '{cache.name}' to pool '{base.name}' ({mode})",
             commands=commands,
             expect=[TierIs(base.id, cache.id, mode, overlay)],
+            risks=_risks_of_mode(cache, mode),
         )
 
     def update(self, cache_id: int, body: CacheTierUpdate) -> Plan | None:
@@ -53,10 +53,14 @@ class CacheTierRequestFactory(RequestFactory):
         overlay = held_overlay if body.overlay is UNSET else body.overlay
         commands = _setting_commands(cache, body.given())
         changes = [str(command[1]["var"]) for command in commands]
+        if not _lacks_limit(cache.cache_mode, settings_of(cache)):
+            _check_limit(cache, mode, body)
+        risks = _risks_of_mode(cache, mode)
         if overlay != held_overlay and not overlay:
+            risks += _risks_of_bypassing(cache)
             commands.append(_overlay_command(base, cache, False))
         if mode != cache.cache_mode:
-            _check_mode_change(cache, mode, body.override)
+            _check_mode_change(cache, mode)
             commands.append(_mode_command(cache, mode))
             changes.append(f"mode={mode}")
         if overlay != held_overlay:
@@ -71,6 +75,7 @@ class CacheTierRequestFactory(RequestFactory):
             f"({', '.join(changes)})",
             commands=commands,
             expect=[TierIs(base.id, cache.id, mode, overlay)],
+            risks=risks,
         )
 
     def delete(self, cache_id: int) -> Plan | None:
@@ -90,14 +95,36 @@ class CacheTierRequestFactory(RequestFactory):
         return pools[cache.tier_of], cache
 
 
-def _check_readonly(cache: Pool, mode: str, override: Override) -> None:
-    if mode == "readonly":
-        risk = Risk.of(STALE_READS, "The mode readonly may serve outdated data", [cache.name])
-        require_accepted(override, [risk], Invalid, "mode")
+def _risks_of_mode(cache: Pool, mode: str) -> list[Risk]:
+    detail = "The mode readonly may serve outdated data"
+    return [Risk.of(STALE_READS, detail, [cache.name])] * (cache.cache_mode != mode == "readonly")
 
 
-def _check_mode_change(cache: Pool, mode: str, override: Override) -> None:
-    _check_readonly(cache, mode, override)
+def _risks_of_bypassing(cache: Pool) -> list[Risk]:
+    """Return the risk of removing the overlay without a flush."""
+    detail = (
+        f"Clients would no longer see the writes that only {cache.name} has. Deleting the cache "
+        "tier flushes them first"
+    )
+    may_be_dirty = cache.cache_mode not in ("none", "readonly")
+    return [Risk.of(DATA_LOST, detail, [cache.name])] * may_be_dirty
+
+
+def _lacks_limit(mode: str, settings: dict[str, Any]) -> bool:
+    is_filled = mode in ("writeback", "readonly")
+    return is_filled and not (settings["target_max_bytes"] or settings["target_max_objects"])
+
+
+def _check_limit(cache: Pool, mode: str, body: CacheTierUpdate) -> None:
+    if _lacks_limit(mode, settings_of(cache) | body.given()):
+        raise Invalid(
+            "Give `target_max_bytes` or `target_max_objects`. Without a limit, Ceph never flushes "
+            "or evicts, and the cache fills its OSDs",
+            field="target_max_bytes",
+        )
+
+
+def _check_mode_change(cache: Pool, mode: str) -> None:
     if cache.cache_mode == "writeback" and mode not in ("proxy", "readproxy"):
         raise Conflict(
             f"unable to set cache-mode '{mode}' on a 'writeback' pool; only 'proxy','readproxy' "

@@ -11,11 +11,11 @@ from msgspec.structs import replace
 from calamari_api.breakdown import KINDS, LARGEST, BreakdownRow, LargeObject, PoolBreakdown
 from calamari_api.resources.breakdown import ClusterBreakdown
 
+from ...cluster.confirmation import rounded_size
 from ...cluster.query_cache import Cached
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, listed
 from ...wire import HIDDEN_SCOPES
-from ..confirmation import rounded_size
 from . import known, raw, statistics
 from . import pool as pools
 from .claims import EXACT_WITHIN, SLACK

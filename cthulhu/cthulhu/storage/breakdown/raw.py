@@ -7,8 +7,8 @@ from collections.abc import Sequence
 
 from calamari_api.breakdown import RAW_KINDS, PoolBreakdown, RawRow
 
+from ...cluster.confirmation import rounded_size
 from ...cluster.osd_map import ERASURE, OsdMap, Pool
-from ..confirmation import rounded_size
 from .statistics import PoolStatistics, Statistics
 
 LARGE_PADDING = 16 << 20

@@ -13,7 +13,7 @@ from calamari_api.breakdown import LargeObject
 from calamari_api.resources.bucket import IDLE_SECONDS, BucketRow
 from calamari_api.unclean_pgs import StepFix
 
-from ..confirmation import rounded_size
+from ...cluster.confirmation import rounded_size
 from ..s3.amounts import Amounts
 from ..s3.garbage import EARLY_RISK
 

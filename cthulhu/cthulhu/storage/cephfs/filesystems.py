@@ -15,12 +15,12 @@ from calamari_api.resources.filesystem import (
 from calamari_api.resources.preview import Warned
 
 from ...cluster import rank_states
+from ...cluster.confirmation import require_confirmed
 from ...cluster.maps import FileSystem, MdsMap
 from ...cluster.view import ClusterView
 from ...errors import Conflict, Invalid
 from ...requests.factory import RequestFactory
 from ...requests.plan import Command, Plan
-from ..confirmation import require_confirmed
 from . import pools, ranks, removal, standbys
 from .kinds import NO_MDS, Creating, MapChange
 from .verdicts import verdict_of

@@ -12,6 +12,7 @@ from calamari_api.resources.filesystem import FilesystemDeletion
 
 from ...cluster import dependents, rank_states
 from ...cluster.command_output import typed
+from ...cluster.confirmation import deletion_of
 from ...cluster.maps import FileSystem
 from ...cluster.osd_map import Pool
 from ...cluster.pg_reports import why_figures_are_missing
@@ -19,7 +20,6 @@ from ...cluster.view import ClusterView
 from ...errors import CalamariError, Conflict
 from ...rados.pools.deletion import check_deletion
 from ...requests.plan import Command, Plan
-from ..confirmation import deletion_of
 from . import directories, pools, ranks
 from .kinds import MapChange
 

@@ -20,11 +20,11 @@ from calamari_api.risks import IN_USE, Risk
 
 from ...cluster import dependents, s3_gateways
 from ...cluster.command_output import typed
+from ...cluster.confirmation import deletion_of, require_confirmed
 from ...cluster.view import ClusterView
 from ...errors import Conflict, Invalid, NotFound, listed
 from ...requests.factory import RequestFactory
 from ...requests.plan import Command, Opening, Plan, risks_of
-from ..confirmation import deletion_of, require_confirmed
 from . import buckets, documents, lifecycle_changes, policy_changes, quota_risks, users
 from .garbage import ClusterFull
 from .gateways import require_gateway

@@ -13,9 +13,9 @@ from calamari_api.resources.bucket import BucketRow, BucketUpdate
 from calamari_api.resources.preview import Warned
 from calamari_api.resources.s3_user import S3Restriction, S3UserRow, S3UserUpdate
 
+from ...cluster.confirmation import rounded_size
 from ...errors import Conflict
 from ...requests.plan import Command, Plan
-from ..confirmation import rounded_size
 
 QUOTA = ("quota_bytes", "quota_objects")
 _LONG = (" chown", " abort-uploads")

@@ -7,10 +7,10 @@ from calamari_api.common import ConfirmedRemoval, Deletion
 
 from ...cluster import dependents
 from ...cluster.command_output import typed
+from ...cluster.confirmation import deletion_of, require_confirmed
 from ...cluster.view import ClusterView
 from ...errors import Conflict, NotFound
 from ...requests.plan import Plan
-from ..confirmation import deletion_of, require_confirmed
 from . import inventory
 from .command_lines import line
 from .names import SubvolumeId, parse_subvolume

@@ -52,5 +52,5 @@ def register() -> None:
 
 
 def _of_owner(find: Callable[[Subject], Findings]) -> Finder:
-    """Deletions do not ask it: they have the advisory risk `owned`."""
+    """Deletions do not ask it: their plans have the risk `owned`."""
     return Finder(("owner",), find, guards=False)

@@ -17,6 +17,7 @@ from ...cluster.view import ClusterView
 from ...errors import CalamariError
 from ..rbd import cache
 from ..rbd.inventory import RbdInventory
+from ..rbd.owners import owner_of
 from ..rbd.reports import Image
 from ..rbd.targets import Watcher
 from .owners import snapshot_of
@@ -44,6 +45,9 @@ def of_pool(subject: Subject) -> Findings:
         yield _dependent(inventory, image, "migration" if image.migration else "inside")
     yield from (_dependent(inventory, image, "data") for image in with_data)
     yield from _clones(inventory, inside + with_data)
+    if subject.fresh:  # the disk of a stopped VM has no client
+        owners = (owner_of(image) for image in inside + with_data if not image.trash)
+        yield from (Dependent("owner", owner.label, "owned") for owner in owners if owner)
     if _is_for_images(pool) or inside:
         yield from _gaps(listed)
     yield from _clients(subject, inventory, inside, exactly=subject.fresh)

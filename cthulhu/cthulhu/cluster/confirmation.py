@@ -1,4 +1,4 @@
-"""The typed confirmation for deleting a file system, a subvolume or a bucket."""
+"""The typed confirmation for deleting a pool, a file system, a subvolume or a bucket."""
 
 from __future__ import annotations
 

@@ -1,0 +1,81 @@
+"""The rule about changes of a pool that take access from its clients, or give access to others.
+
+Caps and the settings of clients name a pool by its name, or by the tag of its application.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from functools import cached_property
+
+from calamari_api.risks import IN_USE, WIDER_ACCESS, Risk
+
+from ...availability.change import Change
+from ...cluster import dependents
+from ...cluster.osd_map import Pool
+from ...cluster.view import ClusterView
+from ...errors import listed
+from ..cephx import caps, users
+
+_NAME = r"""("[^"]*"|'[^']*'|[^\s,;=]+)"""
+_TAG = re.compile(rf"\btag\s+{_NAME}\s+{_NAME}\s*=\s*{_NAME}")
+_ANY = "*", "all"
+_BY_NAME = "rbd_image", "rgw", "nfs_export", "smb_share"
+"""The finders of what opens a pool by its name. A file system has the ids of its pools."""
+
+
+def risks_of(change: Change) -> Iterator[Risk]:
+    keys = _Keys(change.view)
+    for old, new in change.kept_pools:
+        if (old.name, old.application_metadata) == (new.name, new.application_metadata):
+            continue
+        before, after = keys.naming(old), keys.naming(new)
+        yield from _lockout(old, before - after, "their caps name it by its name or application")
+        if gaining := sorted(after - before):
+            detail = f"The caps of {listed(gaining, 8)} would give access to pool {old.name}"
+            yield Risk.of(WIDER_ACCESS, detail, gaining)
+        if old.name != new.name:
+            yield from dependents.risks_of_renaming(change.view, old, _BY_NAME)
+    for given in change.arguments_of("osd tier set-overlay"):
+        base, cache = (change.before.pool_by_name[given[it]] for it in ("pool", "overlaypool"))
+        lacking = keys.naming(base) - keys.naming(cache)
+        yield from _lockout(base, lacking, f"their caps do not cover the cache pool {cache.name}")
+
+
+class _Keys:
+    """Reads the cephx users when they are first needed."""
+
+    def __init__(self, view: ClusterView) -> None:
+        self._view = view
+
+    @cached_property
+    def _grants(self) -> list[tuple[str, str]]:
+        found = users.current(self._view).users
+        return [
+            (it.entity, grant) for it in found for grant in caps.grants_in(it.caps.get("osd", ""))
+        ]
+
+    def naming(self, pool: Pool) -> set[str]:
+        """Return the users with a grant that selects this pool among others."""
+        return {user for user, grant in self._grants if _selects(grant, pool)}
+
+
+def _selects(grant: str, pool: Pool) -> bool:
+    if pool.name in caps.pools_in(grant):
+        return True
+    tag = _TAG.search(grant)
+    if tag is None:
+        return False
+    application, key, value = (word.strip("\"'") for word in tag.groups())
+    metadata = pool.application_metadata.get(application)
+    if metadata is None:
+        return False
+    values = [it for name, it in metadata.items() if key in (name, *_ANY)]
+    return value in values or (value in _ANY and (key in _ANY or bool(values)))
+
+
+def _lockout(pool: Pool, entities: Iterable[str], why: str) -> Iterator[Risk]:
+    if names := sorted(entities):
+        detail = f"{listed(names, 8)} would lose access to pool {pool.name}: {why}"
+        yield Risk.of(IN_USE, detail, [f"{pool.id} by {name}" for name in names])
