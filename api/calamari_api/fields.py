@@ -36,6 +36,7 @@ class Field:
     """Of an object"""
     blank: bool = False
     exact: bool = False
+    unpadded: bool = False
     secret: bool = False
     internal: bool = False
     unit: str | None = None

@@ -1,8 +1,8 @@
 """Input: the typed body of an operation, and the annotations that state a field's limits.
 
 Without an annotation, an `int` is from 0 to 2^63 - 1, a `float` is finite, and a `str` is not blank
-and loses the white space around it. The docstring below a field is its help; without one, the
-docstring of the row's field with that name is used.
+and loses the white space around it. A `Name` or `Id` keeps that, because `db ` is not `db` in Ceph.
+The docstring below a field is its help; without one, that of the row's field with that name is used.
 """
 
 from __future__ import annotations
@@ -19,6 +19,8 @@ UNSET = msgspec.UNSET
 MAX_INT32 = 2**31 - 1
 MAX_INT64 = 2**63 - 1
 TEN_YEARS = 10 * 365 * 86400
+
+PADDED = "Must not begin or end with a space"
 
 
 class Input(msgspec.Struct, omit_defaults=True):
@@ -69,6 +71,8 @@ BLANK = Rule(blank=True)
 """The string may be empty."""
 EXACT = Rule(exact=True)
 """The white space around the string is kept."""
+UNPADDED = Rule(exact=True, unpadded=True)
+"""White space around the string is refused."""
 SECRET = Rule(secret=True)
 """The value is never shown, stored in the audit trail, or taken from a command line."""
 DELETES_DATA = Rule(deletes=True)
@@ -78,8 +82,10 @@ INTERNAL = Rule(internal=True)
 BYTES = Rule(unit="bytes")
 SECONDS = Rule(unit="seconds")
 
-Name = Annotated[str, at_most(255)]
-Id = Annotated[str, at_most(1024)]
+Name = Annotated[str, at_most(255), EXACT]
+NewName = Annotated[Name, UNPADDED]
+"""The name that a call gives to a new object."""
+Id = Annotated[str, at_most(1024), EXACT]
 """The id of a storage object, which can be a path."""
 Int32 = Annotated[int, at_most(MAX_INT32)]
 Bytes = Annotated[int, BYTES]

@@ -20,7 +20,7 @@ from uuid import UUID
 import msgspec
 
 from .fields import Field, fields_of
-from .inputs import Input, InvalidInput
+from .inputs import PADDED, Input, InvalidInput
 
 T = TypeVar("T", bound=Input)
 Path = tuple[str, ...]
@@ -142,6 +142,7 @@ def _string(of: Field, given: Any) -> str:
     if not value:
         _require(of.blank, "This field may not be blank.")
         return ""
+    _require(not of.unpadded or value == value.strip(), PADDED)
     _require_length(of, value, "characters")
     _require("\0" not in value, "Null characters are not allowed.")
     _require(not re.search("[\ud800-\udfff]", value), "Surrogate characters are not allowed.")

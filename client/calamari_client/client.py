@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import math
 import os
+import re
 import time
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, TypedDict
-from urllib.parse import quote, urlencode, urlsplit
+from urllib.parse import quote, unquote, urlencode, urlsplit
 
 from . import retries
 from .connection import Connector, NoAnswer, Reply
@@ -171,6 +172,8 @@ class Client:
         Raises ApiError, Unreachable, OutcomeUnknown, BadSettings.
         """
         method, (path, given) = method.upper(), _split(path)
+        if method != "GET":
+            _require_quoted(path, given)
         pairs = [(name, _word(it)) for name, it in (query or {}).items() if it is not None]
         target = API + quote(path, safe="/%:@!$,=+")
         if words := "&".join(filter(None, [quote(given, safe="%&=+,[]:/@"), urlencode(pairs)])):
@@ -253,6 +256,19 @@ def _split(path: str) -> tuple[str, str]:
     if "://" in path:
         raise BadSettings("Give a path such as cluster/<fsid>/pool, not a URL", field="path")
     return f"/{path.lstrip('/')}".removeprefix(API).lstrip("/"), query
+
+
+def _require_quoted(path: str, query: str) -> None:
+    """Refuse the path of a change if it has a name that is not quoted, and so means another object.
+
+    No change takes a query, and quoting never encodes a letter or digit: `v%41` would change `vA`.
+    """
+    escaped = (unquote(each) for each in re.findall("%[0-9A-Fa-f]{2}", path))
+    if query or any(re.fullmatch("[A-Za-z0-9_-]", each) for each in escaped):
+        how = 'Quote each id in the path, as urllib.parse.quote(id, safe="") does'
+        raise BadSettings(
+            f"A `?` or `%` in this path would name another object. {how}", field="path"
+        )
 
 
 def _word(value: Any) -> str:

@@ -35,7 +35,7 @@ class TextId(serializers.RegexField):
 def _id_field(endpoint: ResourceFace) -> serializers.Field[Any, Any, Any, Any]:
     if endpoint.id_pattern == NUMBER:
         return WholeNumber(max_value=9_999_999_999)
-    return TextId(rf"\A(?:{endpoint.id_pattern})\Z")
+    return TextId(rf"\A(?:{endpoint.id_pattern})\Z", trim_whitespace=False)
 
 
 @cache

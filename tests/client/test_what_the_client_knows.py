@@ -32,7 +32,7 @@ def test_its_constants_are_the_servers():
 
 @pytest.mark.parametrize(
     "text",
-    ["p/a", "p/n/a", "p/a%2Fb%40", "p/100%", "p/a@s", "p/a@s/t@u", "p//a", "a", "p/a@", "@s"],
+    ["p/a", "p/n/a", "p/v%41", "p/100%", "p/a@s", "p/a@s/t@u", "p//a", "a", "p/a@", "@s"],
 )
 def test_it_reads_an_image_as_the_server_does(text):
     pairs = (rbd_arguments.image, parse_image), (rbd_arguments.snapshot, parse_snapshot)

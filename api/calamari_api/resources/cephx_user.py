@@ -8,7 +8,7 @@ import msgspec
 
 from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import PATH, Time, one_of
-from calamari_api.inputs import BLANK, EXACT, UNSET, Id, InvalidInput, Unset
+from calamari_api.inputs import BLANK, EXACT, UNSET, Id, InvalidInput, NewName, Unset
 from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
@@ -64,7 +64,7 @@ class CephxUserRow(msgspec.Struct):
 
 
 class CephxUserCreate(AcceptsRisks):
-    name: str
+    name: NewName
     """The name of the user, such as client.backup"""
     caps: Caps | Unset = UNSET
     """The cap for each of the services mon, mgr, osd and mds, instead of a template"""

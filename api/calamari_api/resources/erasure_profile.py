@@ -8,7 +8,7 @@ import msgspec
 
 from calamari_api.declaration import CREATE, DELETE, WITH_KEY, Operation, Resource
 from calamari_api.formats import one_of
-from calamari_api.inputs import MAX_INT32, UNSET, Bytes, Name, Unset, at_most, between
+from calamari_api.inputs import MAX_INT32, UNSET, Bytes, Name, NewName, Unset, at_most, between
 from calamari_api.resources.pool import PrintableInput
 from calamari_api.risks import REPLACES_PROFILE, AcceptsRisks
 from calamari_api.scopes import Scope
@@ -52,7 +52,7 @@ class ErasureProfileRow(msgspec.Struct):
 
 
 class ErasureProfileCreate(AcceptsRisks, PrintableInput):
-    name: Name
+    name: NewName
     plugin: Annotated[str, one_of(*PLUGINS)] | Unset = UNSET
     """The erasure code plugin. The default is the cluster's (isa since Ceph 20), or jerasure if
     only jerasure accepts the other parameters"""

@@ -10,7 +10,7 @@ import msgspec
 from calamari_api.common import ConfirmedRemoval, Deletion
 from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Detail, Operation, Resource
 from calamari_api.formats import one_of
-from calamari_api.inputs import UNSET, Id, InvalidInput, Unset, at_most, between
+from calamari_api.inputs import UNSET, Id, InvalidInput, NewName, Unset, at_most, between
 from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 from calamari_api.verdict import Verdict
@@ -84,7 +84,7 @@ class FilesystemUpdate(AcceptsRisks):
 
 
 class FilesystemCreate(FilesystemUpdate, kw_only=True):
-    name: Annotated[str, at_most(100)]
+    name: Annotated[NewName, at_most(100)]
     """The name of the file system, made of letters, digits and `_ . -`"""
     max_mds: Annotated[int, between(1, MAX_RANKS)] | Unset = UNSET
     """The number of active MDS daemons"""

@@ -28,6 +28,7 @@ from calamari_api.inputs import (
     Int32,
     InvalidInput,
     Name,
+    NewName,
     Unset,
     at_most,
     between,
@@ -189,7 +190,7 @@ class PoolUpdate(AcceptsRisks, PrintableInput):
     target_size_bytes: Bytes | Unset = UNSET
     pg_num_min: Int32 | Unset = UNSET
     pg_num_max: Int32 | Unset = UNSET
-    applications: Annotated[list[Annotated[str, at_most(128)]], at_most(64)] | Unset = UNSET
+    applications: Annotated[list[Annotated[Name, at_most(128)]], at_most(64)] | Unset = UNSET
     """All applications to enable, such as rbd, cephfs or rgw. Any others are disabled"""
     compression_mode: Annotated[str, one_of(*COMPRESSION_MODES)] | Unset = UNSET
     compression_algorithm: Annotated[str, one_of(*COMPRESSION_ALGORITHMS)] | Unset = UNSET
@@ -212,7 +213,7 @@ class PoolUpdate(AcceptsRisks, PrintableInput):
 
 
 class PoolCreate(PoolUpdate, kw_only=True):
-    name: Name
+    name: NewName
     pg_num: Annotated[int, between(1, MAX_INT32)]
     type: Annotated[str, one_of(*TYPES)] = "replicated"
     erasure_code_profile: Annotated[Name, BLANK] | None = None

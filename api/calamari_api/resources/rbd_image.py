@@ -26,6 +26,7 @@ from calamari_api.inputs import (
     Id,
     InvalidInput,
     Name,
+    NewName,
     Seconds,
     Unset,
     at_most,
@@ -240,7 +241,7 @@ class RbdImageCreate(RbdImageSettings, kw_only=True):
 
     pool: Id
     namespace: Annotated[Name, BLANK] = ""
-    name: Name
+    name: NewName
     """The image's name, without `/` and `@`"""
     size: Annotated[Bytes, between(MIN_SIZE, MAX_SIZE)] | Unset = UNSET
     """The size of an empty image, from 512 bytes to 1 PiB"""

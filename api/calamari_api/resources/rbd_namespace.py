@@ -8,7 +8,7 @@ import msgspec
 
 from calamari_api.declaration import CREATE, DELETE, UPDATE, WITH_KEY, Operation, Resource
 from calamari_api.formats import PATH, one_of
-from calamari_api.inputs import UNSET, Id, Input, Name, Unset
+from calamari_api.inputs import UNSET, Id, Input, NewName, Unset
 from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
@@ -49,7 +49,7 @@ class RbdNamespaceRow(msgspec.Struct):
 class RbdNamespaceCreate(Input):
     pool: Id
     """Name of the pool"""
-    name: Name
+    name: NewName
     """The namespace's name, without `/` and `@`"""
 
 

@@ -16,7 +16,7 @@ from calamari_api.declaration import (
     Resource,
 )
 from calamari_api.formats import PATH, Time, one_of
-from calamari_api.inputs import EXACT, UNSET, Id, Name, Unset, at_most
+from calamari_api.inputs import EXACT, UNSET, Id, NewName, Unset, at_most
 from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
@@ -44,7 +44,7 @@ class RbdSnapshotRow(msgspec.Struct, gc=False):
 
 class RbdSnapshotCreate(AcceptsRisks):
     image: Id
-    name: Name
+    name: NewName
     """The snapshot's name, without `/` and `@`"""
 
 

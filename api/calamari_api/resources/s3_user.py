@@ -20,6 +20,7 @@ from calamari_api.inputs import (
     Input,
     InvalidInput,
     Name,
+    NewName,
     Unset,
     at_most,
     between,
@@ -170,7 +171,7 @@ class S3RemoveKey(AcceptsRisks):
 
 
 class S3AddSubuser(Input):
-    subuser: Name
+    subuser: NewName
     """The subuser's name, without the user's id"""
     access: Annotated[str, one_of("read", "write", "readwrite", "full")] = "read"
     """What the subuser may do in the user's buckets"""

@@ -6,7 +6,7 @@ import msgspec
 
 from calamari_api.declaration import CREATE, DELETE, WITH_KEY, Operation, Parameter, Resource
 from calamari_api.formats import Time
-from calamari_api.inputs import UNSET, Int32, Name, Unset
+from calamari_api.inputs import UNSET, Int32, NewName, Unset
 from calamari_api.resources.pool import PrintableInput
 from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
@@ -27,7 +27,7 @@ class SnapshotRow(msgspec.Struct):
 
 
 class SnapshotCreate(AcceptsRisks, PrintableInput):
-    name: Name
+    name: NewName
     """Name of the snapshot"""
     pool: Int32 | Unset = UNSET
     """Id of the pool. It is required unless the URL is below `pool/<id>`"""

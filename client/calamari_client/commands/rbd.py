@@ -54,7 +54,7 @@ SUBJECTS = (
         new("create", "create", NEW_IMAGE, SIZE, *SETTINGS, help="Create an empty image"),
         new("clone", "create", argument("SNAPSHOT", "clone_of", parse.snapshot, SNAPSHOT.help),
             NEW_IMAGE, *SETTINGS, help="Clone a snapshot"),
-        new("copy", "create", argument("SOURCE", "copy_of"), NEW_IMAGE, *SETTINGS,
+        new("copy", "create", argument("SOURCE", "copy_of", parse.image_or_snapshot, "The image or snapshot"), NEW_IMAGE, *SETTINGS,
             help="Copy an image or a snapshot"),
         command("update", "update", *SETTINGS),
         setting("resize", "Resize an image", SIZE, argument("--allow-shrink"), ACCEPT_RISK),
@@ -91,7 +91,7 @@ SUBJECTS = (
         command("list", "list", *FILTERS, fixed=BY_ID, columns=columns.TRASH),
         command("purge", "purge", covers="delete")]),
     Subject("rbd namespace", "rbd_namespace", help="Namespaces, and the mirroring of pools",
-            id=argument("NAMESPACE", "id", help="pool/namespace, or pool for its default one"), commands=[
+            id=argument("NAMESPACE", "id", parse.namespace, "pool/namespace, or pool for its default one"), commands=[
         command("list", "list", OF_POOL, columns=columns.NAMESPACES),
         command("create", "create", argument(
             "NAMESPACE", "name pool", parse.new_namespace, "The namespace, as pool/namespace")),

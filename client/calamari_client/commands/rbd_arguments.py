@@ -1,10 +1,12 @@
-"""The arguments of `rbd`. This only parses: cthulhu checks the values."""
+"""The arguments of `rbd`. This only parses: cthulhu checks the values.
+
+They have Ceph's names, as `rbd` takes them. The API's ids have `%`, `/` and `@` percent-encoded.
+"""
 
 from __future__ import annotations
 
 import re
 from argparse import ArgumentTypeError
-from urllib.parse import unquote
 
 from .arguments import number, size, text
 
@@ -29,8 +31,7 @@ def limit(given: str) -> tuple[str, int | None]:
 
 
 def _parts(given: str, what: str, forms: str, *counts: int) -> list[str]:
-    """Within a part, `/`, `@` and `%` are percent-encoded."""
-    parts = [unquote(part) for part in text(given).split("/")]
+    parts = text(given).split("/")
     if len(parts) not in counts or not all(parts) or (what == "an image" and "@" in given):
         raise ArgumentTypeError(f"`{given}` is not {what}: write {forms}")
     return parts
@@ -49,7 +50,7 @@ def new_snapshot(given: str) -> dict[str, str]:
     of, _, name = text(given).partition("@")
     if not (of and name):
         raise ArgumentTypeError(f"`{given}` is not a snapshot: write pool/image@snapshot")
-    return {"image": image(of), "name": unquote(name)}
+    return {"image": image(of), "name": name}
 
 
 def snapshot(given: str) -> str:
@@ -57,6 +58,19 @@ def snapshot(given: str) -> str:
     return f"{parts['image']}@{parts['name'].translate(ESCAPES)}"
 
 
+def image_or_snapshot(given: str) -> str:
+    return snapshot(given) if "@" in given else image(given)
+
+
 def new_namespace(given: str) -> dict[str, str]:
     pool, *name = _parts(given, "a namespace", "pool or pool/namespace", 1, 2)
     return {"pool": pool, "name": "".join(name)}
+
+
+def namespace(given: str) -> str:
+    return "/".join(part.translate(ESCAPES) for part in new_namespace(given).values() if part)
+
+
+def typed(id: str) -> str:
+    """Return an id as a command takes it. Like `rbd`, none takes an image with `/` in its name."""
+    return id.replace("%25", "%")

@@ -3,6 +3,11 @@
 from __future__ import annotations
 
 from .output import Row, age, cell, fields
+from .rbd_arguments import typed
+
+
+def _id(row: Row) -> str:
+    return typed(row["id"])
 
 
 def _owner(row: Row) -> str | None:
@@ -32,7 +37,8 @@ def _notes(row: Row) -> str:
         *("encrypted" for it in row.get("restrictions", ()) if it["code"] == "encrypted_clone"),
         row["locked"] and "locked",
         mirroring and _mirrored(mirroring),
-        parent and (f"clone of {parent['id']}@{parent['snapshot']}" if parent["id"] else "clone"),
+        parent
+        and (f"clone of {typed(parent['id'])}@{parent['snapshot']}" if parent["id"] else "clone"),
     )
     return "; ".join(filter(None, notes))
 
@@ -45,11 +51,11 @@ def problem_of(row: Row) -> str | None:
 
 def _covered(row: Row) -> str:
     place = {None: " (all namespaces)", "": ""}.get(row["namespace"], f"/{row['namespace']}")
-    return str(row["image"] or row["pool"] + place)
+    return typed(row["image"]) if row["image"] else str(row["pool"] + place)
 
 
 IMAGES = fields(
-    image="id",
+    image=_id,
     size="size",
     used="used_bytes",
     snapshots="snapshots",
@@ -57,14 +63,14 @@ IMAGES = fields(
     owner=_owner,
     notes=_notes,
 )
-TRASH = fields(
-    *("id", "name", "size", "deleted_at", "expires_at", "source", "clones"),
+TRASH = fields(id=_id) | fields(
+    *("name", "size", "deleted_at", "expires_at", "source", "clones"),
     used="used_bytes",
     purge_error="purge_error",
 )
-SNAPSHOTS = fields("id", "size", "created_at", "kind", "protected", "clones")
-NAMESPACES = fields(
-    "id", "images", "size", "used_bytes", "trash_images", "mirroring", problem=problem_of
+SNAPSHOTS = fields(id=_id) | fields("size", "created_at", "kind", "protected", "clones")
+NAMESPACES = fields(id=_id) | fields(
+    "images", "size", "used_bytes", "trash_images", "mirroring", problem=problem_of
 )
 SCHEDULES = fields(
     "id",
@@ -82,7 +88,7 @@ CLIENTS = fields("address", "client", "user", "watching", "locked")
 USAGE = fields("snapshot", provisioned="provisioned_size", used="used_size")
 SITES = fields("site_name", "state", "last_update", "description")
 TREE = fields(
-    image=lambda node: "  " * node["depth"] + node["id"],
+    image=lambda node: "  " * node["depth"] + _id(node),
     in_trash=lambda node: node["in_trash"] and f"yes, was {node['name']}",
     from_snapshot=lambda node: f"{node['snapshot'] or ''}{' (deleted)' * node['snapshot_deleted']}",
     used="used_bytes",

@@ -31,7 +31,9 @@ MAX_ITEMS = 1000
 class CallInput(InputSerializer):
     method = serializers.ChoiceField(("POST", "PATCH", "PUT", "DELETE"))
     path = serializers.CharField(
-        max_length=1000, help_text="Below /api/v2/, such as cluster/<fsid>/pool/3"
+        max_length=1000,
+        trim_whitespace=False,
+        help_text="Below /api/v2/, such as cluster/<fsid>/pool/3",
     )
     body = serializers.JSONField(required=False, help_text="Body of that call")
 

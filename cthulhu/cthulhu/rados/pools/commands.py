@@ -5,11 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from calamari_api.inputs import PADDED
 from calamari_api.resources.pool import PoolCreate, PoolUpdate
 
 from ...cluster.osd_map import Pool
 from ...cluster.pool_attributes import FLAGS, OPTIONS, PERMANENT, QUOTAS, current
 from ...cluster.view import ClusterView
+from ...errors import Invalid
 from ...requests.plan import Command
 from .sizes import min_size
 
@@ -48,6 +50,8 @@ def changes_of(view: ClusterView, body: PoolUpdate, pool: Pool) -> dict[str, Any
             view, requested["min_size"], requested.get("size", pool.size)
         )
     changes = {name: value for name, value in requested.items() if value != held[name]}
+    if (new_name := changes.get("name", "")) != new_name.strip():
+        raise Invalid(PADDED, field="name")
     if "size" in changes:
         # Since Octopus, setting size resets min_size to its default.
         kept = requested.get("min_size", pool.min_size)

@@ -69,6 +69,7 @@ def update(target: Target, change: RbdImageUpdate) -> Plan | None:
         commands.append(target.command("resize", *words, effect={"size": size}, **checks))
     if change.name is not UNSET:
         name = validation.name(change.name)
+        validation.pool_of_new_name(target.pool.name, "name")
         require_free(target.view, target.spec._replace(name=name))
         place = place_args(target.pool.name, image.namespace, "dest-")
         _, arguments = target.command("rename", *place, f"--dest={name}", effect={"name": name})
@@ -114,11 +115,10 @@ def _differences(image: Image, change: RbdImageUpdate) -> RbdImageUpdate:
         held = image.metadata
         return {k: it for k, it in given.items() if it is None or str(it) != held.get(prefix + k)}
 
-    name = change.name and change.name.strip()
     same_features = change.features is not UNSET and {*change.features} == {*image.features}
     return replace(
         change,
-        name=UNSET if image.name in (change.name, name) else name,
+        name=UNSET if change.name == image.name else change.name,
         size=UNSET if change.size == image.size else change.size,
         features=UNSET if same_features else change.features,
         metadata=differing(change.metadata, ""),

@@ -30,6 +30,7 @@ def require_free(view: ClusterView, spec: Spec) -> None:
 
 def plan_creation(view: ClusterView, new: RbdImageCreate) -> Plan:
     pool = pool_named(view, new.pool, "pool")
+    validation.pool_of_new_name(pool.name, "pool")
     spec = Spec(pool.name, new.namespace, validation.name(new.name))
     options, keys = _options(view, new), validation.metadata(new)
     validation.bursts(keys)

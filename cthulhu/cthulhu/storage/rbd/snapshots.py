@@ -54,8 +54,7 @@ def update(target: Target, snapshot: Snapshot, change: RbdSnapshotUpdate) -> Pla
         require_no_clones(target, snapshot, "protected")
     if protected != snapshot.protected:
         commands.append(protect_command(target, snapshot, protected))
-    given = snapshot.name if change.name is UNSET else change.name
-    if snapshot.name not in (given, name := given.strip()):
+    if (name := change.name) is not UNSET and name != snapshot.name:
         _require_free(target, validation.name(name))
         effect = {"snapshots": [{"id": snapshot.id, "name": name}]}
         words = f"--dest-snap={name}", f"--dest={target.image.name}"

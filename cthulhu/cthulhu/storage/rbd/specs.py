@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-from urllib.parse import unquote
-
 from calamari_agent.protocol.rbd_spec import Spec as Spec
+from calamari_agent.protocol.rbd_spec import reader_of
 
 from ...errors import NotFound
 
 
 def parse_namespace(text: str) -> Spec:
     """`pool` is its default namespace. Raises NotFound."""
-    parts = [unquote(part) for part in text.split("/")]
+    parts = [*map(reader_of(text), text.split("/"))]
     if len(parts) > 2 or not all(parts):
         raise NotFound(f"`{text}` is not a namespace: write pool or pool/namespace")
     return Spec(*parts)
@@ -30,4 +29,7 @@ def parse_snapshot(text: str, field: str | None = None) -> Spec:
     image, _, snapshot = text.partition("@")
     if not snapshot:
         raise NotFound(f"`{text}` is not a snapshot: write pool/image@snapshot", field=field)
-    return parse_image(image, field)._replace(snapshot=unquote(snapshot))
+    try:
+        return Spec.of_image(image, within=text)._replace(snapshot=reader_of(text)(snapshot))
+    except ValueError as error:
+        raise NotFound(str(error), field=field) from None

@@ -22,7 +22,10 @@ def restore(target: Target, arguments: RbdRestore) -> Plan:
     trash = _entry(target)
     if trash.removing or trash.source == "removing":
         raise Conflict(f"The removal of {target.spec} has begun: some of its data is gone")
-    spec = target.spec._replace(name=validation.name(arguments.name or target.image.name))
+    spec = target.spec._replace(name=arguments.name or target.image.name)
+    # It may get its own name back, even if Calamari would not give that to a new image
+    if spec != target.spec or "/" in spec.name or "@" in spec.name:
+        validation.name(spec.name)
     require_free(target.view, spec)
     command = target.command("trash restore", f"--image={spec.name}", effect={"trash": None})
     unsafe = [] if spec == target.spec else [Unsafe.RENAME]

@@ -7,6 +7,7 @@ from collections.abc import Collection, Mapping
 
 from calamari_agent.protocol import rbd
 from calamari_agent.protocol.rbd import TEMPORARY
+from calamari_api.inputs import PADDED
 from calamari_api.resources.rbd_image import FEATURES, RbdImageSettings
 
 from ...errors import Invalid
@@ -28,7 +29,7 @@ _CONTROL = re.compile(r"[\x00-\x1f\x7f-\x9f\ud800-\udfff\uffff]")
 def name(value: str, field: str = "name") -> str:
     """Of an image, a snapshot or a namespace."""
     if not value or value != value.strip():
-        raise Invalid("Must be a name that does not begin or end with a space", field=field)
+        raise Invalid(PADDED if value else "Must not be empty", field=field)
     if _CONTROL.search(value) or "/" in value or "@" in value:
         raise Invalid("Must not contain `/`, `@` or control characters", field=field)
     if len(value.encode()) > MAX_NAME:
@@ -36,6 +37,13 @@ def name(value: str, field: str = "name") -> str:
     if value.startswith(TEMPORARY) or value in (".", ".."):
         raise Invalid("This name is reserved", field=field)
     return value
+
+
+def pool_of_new_name(pool: str, field: str) -> None:
+    """Refuse a pool in which `rbd` creates and renames no image, although Ceph allows its name."""
+    if "/" in pool or "@" in pool:
+        why = f"`rbd` names no image in pool {pool}, because the pool's name contains `/` or `@`"
+        raise Invalid(f"{why}. Rename the pool, or use another", field=field)
 
 
 def features(names: Collection[str]) -> list[str]:
