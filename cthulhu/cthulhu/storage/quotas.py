@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from calamari_api.risks import CANNOT_CHECK, IO_BLOCKED, Risk
 
-from .confirmation import rounded_size
+from ..cluster.confirmation import rounded_size
 
 
 def is_tighter(before: int | None, after: int | None) -> bool:
