@@ -43,7 +43,7 @@ FEATURES = ("layering", "exclusive-lock", "object-map", "fast-diff", "deep-flatt
 MIRROR_MODES = ("snapshot", "journal")
 MIRROR_PROBLEMS = (
     *("two_primaries", "split_brain", "no_primary", "peer_lost", "no_daemon", "daemon_error"),
-    *("no_schedule", "no_peer", "not_replaying", "clone"),
+    *("no_schedule", "no_peer", "not_replaying", "clone", "damaged"),
 )
 
 

@@ -267,8 +267,8 @@ class RecoveryMove(AcceptsRisks, kw_only=True):
     to: Cluster | Unset = UNSET
     """The cluster in which the images become primary. By default, a switch and a failover go to the
     cluster that is not active, and a failback goes to the cluster with outdated images, or else to
-    the plan's primary. If only the active cluster answers within 12 seconds, a failover goes to
-    that one"""
+    the plan's primary. Until a failover has been followed by a failback, a further one goes to the
+    same cluster"""
     images: Ids = []
     """The images to include. By default, all images of the plan"""
 
@@ -282,8 +282,9 @@ class RecoveryPreview(Input, kw_only=True):
     """The images to include. By default, all images of the plan"""
 
 
-def _starts(text: str, body: type[Input] | None = None) -> Operation:
-    return Operation(text, UPDATE, NEVER, body, replies={201: RecoveryOperationRow})
+def _starts(text: str, body: type[Input] | None = None, harmless: str = "") -> Operation:
+    replies = {201: RecoveryOperationRow}
+    return Operation(text, UPDATE, NEVER, body, replies=replies, harmless=harmless)
 
 
 RESOURCE = Resource(
@@ -309,17 +310,30 @@ RESOURCE = Resource(
         NEVER,
         RecoveryPlanCreate,
         replies={201: RecoveryPlanRow},
+        harmless="It only stores the plan.",
     ),
     update=Operation(
-        "Change the plan", UPDATE, NEVER, RecoveryPlanUpdate, replies={200: RecoveryPlanRow}
+        "Change the plan",
+        UPDATE,
+        NEVER,
+        RecoveryPlanUpdate,
+        replies={200: RecoveryPlanRow},
+        harmless="An image that leaves the plan stays mirrored, and one that joins it is mirrored as the set-up does it.",
     ),
-    delete=Operation("Delete the plan. Mirroring goes on", DELETE, NEVER, replies={204: None}),
+    delete=Operation(
+        "Delete the plan. Mirroring goes on",
+        DELETE,
+        NEVER,
+        replies={204: None},
+        harmless="The images, their copies and their schedules stay as they are.",
+    ),
     commands={
         "check": Operation(
             "Read both clusters now, and check whether the plan is ready",
             READ,
             ALWAYS,
             replies={200: RecoveryPlanRow},
+            harmless="It only reads.",
         ),
         "preview": Operation(
             "Show what a switch, failover or failback would do, and what it could lose",
@@ -327,9 +341,17 @@ RESOURCE = Resource(
             ALWAYS,
             RecoveryPreview,
             replies={200: RecoveryPreviewRow},
+            harmless="It only reads.",
         ),
-        "set_up": _starts("Peer the pools, deploy rbd-mirror, and mirror the images"),
-        "drill": _starts("Compare the content of the images in both clusters", RecoveryDrill),
+        "set_up": _starts(
+            "Peer the pools, deploy rbd-mirror, and mirror the images",
+            harmless="It only adds copies in the two clusters that the plan names, and skips an image for which the other one has no room.",
+        ),
+        "drill": _starts(
+            "Compare the content of the images in both clusters",
+            RecoveryDrill,
+            harmless="It reads snapshots of its own, and removes only those.",
+        ),
         "switch": _starts(
             "Make the images primary in the other cluster, without loss", RecoveryMove
         ),
@@ -342,7 +364,11 @@ RESOURCE = Resource(
             replies={201: RecoveryOperationRow},
         ),
         "resume": Operation(
-            "Try the halted operation again", UPDATE, NEVER, replies={200: RecoveryOperationRow}
+            "Try the halted operation again",
+            UPDATE,
+            NEVER,
+            replies={200: RecoveryOperationRow},
+            harmless="Each step is checked again, with only the risks that the operation has accepted.",
         ),
         "cancel": Operation(
             "End the operation. Images that it has left without a primary are promoted again",

@@ -235,3 +235,5 @@ class MirroredImages:
     gap: str = ""
     snapshot_content: str = ""
     """What the complete mirror snapshots of the copies hold. Empty: no copy is made by snapshots."""
+    with_own_delay: int = 0
+    """How many of the copies are in a pool that sets its own delay for deletions."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 import errno
 import time
 from collections import Counter
-from collections.abc import Callable, Hashable
+from collections.abc import Callable, Hashable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -266,7 +266,7 @@ def _mirrored_images(view: ClusterView) -> facts.MirroredImages:
     clones = [
         str(Spec(pools[copy.pool], copy.namespace, copy.name))
         for copy in survey.images
-        if copy.is_clone and copy.mode == "snapshot"
+        if copy.is_corruptible_clone
     ]
     gap = ""
     if survey.unread:
@@ -274,14 +274,21 @@ def _mirrored_images(view: ClusterView) -> facts.MirroredImages:
     copies = sum(not copy.primary for copy in survey.images)
     by_snapshots = [copy for copy in survey.images if copy.mode == "snapshot" and not copy.primary]
     content = mirror_content.content_at_rest(view, pools, by_snapshots) if by_snapshots else ""
-    return facts.MirroredImages(sorted(clones), copies, gap, content)
+    delayed = _pools_with_delay(survey.pools)
+    with_own_delay = sum(not copy.primary and copy.pool in delayed for copy in survey.images)
+    return facts.MirroredImages(sorted(clones), copies, gap, content, with_own_delay)
+
+
+def _pools_with_delay(pools: Mapping[int, mirror_copies.Peering]) -> frozenset[int]:
+    return frozenset(pool for pool in pools if pools[pool].delete_delay not in (None, "", "0"))
 
 
 def _mirrored_roles(view: ClusterView) -> Hashable:
     """Return what `MirrorWatch` has last seen, as far as the checks depend on it."""
     known = mirror_copies.known(view).values()
     clones = frozenset((copy.key, copy.name) for copy in known if copy.is_clone)
-    return clones, sum(not copy.primary for copy in known)
+    delayed = _pools_with_delay(view.state(mirror_copies.Known).pools)
+    return clones, sum(not copy.primary for copy in known), delayed
 
 
 def _changes(view: ClusterView) -> Hashable:

@@ -1,7 +1,8 @@
 """A drill: take a snapshot of each primary, wait for its copy, and compare checksums of both.
 
 waiting ─► copying ─► comparing ─► done | differs
-An image that cannot be compared is skipped, with the reason.
+An image that cannot be compared is skipped, with the reason. A copy that has more data than its
+primary does not count as different, because Ceph does not mirror every discard.
 """
 
 from __future__ import annotations
@@ -11,16 +12,17 @@ from collections.abc import Iterator, Sequence
 
 import gevent
 
-from calamari_agent.protocol.rbd import DRILL_SNAPSHOT
+from calamari_agent.protocol.rbd_copy_content import DRILL_SNAPSHOT
 from calamari_api.resources.recovery_plan import Stage
 
 from ..errors import CalamariError, listed
 from ..requests.plan import Plan
+from ..storage.rbd import mirror_copies
 from ..storage.rbd.mirror_batches import Entry
 from ..storage.rbd.mirror_copies import Copy, DrillSnapshot
 from ..storage.rbd.mirror_pairs import has_own_writes, is_whole
 from ..storage.rbd.mirror_sites import Site
-from .drill_verdict import coverage, describe_difference
+from .drill_verdict import coverage, describe_difference, describe_discards
 from .operation import Turn
 from .plan import BLOCK, Verified
 from .reading import PlanImage, Reading
@@ -162,7 +164,9 @@ class Drilling:
         copy, primary = sorted(image.copies.values(), key=lambda side: side.primary)
         original, copied = self._snapshot_of(primary), self._snapshot_of(copy)
         patience = max(MIN_COPY_SECONDS, self._reading.plan.target_age)
-        if original is None:
+        if primary.flattening and primary.flattening.seen_at > turn.snapshot_at:
+            turn.move(Stage.SKIPPED, "It was flattened during the drill")
+        elif original is None:
             turn.move(Stage.SKIPPED, "Its snapshot could not be taken, or was removed")
         elif copied and _has_data_of(copy, copied):
             turn.end = min(turn.end, original.size)
@@ -195,11 +199,33 @@ class Drilling:
                 turn.move(Stage.SKIPPED, "Its snapshot cannot be read in both clusters")
                 continue
             blocks = zip(range(turn.offset, end, BLOCK), ours, theirs, strict=True)
-            differing = [offset for offset, one, other in blocks if one != other]
+            unequal = [offset for offset, one, other in blocks if one != other]
+            discarded = self._find_discards(turn, unequal, end)
+            differing = sorted({*unequal} - {*discarded})
             turn.differs_at = [*turn.differs_at, *differing][:KEPT_DIFFERENCES]
+            turn.discarded_at = [*turn.discarded_at, *discarded][:KEPT_DIFFERENCES]
             turn.offset = end
             if turn.offset >= turn.end:
                 self._conclude(turn)
+
+    def _find_discards(self, turn: Turn, offsets: list[int], end: int) -> list[int]:
+        """Return the blocks that differ only where the primary has zeros. Raises CalamariError."""
+        if not offsets:
+            return []
+        sides = [(site, site.copies[turn.global_id]) for site in self._reading.sites.values()]
+        (target, copy), (source, primary) = sorted(sides, key=lambda side: side[1].primary)
+        given = {"snapshot": self._snapshot, "block": BLOCK, "offsets": offsets, "end": end}
+        (zeros,) = read_many(source, "zeros", [(primary, given)])
+        if zeros is None:
+            return []
+        (wanted,), (found,) = (
+            read_many(site, "checksums_with_zeros", [(side, given | {"zeros": zeros})])
+            for site, side in ((source, primary), (target, copy))
+        )
+        if wanted is None or found is None:
+            return []
+        blocks = zip(offsets, wanted, found, strict=True)
+        return [offset for offset, one, other in blocks if one == other]
 
     def _checksums(
         self, site: Site, ranges: Sequence[tuple[Turn, int]]
@@ -217,20 +243,30 @@ class Drilling:
     def _conclude(self, turn: Turn) -> None:
         image, plan = self._reading.mirrored[turn.global_id], self._reading.plan
         size = max(copy.size for copy in image.copies.values())
-        former = self._reading.verified(image)
-        earlier = former.differs_at if former else []
-        unseen = [
-            offset for offset in earlier if offset < size and not turn.start <= offset < turn.end
-        ]
-        differs_at = sorted({*unseen, *turn.differs_at})[:KEPT_DIFFERENCES]
-        next_offset = differs_at[0] if differs_at else turn.end
-        compared_to = max(turn.end, former.compared_bytes if former else 0)
+        former = self._reading.verified(image) or Verified([], 0.0)
+
+        def with_unseen(found: list[int], earlier: list[int]) -> list[int]:
+            unseen = (at for at in earlier if at < size and not turn.start <= at < turn.end)
+            return sorted({*unseen, *found})[:KEPT_DIFFERENCES]
+
+        differs_at = with_unseen(turn.differs_at, former.differs_at)
+        discarded_at = with_unseen(turn.discarded_at, former.discarded_at)
+        compared_to = former.compared_bytes
+        if turn.start <= compared_to:  # otherwise the earlier results have become outdated
+            compared_to = max(compared_to, turn.end)
+        next_offset = differs_at[0] if differs_at else min(turn.end, compared_to)
         plan.verified[turn.global_id] = Verified(
-            image.image_ids, time.time(), next_offset, differs_at, compared_to
+            image.image_ids, time.time(), next_offset, differs_at, compared_to, discarded_at
         )
         plan.drilled_at = time.time()
+        if differs_at or compared_to >= size:
+            for fsid, copy in image.copies.items():
+                view, other = self._reading.sites[fsid].view, image.copies[plan.other(fsid)]
+                mirror_copies.note_comparison(view, copy, other, is_equal=not differs_at)
         if turn.differs_at:
             turn.move(Stage.DIFFERS, describe_difference(turn.differs_at))
+        elif turn.discarded_at:
+            turn.move(Stage.DONE, describe_discards(turn.discarded_at))
         elif turn.start or turn.end < size:
             turn.move(
                 Stage.DONE, f"It is equal from {turn.start >> 20} MiB to {turn.end >> 20} MiB"
@@ -244,6 +280,10 @@ class Drilling:
         sentences = [f"It has found {equal} of {count_images(len(operation.turns))} equal"]
         if differing := [turn.spec for turn in operation.turns if turn.stage is Stage.DIFFERS]:
             sentences.append(f"The copy differs for {listed(differing, 5)}")
+        if discarded := [turn.spec for turn in operation.turns if turn.discarded_at]:
+            sentences.append(
+                f"The copy of {listed(discarded, 5)} still has data that was discarded"
+            )
         if skipped := operation.count(Stage.SKIPPED):
             sentences.append(f"It has not compared {count_images(skipped)}")
         operation.status = ". ".join(sentences)

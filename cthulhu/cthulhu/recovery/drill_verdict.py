@@ -9,7 +9,8 @@ from calamari_api.verdict import Verdict
 
 from ..cluster.confirmation import rounded_size
 from ..errors import listed
-from ..storage.rbd.mirror_pairs import moment
+from ..storage.rbd import mirror_damage
+from ..storage.rbd.mirror_pairs import has_own_writes, moment
 from .named_verdicts import worst_of
 from .plan import BLOCK
 from .reading import PlanImage, Reading
@@ -21,23 +22,40 @@ NAMED = 5
 
 
 def of_content(reading: Reading, image: PlanImage) -> Verdict:
-    """Return an error if a drill has found that the image's copy differs."""
+    """Return an error if a drill has found that the image's copy differs, or a warning for discards."""
     verified = reading.verified(image)
     if verified and verified.differs_at:
         return Verdict.error(describe_difference(verified.differs_at))
+    if verified and verified.discarded_at:
+        return Verdict.warning(describe_discards(verified.discarded_at))
     return Verdict.ok()
+
+
+def why_damaged(reading: Reading, fsid: str, image: PlanImage) -> str:
+    """Return why this cluster's copy has wrong content; empty if nothing is known, or it is no copy."""
+    pair = reading.pair_in(fsid, image)
+    if pair is None or has_own_writes(pair.own):
+        return ""
+    verified = reading.verified(image)
+    if verified and verified.differs_at:
+        return mirror_damage.DIFFERS
+    return mirror_damage.why_damaged(pair.own, pair.other)
 
 
 def of_drills(reading: Reading) -> Verdict:
     plan = reading.plan
     images = _images(reading)
-    content = worst_of([(image.spec, of_content(reading, image)) for image in images])
-    if not content.is_ok or not images:
+    contents = [(image.spec, of_content(reading, image)) for image in images]
+    content = worst_of(contents)
+    if content.state == "error" or not images:
         return content
     if plan.drilled_at is None:
         return Verdict.warning(f"No drill has compared the {count_images(len(images))} yet")
     limit = 2 * plan.drill_every if plan.drill_every else MAX_DRILL_AGE_SECONDS
     reason = f"The last drill was at {moment(plan.drilled_at)}. {coverage(reading)}"
+    # Every guest that trims causes them, and a failover works, so they raise no alert
+    if discarded := sorted(spec for spec, verdict in contents if not verdict.is_ok):
+        reason += f". The copy of {listed(discarded, NAMED)} still has data that was discarded"
     is_overdue = time.time() - plan.drilled_at > limit
     missed = _never_compared(reading)
     # The next drill begins with the images that are newer than the last. If all of them are, as after
@@ -78,5 +96,16 @@ def _created(image: PlanImage) -> int:
 
 
 def describe_difference(offsets: Sequence[int]) -> str:
-    blocks = listed([f"{offset >> 20} MiB" for offset in offsets], 5)
-    return f"The copy differs from the primary in the blocks of {BLOCK >> 20} MiB at {blocks}"
+    return f"The copy differs from the primary in {_blocks(offsets)}"
+
+
+def describe_discards(offsets: Sequence[int]) -> str:
+    return (
+        "The copy has all data of the primary. Ceph does not mirror every discard, so it also has "
+        f"data where the primary has none, in {_blocks(offsets)}"
+    )
+
+
+def _blocks(offsets: Sequence[int]) -> str:
+    starts = listed([f"{offset >> 20} MiB" for offset in offsets], NAMED)
+    return f"the blocks of {BLOCK >> 20} MiB at {starts}"

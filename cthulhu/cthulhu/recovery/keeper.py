@@ -32,18 +32,17 @@ from ..persistence.store import Store
 from ..requests.caller import Caller
 from ..requests.user_request import UserRequest
 from ..risk_check import require_accepted
-from ..storage.rbd import mirror_copies
-from ..storage.rbd.mirror_sites import PEER_TIMEOUT_SECONDS
 from ..storage.rbd.specs import parse_namespace
 from ..work.claims import HeldByWork, Work
 from ..work.register import Source
 from ..work.table import Table
-from . import move_preview, obstacles, outdated_images, rows, watched
+from . import move_preview, outdated_images, rows, watched
 from .deploying import Deployer
 from .move_preview import Preview
 from .operation import Operation
 from .plan import RecoveryPlan
 from .plan_loop import PlanLoop, Shared
+from .reading import Reading
 
 MAX_PLANS = 100
 
@@ -234,18 +233,9 @@ class RecoveryKeeper:
         if to is not UNSET and to not in plan.fsids:
             names = " or ".join(plan.cluster_names.values())
             raise Invalid(f"Must be one of the plan's clusters: {names}", field="to")
-        reading = loop.clusters.read_for_caller(
-            PEER_TIMEOUT_SECONDS if kind is Kind.FAILOVER else mirror_copies.TIMEOUT
-        )
-        if to is UNSET:
-            to = plan.other(reading.active)
-            if kind is Kind.FAILBACK:
-                to = reading.outdated or plan.fsid
-            # A standby whose PGs are inactive is not lost, and a failover to it has that risk
-            standby, active = reading.sites[to], reading.sites[plan.other(to)]
-            is_lost = standby.error and not obstacles.in_maps(plan, standby.view)
-            if kind is Kind.FAILOVER and is_lost and not active.error:
-                to = active.fsid
+        expected = to or outdated_images.failover_target(plan, plan.active)
+        reading = loop.clusters.read_for_caller(expected if kind is Kind.FAILOVER else "")
+        to = to or _default_target(kind, reading)
         return move_preview.preview(kind, reading, to, specs, loop.clusters.lost_at(plan.other(to)))
 
     def move(self, loop: PlanLoop, kind: Kind, given: RecoveryMove, caller: Caller) -> Operation:
@@ -296,6 +286,8 @@ class RecoveryKeeper:
     def cancel(self, loop: PlanLoop, caller: Caller) -> Operation:
         """Let the operation end. A second call ends it at once, even if a cluster does not answer."""
         operation = self._open_operation(loop, caller)
+        if operation.cancelled:
+            require_accepted(caller.override, operation.risks_of_abandoning())
         if operation.cancelled or operation.kind in (Kind.SET_UP, Kind.DRILL):
             self._abandon(loop, operation, f"Cancelled by {caller.user}")
             return operation
@@ -372,6 +364,16 @@ class RecoveryKeeper:
         for fsid in fsids:
             with suppress(NotFound):
                 self._engine.cluster_of(fsid).view.announce(["recovery_plan", "work"])
+
+
+def _default_target(kind: Kind, reading: Reading) -> str:
+    """Return where a move goes by the roles of the images, whichever cluster answers."""
+    plan = reading.plan
+    if kind is Kind.FAILBACK:
+        return reading.outdated or plan.fsid
+    if kind is Kind.FAILOVER:
+        return outdated_images.failover_target(plan, reading.active)
+    return plan.other(reading.active)
 
 
 def _finished_failover(loop: PlanLoop, repeated: Operation, preview: Preview) -> Operation | None:

@@ -21,9 +21,10 @@ from calamari_api.risks import (
 
 from ..base.clock import optional_iso
 from ..errors import listed
+from ..storage.rbd import mirror_damage
 from ..storage.rbd.mirror_pairs import CLONE_FAULT, Pair, moment
 from ..storage.rbd.mirror_verdicts import judge_daemons
-from . import obstacles
+from . import drill_verdict, obstacles
 from .move_steps import Action, Step, next_step, returns_outdated, unread_step
 from .operation import Turn
 from .reading import PlanImage, Reading
@@ -61,7 +62,10 @@ def preview(kind: Kind, reading: Reading, to: str, specs: Sequence[str], lost_at
     target = reading.sites[to]
     # A target that has contact and does not answer is the risk `target_not_ready`
     if not obstacles.of_site(reading.plan, target):
-        target.require_read()
+        advice = ""
+        if kind is Kind.FAILOVER and not reading.other(target).error:
+            advice = f". To promote the images in {reading.other(target).name}, name it in `to`"
+        target.require_read(advice)
     if kind is not Kind.FAILOVER:
         reading.other(target).require_read(". If it is lost, use a failover")
     check = _Check(kind, reading, to, reading.select(specs))
@@ -147,14 +151,21 @@ class _Check:
         clones = [
             image.spec
             for image in self.moving
-            if any(copy.is_clone and copy.mode == "snapshot" for copy in image.copies.values())
+            if any(copy.is_corruptible_clone for copy in image.copies.values())
         ]
         yield from _risk(MIRRORED_CLONE, f"{CLONE_FAULT}. These are clones:", clones)
-        found = ((image.spec, self._reading.verified(image)) for image in self.moving)
-        damaged = [spec for spec, verified in found if verified and verified.differs_at]
-        yield from _risk(
-            DAMAGED_COPY, "A drill has found different content in the copy of", damaged
-        )
+        damaged = {image.spec: why for image in self.moving if (why := self._damage_of(image))}
+        if damaged:
+            reasons = listed([f"{spec} ({why})" for spec, why in damaged.items()], NAMED)
+            detail = f"These are damaged in {self._target.name}: {reasons}"
+            yield Risk.of(DAMAGED_COPY, detail, damaged)
+
+    def _damage_of(self, image: PlanImage) -> str:
+        why = drill_verdict.why_damaged(self._reading, self._target.fsid, image)
+        copy = image.copies.get(self._target.fsid)
+        # Only the mirror snapshot of a demotion would detach it from its parent
+        keeps_parent = self._kind is Kind.FAILOVER and copy and copy.is_clone
+        return "" if keeps_parent and why != mirror_damage.DIFFERS else why
 
     def _of_failover(self) -> Iterator[Risk]:
         pairs = [pair for pair in self._pairs(Action.PROMOTE_TARGET) if not pair.is_proved_complete]

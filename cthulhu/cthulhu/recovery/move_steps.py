@@ -39,10 +39,10 @@ def next_step(kind: Kind, reading: Reading, to: str, image: PlanImage | None) ->
     pair = reading.pair_in(to, image)
     if pair and pair.own.primary and pair.own.is_read_only and not _conflicts(kind, pair):
         return Step(Stage.PROMOTING, "Its promotion was interrupted", Action.PROMOTE_TARGET)
-    if pair and pair.own.primary and pair.own.is_scheduled is False and not _conflicts(kind, pair):
-        return Step(Stage.PROMOTING, "It will get a mirror snapshot schedule", Action.SCHEDULE)
     if kind is Kind.FAILOVER:
         return _of_failover(pair, target.name)
+    if pair and pair.own.primary and pair.own.is_scheduled is False and not _conflicts(kind, pair):
+        return Step(Stage.PROMOTING, "It will get a mirror snapshot schedule", Action.SCHEDULE)
     if pair is None:
         source = image.copies[reading.plan.other(to)]
         if not source.primary:

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from calamari_agent.protocol.rbd_copy_content import NOT_KNOWN, kept_name
 from calamari_api.resources.recovery_plan import Kind, Stage
 from calamari_api.risks import (
+    DAMAGED_COPY,
     DISCARDS_NEWEST,
     IN_USE,
     MIRRORED_CLONE,
@@ -19,12 +20,13 @@ from calamari_api.risks import (
 )
 
 from ..errors import Conflict, listed
+from ..requests.caller import Caller
 from ..requests.plan import Plan
 from ..requests.user_request import State as RequestState
 from ..requests.user_request import UserRequest
 from ..storage.rbd import mirror_gate, resync
 from ..storage.rbd.kinds import ImageChange
-from ..storage.rbd.mirror_copies import Copy
+from ..storage.rbd.mirror_copies import Copy, Peering
 from ..storage.rbd.mirror_pairs import Pair, is_demoted, other_state_advice
 from ..storage.rbd.mirror_sites import Site
 from ..storage.rbd.mirror_verdicts import judge_daemons
@@ -59,9 +61,12 @@ def note_wait_for_request(
 
 def _progress(operation: Operation) -> str:
     skipped = operation.count(Stage.SKIPPED)
-    total = count_images(len(operation.turns) - skipped)
+    there = sum(turn.stage is Stage.DONE and not turn.request for turn in operation.turns)
+    total = count_images(len(operation.turns) - skipped - there)
     rest = f", and skipped {skipped} more" if skipped else ""
-    return f"It has moved {operation.count(Stage.DONE)} of {total}{rest}"
+    if there:
+        rest += f". The target was already primary for {count_images(there)}"
+    return f"It has moved {operation.count(Stage.DONE) - there} of {total}{rest}"
 
 
 class Moving:
@@ -82,10 +87,13 @@ class Moving:
         if operation.cancelled:
             self._undo()
             return
+        begun = operation.open_turns
         due = self._derive_steps()
         self._promote(self._target, due[Action.PROMOTE_TARGET])
         self._promote(self._source, due[Action.PROMOTE_SOURCE])
         self._schedule(due[Action.SCHEDULE])
+        if operation.kind is Kind.FAILOVER:
+            self._schedule_in_background([turn for turn in begun if turn.stage is Stage.DONE])
         if self._may_demote():
             if self._are_unused(self._target, due[Action.DEMOTE_TARGET]):
                 self._demote(self._target, due[Action.DEMOTE_TARGET])
@@ -169,10 +177,10 @@ class Moving:
         if not turns:
             return
         is_failover = self._operation.kind is Kind.FAILOVER
-        override = self._accepted(MIRRORED_CLONE)
+        override = self._accepted(MIRRORED_CLONE, DAMAGED_COPY)
         if is_failover:
             # If the lost cluster returns meanwhile, half a failover is worse than a whole one
-            accepted = self._accepted(MIRRORED_CLONE, WRITES_LOST).accepted
+            accepted = self._accepted(MIRRORED_CLONE, DAMAGED_COPY, WRITES_LOST).accepted
             override = Override(accepted=(*accepted, TWO_PRIMARIES))
         copies = self._copies(site, turns)
         entries = [(copy, {"force": is_failover and not is_demoted(copy)}) for copy in copies]
@@ -184,16 +192,27 @@ class Moving:
 
     def _schedule(self, turns: Sequence[Turn]) -> None:
         """Give the namespaces of the new primaries a schedule, because Ceph mirrors none."""
-        if not turns:
-            return
+        if turns:
+            self._run.submit(self._target, self._plan_of_schedules(turns), turns)
+
+    def _schedule_in_background(self, promoted: Sequence[Turn]) -> None:
+        """Add the schedules that are not known to exist. A failover does not wait for the manager."""
+        site, turns = self._target, []
+        for turn, copy in zip(promoted, self._copies(site, promoted), strict=True):
+            intervals = site.survey.pools.get(copy.pool, Peering()).intervals or {}
+            if copy.mode == "snapshot" and not (copy.is_scheduled or intervals.get(copy.namespace)):
+                turns.append(turn)
+        if turns:
+            caller = Caller(user=self._operation.user)
+            self._run.requests.submit(site.fsid, self._plan_of_schedules(turns), caller)
+
+    def _plan_of_schedules(self, turns: Sequence[Turn]) -> Plan:
         site = self._target
         target_age = self._run.reading.plan.target_age
         places = sorted({(copy.pool, copy.namespace) for copy in self._copies(site, turns)})
         commands = [schedule_command(site, *place, target_age) for place in places]
         headline = f"Scheduling mirror snapshots of {count_images(len(turns))} in {site.name}"
-        self._run.submit(
-            site, Plan(kind=ImageChange.name, headline=headline, commands=commands), turns
-        )
+        return Plan(kind=ImageChange.name, headline=headline, commands=commands)
 
     def _accepted_clients(self, turn: Turn) -> list[str] | None:
         """Return the addresses that may have the image open; None for all."""

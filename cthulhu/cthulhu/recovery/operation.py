@@ -16,9 +16,10 @@ from calamari_api.resources.recovery_plan import (
     Stage,
     State,
 )
-from calamari_api.risks import Override
+from calamari_api.risks import IO_BLOCKED, Override, Risk
 
 from ..base.clock import from_epoch, iso, optional_iso
+from ..errors import listed
 from ..work.claims import IMAGE, Claim, Work
 from ..work.table import Stored
 
@@ -48,6 +49,7 @@ class Turn(msgspec.Struct, kw_only=True):
     offset: int = 0
     end: int = 0
     differs_at: list[int] = []
+    discarded_at: list[int] = []
     snapshot_at: float = 0.0
 
     @property
@@ -138,6 +140,15 @@ class Operation(Stored, kw_only=True):
     def changed_clusters(self) -> tuple[str, ...]:
         """Return the fsids in which a role needs its rights, and whose pause it obeys."""
         return (self.fsid,) if self.kind is Kind.FAILOVER else (self.fsid, self.other)
+
+    def risks_of_abandoning(self) -> list[Risk]:
+        """Return the risk that images stay without a primary if it ends at once."""
+        specs = [turn.spec for turn in self.open_turns if turn.was_demoted]
+        detail = (
+            "The operation is already being cancelled. If it ends at once, no client can write to "
+            f"{listed(specs, 5)} until a switch or a failover promotes them"
+        )
+        return [Risk.of(IO_BLOCKED, detail, specs)] if specs else []
 
     def count(self, stage: Stage) -> int:
         return sum(turn.stage is stage for turn in self.turns)

@@ -49,6 +49,16 @@ def is_outdated_in(plan: RecoveryPlan, fsid: str, image: PlanImage) -> bool:
     return copy is not None and plan.outdated_images.get(image.global_id) == (fsid, copy.id)
 
 
+def failover_target(plan: RecoveryPlan, active: str) -> str:
+    """Return the fsid of the cluster that is not active, unless a failover has left that behind.
+
+    A repeated failover then goes on in the direction of the first, and not back to outdated images.
+    """
+    standby = plan.other(active)
+    is_left_behind = any(fsid == standby for fsid, _ in plan.outdated_images.values())
+    return active if is_left_behind else standby
+
+
 def forget(plan: RecoveryPlan, global_ids: Iterable[str]) -> None:
     """Take these images as current, because a user has accepted their content."""
     dropped = set(global_ids)

@@ -27,6 +27,8 @@ class Verified(msgspec.Struct, frozen=True):
     """The offsets of blocks."""
     compared_to: int = 0
     """Drills have compared all before this offset. Formats before 13 have only `next_offset`."""
+    discarded_at: list[int] = []
+    """The offsets of blocks that differ only where the primary has no data."""
 
     @property
     def compared_bytes(self) -> int:

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from ..cluster.contacts import FIRST_HEARTBEAT_WAIT
 from ..cluster.view import ClusterView
 from ..storage.rbd import mirror_copies
-from ..storage.rbd.mirror_sites import is_in_contact
+from ..storage.rbd.mirror_sites import PEER_TIMEOUT_SECONDS, is_in_contact
 from . import obstacles
 from .plan import RecoveryPlan
 from .reading import Reading
@@ -56,14 +56,22 @@ class PlanClusters:
         blocking = [obstacles.in_maps(self._plan, view) for view in self.views]
         return self.lost, contacts, blocking
 
-    def read(self, timeout: float = mirror_copies.TIMEOUT) -> Reading:
-        return Reading.of(self._plan, dict.fromkeys(self.views, timeout))
+    def read(self, failover_to: str = "") -> Reading:
+        """Read both clusters. A failover waits for no manager, and briefly for the cluster it leaves."""
+        return Reading.of(self._plan, self._timeouts(failover_to), bool(failover_to))
 
-    def read_for_caller(self, timeout: float = mirror_copies.TIMEOUT) -> Reading:
-        """Read both clusters, without a long wait for one that is known to block reads."""
-        timeouts = dict.fromkeys(self.views, timeout)
+    def read_for_caller(self, failover_to: str = "") -> Reading:
+        """Read as `read` does, without a long wait for a cluster that is known to block reads."""
+        timeouts = self._timeouts(failover_to)
         for view in timeouts:
             causes = {obstacle.cause for obstacle in obstacles.in_maps(self._plan, view)}
             if causes.difference(obstacles.OF_SPACE):
                 timeouts[view] = BLOCKED_TIMEOUT_SECONDS
-        return Reading.of(self._plan, timeouts)
+        return Reading.of(self._plan, timeouts, bool(failover_to))
+
+    def _timeouts(self, failover_to: str) -> dict[ClusterView, float]:
+        source = self._plan.other(failover_to) if failover_to else None
+        return {
+            view: PEER_TIMEOUT_SECONDS if view.fsid == source else mirror_copies.TIMEOUT
+            for view in self.views
+        }

@@ -1,4 +1,7 @@
-"""PlanLoop: the greenlet of one plan. It advances the plan's operation, and judges its readiness."""
+"""PlanLoop: the greenlets of one plan. They advance the plan's operation, and judge its readiness.
+
+Failovers have a greenlet of their own, because a judgement can wait long for a manager.
+"""
 
 from __future__ import annotations
 
@@ -19,8 +22,7 @@ from ..cluster.view import ClusterView
 from ..errors import CalamariError, NotFound
 from ..requests.caller import Caller
 from ..requests.collection import RequestCollection
-from ..storage.rbd import mirror_copies, mirror_gate
-from ..storage.rbd.mirror_sites import PEER_TIMEOUT_SECONDS
+from ..storage.rbd import mirror_gate
 from ..work.register import Register
 from ..work.table import Table
 from . import drill, obstacles, outdated_images, prerequisites, readiness, set_up, watched
@@ -71,6 +73,7 @@ class PlanLoop:
         self._prerequisites: list[ReadinessCheck] = []
         self._shared = shared
         self._woken = Event()
+        self._failover_woken = Event()
         self._greenlets: list[gevent.Greenlet[..., None]] = []
         self._judged_at = self._changed_at = self._automatic_at = float("-inf")
         """Monotonic seconds."""
@@ -78,7 +81,11 @@ class PlanLoop:
         """What `clusters.state_in_maps` returned at the last judgement."""
 
     def start(self) -> None:
-        self._greenlets = [gevent.spawn(self._loop), gevent.spawn(self._watch_loop)]
+        self._greenlets = [
+            gevent.spawn(self._loop, self._pass, self._woken),
+            gevent.spawn(self._loop, self._pass_of_failover, self._failover_woken),
+            gevent.spawn(self._watch_loop),
+        ]
 
     def stop(self) -> None:
         gevent.killall(self._greenlets)
@@ -86,6 +93,7 @@ class PlanLoop:
     def wake(self) -> None:
         self._changed_at = time.monotonic()
         self._woken.set()
+        self._failover_woken.set()
 
     def invalidate(self) -> None:
         """Forget the readiness, because the plan has changed."""
@@ -226,19 +234,21 @@ class PlanLoop:
 
     # Passes
 
-    def _loop(self) -> None:
+    def _loop(self, take_pass: Callable[[], float], woken: Event) -> None:
         while True:
-            self._woken.clear()
+            woken.clear()
             try:
-                pause = self._pass()
+                pause = take_pass()
             except Exception:  # an operation must still end one day
                 log.exception("A pass over the recovery plan %s", self.plan.name)
                 pause = MAX_PAUSE_SECONDS
-            self._woken.wait(pause)
+            woken.wait(pause)
 
     def _pass(self) -> float:
-        """Return the seconds until the next pass."""
+        """Judge the plan, and advance an operation that is no failover. Return the next pause."""
         operation = self.open_operation
+        if operation and operation.kind is Kind.FAILOVER:
+            operation = None
         state = self.clusters.state_in_maps()
         is_old = time.monotonic() - self._judged_at >= JUDGE_EVERY_SECONDS
         is_due = is_old or state != self._judged_state
@@ -247,8 +257,7 @@ class PlanLoop:
             self.save(operation)
         if not (may_advance or is_due):
             return MAX_PAUSE_SECONDS if operation else LOOK_EVERY_SECONDS
-        is_failover = operation is not None and operation.kind is Kind.FAILOVER
-        reading = self.clusters.read(PEER_TIMEOUT_SECONDS if is_failover else mirror_copies.TIMEOUT)
+        reading = self.clusters.read()
         has_more = False
         if operation:
             _follow_renames(operation, reading)
@@ -259,10 +268,31 @@ class PlanLoop:
             self.judge(reading)
         if operation is None:
             self._begin_automatic(reading)
+        return 0.0 if has_more else self._pause_after(reading)
+
+    def _pass_of_failover(self) -> float:
+        """Advance a failover, if there is one. Return the seconds until the next pass."""
+        operation = self.open_operation
+        if operation is None or operation.kind is not Kind.FAILOVER:
+            return MAX_PAUSE_SECONDS
+        may_advance = self._settle(operation)
+        self.save(operation)
+        if not may_advance:
+            return MAX_PAUSE_SECONDS
+        reading = self.clusters.read(failover_to=operation.fsid)
+        _follow_renames(operation, reading)
+        if operation.ended_at is None:
+            self._advance(operation, reading)
+        if operation.ended_at:
+            self._judged_at = float("-inf")
+            self._woken.set()
+        return self._pause_after(reading)
+
+    def _pause_after(self, reading: Reading) -> float:
         quiet = time.monotonic() - self._changed_at
         # While it only waits, its readings must leave time to rbd-mirror and to other queries
         pause = max(MIN_PAUSE_SECONDS + quiet / 10, time.time() - reading.at)
-        return 0.0 if has_more else min(MAX_PAUSE_SECONDS, pause)
+        return min(MAX_PAUSE_SECONDS, pause)
 
     def _settle(self, operation: Operation) -> bool:
         """Take over the outcomes of its requests. Return whether it may take a step."""
@@ -320,7 +350,7 @@ class PlanLoop:
         if has_progress:
             self._changed_at = time.monotonic()
         # Whoever sees the operation's end must not get the images' state from before it
-        is_newest = self.readiness is not None and self.readiness.reading.at <= reading.at
+        is_newest = self.readiness is None or self.readiness.reading.at <= reading.at
         if is_newest and (has_progress or operation.ended_at):
             self._assess(reading)
         self.save(operation)

@@ -6,12 +6,15 @@ from collections.abc import Iterator, Sequence
 from errno import EEXIST
 
 from calamari_agent.protocol import rbd_peering
-from calamari_agent.protocol.rbd import place_args
+from calamari_agent.protocol.rbd import DELETE_DELAY, place_args
 
 from ..cluster import agent_commands
 from ..errors import ClusterUnavailable
+from ..rados.configuration.database import stored_options
+from ..rados.configuration.options import text_of
 from ..requests.plan import Command, Plan
 from ..storage.rbd.kinds import ImageChange
+from ..storage.rbd.mirror_deletions import ADVISED_DELAY_SECONDS, is_delayed
 from ..storage.rbd.mirror_sites import Site
 from ..storage.rbd.targets import pool_command
 from .pools import Half, read_identity
@@ -51,7 +54,7 @@ def next_steps(halves: Sequence[Half]) -> list[Step]:
 
     Raises MissingCap, and as `view.ask`.
     """
-    for stage in (_enable, _create_peer_user, _peer, _schedule):
+    for stage in (_enable, _create_peer_user, _peer, _schedule, _delay_deletions):
         if steps := [step for half in halves for step in stage(half)]:
             return steps
     return []
@@ -81,6 +84,19 @@ def _enable(half: Half) -> Iterator[Step]:
         commands.append(_command(rbd_peering.ENABLE, half, words, namespace=namespace))
     if commands:
         yield _step(half, f"Enabling the mirroring of the pool {half.pool}", commands)
+
+
+def _delay_deletions(half: Half) -> Iterator[Step]:
+    """Keep the copy of a deleted image in the trash for a day, unless somebody has chosen a delay."""
+    if half.peering.delete_delay != "":
+        return
+    options = stored_options(half.site.view)
+    if is_delayed({it.section: text_of(it.value) for it in options if it.name == DELETE_DELAY}):
+        return
+    words = ["config", "pool", "set", "--", half.pool, DELETE_DELAY, str(ADVISED_DELAY_SECONDS)]
+    yield _step(
+        half, f"Keeping deleted copies of the pool {half.pool} for a day", [pool_command(words)]
+    )
 
 
 def _create_peer_user(half: Half) -> Iterator[Step]:

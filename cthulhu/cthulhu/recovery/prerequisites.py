@@ -14,13 +14,12 @@ from ..cluster.confirmation import rounded_size
 from ..cluster.pg_reports import why_figures_are_missing
 from ..cluster.space import available
 from ..errors import CalamariError, ClusterUnavailable, listed
-from ..storage.cephfs.pools import Space, space
 from ..storage.cephx import users
 from ..storage.rbd.mirror_copies import NO_SCHEDULES, Listed
-from ..storage.rbd.mirror_pairs import duration, is_whole
+from ..storage.rbd.mirror_pairs import duration
 from ..storage.rbd.mirror_sites import Site, is_in_contact
 from ..storage.rbd.mirror_verdicts import judge_daemons
-from . import client_users, data_pools, obstacles
+from . import client_users, data_pools, obstacles, room
 from .deploying import Deployer, has_daemon
 from .plan import RecoveryPlan
 from .pool_steps import schedule_words
@@ -59,8 +58,10 @@ def checks(reading: Reading, deployer: Deployer) -> list[ReadinessCheck]:
         return [_guarded(judge, half) for half in halves]
 
     daemons = of_halves(lambda half: _of_daemons(half, deployer))
+    pools = blocked + of_halves(_of_pool)
+    pools += [Finding(Verdict.warning(fault)) for fault in data_pools.faults(reading)]
     return [
-        _check("pools", blocked + of_halves(_of_pool), f"The pools and namespaces are in {where}"),
+        _check("pools", pools, f"The pools and namespaces are in {where}"),
         _check("peering", of_halves(_of_peering), "The pools are peered in both directions"),
         _check("daemons", daemons, f"rbd-mirror runs in {where}"),
         _check(
@@ -173,13 +174,10 @@ def _of_space(half: Half) -> Finding:
         return Finding(Verdict.warning(f"{subject} is nearly full"))
     if why_missing := why_figures_are_missing(site.view, str(pool.id)):
         return Finding(Verdict.unknown(f"{site.name}: {why_missing}"))
-    cached = site.view.cache("recovery space").get(None, lambda: space(site.view), MAX_AGE_SECONDS)
-    usage: Space | None = cached.value.get(pool.id)
-    if usage is None or cached.stale:
+    if (usage := room.usage_of(site, pool.id)) is None:
         return Finding(Verdict.unknown(f"The free space of {site.name} is not known"))
     free = available(pool, usage.max_avail, usage.stored, usage.objects)
-    # Without an object map, only the size of an image is known
-    needed = sum(image.size if image.used is None else image.used for image in coming)
+    needed = sum(map(room.bytes_at_most, coming))
     if needed <= free:
         return Finding(Verdict.ok())
     what = f"{rounded_size(free)} free, and up to {rounded_size(needed)} have yet to be copied"
@@ -189,11 +187,7 @@ def _of_space(half: Half) -> Finding:
 def _yet_to_copy(half: Half) -> list[Listed]:
     """Return the other cluster's images of which this pool has no complete copy."""
     source = half.other
-    found = half.reading.not_mirrored(source.site)
-    for image in half.reading.mirrored.values():
-        original, copy = image.copies.get(source.site.fsid), image.copies.get(half.site.fsid)
-        if original and original.primary and not (copy and (copy.primary or is_whole(copy))):
-            found.append(original)
+    found = half.reading.not_mirrored(source.site) + room.being_copied(half.reading, source.site)
     source_pool = source.pool_id
     return [image for image in found if image.pool == source_pool]
 

@@ -12,14 +12,15 @@ from typing import TypeVar
 import msgspec
 
 from calamari_agent.protocol.rbd import TEMPORARY
+from calamari_agent.protocol.rbd_copy_content import NOT_KNOWN
 
 from ..cluster.owners import owner_label
 from ..cluster.view import ClusterView
 from ..errors import Invalid
 from ..storage.rbd import mirror_copies
 from ..storage.rbd.mirror_copies import Copy, Listed
-from ..storage.rbd.mirror_pairs import Pair, has_own_writes
-from ..storage.rbd.mirror_sites import PEER_TIMEOUT_SECONDS, Site, read_together
+from ..storage.rbd.mirror_pairs import Pair, has_own_writes, is_demoted
+from ..storage.rbd.mirror_sites import Site, read_together
 from ..storage.rbd.owners import owner_of, replicating_platform
 from ..storage.rbd.reports import Image
 from .plan import RecoveryPlan, Verified
@@ -43,6 +44,11 @@ class PlanImage:
     def image_ids(self) -> list[str]:
         return sorted(copy.id for copy in self.copies.values())
 
+    def was_flattened_after(self, moment: float) -> bool:
+        """Return whether a side may have lost its parent since, which outdates a comparison."""
+        flattenings = (copy.flattening for copy in self.copies.values())
+        return any(found and found.seen_at > moment for found in flattenings)
+
 
 @dataclass(frozen=True)
 class Reading:
@@ -52,24 +58,33 @@ class Reading:
     at: float
 
     @classmethod
-    def of(cls, plan: RecoveryPlan, timeouts: Mapping[ClusterView, float]) -> Reading:
-        """Read both clusters at once, each for at most its seconds."""
+    def of(
+        cls, plan: RecoveryPlan, timeouts: Mapping[ClusterView, float], is_urgent: bool = False
+    ) -> Reading:
+        """Read both clusters at once, each for at most its seconds. A failover's reading is urgent."""
         began = time.time()
-        sites = read_together(timeouts, plan.pools, with_others=True)
-        expects_loss = min(timeouts.values()) <= PEER_TIMEOUT_SECONDS
-        if expects_loss or any(site.error for site in sites):
+        sites = read_together(timeouts, plan.pools, with_others=True, is_urgent=is_urgent)
+        if is_urgent or any(site.error for site in sites):
             sites = [site.examined() for site in sites]
         return cls(plan, {site.fsid: site for site in sites}, began)
 
     def with_last_known(self, fsid: str) -> Reading:
-        """Return the reading in which this cluster's unread images are as they were last seen."""
+        """Return the reading in which this cluster's unread images are as they were last seen.
+
+        A copy may have been interrupted since, so each counts with the larger of its two losses.
+        """
         site = self.sites[fsid]
-        unread = tuple(site.survey.unread)
+        unread = ("",) if site.error else tuple(site.survey.unread)
         if not unread:
             return self
         known = mirror_copies.known(site.view).values()
-        images = {copy.key: copy for copy in known if copy.key.startswith(unread)}
-        images |= {copy.key: copy for copy in site.survey.images}
+        images = {
+            copy.key: _not_examined(copy)
+            for copy in known
+            if copy.pool in site.pools and copy.key.startswith(unread)
+        }
+        if not site.error:
+            images |= {copy.key: copy for copy in site.survey.images}
         survey = msgspec.structs.replace(site.survey, images=[*images.values()])
         return replace(self, sites={**self.sites, fsid: replace(site, survey=survey)})
 
@@ -169,7 +184,9 @@ class Reading:
     def verified(self, image: PlanImage) -> Verified | None:
         found = self.plan.verified.get(image.global_id)
         # A cluster that was removed has no known images
-        return found if found and {*image.image_ids} <= {*found.image_ids} else None
+        if found is None or not {*image.image_ids} <= {*found.image_ids}:
+            return None
+        return None if image.was_flattened_after(found.at) else found
 
     def _in_plan(self, site: Site, images: Sequence[T]) -> Iterator[T]:
         places = {(place.pool, place.namespace) for place in self.plan.places}
@@ -177,6 +194,12 @@ class Reading:
 
     def _why_excluded(self, spec: str) -> str:
         return "The plan excludes it" if self.plan.excludes(spec) else ""
+
+
+def _not_examined(copy: Copy) -> Copy:
+    if copy.mode != "snapshot" or has_own_writes(copy) or is_demoted(copy):
+        return copy
+    return msgspec.structs.replace(copy, last_complete_in=NOT_KNOWN)
 
 
 def _why_left_to_owner(copy: Copy) -> str:

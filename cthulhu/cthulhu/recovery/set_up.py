@@ -19,11 +19,12 @@ from ..requests.caller import Caller
 from ..storage.rbd.mirror_copies import Listed
 from ..storage.rbd.mirror_pairs import CLONE_FAULT
 from ..storage.rbd.targets import require_writable
-from . import pool_steps
+from . import data_pools, pool_steps
 from .deploying import Deployer, has_daemon
 from .operation import Turn
 from .pools import Half, halves_of
 from .reading import Reading
+from .room import Room
 from .run import Run, change_many, count_images
 
 MAX_IMAGES_PER_REQUEST = 500
@@ -124,6 +125,7 @@ def _candidates(reading: Reading) -> Iterator[Candidate]:
     for site in reading.sites.values():
         other = reading.other(site)
         taken = {other.spec_of(image) for image in (*other.survey.images, *other.survey.others)}
+        room = Room(reading, site)
         by_place: dict[tuple[int, str], list[Listed]] = defaultdict(list)
         for image in reading.not_mirrored(site):
             by_place[image.pool, image.namespace].append(image)
@@ -132,7 +134,9 @@ def _candidates(reading: Reading) -> Iterator[Candidate]:
             why_not_ready = _why_not_ready(half, namespace)
             for image in images:
                 why = _why_unfit(image, is_name_taken=site.spec_of(image) in taken)
-                yield Candidate(half, image, why or why_not_ready)
+                if not why and (pool := data_pools.lacking_for(reading, site, image)):
+                    why = f"{other.name} lacks its data pool {pool}: create it there"
+                yield Candidate(half, image, why or why_not_ready or room.take(image))
 
 
 def _why_unfit(image: Listed, is_name_taken: bool) -> str:

@@ -11,7 +11,7 @@ from ..cluster.sync_objects import SyncType
 from ..errors import listed
 from ..storage.rbd.mirror_pairs import moment
 from ..storage.rbd.mirror_sites import Site, is_in_contact
-from . import obstacles
+from . import drill_verdict, obstacles
 from .move_steps import is_promotable
 from .outdated_images import is_outdated_in
 from .reading import Reading
@@ -29,7 +29,7 @@ class Holdings:
     """Those that a failover would promote."""
     lacking: list[str]
     damaged: list[str]
-    """The copies in which a drill has found different content."""
+    """The copies that are known to have wrong content."""
     outdated: list[str]
     """Those that a failover to the other cluster has left behind."""
     complete_until: int
@@ -48,7 +48,7 @@ class Holdings:
             elif pair and is_promotable(pair.own):
                 copies.append(image.spec)
                 times.append(pair.complete_until)
-                if (verified := reading.verified(image)) and verified.differs_at:
+                if drill_verdict.why_damaged(reading, site.fsid, image):
                     damaged.append(image.spec)
             else:
                 lacking.append(image.spec)
@@ -80,7 +80,7 @@ def judge(reading: Reading, site: Site, holdings: Holdings, of_users: Verdict) -
 def _of_images(name: str, holdings: Holdings) -> Verdict:
     if holdings.damaged:
         specs = listed(holdings.damaged, NAMED)
-        return Verdict.error(f"A drill has found different content in {name}'s copy of {specs}")
+        return Verdict.error(f"{name} has a damaged copy of {specs}")
     if holdings.outdated:
         specs = listed(holdings.outdated, NAMED)
         return Verdict.error(f"{name} has only the content from before the failover of {specs}")

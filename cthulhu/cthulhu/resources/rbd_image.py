@@ -39,7 +39,7 @@ class RbdImageRequestFactory(RequestFactory):
         return mirror_trash.remove(self._find(identifier), arguments)
 
     def flatten(self, identifier: str, arguments: api.RbdFlatten) -> Plan | None:
-        return changes.flatten(self._find(identifier))
+        return mirroring.flatten(self._find(identifier))
 
     def blocklist(self, identifier: str, arguments: api.RbdBlocklist) -> Plan | None:
         return changes.blocklist(self._find(identifier), arguments)

@@ -4,16 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from calamari_agent.protocol.rbd import DELETE_DELAY
 from calamari_agent.protocol.rbd_copy_content import EARLIER_DATA, NOT_KNOWN
 from calamari_api.scopes import Scope
 
 from ...rados.configuration.options import option_id
+from ...storage.rbd.mirror_damage import CLONE_REPAIR
+from ...storage.rbd.mirror_deletions import ADVISED_DELAY_SECONDS, deciding_section, is_delayed
 from ..check import DOCS, ERROR, INFO, WARNING, Fix, Found, check
 from ..facts import MirroredImages, Options
-
-DELETE_DELAY = "rbd_mirroring_delete_delay"
-ADVISED_DELAY_SECONDS = 86400
-_DAEMONS = "client.rbd-mirror"
 
 
 @check(
@@ -29,7 +28,7 @@ def mirrored_clone(images: MirroredImages) -> Iterator[Found]:
     for spec in images.clones:
         yield Found(
             f"{spec} is a clone, and is mirrored by snapshots",
-            "Flatten the primary image, and then resync its copy.",
+            f"{CLONE_REPAIR}.",
             spec,
         )
 
@@ -66,19 +65,17 @@ def forced_promotion_loses_more(images: MirroredImages) -> Iterator[Found]:
     Scope.RBD,
 )
 def copies_deleted_at_once(images: MirroredImages, options: Options) -> Iterator[Found]:
-    if not images.copies:
+    if images.copies == images.with_own_delay:
         return
     stored = {
         setting.who: setting.value
         for setting in options.settings
         if setting.name == DELETE_DELAY and not setting.is_local
     }
-    # The most specific section wins, and that of a single daemon comes first
-    sections = [who for who in sorted(stored, reverse=True) if who.startswith(f"{_DAEMONS}.")]
-    sections += [who for who in (_DAEMONS, "client", "global") if who in stored]
-    if sections and stored[sections[0]] != "0":
+    if is_delayed(stored):
         return
-    who = sections[0] if sections and sections[0] != "global" else "client"
+    section = deciding_section(stored)
+    who = section if section and section != "global" else "client"
     body = {"value": str(ADVISED_DELAY_SECONDS)}
     path = f"config_option/{option_id(who, '', DELETE_DELAY)}"
     yield Found(

@@ -11,7 +11,7 @@ import msgspec
 from msgspec.structs import replace
 
 from calamari_agent.protocol.rbd import COPIES
-from calamari_agent.protocol.rbd_history import Mark
+from calamari_agent.protocol.rbd_history import Mark, Role
 from calamari_api.verdict import Verdict
 
 from ...base.clock import from_epoch
@@ -43,6 +43,15 @@ class DrillSnapshot(NamedTuple):
     size: int
 
 
+class Flattening(msgspec.Struct, frozen=True, gc=False):
+    """An image has lost its parent while it was mirrored by snapshots, between these two times."""
+
+    clone_at: int
+    seen_at: float
+    as_copy: bool
+    """rbd-mirror may have detached it. Otherwise it was flattened as the primary."""
+
+
 class Listed(msgspec.Struct, frozen=True, gc=False, kw_only=True):
     """What is read of each image, whether it is mirrored or not."""
 
@@ -52,6 +61,7 @@ class Listed(msgspec.Struct, frozen=True, gc=False, kw_only=True):
     name: str
     size: int = 0
     used: int | None = None
+    data_pool: int | None = None
     error: str = ""
     is_clone: bool = False
     is_discarded: bool = False
@@ -100,6 +110,14 @@ class Copy(Listed, frozen=True, gc=False, kw_only=True):
     role_seen_at: float = 0.0
     read_at: float = 0.0
     """It had its role from the first of these times until the second."""
+    flattening: Flattening | None = None
+    """It is remembered until the image is replaced, or a drill finds all of both sides equal."""
+    differs_from: str = ""
+    """The id of the other side's image, if a drill has found different content."""
+
+    @property
+    def is_corruptible_clone(self) -> bool:
+        return self.is_clone and self.mode == "snapshot"
 
     @property
     def role(self) -> str:
@@ -178,6 +196,8 @@ class Peering(msgspec.Struct, frozen=True):
     """Of the schedules that apply to whole namespaces. None: the manager has not answered."""
     daemons: list[MirrorDaemon] | None = None
     """Those of this cluster that work on the pool. None: the manager has not answered."""
+    delete_delay: str | None = None
+    """The pool's own `rbd_mirroring_delete_delay`; empty if it has none. None: the key cannot read it."""
 
 
 class Survey(msgspec.Struct):
@@ -224,13 +244,27 @@ def refresh(view: ClusterView, pools: Mapping[int, str]) -> None:
 
 
 def read(
-    view: ClusterView, pools: Mapping[int, str], timeout: float = TIMEOUT, with_others: bool = False
+    view: ClusterView,
+    pools: Mapping[int, str],
+    timeout: float = TIMEOUT,
+    with_others: bool = False,
+    is_urgent: bool = False,
 ) -> Survey:
-    """Read these pools now, and note the result in `known`. Raises as `view.ask`."""
+    """Read these pools now, and note the result in `known`. Raises as `view.ask`.
+
+    An urgent reading does not ask the manager, which may be slow. It has the last known schedules
+    and daemons instead.
+    """
     began = time.time()
-    survey = _ask(view, pools, timeout, with_others=with_others) if pools else Survey()
-    state, old = view.state(Known), known(view)
-    survey.images = [_after(old.get(new.key), new, began) for new in yielding(survey.images)]
+    options = {"with_others": with_others, "without_manager": is_urgent}
+    survey = _ask(view, pools, timeout, **options) if pools else Survey()
+    state = view.state(Known)
+    if is_urgent:
+        _add_last_known_of_manager(survey, state)
+    # A drill can note its result while this yields
+    survey.images = [
+        _after(known(view).get(new.key), new, began) for new in yielding(survey.images)
+    ]
     # Readings can overtake each other
     newer = {pool for pool in pools if state.read_at.get(pool, 0.0) <= began}
     unread = tuple(survey.unread)
@@ -255,6 +289,16 @@ def current(view: ClusterView, pool: str, image: Image) -> Copy | None:
     return None
 
 
+def note_comparison(view: ClusterView, copy: Copy, other: Copy, is_equal: bool) -> None:
+    """Remember that a drill has found a difference, or all of both sides equal."""
+    if (held := known(view).get(copy.key)) is None:
+        return
+    held = replace(held, differs_from="" if is_equal else other.id)
+    if is_equal:
+        held = replace(held, flattening=None)
+    view.state(Known).copies = known(view) | {held.key: held}
+
+
 def iso(copy: Copy) -> str | None:
     return from_epoch(copy.copy_time).isoformat() if copy.copy_time else None
 
@@ -262,6 +306,30 @@ def iso(copy: Copy) -> str | None:
 def _ask(view: ClusterView, pools: Mapping[int, str], timeout: float, **more: object) -> Survey:
     command = COPIES, {"pools": [*map(list, pools.items())], **more}
     return typed(view.asker.ask([command], timeout, resume=False)[0], Survey)
+
+
+def _add_last_known_of_manager(survey: Survey, state: Known) -> None:
+    for pool in survey.pools.keys() & state.pools.keys():
+        last = state.pools[pool]
+        survey.pools[pool] = replace(
+            survey.pools[pool], intervals=last.intervals, daemons=last.daemons
+        )
+    for at, new in enumerate(survey.images):
+        old = (state.copies or {}).get(new.key)
+        # A schedule that was missing may exist by now, and a failover must not wait to add it
+        if old and old.is_scheduled and new.primary:
+            survey.images[at] = replace(new, interval=old.interval, is_scheduled=True)
+
+
+def _with_history(old: Copy, new: Copy) -> Copy:
+    """Add what no header shows. It belongs to the image's id, whatever its role becomes."""
+    flattening = old.flattening
+    if old.is_corruptible_clone and not new.is_clone:
+        as_copy = not all(side.role in (Role.PRIMARY, Role.DEMOTED) for side in (old, new))
+        flattening = Flattening(int(old.read_at), time.time(), as_copy)
+    if flattening is None and not old.differs_from:
+        return new
+    return replace(new, flattening=flattening, differs_from=old.differs_from)
 
 
 def _after(old: Copy | None, new: Copy, began: float) -> Copy:
@@ -272,6 +340,8 @@ def _after(old: Copy | None, new: Copy, began: float) -> Copy:
     may have been deleted for a resync.
     """
     now = int(time.time())
+    if old and old.global_id == new.global_id:
+        new = _with_history(old, new)
     if old and (old.global_id, old.primary) != (new.global_id, new.primary):
         old = None
     # A time in the future shows that the primary's clock is wrong

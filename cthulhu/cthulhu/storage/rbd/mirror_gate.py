@@ -22,7 +22,7 @@ from ...requests import driver
 from ...requests.collection import RequestCollection
 from ...requests.kind import Done, Failed, Kind, Verdict, Waiting
 from ...requests.user_request import State, UserRequest
-from . import cache, mirror_content, mirror_copies
+from . import cache, mirror_content, mirror_copies, mirror_damage
 from .kinds import ImageRunner
 from .mirror_copies import Copy, Known
 from .mirror_pairs import Pair, has_own_writes, is_demoted, is_whole
@@ -73,7 +73,7 @@ def accepts_loss(override: Override) -> bool:
 
 def risks_of_promotion(view: ClusterView, pair: Pair) -> list[Risk]:
     """Return the pair's risks. If the other cluster is not connected, rbd-mirror can vouch for it."""
-    risks = pair.risks_of_promotion()
+    risks = [*pair.risks_of_promotion(), *mirror_damage.risks_of_promotion(pair)]
     if pair.peer or not is_demoted(pair.own) or pair.own.resync_requested:
         return risks
     reports = _reports(view, pair.own)
@@ -225,7 +225,7 @@ class GatedRunner(ImageRunner):
     def _check(self) -> bool:
         """Return whether it may be sent now. It fails if there is a risk that nobody has accepted."""
         view, checked = self._cluster.view, _checked_of(self.request)
-        if checked.override.force:
+        if checked.override.force:  # only a request that 2.5.0 has stored
             return True
         sites = Sites.read(view, checked.pools, accepts_loss(checked.override))
         if sites.own.error:

@@ -122,7 +122,7 @@ class Pair:
             )
             risks.append(Risk.of(TWO_PRIMARIES, detail, [self.spec]))
         # A side that is promoted again has its own data
-        if self.own.is_clone and self.own.mode == "snapshot" and not has_own_writes(self.own):
+        if self.own.is_corruptible_clone and not has_own_writes(self.own):
             detail = f"{self.spec} is a clone. {CLONE_FAULT}"
             risks.append(Risk.of(MIRRORED_CLONE, detail, [self.spec]))
         return risks
@@ -135,8 +135,9 @@ class Pair:
             age = duration(math.ceil(time.time() - since))
             text = f"Writes since {moment(since)} may be lost (up to {age})"
         if self.own.last_complete_in == NOT_KNOWN:
+            verb = "was" if is_interrupted(self.own) else "may have been"
             text += (
-                ". A copy was interrupted, and the one before it is not proved to be intact. If it "
+                f". A copy {verb} interrupted, and the one before it is not proved to be intact. If it "
                 "stays so, the image gets an older state, and keeps the other as a snapshot. "
                 + other_state_advice(f"{self.spec}@{KEPT}…")
             )

@@ -58,7 +58,12 @@ class Site:
 
     @classmethod
     def read(
-        cls, view: ClusterView, pools: Sequence[str], timeout: float, with_others: bool = False
+        cls,
+        view: ClusterView,
+        pools: Sequence[str],
+        timeout: float,
+        with_others: bool = False,
+        is_urgent: bool = False,
     ) -> Site:
         """Read the pools of these names. Ceph mirrors only between pools of the same name."""
         held = view.sync_objects.peek(SyncType.OSD_MAP)
@@ -72,10 +77,11 @@ class Site:
             error = error or silence.error
         if found and not error:
             try:
-                survey = mirror_copies.read(view, found, timeout, with_others)
+                survey = mirror_copies.read(view, found, timeout, with_others, is_urgent)
             except CalamariError as failure:
                 error = failure.detail
-                if isinstance(failure, NoReply):
+                # Another reading may only have waited for the manager
+                if is_urgent and isinstance(failure, NoReply):
                     silence.until = time.monotonic() + SILENCE_SECONDS
                     silence.error = error
             else:
@@ -135,11 +141,11 @@ class Site:
 
 
 def read_together(
-    timeouts: Mapping[ClusterView, float], pools: Sequence[str], with_others: bool = False
+    timeouts: Mapping[ClusterView, float], pools: Sequence[str], with_others: bool, is_urgent: bool
 ) -> list[Site]:
     """Read the clusters at once, each for at most its seconds."""
     readers = [
-        gevent.spawn(Site.read, view, pools, timeout, with_others)
+        gevent.spawn(Site.read, view, pools, timeout, with_others, is_urgent)
         for view, timeout in timeouts.items()
     ]
     return [reader.get() for reader in readers]
@@ -154,10 +160,12 @@ class Sites:
 
     @classmethod
     def read(cls, view: ClusterView, pools: Sequence[str], expects_loss: bool) -> Sites:
-        """Read all of them. With `expects_loss`, the other clusters get less time to answer."""
-        own = gevent.spawn(Site.read, view, pools, mirror_copies.TIMEOUT)
+        """Read all of them. With `expects_loss`, it is urgent, and the others get less time."""
+        own = gevent.spawn(Site.read, view, pools, mirror_copies.TIMEOUT, False, expects_loss)
         timeout = PEER_TIMEOUT_SECONDS if expects_loss else mirror_copies.TIMEOUT
-        others = read_together(dict.fromkeys(neighbours_of(view), timeout), pools)
+        others = read_together(
+            dict.fromkeys(neighbours_of(view), timeout), pools, False, expects_loss
+        )
         return cls(own.get(), others)
 
     def pair(self, own: Copy) -> Pair:

@@ -10,7 +10,6 @@ import dataclasses
 
 from msgspec.structs import replace
 
-from calamari_api.resources.preview import Warned
 from calamari_api.resources.rbd_image import MIRROR_MODES, RbdImageRemove
 from calamari_api.resources.rbd_trash import RbdRestore
 from calamari_api.risks import DELETES_COPY, Risk
@@ -34,10 +33,10 @@ def remove(target: Target, arguments: RbdImageRemove) -> Plan:
     if image.mirroring.primary is False:
         raise Conflict(f"{target.spec} is a copy: remove the primary, or disable mirroring first")
     damage = "the other cluster deletes its copy"
-    warning = f"{target.spec} is mirrored: {damage}, regardless of keep_days"
+    detail = f"{target.spec} is mirrored: {damage}, regardless of keep_days"
     # rbd-mirror keeps a primary open, which is no further risk
     in_use = WithoutMirror.of(target)
-    plan = changes.remove(in_use, arguments, Risk.of(DELETES_COPY, warning, [target.spec]))
+    plan = changes.remove(in_use, arguments, Risk.of(DELETES_COPY, detail, [target.spec]))
     value = f"{image.id}:{image.mirroring.mode}"
     mark = target.command(
         "image-meta set", WAS_MIRRORED, value, effect={"metadata": {WAS_MIRRORED: value}}
@@ -46,7 +45,6 @@ def remove(target: Target, arguments: RbdImageRemove) -> Plan:
         plan,
         headline=f"{plan.headline}; {damage}",
         commands=plan.commands if arguments.skip_trash else [mark, *plan.commands],
-        warnings=[*plan.warnings, Warned("force", warning)],
     )
 
 

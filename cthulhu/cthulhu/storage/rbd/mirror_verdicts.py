@@ -15,7 +15,7 @@ from calamari_api.verdict import Verdict
 from ...base.yielding import yielding
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, NoReply
-from . import mirror_copies
+from . import mirror_copies, mirror_damage
 from .mirror_copies import Copy, Known, Peering
 from .mirror_pairs import CLONE_FAULT, Pair, has_own_writes
 from .mirror_sites import known_pair, neighbours_of
@@ -46,6 +46,8 @@ def judge(pair: Pair, own: Peering | None, other: Peering | None) -> Judgement:
     if _is_split(pair):
         what = "Both sides have writes of their own"
         return Judgement("split_brain", _conflict(pair, what, "Resync the outdated image"))
+    if damage := mirror_damage.describe(pair):
+        return Judgement("damaged", Verdict.error(damage))
     if peer and not peer.is_current:
         what = f"The copy is not updated: there is no contact with {peer.name}"
         return Judgement("peer_lost", Verdict.warning(what))
@@ -58,8 +60,8 @@ def judge(pair: Pair, own: Peering | None, other: Peering | None) -> Judgement:
     receiver = (peer.name if peer else "", other) if copy.primary else (pair.here, own)
     if found := judge_daemons(*receiver):
         return found
-    if copy.is_clone and copy.mode == "snapshot":
-        what = f"It is a clone. {CLONE_FAULT}. Flatten the primary, and resync the copy"
+    if copy.is_corruptible_clone:
+        what = f"It is a clone. {CLONE_FAULT}. {mirror_damage.CLONE_REPAIR}"
         return Judgement("clone", Verdict.warning(what))
     return Judgement(copy.problem, copy.verdict)
 

@@ -14,16 +14,24 @@ from calamari_api.resources.rbd_image import (
     RbdMirrorLoss,
     RbdPromote,
 )
-from calamari_api.risks import MIRRORED_CLONE, NOT_PRIMARY, WRITES_LOST, Risk
+from calamari_api.risks import (
+    DAMAGED_COPY,
+    DELETES_COPY,
+    MIRRORED_CLONE,
+    NOT_PRIMARY,
+    WRITES_LOST,
+    Risk,
+)
 
 from ...errors import Conflict
 from ...requests.plan import Command, Plan
-from ...risk_check import RiskCheck, require_accepted
+from ...risk_check import RiskCheck
 from ..owner_risks import Unsafe
 from . import cache, changes, mirror_copies, mirror_gate
+from .mirror_damage import CLONE_REPAIR, FLATTEN_FAULT
 from .mirror_loss import loss_in
 from .mirror_pairs import CLONE_FAULT, is_whole
-from .mirror_sites import Site
+from .mirror_sites import Site, Sites
 from .targets import Target, WithoutMirror
 
 
@@ -33,30 +41,49 @@ def enable(target: Target, arguments: RbdEnableMirroring) -> Plan | None:
     if image.mirroring and image.mirroring.state == "enabled":
         if image.mirroring.mode != mode:
             raise Conflict(f"It is mirrored by {image.mirroring.mode} already", field="mode")
+        if image.is_clone and arguments.flatten and mode == "snapshot":
+            refusal = f"{target.spec} is mirrored already. {FLATTEN_FAULT}. {CLONE_REPAIR}"
+            raise Conflict(refusal, field="flatten")
         return _reschedule(target, interval) if mode == "snapshot" else None
     if (of_namespace := namespace_mode(target)) not in ("image", None):
         raise Conflict(f"The mirroring of its namespace is `{of_namespace}`: set it to `image`")
     headline = f"Enabling mirroring of image {target.spec}"
     commands = enabling(target, mode, interval)
     flattening = changes.flatten(target) if image.is_clone and arguments.flatten else None
+    risks = []
     if flattening:
+        risks += flattening.risks
         headline = f"Flattening image {target.spec}, and enabling its mirroring"
         commands = [*flattening.commands, *commands]
     elif image.is_clone and mode == "snapshot":
         detail = f"{target.spec} is a clone. {CLONE_FAULT}. With `flatten`, it is flattened first"
-        risk = Risk.of(MIRRORED_CLONE, detail, [target.spec])
-        require_accepted(arguments.override, [risk], field="flatten")
+        risks.append(Risk.of(MIRRORED_CLONE, detail, [target.spec]))
     # Ceph enables the feature by itself
     adds_journal = mode == "journal" and "journaling" not in image.features
     unsafe = [Unsafe.FEATURES] if adds_journal else []
     plan = target.plan(headline, commands, unsafe=unsafe, is_long=bool(flattening))
-    plan.risks += flattening.risks if flattening else []
+    plan.risks += risks
     if adds_journal:
         plan.risks += changes.risks_for_kernel(target, [*image.features, "journaling"])
     if _has_peer(target) is False:
         warning = f"pool {target.pool.name} has no peer, so nothing is copied yet"
         plan.headline += f"; {warning}"
         plan.warnings = [Warned("id", f"The {warning}")]
+    return plan
+
+
+def flatten(target: Target) -> Plan | None:
+    """Plan `changes.flatten`, with what it does to the copy of a mirrored image."""
+    plan, mirroring = changes.flatten(target), target.image.mirroring
+    if plan and mirroring and mirroring.mode == "snapshot":
+        # Each side must have been seen as a clone, or its damage would not be remembered
+        sites = Sites.read(target.view, [target.pool.name], expects_loss=True)
+        sites.own.require_read()
+        detail = (
+            f"{target.spec} is mirrored. {FLATTEN_FAULT}, so its copy would have zeros there until "
+            f"you resync it. There is a safer way. {CLONE_REPAIR}"
+        )
+        plan.risks.append(Risk.of(DAMAGED_COPY, detail, [target.spec]))
     return plan
 
 
@@ -99,16 +126,23 @@ def _schedule(target: Target, interval: int | None) -> Command:
 
 
 def disable(target: Target, arguments: RbdDisableMirroring) -> Plan | None:
-    """The other cluster deletes its copy."""
+    """Plan the end of an image's mirroring. A copy stays as an image of its own only if it is disabled itself."""
     if target.image.mirroring is None:
         return None
-    force = ["--force"] if arguments.force or not target.image.mirroring.primary else []
-    if not target.image.mirroring.primary:
+    primary = target.image.mirroring.primary
+    risks = []
+    if primary is not False:
+        detail = f"The other cluster would delete its copy of {target.spec}"
+        risks.append(Risk.of(DELETES_COPY, detail, [target.spec]))
+    if not primary:
         detail = f"{target.spec} is not the primary: disable it there, or it gets no more updates"
-        require_accepted(arguments.override, [Risk.of(NOT_PRIMARY, detail, [target.spec])])
+        risks.append(Risk.of(NOT_PRIMARY, detail, [target.spec]))
+    force = [] if primary else ["--force"]
     command = target.command("mirror image disable", *force, effect={"mirroring": None})
     headline = f"Disabling mirroring of image {target.spec}"
-    return target.plan(headline, [command], unsafe=target.unsafe_for_replication)
+    plan = target.plan(headline, [command], unsafe=target.unsafe_for_replication)
+    plan.risks += risks
+    return plan
 
 
 def promote(target: Target, arguments: RbdPromote) -> Plan | None:
@@ -123,7 +157,6 @@ def promote(target: Target, arguments: RbdPromote) -> Plan | None:
     if pair.own.resync_requested and not arguments.force:
         raise Conflict(f"A resync is replacing {target.spec}: wait for the new copy", field="force")
     risks = mirror_gate.risks_of_promotion(target.view, pair)
-    require_accepted(arguments.override, risks)
     loses_writes = any(risk.code == WRITES_LOST for risk in risks)
     effect = {"mirroring": {"primary": True}}
     orderly = target.command("mirror image promote", effect=effect)
@@ -137,6 +170,7 @@ def promote(target: Target, arguments: RbdPromote) -> Plan | None:
         f"Promoting image {target.spec}", commands, unsafe=target.unsafe_for_replication
     )
     plan = replace(plan, kind=mirror_gate.PROMOTION, note=checked.as_note())
+    plan.risks += risks
     return _with_loss(plan, loss_in(pair), arguments.max_loss) if loses_writes else plan
 
 
@@ -158,7 +192,7 @@ def _with_loss(plan: Plan, loss: RbdMirrorLoss, most: int | Unset) -> Plan:
     if most is not UNSET and (loss.seconds is None or loss.seconds > most):
         raise Conflict(loss.message, field="max_loss")
     headline = f"{plan.headline} by force. {loss.message}"
-    return replace(plan, headline=headline, warnings=[Warned("force", loss.message)])
+    return replace(plan, headline=headline)
 
 
 def demote(target: Target, arguments: RbdDemote) -> Plan | None:

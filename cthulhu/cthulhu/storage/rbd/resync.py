@@ -17,7 +17,6 @@ from calamari_api.risks import Override
 from ...base.clock import now
 from ...errors import Conflict
 from ...requests.plan import Command, Plan
-from ...risk_check import require_accepted
 from . import mirror_gate
 from .mirror_pairs import Pair
 from .specs import Spec
@@ -31,8 +30,9 @@ def resync(target: Target, override: Override, keep: bool = True) -> Plan:
     if target.require_mirrored().primary is not False:
         raise Conflict(f"Only a demoted copy can be resynced, and {target.spec} may be the primary")
     pair = mirror_gate.pair_of(target)
-    require_accepted(override, mirror_gate.risks_of_resync(target.view, pair, keep))
-    return plan_of(target, pair, override, keep)
+    plan = plan_of(target, pair, override, keep)
+    plan.risks += mirror_gate.risks_of_resync(target.view, pair, keep)
+    return plan
 
 
 def plan_of(target: Target, pair: Pair, override: Override, keep: bool) -> Plan:
@@ -40,7 +40,7 @@ def plan_of(target: Target, pair: Pair, override: Override, keep: bool) -> Plan:
     source, sighting = mirror_gate.look_for_primary(target.view, pair)
     kept = target.spec._replace(name=f"discarded-{now():%Y%m%dT%H%M%SZ}-{target.spec.name}")
     commands = [_copy(target, kept)] if keep else []
-    if pair.peer is None and sighting.is_primary and not override.force:
+    if pair.peer is None and sighting.is_primary:
         words = ["rbd", "mirror", "image", "status", *target.args]
         commands.insert(0, (AWAIT_PRIMARY, {"image": target.reference, "__words__": words}))
     # It only sets a flag, so it can be repeated

@@ -14,12 +14,22 @@ import time
 import uuid
 from typing import List, Tuple
 
-from ..protocol.rbd_copy_content import IN_INTERRUPTED, INCOMPLETE, NOT_KNOWN, NOWHERE, kept_name
+from ..protocol.rbd_copy_content import (
+    DRILL_SNAPSHOT,
+    IN_INTERRUPTED,
+    INCOMPLETE,
+    KEPT,
+    NOT_KNOWN,
+    NOWHERE,
+    kept_name,
+)
 from .copy_content import Content, History
 from .image_header import COPY, DEMOTED, Header, Mirror, Snapshot, header_object, text
 from .rados_pool import HEAD, Pool
 
 _INCOMPLETE_ORPHAN = Mirror(COPY, False, b"", HEAD)
+_OWN_PREFIXES = DRILL_SNAPSHOT.encode(), KEPT.encode(), INCOMPLETE.encode()
+"""Calamari removes a drill's snapshots, and names the others after their content."""
 
 
 def is_needed(history: History) -> bool:
@@ -38,6 +48,8 @@ def prepare(history: History, pool: Pool, data: Pool) -> None:
     Raises OSError, with ECANCELED if the header has changed since it was read.
     """
     header, complete = history.header, history.complete
+    for snapshot in [*history.later, *history.user_snapshots]:  # these may be rewritten
+        snapshot.require_known_version()
     found = Content(history, pool, data, float("inf")).find_last_complete()
     if complete is None or found == NOWHERE:
         raise OSError(errno.EINVAL, "It has no complete copy")
@@ -121,11 +133,10 @@ def _misleading_snapshots(history: History) -> List[Snapshot]:
     """Return the users' snapshots that rbd-mirror has created, and may not have filled."""
     if history.complete is None:
         return []
-    # Calamari removes a drill's snapshots, and names the others after their content
     return [
         it
         for it in history.user_snapshots
-        if it.is_of_user and not it.name.startswith(b"calamari-")
+        if it.is_of_user and not it.name.startswith(_OWN_PREFIXES)
     ]
 
 

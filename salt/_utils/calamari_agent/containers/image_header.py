@@ -21,6 +21,7 @@ INVALID_OBJECT_MAP, INVALID_FAST_DIFF = 1, 2
 """Flags."""
 _USER, _MIRROR = 0, 3
 _SNAPSHOT_VERSION = 8
+_NAMESPACE_VERSION = 1
 _ORDERS = range(12, 26)
 
 
@@ -44,7 +45,7 @@ class Mirror(NamedTuple):
         # rbd-mirror removes an incomplete snapshot of which it has copied no object
         copied_objects = 1
         rest = struct.pack("<QQI", self.source, copied_objects, 0)
-        return _versioned(1, kind + text(self.origin) + rest)
+        return _versioned(_NAMESPACE_VERSION, kind + text(self.origin) + rest)
 
 
 class Snapshot(NamedTuple):
@@ -57,16 +58,22 @@ class Snapshot(NamedTuple):
     rest: bytes
     """Its time, and what follows that."""
     is_of_user: bool = False
+    has_later_version: bool = False
+    """It can be read, but may have fields that `encoded` would drop."""
 
     @property
     def key(self) -> bytes:
         return b"snapshot_%016x" % self.id
 
+    def require_known_version(self) -> None:
+        if self.has_later_version:
+            raise _damaged("a snapshot has a later version")
+
     def encoded(self) -> bytes:
         """Return its entry in the header. Without `mirror`, it is a user's snapshot."""
-        namespace = (
-            self.mirror.encoded() if self.mirror else _versioned(1, struct.pack("<I", _USER))
-        )
+        self.require_known_version()
+        of_user = _versioned(_NAMESPACE_VERSION, struct.pack("<I", _USER))
+        namespace = self.mirror.encoded() if self.mirror else of_user
         figures = struct.pack("<QBQ", self.size, self.protection, self.flags)
         members = struct.pack("<Q", self.id) + text(self.name) + figures + namespace + self.rest
         return _versioned(_SNAPSHOT_VERSION, members)
@@ -174,12 +181,15 @@ def _snapshot(raw: bytes) -> Snapshot:
         return Snapshot(number, name, size, 0, 0, None, b"")
     protection = data.number(1)
     flags = data.number(8)
-    namespace = data.versioned(1)
+    is_later = raw[0] > _SNAPSHOT_VERSION or data.rest[:1] > bytes([_NAMESPACE_VERSION])
+    namespace = data.versioned(_NAMESPACE_VERSION)
     kind = namespace.number(4)
     if kind > _MIRROR:
         raise _damaged(f"a snapshot has the type {kind}")
     mirror = _mirror(namespace) if kind == _MIRROR else None
-    return Snapshot(number, name, size, protection, flags, mirror, data.rest, kind == _USER)
+    return Snapshot(
+        number, name, size, protection, flags, mirror, data.rest, kind == _USER, is_later
+    )
 
 
 def _mirror(data: _Reader) -> Mirror:

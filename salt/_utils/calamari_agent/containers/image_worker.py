@@ -20,7 +20,7 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from ctypes import byref, c_bool, c_char_p, c_int, c_int64, c_size_t, c_uint32, c_uint64, c_void_p
-from typing import Any, Callable, Dict, Iterator, List
+from typing import Any, Callable, Dict, Iterable, Iterator, List
 
 from . import copy_rollback
 from .copy_content import Content, History
@@ -34,7 +34,10 @@ SNAPSHOT_MODE = 1
 STUCK_SECONDS = 12.0
 """A working rbd-mirror closes an image within one of the promotion's waits of five seconds."""
 BLOCKLIST_SECONDS = 3600
-READ_ONLY = "clients", "checksums", "last_complete", "content_at_rest"
+COMPARISONS = "checksums", "zeros", "checksums_with_zeros"
+READ_ONLY = ("clients", "last_complete", "content_at_rest", *COMPARISONS)
+SECTOR = 512
+_EMPTY_SECTOR = bytes(SECTOR)
 _STARTED = time.monotonic()
 _IGNORE_PROGRESS = ctypes.CFUNCTYPE(c_int, c_uint64, c_uint64, c_void_p)(lambda *_: 0)
 
@@ -171,13 +174,39 @@ class Actions:
 
     def checksums(self, given: Given) -> List[str]:
         """Return a checksum for each `block` from `start` to `end`, of the opened snapshot."""
-        buffer = ctypes.create_string_buffer(given["block"])
+        offsets = range(given["start"], given["end"], given["block"])
+        return [_checksum(data) for data in self._blocks(given, offsets)]
+
+    def zeros(self, given: Given) -> List[str]:
+        """Return for the block at each of the `offsets` which sectors are zeros, as hexadecimal bits.
+
+        Neither librbd nor librados' C interface tells a hole inside an object from written zeros.
+        """
         found = []
-        for offset in range(given["start"], given["end"], given["block"]):
+        for data in self._blocks(given, given["offsets"]):
+            starts = range(0, len(data), SECTOR)
+            empty = (at for at in starts if _EMPTY_SECTOR.startswith(data[at : at + SECTOR]))
+            found.append(format(sum(1 << at // SECTOR for at in empty), "x"))
+        return found
+
+    def checksums_with_zeros(self, given: Given) -> List[str]:
+        """Return a checksum for the block at each of the `offsets`, as if it had these `zeros`."""
+        found = []
+        for number, block in enumerate(self._blocks(given, given["offsets"])):
+            data, zeros = bytearray(block), int(given["zeros"][number], 16)
+            for at in range(0, len(data), SECTOR):
+                if zeros >> at // SECTOR & 1:
+                    data[at : at + SECTOR] = _EMPTY_SECTOR[: len(data) - at]
+            found.append(_checksum(memoryview(data)))
+        return found
+
+    def _blocks(self, given: Given, offsets: Iterable[int]) -> Iterator[memoryview]:
+        """Yield the data of each `block`, up to `end`. The next one overwrites it."""
+        buffer = ctypes.create_string_buffer(given["block"])
+        for offset in offsets:
             length = c_size_t(min(given["block"], given["end"] - offset))
             count = checked(self._rbd.rbd_read(self._image, c_uint64(offset), length, buffer))
-            found.append(hashlib.sha256(memoryview(buffer)[:count]).hexdigest()[:16])
-        return found
+            yield memoryview(buffer)[:count]
 
     def _watchers(self) -> List[_Watcher]:
         count = c_size_t(16)
@@ -194,6 +223,10 @@ class Actions:
         size = c_size_t(ctypes.sizeof(info))
         checked(self._rbd.rbd_mirror_image_get_info(self._image, byref(info), size))
         return bool(info.primary)
+
+
+def _checksum(data: memoryview) -> str:
+    return hashlib.sha256(data).hexdigest()[:16]
 
 
 def _without_type(address: str) -> str:
@@ -255,7 +288,7 @@ def main(conf: str, keyring: str) -> None:
         connection = Connection(job)
     except OSError as error:
         sys.exit(error.errno or errno.ELIBACC)
-    with ThreadPoolExecutor(READERS_AT_ONCE if job["action"] == "checksums" else AT_ONCE) as pool:
+    with ThreadPoolExecutor(READERS_AT_ONCE if job["action"] in COMPARISONS else AT_ONCE) as pool:
         results = list(pool.map(connection.run, job["images"]))
     print(json.dumps(results), flush=True)
     connection.close()

@@ -10,6 +10,8 @@ KEPT = "calamari-interrupted-"
 """The name of a snapshot that keeps an interrupted copy begins with this."""
 INCOMPLETE = "calamari-incomplete-"
 """A forced promotion puts this before the name of a user's snapshot that was being copied."""
+DRILL_SNAPSHOT = "calamari-drill-"
+"""The name of a drill's snapshot begins with this."""
 
 
 def kept_name(seconds: float) -> str:

@@ -18,7 +18,7 @@ from ..objects import ReadObjects, reader_of
 from ..own_commands import Arguments, commands_of
 from ..protocol import rbd
 from ..protocol.problems import CommandError
-from ..protocol.rbd_copy_content import INCOMPLETE, KEPT
+from ..protocol.rbd_copy_content import DRILL_SNAPSHOT, INCOMPLETE, KEPT
 from ..protocol.rbd_history import Role
 from ..protocol.rbd_primary import REPLAYING
 from . import formats, images, many, mirror_daemons, mirror_reports, mirror_schedules
@@ -51,6 +51,7 @@ def copies(client: MonClient, arguments: Arguments) -> Row:
     """Describe the mirrored images of the `pools` (pairs of id and name), and their peering.
 
     With `id`, only that image is read. With `with_others`, images that are not mirrored are listed too.
+    With `without_manager`, the schedules and the daemons stay unknown.
     """
     pools = dict(arguments["pools"])
     unread: list[str] = []
@@ -60,9 +61,10 @@ def copies(client: MonClient, arguments: Arguments) -> Row:
         images.read_headers(read, entries)
         described = images.Describer(client, read, pools).rows(entries)
         journals = _journal_tags(read, entries, described)
+        delays = _delete_delays(read, list(pools))
     is_mirrored = any(omap.get(b"mirror_uuid") for omap in omaps.values())
     schedules = daemons = None
-    if is_mirrored:
+    if is_mirrored and not arguments.get("without_manager"):
         with contextlib.suppress(CommandError):
             schedules = mirror_schedules.read(client)
         with contextlib.suppress(CommandError):
@@ -79,7 +81,7 @@ def copies(client: MonClient, arguments: Arguments) -> Row:
             omap = omaps[entry.pool, entry.namespace]
             rows.append(_row(entry, image, omap, peers[entry.pool], schedules) | history)
     peering = {
-        str(pool): _peering(pool, omaps, schedules, daemons)
+        str(pool): _peering(pool, omaps, schedules, daemons) | {"delete_delay": delays.get(pool)}
         for pool in pools
         if (pool, "") in omaps
     }
@@ -144,6 +146,7 @@ def _basics(entry: images.Entry, image: Row) -> Row:
         "incomplete_snapshots": [name for name in names if name.startswith(INCOMPLETE)],
         "size": image.get("size", 0),
         "used": image.get("used"),
+        "data_pool": image.get("data_pool"),
         "error": image.get("error", ""),
         "is_clone": parent is not None and not parent["only_snapshots"],
         "is_discarded": rbd.DISCARDED in metadata and entry.name.startswith("discarded-"),
@@ -151,7 +154,7 @@ def _basics(entry: images.Entry, image: Row) -> Row:
         "drill_snapshots": [
             [snapshot["name"], snapshot["id"], snapshot["size"]]
             for snapshot in snapshots
-            if snapshot["name"].startswith(rbd.DRILL_SNAPSHOT) and snapshot.get("kind") == "user"
+            if snapshot["name"].startswith(DRILL_SNAPSHOT) and snapshot.get("kind") == "user"
         ],
     }
 
@@ -174,6 +177,16 @@ def _peering(
         "modes": {name: _mode(omap) for name, omap in namespaces.items()},
         "intervals": intervals,
         "daemons": None if daemons is None else daemons.get(pool, []),
+    }
+
+
+def _delete_delays(read: ReadObjects, pools: list[int]) -> dict[int, str]:
+    """Return what `rbd config pool set` has stored; empty if nothing. A pool that cannot be read is missing."""
+    key = f"metadata_conf_{rbd.DELETE_DELAY}"
+    return {
+        pools[at]: found.omap.get(key.encode(), b"")[:20].decode(errors="replace")
+        for at, found in enumerate(read([Read(pool, "", "rbd_info", key) for pool in pools]))
+        if found.code in (0, errno.ENOENT)
     }
 
 
