@@ -62,7 +62,7 @@ export function FormBody({ form, seen, lock }: { form: Form; seen: Seen; lock?: 
   }
 
   function message(name: string): string | undefined {
-    const fault = faults[name];
+    const fault = found[name] === "taken" ? "taken" : faults[name];
     if (fault) return t(`field.${fault}`);
     const errors = (!isDemand(send.error) && send.error?.errors) || {};
     const here = Object.entries(errors).filter(([key]) => key === name || key.startsWith(`${name}.`));

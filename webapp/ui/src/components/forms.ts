@@ -2,7 +2,9 @@ import { parseBytes, sizeFault } from "@/format/bytes";
 import type { Form, FormField, FormValues, Parsed } from "./sheets";
 
 /** Client-side validation errors; keys below `field` in the catalogue. */
-export type Fault = "required" | "wholeNumber" | "wholeOrZero" | "number" | ReturnType<typeof sizeFault>;
+export type Fault = "required" | "taken" | "wholeNumber" | "wholeOrZero" | "number" | ReturnType<typeof sizeFault>;
+
+const VERBATIM = new Set<FormField["kind"]>(["password", "area", "code", "select"]);
 
 /** The parsed values, or validation errors. Hidden and empty fields are omitted. */
 export function readForm(fields: FormField[], values: FormValues): { parsed: Parsed; faults: Record<string, Fault> } {
@@ -15,7 +17,7 @@ export function readForm(fields: FormField[], values: FormValues): { parsed: Par
       parsed[field.name] = value;
       continue;
     }
-    const text = field.kind === "password" || field.kind === "area" || field.kind === "code" ? value : value.trim();
+    const text = field.exact || VERBATIM.has(field.kind) ? value : value.trim();
     if (field.kind === "words" || field.kind === "checks" || field.kind === "matrix") {
       parsed[field.name] = text.split(/[\s,]+/).filter(Boolean);
       continue;
@@ -32,7 +34,7 @@ export function readForm(fields: FormField[], values: FormValues): { parsed: Par
   return { parsed, faults };
 }
 
-function readField({ kind, min = 1 }: FormField, text: string): string | number | { fault: Fault } {
+function readField({ kind, min = 1, taken }: FormField, text: string): string | number | { fault: Fault } {
   switch (kind) {
     case "integer": {
       const value = /^\d{1,15}$/.test(text) ? Number(text) : -1;
@@ -45,7 +47,7 @@ function readField({ kind, min = 1 }: FormField, text: string): string | number 
     case "bytes":
       return parseBytes(text) ?? { fault: sizeFault(text) };
     default:
-      return text;
+      return taken?.includes(text) ? { fault: "taken" } : text;
   }
 }
 

@@ -112,6 +112,10 @@ interface FieldOptions {
   label: string;
   help?: string;
   required?: boolean;
+  /** Of a text that may name an existing object: outer spaces are a part of that name, so they are kept. */
+  exact?: boolean;
+  /** Of the name of a new object: the names that exist already. */
+  taken?: readonly string[];
   /** What an empty field means, where that is something to send. */
   whenEmpty?: number | string;
   /** Of an integer; 1, unless said otherwise. */

@@ -31,7 +31,14 @@ const EXAMPLES: Record<Document, (name: string) => object> = {
 async function ownerField({ t, fsid, client }: Context): Promise<FormField<{ owner: string }>> {
   const users = await client.fetchQuery({ ...s3Queries.users(fsid), retry: false }).catch(() => null);
   const suggestions = users?.data.filter((user) => !user.protected).map(({ id }) => id);
-  return { name: "owner", label: t("column.owner"), help: t("field.ownerHelp"), required: true, suggestions };
+  return {
+    name: "owner",
+    exact: true,
+    label: t("column.owner"),
+    help: t("field.ownerHelp"),
+    required: true,
+    suggestions,
+  };
 }
 
 export async function createBucket(context: Context, returnTo: Focus, owner = ""): Promise<void> {

@@ -19,6 +19,7 @@ export default function DeclaredPage() {
   const query = useQuery(declared.all());
   const clusters = useQuery(queries.clusters()).data?.data ?? [];
   const loose = clusters.filter(({ id }) => query.data?.data.every(({ fsid }) => fsid !== id));
+  const taken = query.data?.data.map(({ id }) => id) ?? [];
   const mayWrite = useCanWrite("orchestrator", "create");
   const columns = useMemo<Column<Declared>[]>(
     () => [
@@ -46,11 +47,11 @@ export default function DeclaredPage() {
   const actions = mayWrite && (
     <>
       {loose.length > 0 && (
-        <Button variant="default" onClick={(event) => adopt(loose, t, event.currentTarget)}>
+        <Button variant="default" onClick={(event) => adopt(loose, t, event.currentTarget, taken)}>
           {t("adopt.title")}
         </Button>
       )}
-      <Button onClick={(event) => edit(undefined, t, event.currentTarget)}>{t("declare")}</Button>
+      <Button onClick={(event) => edit(undefined, t, event.currentTarget, taken)}>{t("declare")}</Button>
     </>
   );
   return (

@@ -12,19 +12,22 @@ type T = TFunction<"declared">;
 const refresh = [keys.declared()];
 const EXAMPLE = "hosts: [n1, n2, n3]\nmon:\n  count: 3\nosds:\n  - data_devices:\n      all: true\n";
 
-function nameField(t: T): FormField<{ name: string }> {
-  return { name: "name", label: t("name"), help: t("nameHelp"), required: true };
+function nameField(t: T, taken: readonly string[]): FormField<{ name: string }> {
+  return { name: "name", label: t("name"), help: t("nameHelp"), required: true, taken };
 }
 
-/** A new cluster spec, or the next version of one. */
-export function edit(row: Declared | undefined, t: T, returnTo: Focus): void {
+/** A new cluster spec, whose name must not be `taken`, or the next version of one. */
+export function edit(row: Declared | undefined, t: T, returnTo: Focus, taken: readonly string[] = []): void {
   let id = row?.id ?? "";
   const review = new Review(t);
   openForm<{ name?: string; document: string }>({
     title: row ? t("edit.title", { name: row.id }) : t("declare"),
     text: t("edit.text"),
     button: t("edit.apply"),
-    fields: [...(row ? [] : [nameField(t)]), { name: "document", label: t("document"), kind: "code", required: true }],
+    fields: [
+      ...(row ? [] : [nameField(t, taken)]),
+      { name: "document", label: t("document"), kind: "code", required: true },
+    ],
     initial: { name: id, document: row?.text ?? EXAMPLE },
     action: ({ name, document }) => {
       id = row?.id ?? String(name);
@@ -46,14 +49,14 @@ export function edit(row: Declared | undefined, t: T, returnTo: Focus): void {
   });
 }
 
-export function adopt(clusters: ClusterRow[], t: T, returnTo: Focus): void {
+export function adopt(clusters: ClusterRow[], t: T, returnTo: Focus, taken: readonly string[]): void {
   const options = clusters.map(({ id, name }) => ({ value: id, label: `${name} ${id.slice(0, 8)}` }));
   openForm({
     title: t("adopt.title"),
     text: t("adopt.text"),
     button: t("adopt.button"),
     fields: [
-      nameField(t),
+      nameField(t, taken),
       { name: "fsid", label: t("adopt.cluster"), kind: "select", options, required: true },
       { name: "storage", label: t("adopt.storage"), help: t("adopt.storageHelp"), kind: "switch" },
     ],

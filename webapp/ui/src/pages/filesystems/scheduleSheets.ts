@@ -57,9 +57,10 @@ export function createSchedule(context: Context, filesystems: string[], target: 
         options: asOptions(filesystems),
         when: ({ of }) => of === "path",
       },
-      { name: "path", label: t("schedule.path"), required: true, when: ({ of }) => of === "path" },
+      { name: "path", exact: true, label: t("schedule.path"), required: true, when: ({ of }) => of === "path" },
       {
         name: "subvolume",
+        exact: true,
         label: t("column.subvolume"),
         help: t("schedule.subvolumeHelp"),
         required: true,

@@ -35,8 +35,14 @@ export function createFilesystem(context: Context, returnTo?: Focus): void {
     button: t("button.create"),
     fields: [
       { name: "name", label: t("column.name"), help: t("create.nameHelp"), required: true },
-      { name: "metadata_pool", label: t("field.metadataPool"), help: t("create.poolHelp"), advanced: true },
-      { name: "data_pool", label: t("field.dataPool"), help: t("create.poolHelp"), advanced: true },
+      {
+        name: "metadata_pool",
+        exact: true,
+        label: t("field.metadataPool"),
+        help: t("create.poolHelp"),
+        advanced: true,
+      },
+      { name: "data_pool", exact: true, label: t("field.dataPool"), help: t("create.poolHelp"), advanced: true },
       ...settings(context, true),
     ],
     initial: { max_mds: "1", standby_replay: false },

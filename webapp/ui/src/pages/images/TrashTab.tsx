@@ -165,7 +165,7 @@ function restore({ fsid, t }: Context, row: TrashRow, returnTo: Focus): void {
   openForm<{ name: string }>({
     title: t("restore.title", { image: nameOf(row) }),
     button: t("restore.label"),
-    fields: [{ name: "name", label: t("field.name"), required: true }],
+    fields: [{ name: "name", exact: true, label: t("field.name"), required: true }],
     initial: { name: row.name },
     action: (parsed) => command(fsid, "rbd_trash", row.id, "restore", parsed),
     headline: () => t("restore.headline", { image: nameOf(row) }),

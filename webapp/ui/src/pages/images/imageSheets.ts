@@ -224,7 +224,7 @@ function rename({ fsid, t }: Context, { id, name }: ImageRow, returnTo: Focus): 
   openForm<Update<"rbd_image">>({
     title: t("rename.title", { name: id }),
     button: t("rename.label"),
-    fields: [{ name: "name", label: t("field.name"), required: true }],
+    fields: [{ name: "name", exact: true, label: t("field.name"), required: true }],
     initial: { name },
     changesOnly: true,
     action: (parsed) => update(fsid, "rbd_image", id, parsed),

@@ -1,4 +1,4 @@
-import { create, remove, type Update, update } from "@/api/resources";
+import { create, remove, update } from "@/api/resources";
 import { editAction, offered, removeAction, type RowAction } from "@/components/RowMenu";
 import { type Focus, type FormField, type FormValues, openForm, openSheet } from "@/components/sheets";
 import { readStart, writeStart } from "@/format/startTime";
@@ -118,9 +118,8 @@ export function scheduleActions(context: Context, schedule: ScheduleRow): RowAct
 }
 
 function edit(context: Context, schedule: ScheduleRow, returnTo: Focus): void {
-  const { fsid, t, may } = context;
+  const { fsid, t } = context;
   const { count, unit } = inUnits(schedule.interval);
-  const change = (body: Update<"rbd_schedule">) => update(fsid, "rbd_schedule", schedule.id, body);
   openForm<Partial<Values>>({
     title: t("schedule.editTitle"),
     text: targetText(context, schedule),
@@ -134,23 +133,7 @@ function edit(context: Context, schedule: ScheduleRow, returnTo: Focus): void {
       start: schedule.start ? writeStart(new Date(schedule.start)) : "",
     },
     changesOnly: true,
-    action: (parsed, values) => change(timing(parsed, values)),
-    confirm: (parsed, values) => {
-      const body = timing(parsed, values);
-      // A longer interval can bring the next run forward too.
-      const sooner =
-        body.interval !== schedule.interval || Number(body.keep) < schedule.keep || body.start !== undefined;
-      if (!sooner || !may("delete")) return undefined;
-      return {
-        title: t("schedule.soonerTitle"),
-        text: t("schedule.soonerText", { count: Number(values.keep) }),
-        button: t("button.save"),
-        danger: true,
-        actions: [change({ ...body, allow_deletion: true })],
-        headline: t("schedule.editHeadline"),
-        returnTo,
-      };
-    },
+    action: (parsed, values) => update(fsid, "rbd_schedule", schedule.id, timing(parsed, values)),
     headline: () => t("schedule.editHeadline"),
     returnTo,
   });

@@ -139,7 +139,7 @@ export function openChange(fsid: string, t: T, format: Format, returnTo: Focus):
       { name: "new_osds", label: t("change.newOsds"), help: t("change.newOsdsHelp"), kind: "integer" },
       { name: "drain", label: t("change.drain"), help: t("change.drainHelp"), kind: "words" },
       { name: "mark_out", label: t("change.markOut"), kind: "switch", when: ({ drain }) => Boolean(drain) },
-      { name: "pool", label: t("change.pool"), advanced: true },
+      { name: "pool", exact: true, label: t("change.pool"), advanced: true },
       { name: "rule", label: t("change.rule"), required: true, advanced: true, when: ({ pool }) => Boolean(pool) },
       ...paceFields(t),
     ],

@@ -70,12 +70,13 @@ export function useNfsSheets(fsid: string) {
           },
           ...SOURCES.map((name) => ({
             name,
+            exact: true,
             label: t(`field.${name}`),
             required: true,
             suggestions: suggestions[name],
             when: of(name),
           })),
-          { name: "path", label: t("field.path"), required: true, when: of("filesystem") },
+          { name: "path", exact: true, label: t("field.path"), required: true, when: of("filesystem") },
           ...access,
         ],
         initial: {

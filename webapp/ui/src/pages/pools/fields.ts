@@ -96,7 +96,7 @@ export function editFields(t: T, pool: PoolRow, rules: string[]): FormField<Upda
   const erasure = pool.type === "erasure";
   const unset = { value: "unset", label: t("field.unset") };
   const fields: (FormField<Update<"pool">> | false)[] = [
-    { name: "name", label: t("field.name"), required: true },
+    { name: "name", label: t("field.name"), required: true, exact: true },
     { name: "pg_num", label: t("field.pgNum"), help: t("field.pgNumEditHelp"), kind: "integer", required: true },
     !erasure && { name: "size", label: t("field.size"), kind: "integer", required: true },
     { name: "min_size", label: t("field.minSize"), kind: "integer", required: true },

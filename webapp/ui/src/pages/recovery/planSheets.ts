@@ -57,10 +57,7 @@ function settingFields({ t }: Context): FormField<Settings>[] {
 }
 
 function linesOf(text: string | undefined): string[] | undefined {
-  return text
-    ?.split("\n")
-    .map((line) => line.trim())
-    .filter(Boolean);
+  return text?.split("\n").filter((line) => line.trim());
 }
 
 function secondsOf(count: number | undefined, unit: number): number | undefined {

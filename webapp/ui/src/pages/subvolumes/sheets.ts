@@ -104,7 +104,7 @@ export function createSubvolume(context: Context, filesystems: string[], returnT
       { name: "mode", label: t("field.mode"), placeholder: "755", advanced: true },
       { name: "uid", label: t("field.uid"), kind: "integer", min: 0, advanced: true },
       { name: "gid", label: t("field.gid"), kind: "integer", min: 0, advanced: true },
-      { name: "data_pool", label: t("column.pool"), help: t("field.poolHelp"), advanced: true },
+      { name: "data_pool", exact: true, label: t("column.pool"), help: t("field.poolHelp"), advanced: true },
       {
         name: "namespace_isolated",
         label: t("field.isolated"),
@@ -216,7 +216,7 @@ function grant({ t, fsid, go }: Context, { id }: SubvolumeRow, returnTo: Focus, 
     title: t("access.title", { name: id }),
     button: t(known ? "button.save" : "access.grant"),
     fields: [
-      { name: "user", label: t("field.user"), help: t("field.userHelp"), required: true },
+      { name: "user", exact: true, label: t("field.user"), help: t("field.userHelp"), required: true },
       {
         name: "access",
         label: t("field.access"),
