@@ -34,7 +34,8 @@ export async function impactOf(
 /** A preview as checks: red if I/O stops or the data movement cannot finish. */
 export function impactChecks(preview: Preview, asksForRisks = false): Check[] {
   const risks = asksForRisks ? (preview.risks ?? []) : [];
-  const checks = [...cleanChecks(preview, risks), ...movementChecks(preview)];
+  const [first, ...others] = [...cleanChecks(preview, risks), ...movementChecks(preview)];
+  const checks: Check[] = [risks.length > 0 ? { ...first!, risks } : first!, ...others];
   const { state, reason } = preview.verdict;
   // The verdict also counts reserved hosts, which the figures do not.
   const isUnexplained =
@@ -44,9 +45,10 @@ export function impactChecks(preview: Preview, asksForRisks = false): Check[] {
 
 /** Says that PGs cannot become clean. It also says why, unless the dialog's risks do. */
 function cleanChecks({ why_not_clean: why }: Preview, risks: readonly Risk[]): Check[] {
-  if (!why && risks.length === 0) return [];
+  if (!why) return [];
   const text = i18next.getFixedT(null, "impact")("notClean");
-  return [{ key: "clean", tone: "warn", text, detail: risks.length === 0 ? `${why}.` : undefined, risks }];
+  const isAsked = risks.some(({ code }) => code === "never_clean");
+  return [{ key: "clean", tone: "warn", text, detail: isAsked ? undefined : `${why}.` }];
 }
 
 function movementChecks(preview: Preview): Check[] {

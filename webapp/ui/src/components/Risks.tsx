@@ -6,6 +6,7 @@ import { usePlanOf } from "@/api/commands";
 import { accepting, type Demands, demandsOf, isDemand, tickOf } from "@/api/risks";
 import type { Risk } from "@/api/types";
 import { ManualLink } from "@/manual/links";
+import { demandsIn } from "./runChecks";
 import classes from "./Sheet.module.css";
 import type { Check } from "./sheets";
 
@@ -30,7 +31,7 @@ export function useRisks(actions: readonly Action[], checks: readonly Check[], r
   const [ticks, setTicks] = useState<string[]>([]);
   const { risks, phrase } = demandsOf(
     heard.filter((one) => one.about === about).map(({ error }) => error),
-    { risks: actions.length > 0 ? checks.flatMap((check) => check.risks ?? []) : [] },
+    demandsIn(actions.length > 0 ? checks : []),
   );
   const accepted = risks.filter((risk) => ticks.includes(tickOf(risk)));
   const toSend = actions.map((action) => accepting(action, { risks: accepted, phrase }));

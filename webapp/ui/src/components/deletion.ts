@@ -1,7 +1,7 @@
 import i18next from "i18next";
 import type { Action } from "@/api/action";
 import { formatBytes } from "@/format/bytes";
-import { type BulkCheck, type BulkItem, openSheet, type Sheet } from "./sheets";
+import { type BulkItem, type Check, openSheet, type Sheet } from "./sheets";
 import { toasts } from "./toasts";
 
 /** The reply to `GET …/<id>/deletion`. */
@@ -32,7 +32,7 @@ function factsOf({ used_bytes: used, clients }: Deletion) {
 
 /** An object of a bulk deletion. The API gets the sentence that the user has typed for it. */
 export function deletionItem(name: string, { read, remove }: Deletable): BulkItem {
-  const checks = async (): Promise<BulkCheck[]> => {
+  const checks = async (): Promise<Check[]> => {
     const found = await read();
     if (found.confirm === null) return [{ key: "contents", tone: "ok", text: i18next.t("deletion.empty") }];
     const text = factsOf(found)

@@ -19,7 +19,9 @@ export function readForm(fields: FormField[], values: FormValues): { parsed: Par
     }
     const text = field.exact || VERBATIM.has(field.kind) ? value : value.trim();
     if (field.kind === "words" || field.kind === "checks" || field.kind === "matrix") {
-      parsed[field.name] = text.split(/[\s,]+/).filter(Boolean);
+      const words = text.split(/[\s,]+/).filter(Boolean);
+      if (field.required && words.length === 0) faults[field.name] = "required";
+      else parsed[field.name] = words;
       continue;
     }
     if (text === "") {

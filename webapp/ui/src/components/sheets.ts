@@ -18,6 +18,8 @@ export interface Check {
   detail?: string;
   /** What the server will refuse for, where its dry run does not tell. The operator accepts each. */
   risks?: readonly Risk[];
+  /** The sentence that the API demands as `confirm`. The operator types it. */
+  confirm?: string;
 }
 
 export interface Alternative {
@@ -154,13 +156,10 @@ export interface BulkItem {
   /** Why the action does not apply to it. */
   refusal?: string | false | null;
   /** The object is skipped if a check is red or not known, unless the server names risks and the user accepts them. */
-  checks?: (signal: AbortSignal) => Promise<BulkCheck[]>;
+  checks?: (signal: AbortSignal) => Promise<Check[]>;
   /** Gets what the user has entered into the dialog's `input`. */
   action: (input: string) => Action;
 }
-
-/** `confirm` is a sentence that the API demands for this object. */
-export type BulkCheck = Check & { confirm?: string };
 
 /** The same action on several objects. The dialog stays open, and shows the outcome for each. */
 export interface Bulk extends Pick<Common, "title" | "text" | "button" | "danger" | "size" | "returnTo"> {

@@ -4,14 +4,14 @@ import type { Action } from "@/api/action";
 import { refusalOf } from "@/api/commands";
 import { accepting, type Demands, demandsOf } from "@/api/risks";
 import { problemText } from "./problemText";
-import { runChecks } from "./runChecks";
-import type { Bulk, BulkCheck, BulkItem } from "./sheets";
+import { demandsIn, runChecks } from "./runChecks";
+import type { Bulk, BulkItem, Check } from "./sheets";
 
 /** The checks of so many objects run at the same time. */
 const AT_ONCE = 4;
 
 export interface ItemChecks {
-  checks: BulkCheck[];
+  checks: Check[];
   demands: Demands;
   /** The dialog's input for which they hold. */
   input: string;
@@ -24,14 +24,14 @@ export function useItemChecks({ items, input: label }: Bulk, input: string): Rec
   useEffect(() => {
     const stop = new AbortController();
     const queue = [...items.entries()];
-    const unknown = (error: unknown): BulkCheck[] => [
+    const unknown = (error: unknown): Check[] => [
       { key: "failed", tone: "unknown", text: t("confirm.checkFailed", { detail: problemText(error, t) }) },
     ];
     const examine = async (item: BulkItem): Promise<Omit<ItemChecks, "input">> => {
       if (item.refusal)
         return { checks: [{ key: "refusal", tone: "err", text: item.refusal }], demands: { risks: [] } };
       const checks = item.checks ? await runChecks(item.checks, stop.signal).catch(unknown) : [];
-      const known = { risks: [], phrase: checks.find(({ confirm }) => confirm)?.confirm };
+      const known = demandsIn(checks);
       return { checks, demands: label && !input ? known : await allDemands(item.action(input), known, stop.signal) };
     };
     const work = async () => {

@@ -165,7 +165,7 @@ async function runUndo(
     for (const one of actions) outcomes.push(await seen.run(one));
   } catch (refusal) {
     if (isDemand(refusal)) {
-      const [title, text] = [t("undo.title", { headline }), t("undo.text")];
+      const [title, text] = [t("undo.title"), t("undo.text", { headline })];
       openSheet({ title, text, button: t("toast.undo"), headline, actions: actions.slice(outcomes.length), refusal });
     } else toasts.show({ tone: "bad", text: t("toast.failed", { headline }), detail: refusalText(refusal, t) });
   }

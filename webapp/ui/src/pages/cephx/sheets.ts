@@ -79,6 +79,7 @@ export function useCephxSheets(fsid: string) {
           ...FIELDS.map((name) => ({
             name,
             label: t(`field.${name}`),
+            exact: true,
             required: name === "pool" || name === "fs",
             suggestions: name.endsWith("pool") ? pools : undefined,
             when: ({ template }: FormValues) => (TEMPLATES[template as Template] as string[]).includes(name),

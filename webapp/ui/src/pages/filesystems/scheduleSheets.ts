@@ -114,10 +114,9 @@ export function scheduleActions(context: Context, schedule: ScheduleRow): RowAct
 }
 
 function edit(context: Context, schedule: ScheduleRow, returnTo: Focus): void {
-  const { t, fsid, may } = context;
+  const { t, fsid } = context;
   const [first] = schedule.intervals;
   const kept = PERIODS.map((period) => [`keep_${period}`, schedule[`keep_${period}`]] as const);
-  const change = (body: Update<"fs_schedule">) => update(fsid, "fs_schedule", schedule.id, body);
   openForm<Update<"fs_schedule">>({
     title: t("schedule.editTitle"),
     text: schedule.id,
@@ -130,22 +129,7 @@ function edit(context: Context, schedule: ScheduleRow, returnTo: Focus): void {
       ...Object.fromEntries(kept.map(([name, count]) => [name, String(count || "")])),
     },
     changesOnly: true,
-    action: (parsed) => change(bodyOf(parsed)),
-    confirm: (parsed) => {
-      const keptAll = kept.every(([, count]) => count === 0);
-      const fewer = kept.some(([name, count]) => name in parsed && (keptAll || Number(parsed[name]) < count));
-      const sooner = "unit" in parsed || Number(parsed["every"]) < (first?.every ?? 0);
-      if (!(fewer || sooner) || !may("delete")) return undefined;
-      return {
-        title: t("schedule.soonerTitle"),
-        text: t("schedule.soonerText"),
-        button: t("button.save"),
-        danger: true,
-        actions: [change({ ...bodyOf(parsed), allow_deletion: true })],
-        headline: t("schedule.editHeadline"),
-        returnTo,
-      };
-    },
+    action: (parsed) => update(fsid, "fs_schedule", schedule.id, bodyOf(parsed)),
     headline: () => t("schedule.editHeadline"),
     returnTo,
   });

@@ -25,10 +25,11 @@ async function idsOf(fsid: string, resource: (typeof SOURCES)[number]): Promise<
 export function useNfsSheets(fsid: string) {
   const { t } = useTranslation("nfs");
   return useMemo(() => {
-    const clients: FormField<Pick<Access, "clients">> = {
+    const clients: FormField<{ clients?: string[] }> = {
       name: "clients",
       label: t("column.clients"),
       kind: "words",
+      required: true,
       help: t("field.clientsHelp"),
       placeholder: "10.0.0.0/24, 10.0.1.5",
     };
@@ -84,7 +85,7 @@ export function useNfsSheets(fsid: string) {
           source: subvolume.length > 0 ? "subvolume" : "filesystem",
           filesystem: filesystem[0] ?? "",
           path: "/",
-          squash: "none",
+          squash: "root",
           read_only: false,
         },
         action: ({ source: _source, ...body }) =>
@@ -109,7 +110,7 @@ export function useNfsSheets(fsid: string) {
       openForm<Access>({
         ...changing(row, returnTo),
         fields: access,
-        initial: { clients: row.clients.join(", "), squash: row.squash, read_only: row.read_only },
+        initial: { clients: row.clients.join(", ") || "*", squash: row.squash, read_only: row.read_only },
         action: (body) => patch(row, body),
       });
 
@@ -129,16 +130,16 @@ export function useNfsSheets(fsid: string) {
     };
 
     const replace = (row: ExportRow, returnTo: Focus) =>
-      openForm<Omit<Access, "clients"> & { clients?: string }>({
+      openForm<Access>({
         ...changing(row, returnTo, t("replace.text")),
         title: t("replace.title", { name: row.pseudo_path }),
-        fields: [{ ...clients, kind: "text", required: true, help: t("replace.clientsHelp") }, squash, readOnly],
+        fields: access,
         initial: { clients: "", squash: "all", read_only: true },
-        action: ({ clients: typed = "" }, values) =>
+        action: (parsed, values) =>
           patch(row, {
             squash: SQUASH.find((one) => one === values.squash),
             read_only: values.read_only === true,
-            clients: typed === "*" ? [] : (typed.match(/[^\s,]+/g) ?? [typed]),
+            clients: parsed.clients,
             custom_rules: false,
           }),
       });

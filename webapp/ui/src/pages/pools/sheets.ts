@@ -7,12 +7,11 @@ import { command, create, type Creation, remove, type Update, update } from "@/a
 import type { PoolRow } from "@/api/types";
 import { formerly } from "@/components/forms";
 import { type Check, closeSheet, type Focus, openForm, openSheet } from "@/components/sheets";
-import { type UsedBy, usedByChecks } from "@/components/usedBy";
+import { usedByChecks } from "@/components/usedBy";
 import { formatBytes, writeBytes } from "@/format/bytes";
 import { deleteSnapshot, takeSnapshot } from "./actions";
 import { poolQueries, type SnapshotRow } from "./data";
 import { createFields, EDITED, editFields, profileFields, quotaFields } from "./fields";
-import { withWarnings } from "./warnings";
 
 type Pool = Pick<PoolRow, "id" | "name">;
 
@@ -32,7 +31,6 @@ export function usePoolSheets(fsid: string) {
     return {
       create: async (returnTo: Focus = null) => {
         const [rules, profiles] = await choices(client, fsid);
-        const warned = new Set<string>();
         openForm<Creation<"pool">>({
           title: t("createTitle"),
           button: t("createButton"),
@@ -50,15 +48,10 @@ export function usePoolSheets(fsid: string) {
             pg_autoscale_mode: "",
           },
           action: (parsed) =>
-            withWarnings(
-              fsid,
-              create(fsid, "pool", {
-                ...parsed,
-                applications: parsed.applications?.length ? parsed.applications : undefined,
-              }),
-              warned,
-              t("warned", { button: t("createButton") }),
-            ),
+            create(fsid, "pool", {
+              ...parsed,
+              applications: parsed.applications?.length ? parsed.applications : undefined,
+            }),
           headline: ({ name }) => t("createHeadline", { pool: String(name) }),
           returnTo,
         });
@@ -67,7 +60,6 @@ export function usePoolSheets(fsid: string) {
       edit: async (pool: PoolRow, returnTo: Focus = null) => {
         const [rules] = await choices(client, fsid);
         const { name } = named(pool);
-        const warned = new Set<string>();
         openForm<Update<"pool">>({
           title: t("editTitle", { pool: name }),
           text: t("editText"),
@@ -75,13 +67,7 @@ export function usePoolSheets(fsid: string) {
           fields: editFields(t, pool, rules),
           initial: Object.fromEntries(EDITED.map((field) => [field, shown(pool, field)])),
           changesOnly: true,
-          action: (parsed) =>
-            withWarnings(
-              fsid,
-              update(fsid, "pool", pool.id ?? 0, parsed),
-              warned,
-              t("warned", { button: t("editButton") }),
-            ),
+          action: (parsed) => update(fsid, "pool", pool.id ?? 0, parsed),
           headline: () => t("editHeadline", { pool: name }),
           undo: undoOf(pool),
           returnTo,
@@ -237,14 +223,17 @@ function deletionChecks(fsid: string, pool: Pool & Partial<PoolRow>, t: TFunctio
         .catch(() => null),
     ]);
     const stats = df?.data?.pools.find(({ id }) => id === pool.id)?.stats;
+    const confirm = users.data!.confirm ?? undefined;
     const checks: Check[] = [];
-    if (!stats) checks.push({ key: "data", tone: "unknown", text: t("check.unknown") });
+    // The statistics lag behind, so the server may know of objects that they do not count yet.
+    if (!stats || (confirm && stats.objects === 0))
+      checks.push({ key: "data", tone: "unknown", text: t("check.unknown"), confirm });
     else if (stats.objects === 0) checks.push({ key: "data", tone: "ok", text: t("check.empty") });
     else {
       const bytes = formatBytes(stats.stored, locale);
-      checks.push({ key: "data", tone: "err", text: t("check.objects", { count: stats.objects, bytes }) });
+      checks.push({ key: "data", tone: "err", text: t("check.objects", { count: stats.objects, bytes }), confirm });
     }
-    checks.push(...(await usedByChecks(users.data as UsedBy)));
+    checks.push(...(await usedByChecks(users.data!)));
     if (pool.applications?.length) {
       checks.push({
         key: "applications",

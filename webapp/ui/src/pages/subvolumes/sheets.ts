@@ -1,7 +1,7 @@
 import { type Arguments, command, create, type Creation, type Update, update } from "@/api/resources";
 import { askToDelete, type Deletable, deletionItem } from "@/components/deletion";
 import { offered, removeAction, type RowAction } from "@/components/RowMenu";
-import { asOptions, type Focus, type FormField, openBulk, openForm, openSheet, type Sheet } from "@/components/sheets";
+import { asOptions, type Focus, type FormField, openBulk, openForm, openSheet } from "@/components/sheets";
 import { usedByChecks } from "@/components/usedBy";
 import { writeBytes } from "@/format/bytes";
 import {
@@ -120,29 +120,15 @@ export function createSubvolume(context: Context, filesystems: string[], returnT
   });
 }
 
-function resize(
-  context: Context,
-  { id, name, quota_bytes: present, used_bytes: used }: SubvolumeRow,
-  returnTo: Focus,
-): void {
-  const { t, fsid, format } = context;
+function resize(context: Context, { id, name, quota_bytes: present }: SubvolumeRow, returnTo: Focus): void {
+  const { t, fsid } = context;
   const title = t("resize.title", { name });
-  const below = (quota: number): Sheet => ({
-    title: t("resize.below"),
-    text: t("resize.belowText", { name: id, used: format.bytes(used ?? 0), quota: format.bytes(quota) }),
-    button: t("resize.label"),
-    danger: true,
-    actions: [update(fsid, "subvolume", id, { quota_bytes: quota, allow_below_used: true })],
-    headline: title,
-    returnTo,
-  });
   openForm<Update<"subvolume">>({
     title,
     button: t("button.save"),
     fields: [quotaField(context)],
     initial: { quota_bytes: present ? writeBytes(present) : "" },
     action: (parsed) => update(fsid, "subvolume", id, parsed),
-    confirm: ({ quota_bytes: quota }) => (quota && Number(quota) < (used ?? 0) ? below(Number(quota)) : undefined),
     headline: () => title,
     returnTo,
   });
@@ -240,14 +226,28 @@ export function userActions(context: Context, row: SubvolumeRow, mount: MountRow
   const { t, fsid } = context;
   const { user } = mount;
   const revoke = (returnTo: Focus) =>
-    openForm<{ evict: boolean }>({
+    openForm<{ evict?: string }>({
       title: t("access.revokeTitle", { user }),
       text: t("access.revokeText"),
       button: t("access.revoke"),
       danger: true,
-      fields: [{ name: "evict", label: t("access.evict"), help: t("access.evictHelp"), kind: "switch" }],
-      initial: { evict: false },
-      action: ({ evict }) => command(fsid, "subvolume", row.id, "deauthorize", evict ? { user, evict } : { user }),
+      fields: [
+        {
+          name: "evict",
+          label: t("access.evict"),
+          help: t("access.evictHelp"),
+          kind: "select",
+          // None is proposed: the server asks for the choice if there are clients.
+          options: [
+            { value: "", label: "" },
+            { value: "evict", label: t("access.evictThem") },
+            { value: "keep", label: t("access.keepThem") },
+          ],
+        },
+      ],
+      initial: { evict: "" },
+      action: ({ evict }) =>
+        command(fsid, "subvolume", row.id, "deauthorize", evict ? { user, evict: evict === "evict" } : { user }),
       headline: () => t("access.revokeHeadline", { user }),
       returnTo,
     });
