@@ -83,3 +83,34 @@ def _refill_at_a_pace(deployed: Deployed, number: int) -> str:
 def _weight(deployed: Deployed, number: int) -> float:
     nodes = deployed.ceph("osd", "tree")["nodes"]
     return next(float(node["crush_weight"]) for node in nodes if node["id"] == number)
+
+
+def test_a_disk_with_data_is_formatted_only_after_its_release(deployed: Deployed) -> None:
+    host = deployed.hosts["n4"]
+    (old,) = host.disks
+    number = next(row["osd"] for row in deployed.get("disk") if row["host"] == "n4")
+    disk = f"disk/n4:{old.removeprefix('/dev/')}"
+    reply = deployed.admin.post(deployed.path("osd_removal"), {"osd": number, "zap": True})
+    assert reply.status_code == 201, reply.text
+    deployed.wait_until(
+        lambda: not deployed.get("osd_removal"), lambda: deployed.get("osd_removal")
+    )
+    deployed.wait_until(lambda: deployed.get(disk)["available"], lambda: deployed.get(disk))
+
+    # As plain dm-crypt would leave it. The rack has no udev, so only the agent's guard can see it
+    host.run("dd", "if=/dev/urandom", f"of={old}", "bs=1M", "count=64", "conv=fsync")
+    checksum = "sh", "-c", f"head -c 64M {old} | sha256sum"
+    written = host.run(*checksum).stdout
+    assert deployed.admin.patch(deployed.path(disk), {"kept_empty": False}).status_code == 200
+    deployed.wait_until(
+        lambda: "is not blank" in str(deployed.get("service")), lambda: deployed.get("service")
+    )
+    assert [content["kind"] for content in deployed.get(disk)["holds"]] == ["data"]
+    refusal = deployed.admin.post(deployed.path(f"{disk}/zap"), {}).json()
+    assert [risk["code"] for risk in refusal["risks"]] == ["data_lost"]
+    assert host.run(*checksum).stdout == written
+
+    accepted = {"accept_risks": ["data_lost"]}
+    deployed.wait_for_request(deployed.admin.post(deployed.path(f"{disk}/zap"), accepted))
+    deployed.wait_until(lambda: deployed.get(disk)["osd"] is not None, lambda: deployed.get(disk))
+    deployed.wait_until_settled()

@@ -232,3 +232,16 @@ def test_memory_and_network_devices_are_not_listed(monkeypatch):
     names = ["/dev/nbd0", "/dev/rbd0", "/dev/sdb", "/dev/zram0"]
     rows = [{"kname": name, "type": "disk", "size": 1 << 40} for name in names]
     assert [row["kname"] for row in rows if scanning._is_disk(None, row)] == ["/dev/sdb"]
+
+
+def test_data_without_a_signature_is_overwritten_only_by_its_release(scan):
+    used = scan()
+    probe(used, SPARE)["data_at"] = 0
+    assert verdict(used, by_id(SPARE)) == "disk_has_data"
+    (disk,) = [each for each in reported(used) if each.needs_release]
+    assert (disk.available, disk.identity) == (False, f"disk{SPARE}")
+    assert disk.path not in [osd.data for osd in chosen(used, data_devices={"all": True})]
+    guard.admit_released(Storage(used).at(by_id(SPARE)))
+    for number in DISKS.values():
+        with pytest.raises(AgentError):
+            guard.admit_released(Storage(used).at(by_id(number)))

@@ -15,7 +15,7 @@ from calamari_api.scopes import Scope
 LIGHTS = ("ident", "fault")
 KINDS = (
     "osd", "osd_group", "mounted", "file_system", "swap", "raid", "luks", "lvm", "volume",
-    "partition_table", "partition", "mapping", "unreadable", "unknown",
+    "partition_table", "partition", "mapping", "unreadable", "unknown", "data",
 )  # fmt: skip
 
 
@@ -23,8 +23,8 @@ class DiskContent(msgspec.Struct):
     """Something that a disk holds."""
 
     kind: Annotated[str, one_of(*KINDS)]
-    """`osd_group` is an empty volume group for OSDs, `lvm` is any other volume group, and `mapping`
-    belongs to the device mapper"""
+    """`osd_group` is an empty volume group for OSDs, `lvm` is any other volume group, `mapping`
+    belongs to the device mapper, and `data` has no signature, but is not blank"""
     path: str
     """The disk, or its partition or volume"""
     text: str
@@ -113,7 +113,7 @@ RESOURCE = Resource(
     help="Disks of the hosts that Calamari, cephadm or Rook manages, including hosts that are in no "
     "cluster yet. "
     "`make_osd` creates an OSD on an empty one; `zap` wipes OSDs that their cluster no "
-    "longer has, and nothing else; `light` switches the light at its slot.",
+    "longer has, and with the risk `data_lost` data that has no signature; `light` switches the light at its slot.",
     row=DiskRow,
     in_cluster=True,
     serves_limited=True,
@@ -131,7 +131,10 @@ RESOURCE = Resource(
     commands={
         "make_osd": Operation("Create an OSD on the empty disk", UPDATE, WITH_KEY, MakeOsd),
         "zap": Operation(
-            "Wipe the OSDs on the disk that their cluster no longer has", DELETE, WITH_KEY, Zap
+            "Wipe the OSDs on the disk that their cluster no longer has, or its data without a signature",
+            DELETE,
+            WITH_KEY,
+            Zap,
         ),
         "light": Operation(
             "Switch a light at the disk's slot",

@@ -108,7 +108,7 @@ def _wait_until_stopped(calls: Calls, name: str, row: dict[str, Any]) -> dict[st
 
 def host_remove(options: argparse.Namespace, calls: Calls) -> Any:
     for name in options.id:
-        reply = calls.send("host", "give_up" if options.dead else "delete", name)
+        reply = calls.send("host", "give_up" if options.dead else "delete", name, options.fields)
         tell(f"removing {name}")
         if request := request_of(reply):
             calls.follow(request)

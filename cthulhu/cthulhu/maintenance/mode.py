@@ -47,9 +47,9 @@ class MaintenanceMode:
         for fsid in host.clusters if host.maintenance else ():
             earlier = override_for(engine.cluster(fsid), host.name)
             accepted = sorted({*earlier.accepted, *override.accepted})
-            override = Override(earlier.force or override.force, tuple(accepted))
+            override = Override(earlier.force, tuple(accepted))
         _daemons_to_stop(engine, host)
-        with risks_of_stopping(engine, host, override.force) as risks:
+        with risks_of_stopping(engine, host, override) as risks:
             daemons = _daemons_to_stop(engine, host)
             risks = [*_risks_to_other_clusters(engine, host), *risks]
             require_accepted(override, risks, beginning=cannot_stop(host))

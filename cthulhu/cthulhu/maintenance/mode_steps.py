@@ -59,7 +59,7 @@ def stopped_on(host: DesiredHost, fsid: str) -> list[str]:
 
 
 def force_key(host: str) -> str:
-    """Return the annotation of a maintenance that was forced."""
+    """Return the annotation of a maintenance in which a release up to 2.5.0 accepted all risks."""
     return f"maintenance {host} forced"
 
 

@@ -32,7 +32,7 @@ from ..unclean.shortage import Places, Shortage
 from ..unclean.unmet_rule import cause_of
 from ..work.pg_waits import Prospect, prospect_of, reasons_of_pgs
 from .disruptions import ACCEPTED, BACK_AFTER, CHECKED, NEVER, interrupted_by, is_rolling
-from .refusal import Objection, Refusal
+from .refusal import Objection, Refusal, needs_live_state
 from .reports import ACTIVE
 from .snapshot import ClusterSnapshot
 
@@ -62,20 +62,23 @@ class Admission:
         name = interrupted_by(plan)
         if name is None:
             return None
-        if not override.force and (refusal := self.refusal_of(plan, override)):
+        if refusal := self.refusal_of(plan, override):
             return refusal
-        plan.note = {**plan.note, BACK_AFTER: self._back_after(name), CHECKED: not override.force}
+        is_checked = needs_live_state(override)
+        plan.note = {**plan.note, BACK_AFTER: self._back_after(name), CHECKED: is_checked}
         if override.accepted:
             plan.note[ACCEPTED] = list(override.accepted)
         self._admitted.add(name)
         return None
 
     def refusal_of(self, plan: Plan, override: Override) -> Refusal | None:
-        """A rolling step may restart a daemon that has no peer, or an upgrade could never end."""
+        """A rolling step can accept only that its daemon has no standby. It waits for all else."""
         removing = plan.commands[0][0] == "ceph_daemon.remove"
         found = self.objections([interrupted_by(plan) or ""], removing)
         if is_rolling(plan):
-            found = [each for each in found if not each.unavoidable]
+            return Refusal.of(
+                it for it in found if not (it.unavoidable and it.is_lifted_by(override))
+            )
         return Refusal.of(found, override)
 
     def refusal(
@@ -116,7 +119,8 @@ class Admission:
         what = f"It is not known if {_listed(queried)} can stop: {why}"
         # Accepting that some PGs are unknown must not accept that nothing was checked
         about = [f"answer about {name}" for name in queried]
-        pending = why == live_state.PENDING
+        # The reconciler does not ask a cluster that is out of contact
+        pending = why == live_state.PENDING and self._snapshot.current
         return [*found, Objection(risks.CANNOT_CHECK, what, about, known=False, pending=pending)]
 
     def returning_osds(self) -> list[str]:

@@ -24,13 +24,14 @@ class AdmissionGate:
 
     @contextmanager
     def admission(
-        self, daemons: Mapping[str, Iterable[str]], force: bool = False
+        self, daemons: Mapping[str, Iterable[str]], asks: bool = True
     ) -> Iterator[dict[str, Admission]]:
         """By fsid: the check, ready to judge the daemons of these names. No other step is admitted
-        until the block ends, by which time what it has admitted must be stored."""
+        until the block ends, by which time what it has admitted must be stored. Unless `asks`, the
+        clusters are not queried."""
         reconcilers = {fsid: self.reconciler(fsid) for fsid in sorted(daemons)}
         readings = dict.fromkeys(reconcilers, Reading())
-        for fsid, reconciler in () if force else reconcilers.items():
+        for fsid, reconciler in reconcilers.items() if asks else ():
             if queried := Admission(self.full_snapshot(fsid)).to_query(daemons[fsid]):
                 readings[fsid] = reconciler.safety_checks.read(queried)
         with ExitStack() as locks:

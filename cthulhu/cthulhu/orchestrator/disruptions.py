@@ -30,7 +30,7 @@ MEMORY_SECONDS = stats_delay_at(60) + READING_VALID_SECONDS
 NEVER = 1 << 32
 BACK_AFTER, CHECKED = "back_after", "checked"
 """In `Plan.note`. The daemon is back once it is in a map after that epoch, or with None as soon as
-the request has succeeded. A checked request is one that was not forced."""
+the request has succeeded. A checked request is one that the cluster could still refuse."""
 ACCEPTED = "accepted_risks"
 """In `Plan.note`: what the check lets pass when it is repeated."""
 

@@ -59,11 +59,18 @@ class _ServiceMap(msgspec.Struct):
 def require_prepared(
     view_of: Callable[[], ClusterView], snapshot: ClusterSnapshot, given: StartUpgrade, field: str
 ) -> None:
-    """Raises RiskyVersion. Only an upgrade that is concerned gets the view, and queries it."""
-    if not given.override.force and _is_concerned(snapshot, given.version):
-        require_accepted(
-            given.override, risks(view_of(), given.version), versions.RiskyVersion, field
-        )
+    """Raises RiskyVersion."""
+    found = risks_of(view_of, snapshot, given)
+    require_accepted(given.override, found, versions.RiskyVersion, field)
+
+
+def risks_of(
+    view_of: Callable[[], ClusterView], snapshot: ClusterSnapshot, given: StartUpgrade
+) -> list[Risk]:
+    """Return the risks of an upgrade. Only one that is concerned gets the view, and queries it."""
+    if given.override.accepts_kind(MULTISITE) or not _is_concerned(snapshot, given.version):
+        return []
+    return risks(view_of(), given.version)
 
 
 def _is_concerned(snapshot: ClusterSnapshot, version: str) -> bool:

@@ -275,9 +275,8 @@ def decide(
                 pause()
                 if refusal := admission().admit(finding.plan, finding.override):
                     asks = admission().to_query([name])
-                    waits.append(
-                        Wait.of_refusal(finding.about, refusal, asks, snapshot.unclean_pgs)
-                    )
+                    left, command = snapshot.unclean_pgs, finding.accepted_with
+                    waits.append(Wait.of_refusal(finding.about, refusal, asks, left, command))
                     continue
             batch = finding.batch if rolling else batch
             begun.add(finding.key)

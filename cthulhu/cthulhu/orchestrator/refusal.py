@@ -2,14 +2,27 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
+from calamari_api import risks as codes
 from calamari_api.resources.daemon import AdmissionRow
 from calamari_api.risks import CANNOT_CHECK, NOTHING_ACCEPTED, PGS_INACTIVE, Override, Risk
 from calamari_api.verdict import Verdict
+from calamari_client.risks import advised
 
 from ..work.pg_waits import NO_PROSPECT, Prospect
+
+OF_LIVE_STATE = (CANNOT_CHECK, PGS_INACTIVE, codes.NO_QUORUM, codes.NO_MANAGER, codes.NO_MDS)
+"""The risks that the check finds by asking the cluster."""
+ANY_OUTAGE = Override(accepted=(*OF_LIVE_STATE, codes.NO_GATEWAY, codes.NODOWN))
+"""All that the check can find. It is for daemons that a person has given up for good."""
+
+
+def needs_live_state(override: Override) -> bool:
+    """Return whether an answer of the cluster could still refuse the call."""
+    return not all(map(override.accepts_kind, OF_LIVE_STATE))
 
 
 @dataclass(frozen=True)
@@ -50,7 +63,7 @@ class Objection:
         return self.prospect.needs_person or (self.is_lasting and self.code == PGS_INACTIVE)
 
     def is_lifted_by(self, override: Override) -> bool:
-        return override.force if self.pending else override.accepts(self.risk)
+        return not needs_live_state(override) if self.pending else override.accepts(self.risk)
 
 
 @dataclass(frozen=True)
@@ -84,6 +97,13 @@ class Refusal:
 
     def __str__(self) -> str:
         return ". ".join(risk.detail for risk in self.risks)
+
+
+def how_to_accept(command: str, risks: Iterable[Risk]) -> str:
+    """Return the sentence that gives a command line with these risks accepted."""
+    entries = advised((risk.code, risk.accept) for risk in risks)
+    options = shlex.join(word for entry in entries for word in ("--accept-risk", entry))
+    return f"To proceed anyway, run `{command} {options}`"
 
 
 def admission_row(risks: list[Risk], beginning: str = "") -> AdmissionRow:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 
 from calamari_api.risks import FEW_MONITORS, NEVER_CLEAN, Risk
 
@@ -12,13 +12,14 @@ from ..unclean.edited_map import with_weights
 from ..unclean.shortage import OSD, Shortage, new_shortages
 from ..unclean.words import MOST_NAMES, counted, named_osds
 from .refusal import Objection
+from .steps import failure_domain
 
 REDUNDANT_MONITORS = 3
 """The fewest monitors whose quorum survives the loss of one."""
 
 
 def of_monitors(before: int, after: int) -> list[Risk]:
-    """Return the advisory risk of going from one number of monitors to another."""
+    """Return the risk of going from one number of monitors to another."""
     if not after < REDUNDANT_MONITORS <= before:
         return []
     detail = (
@@ -26,6 +27,22 @@ def of_monitors(before: int, after: int) -> list[Risk]:
         " stop the cluster"
     )
     return [Risk.of(FEW_MONITORS, detail, [after])]
+
+
+def of_new_cluster(settings: Mapping[str, Mapping[str, str]], hosts: int) -> list[Risk]:
+    """Return the risk that these options ask for more replicas than the cluster has hosts.
+
+    A cluster of one host spreads them over its OSDs, and so does one whose options say that.
+    """
+    size = failure_domain.option(settings, "osd_pool_default_size")
+    by_osd = hosts == 1 or failure_domain.option(settings) == "0"
+    if by_osd or not size.isdecimal() or int(size) <= hosts:
+        return []
+    detail = (
+        f"The PGs of new pools could never be clean: each of their {size} replicas needs a host of"
+        f" its own, and the cluster has {hosts}"
+    )
+    return [Risk.of(NEVER_CLEAN, detail, ["osd_pool_default_size"])]
 
 
 def of_drain(osd_map: OsdMap, osds: Iterable[int], leaving: Collection[int]) -> list[Objection]:

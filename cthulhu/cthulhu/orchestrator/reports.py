@@ -65,6 +65,8 @@ class ClusterAccess(msgspec.Struct, frozen=True):
     """Calamari wrote this ceph.conf."""
     mgr_module: str = ""
     """A digest of Calamari's module, where the managers of this host have it."""
+    admin_keyring: str = ""
+    """`ours` if Calamari wrote the keyring of client.admin, `other` if somebody else did, or empty."""
 
 
 class HostReport(msgspec.Struct, frozen=True):

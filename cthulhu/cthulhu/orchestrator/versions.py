@@ -77,13 +77,13 @@ def risks(snapshot: ClusterSnapshot, version: str) -> list[str]:
     ]
 
 
+def as_risks(snapshot: ClusterSnapshot, version: str) -> list[Risk]:
+    return [
+        Risk.of(RISKY_VERSION, f"Ceph {version} has a known risk: {each}", [each])
+        for each in risks(snapshot, version)
+    ]
+
+
 def require_advisable(snapshot: ClusterSnapshot, given: StartUpgrade, field: str) -> None:
     """Raises RiskyVersion."""
-    found = risks(snapshot, given.version)
-    require_accepted(
-        given.override,
-        [Risk.of(RISKY_VERSION, each, [each]) for each in found],
-        RiskyVersion,
-        field,
-        f"Ceph {given.version} has known risks, so a later version may be better. ",
-    )
+    require_accepted(given.override, as_risks(snapshot, given.version), RiskyVersion, field)

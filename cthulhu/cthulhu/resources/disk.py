@@ -80,7 +80,9 @@ class DiskResource(CtlResource):
                 new = NewOsd(data=disk.path, device_class=kind or None, encrypted=encrypted)
                 request = osds.create_osd(engine, fsid, host.name, new, "osd", caller)
             case Zap(uuid=uuid):
-                request = disks.wipe(engine, fsid, host, disk, uuid or None, caller)
+                request = disks.wipe(
+                    engine, fsid, host, disk, uuid or None, caller, arguments.override
+                )
             case Light():
                 request = disks.light(engine, fsid, host, disk.path, arguments, caller)
             case None:

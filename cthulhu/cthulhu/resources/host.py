@@ -58,12 +58,11 @@ class HostResource(CtlResource):
         caller: Caller,
     ) -> Result:
         host = manager.hosts.get(identifier)
-        hosts.check_monitors(manager.orchestrator, host, attributes, caller)
-        return Result(200, _row(manager, hosts.update(manager.orchestrator, host, attributes)))
+        return Result(200, _row(manager, hosts.change(manager.orchestrator, host, attributes)))
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
         """Take an empty host out of its clusters. Raises Conflict while it has daemons."""
-        hosts.remove(manager.orchestrator, manager.hosts.get(identifier), force=False)
+        hosts.take_out(manager.orchestrator, manager.hosts.get(identifier), caller.override)
         return Result(204)
 
     def apply(
@@ -88,7 +87,7 @@ class HostResource(CtlResource):
             case "activate":  # only a host of cephadm waits for this
                 pass
             case "give_up":
-                hosts.remove(manager.orchestrator, host, force=True)
+                hosts.take_out(manager.orchestrator, host, caller.override, is_dead=True)
             case _:
                 raise CommandNotValid(f"{command} not valid on {identifier}")
         return Result(200, _row(manager, host))

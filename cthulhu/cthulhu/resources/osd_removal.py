@@ -62,8 +62,8 @@ class _Unpaced(CtlResource):
         if attributes.force is not UNSET or attributes.zap is not UNSET or attributes.accept_risks:
             # `force: false` takes back all that was accepted before
             earlier = () if attributes.force is False else removal.override.accepted
-            removal.accepted_risks = sorted({*earlier, *attributes.accept_risks}) or None
-            removal.force = removal.force if attributes.force is UNSET else attributes.force
+            removal.accepted_risks = sorted({*earlier, *attributes.override.accepted}) or None
+            removal.force = removal.force and attributes.force is not False
             removal.zap = removal.zap and attributes.zap is not False
             manager.orchestrator.desired.save_removal(removal)
         return Result(200, _row(manager, manager.orchestrator.snapshot(removal.fsid), removal))

@@ -39,7 +39,7 @@ class ServiceSpecResource(ListedResource, CtlResource):
         if command not in ("restart", "redeploy"):
             return super().apply(manager, fsid, identifier, command, arguments, caller)
         row = self.get(manager, fsid, identifier)
-        daemons.roll(manager.orchestrator, fsid or "", identifier, command)
+        daemons.roll(manager.orchestrator, fsid or "", identifier, command, caller.override)
         return Result(200, row)
 
     def create(
@@ -55,13 +55,15 @@ class ServiceSpecResource(ListedResource, CtlResource):
         attributes: ServiceSpecInput,
         caller: Caller,
     ) -> Result:
-        """304 if the spec is unchanged."""
+        """304 if the spec is unchanged. Without an `identifier`, it changes no existing service."""
         if fsid is None:
             raise MethodNotAllowed("Services belong to a cluster")
         spec = services.checked(attributes.spec)
         if identifier is not None and spec.service_name() != identifier:
             raise Invalid(f"This is the spec of {spec.service_name()}", field="spec")
         engine, override = manager.orchestrator, attributes.override
+        if identifier is None:
+            services.require_new(engine, fsid, spec, caller)
         ((_, name, outcome),) = specs.apply(engine, fsid, [spec], caller, override=override)
         if outcome in ("unchanged", "skipped"):
             return Result(304)
@@ -69,7 +71,7 @@ class ServiceSpecResource(ListedResource, CtlResource):
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
         """Removes its daemons; OSDs stay. Raises Conflict for monitors and managers."""
-        services.remove(manager.orchestrator, fsid or "", identifier, caller)
+        services.remove(manager.orchestrator, fsid or "", identifier, caller, caller.override)
         return Result(204)
 
 

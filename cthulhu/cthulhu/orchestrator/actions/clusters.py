@@ -18,6 +18,7 @@ from ...persistence.orchestrator import DesiredCluster, DesiredHost
 from ...requests.caller import Caller
 from ...requests.plan import Plan
 from ...risk_check import require_accepted
+from .. import removal_risks
 from ..engine import BOOTSTRAP, Engine
 from ..host_runner import KIND, HostNote
 from ..snapshot import ClusterSnapshot
@@ -38,6 +39,7 @@ def bootstrap(engine: Engine, new: ClusterCreate, caller: Caller) -> str:
     specs = [checked(spec) for spec in new.services]
     refuse_previews(specs)
     names = dict.fromkeys([new.host, *new.join])
+    require_accepted(new.override, removal_risks.of_new_cluster(new.settings, len(names)))
     members = [_member(engine, name, caller) for name in names]
     host = members[0]
     there = engine.hosts.state_of(host)

@@ -5,22 +5,23 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from calamari_api.resources.daemon import AdmissionRow
-from calamari_api.risks import NOTHING_ACCEPTED, Override
+from calamari_api.risks import NOTHING_ACCEPTED, Override, Risk
 
 from ...errors import Conflict, Invalid
 from ...persistence.orchestrator import DaemonAction
 from ...requests.caller import Caller
 from ...risk_check import require_accepted
+from .. import removal_risks
 from ..disruptions import INTERRUPTING
 from ..engine import Engine
-from ..refusal import admission_row
+from ..refusal import admission_row, needs_live_state
 from ..reports import ACTIVE, DaemonReport
 from ..scheduler import schedule
 from ..snapshot import ClusterSnapshot, HostState
 from ..specs import ServiceSpec
 from ..steps.interruptions import LIMIT
 from ..steps.step import on_daemon
-from . import monitor_count, services
+from . import outcome, services
 from .lookup import find_daemon, other_tool, require_managed, require_online
 
 ESSENTIAL = ("mon", "mgr", "osd")
@@ -53,30 +54,26 @@ def act_on_all(
         host, daemon = _controllable(engine, snapshot, name, action)
         _require_ours(daemon, action)
         plans.append(on_daemon(snapshot, host, action, name, key="").plan)
-    with engine.admission({fsid: names}, override.force or action not in INTERRUPTING) as checks:
+    asks = action in INTERRUPTING and needs_live_state(override)
+    with engine.admission({fsid: names}, asks) as checks:
         # The same call may have been admitted while this one queried the cluster
         if known := engine.requests.known(caller):
             return [known]
         refusals = filter(None, [checks[fsid].admit(plan, override) for plan in plans])
         remaining = [risk for refusal in refusals for risk in refusal.risks]
-        require_accepted(NOTHING_ACCEPTED, remaining)
         if action == "remove":
-            _check_monitors(engine, snapshot, names, override, caller)
+            remaining += override.remaining(_of_monitors(snapshot, names))
+        require_accepted(NOTHING_ACCEPTED, remaining)
         return [engine.requests.submit(fsid, plan, caller) for plan in plans]
 
 
-def _check_monitors(
-    engine: Engine,
-    snapshot: ClusterSnapshot,
-    removed: Sequence[str],
-    override: Override,
-    caller: Caller,
-) -> None:
-    """Warn if too few monitors would be left. A managed service replaces those that are removed."""
+def _of_monitors(snapshot: ClusterSnapshot, removed: Sequence[str]) -> list[Risk]:
+    """Return the risk of too few monitors. A managed service replaces those that are removed."""
     service = snapshot.service("mon")
-    if not (service and service.is_managed):
-        left = [mon for mon in snapshot.mons if f"mon.{mon.name}" not in removed]
-        monitor_count.check(engine, snapshot, len(left), override, caller)
+    if service and service.is_managed:
+        return []
+    left = [mon for mon in snapshot.mons if f"mon.{mon.name}" not in removed]
+    return removal_risks.of_monitors(len(snapshot.mons), len(left))
 
 
 def ok_to_stop(engine: Engine, fsid: str, name: str) -> AdmissionRow:
@@ -118,8 +115,11 @@ def members(engine: Engine, fsid: str, service: str) -> Sequence[tuple[HostState
     raise Invalid(f"There are no daemons of {service} on managed hosts")
 
 
-def roll(engine: Engine, fsid: str, service: str, verb: str) -> list[DaemonAction]:
-    """Queue a rolling restart (`steps.interruptions`). Raises Invalid, Conflict."""
+def roll(
+    engine: Engine, fsid: str, service: str, verb: str, override: Override | None
+) -> list[DaemonAction]:
+    """Queue a rolling restart (`steps.interruptions`). A daemon without a standby is a risk. If
+    `override` is None, its step waits in place of a refusal. Raises Invalid, Conflict."""
     # Stopped ones first: the others may have to wait for them
     found = sorted(members(engine, fsid, service), key=lambda it: it[1].state == "running")
     for _, daemon in found:
@@ -128,7 +128,13 @@ def roll(engine: Engine, fsid: str, service: str, verb: str) -> list[DaemonActio
         DaemonAction(verb=verb, service=service, host=host.name, daemon=daemon.name, pid=daemon.pid)
         for host, daemon in found
     ]
-    return _enqueue(engine, fsid, actions)
+    if override is None:
+        return _enqueue(engine, fsid, actions)
+    risks = outcome.without_standby(engine, fsid, [[daemon.name] for _, daemon in found])
+    require_accepted(override, risks)
+    _enqueue(engine, fsid, actions)
+    outcome.keep(engine, fsid, {service: risks}, override)
+    return actions
 
 
 def deploy(engine: Engine, fsid: str, given: ServiceSpec, caller: Caller) -> list[DaemonAction]:

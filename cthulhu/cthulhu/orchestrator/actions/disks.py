@@ -7,11 +7,14 @@ from typing import Any
 
 from calamari_api.inputs import UNSET, Unset
 from calamari_api.resources.disk import DiskContent, DiskRow, Light
+from calamari_api.risks import DATA_LOST, Override, Risk
 
 from ...cluster.sync_objects import SyncType
 from ...errors import Conflict, Invalid
 from ...requests.caller import Caller
+from ...risk_check import require_accepted
 from ..drives.devices import Content, Device, OsdPart
+from ..drives.disk import id_of as id_of
 from ..drives.disk import meant_by, size_of
 from ..engine import Engine
 from ..reports import is_among
@@ -85,10 +88,16 @@ def disk_of(host: HostState, path: str, identity: str | Unset = UNSET) -> Device
 
 
 def wipe(
-    engine: Engine, fsid: str, host: HostState, disk: Device, uuid: str | None, caller: Caller
+    engine: Engine,
+    fsid: str,
+    host: HostState,
+    disk: Device,
+    uuid: str | None,
+    caller: Caller,
+    override: Override,
 ) -> str:
-    """Wipe the OSDs on a disk, or the one with `uuid`; returns the request. The host refuses to
-    wipe anything else. Raises Invalid, Conflict."""
+    """Wipe the OSDs on a disk, or the one with `uuid`; returns the request. Data without a
+    signature is a risk, and the host refuses to wipe anything else. Raises Invalid, Conflict."""
     require_online(host)
     parts = [part for part in disk.osd_parts if uuid in (None, part.uuid)]
     if uuid is not None and not parts:
@@ -100,7 +109,14 @@ def wipe(
             name = f"osd.{part.id}" if part.id is not None else f"the OSD {part.uuid}"
             whose = "" if part.fsid in ("", fsid) else f" of cluster {part.fsid}"
             raise Conflict(f"{disk.path} holds {name}{whose}: remove that OSD first", field="disk")
-    given = {"identity": disk.identity, **({"uuid": uuid} if uuid else {})}
+    given: dict[str, Any] = {"identity": disk.identity, **({"uuid": uuid} if uuid else {})}
+    if disk.needs_release:
+        detail = (
+            f"{disk.path} on {host.name} holds data without a signature, as plain dm-crypt or a"
+            " database would write it. That data would be lost"
+        )
+        require_accepted(override, [Risk.of(DATA_LOST, detail, [disk.identity])])
+        given["release"] = True
     return _submit(engine, fsid, host, disk.path, "zap", given, "Wiping", caller)
 
 
@@ -128,8 +144,3 @@ def _submit(
     snapshot, given = engine.snapshot(fsid), {"path": path, **given}
     step = on_host(snapshot, host, function, given, headline, key="", about=about, resource="disk")
     return engine.requests.submit(fsid, step.plan, caller)
-
-
-def id_of(host: str, path: str) -> str:
-    """`n1:sdb`; slashes within a name are written as in /sys."""
-    return f"{host}:{path.removeprefix('/dev/').replace('/', '!')}"

@@ -4,31 +4,34 @@ from __future__ import annotations
 
 import dataclasses
 from collections.abc import Container, Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import AbstractContextManager, ExitStack, contextmanager
 
 from msgspec.structs import replace
 
 from calamari_api.inputs import UNSET
 from calamari_api.resources.daemon import AdmissionRow
 from calamari_api.resources.host import HostCreate, HostUpdate
-from calamari_api.risks import NOTHING_ACCEPTED, Override, Risk
+from calamari_api.risks import CANNOT_CHECK, NOT_SAFE_TO_DESTROY, NOTHING_ACCEPTED, Override, Risk
 
 from ...base.clock import now
 from ...cluster.server_state import ServerState
-from ...errors import Conflict, GatewayError, GatewayUnavailable, Invalid, NoReply
+from ...errors import CalamariError, Conflict, GatewayError, GatewayUnavailable, Invalid, NoReply
 from ...persistence.orchestrator import DesiredHost
+from ...rados.osds import safety
 from ...remote.jobs import FunctionMissing, JobFailed, NoAnswer
 from ...requests.caller import Caller
+from ...risk_check import require_accepted
+from .. import acceptances
 from ..engine import Engine
-from ..refusal import admission_row
-from ..snapshot import NO_SCHEDULE
+from ..refusal import admission_row, needs_live_state
+from ..snapshot import NO_SCHEDULE, ClusterSnapshot
 from ..specs import HostSpec
 from ..specs.hosts import check_labels, check_location
-from ..steps import locations
-from ..steps.host_removal import osds_on
+from ..steps import deletion, locations
+from ..steps.host_removal import of_keyring, osds_on
 from ..steps.removals import is_gone
 from ..steps.step import on_host
-from . import monitor_count, osds
+from . import osds, outcome
 from .lookup import MANAGE, NotManaged, managed_host, other_tool
 
 REPORT_TIMEOUT = 15.0
@@ -56,10 +59,10 @@ def add(engine: Engine, new: HostCreate, caller: Caller, joins: bool = True) -> 
         raise Conflict(f"{known.name} has already been added", field="name")
     host = candidate(engine, new.name, caller)
     check(host, new)
-    host.deleting = False
-    if fsid is not None:
-        host.clusters = [*host.clusters, fsid]
-    return update(engine, host, new)
+    clusters = [*host.clusters, *filter(None, [fsid])]
+    with _accepted(engine, dataclasses.replace(host, clusters=clusters, deleting=False), new):
+        host.clusters, host.deleting = clusters, False
+        return update(engine, host, new)
 
 
 def candidate(engine: Engine, name: str, caller: Caller) -> DesiredHost:
@@ -90,11 +93,17 @@ def is_managed(engine: Engine, minion_id: str) -> bool:
     return report is not None and report.manage
 
 
-def check_monitors(engine: Engine, host: DesiredHost, change: HostUpdate, caller: Caller) -> None:
-    """Warn of labels that would leave too few monitors. Raises Conflict."""
-    if change.labels is not UNSET:
-        changed = dataclasses.replace(host, labels=list(change.labels))
-        monitor_count.check_host(engine, changed, change.override, caller)
+def change(engine: Engine, host: DesiredHost, given: HostUpdate) -> DesiredHost:
+    """Update the host for a caller. Raises SpecInvalid, and Conflict for risks not accepted."""
+    check(host, given)
+    with _accepted(engine, host, given):
+        return update(engine, host, given)
+
+
+def _accepted(engine: Engine, host: DesiredHost, given: HostUpdate) -> AbstractContextManager[None]:
+    changed = dataclasses.replace(host)
+    take(changed, given)
+    return outcome.accepted(engine, outcome.with_host(engine, changed), given.override)
 
 
 def update(engine: Engine, host: DesiredHost, change: HostUpdate) -> DesiredHost:
@@ -185,17 +194,19 @@ def drain(
     engine: Engine, host: DesiredHost, caller: Caller, override: Override = NOTHING_ACCEPTED
 ) -> None:
     """Schedule nothing here, move daemons elsewhere, and drain and remove the OSDs. Raises
-    Conflict if those are not known, or could never be emptied."""
+    Conflict if those are not known, and for the risks that are not accepted."""
+    risks = []
     for snapshot in map(engine.snapshot, host.clusters):
         if snapshot.osd_map is None and snapshot.hosts[host.name].daemons(snapshot.fsid):
             raise Conflict(
                 f"The OSDs of {host.name} are not known until a monitor of {snapshot.name} reports"
             )
-        osds.require_drainable(snapshot, osds_on(snapshot, host.name), override)
+        risks += osds.risks_of_drain(snapshot, osds_on(snapshot, host.name))
     labels = sorted({*host.labels, NO_SCHEDULE})
-    monitor_count.check_host(engine, dataclasses.replace(host, labels=labels), override, caller)
-    host.labels = labels
-    engine.desired.save_host(host)
+    targets = outcome.with_host(engine, dataclasses.replace(host, labels=labels))
+    with outcome.accepted(engine, targets, override, risks):
+        host.labels = labels
+        engine.desired.save_host(host)
     drain_osds(engine, host, caller)
 
 
@@ -229,7 +240,7 @@ def stop_draining(engine: Engine, host: DesiredHost, caller: Caller, wait: bool 
 def check_to_stop(engine: Engine, host: DesiredHost) -> None:
     """Raises Conflict unless all its daemons may stop."""
     if not (row := ok_to_stop(engine, host)).ok_to_stop:
-        raise Conflict(row.reason, field="force", risks=row.risks)
+        raise Conflict(row.reason, risks=row.risks)
 
 
 def ok_to_stop(engine: Engine, host: DesiredHost) -> AdmissionRow:
@@ -243,31 +254,71 @@ def cannot_stop(host: DesiredHost) -> str:
 
 @contextmanager
 def risks_of_stopping(
-    engine: Engine, host: DesiredHost, force: bool = False
+    engine: Engine, host: DesiredHost, override: Override = NOTHING_ACCEPTED
 ) -> Iterator[list[Risk]]:
-    """No other step is admitted until the block ends. With `force`, no cluster is asked."""
+    """No other step is admitted until the block ends."""
 
     def names(fsid: str) -> list[str]:
         return [daemon.name for daemon in engine.hosts.state_of(host).daemons(fsid)]
 
-    with engine.admission({fsid: names(fsid) for fsid in host.clusters}, force) as checks:
+    daemons = {fsid: names(fsid) for fsid in host.clusters}
+    with engine.admission(daemons, needs_live_state(override)) as checks:
         found = (each for fsid, check in checks.items() for each in check.objections(names(fsid)))
-        yield [] if force else [each.risk for each in found]
+        yield [each.risk for each in found]
+
+
+def take_out(engine: Engine, host: DesiredHost, override: Override, is_dead: bool = False) -> None:
+    """Remove the host for a caller. Raises as `remove`, and Conflict for risks not accepted."""
+    _require_empty(engine, host, is_dead)
+    snapshots = [engine.snapshot(fsid) for fsid in host.clusters]
+    keyrings = {it.fsid: of_keyring(it, it.hosts[host.name]) for it in snapshots}
+    risks = [risk for it in snapshots for risk in _of_lost_osds(engine, it, host.name, override)]
+    require_accepted(override, [*risks, *(risk for found in keyrings.values() for risk in found)])
+    for fsid, found in keyrings.items():
+        outcome.keep(engine, fsid, {acceptances.of_host(host.name): found}, override)
+    remove(engine, host, is_dead)
+
+
+def _of_lost_osds(
+    engine: Engine, snapshot: ClusterSnapshot, host: str, override: Override
+) -> list[Risk]:
+    """Return the risk that the OSDs of a dead host, which are purged with it, have needed data."""
+    ids = [it for it in osds_on(snapshot, host) if (osd := snapshot.osd(it)) and not osd.destroyed]
+    if deletion.is_due(snapshot) or override.accepts_kind(NOT_SAFE_TO_DESTROY):
+        return []
+    if snapshot.osd_map is None and snapshot.hosts[host].daemons(snapshot.fsid):
+        detail = f"The OSDs of {host} are not known until a monitor of {snapshot.name} reports"
+        return [Risk.of(CANNOT_CHECK, detail, [host])]
+    if not ids:
+        return []
+    try:
+        answer = safety.safe_to_destroy(engine.cluster_of(snapshot.fsid).view, ids)
+    except CalamariError as error:
+        detail = f"It is not known whether the OSDs of {host} have needed data: {error.detail}"
+        return [Risk.of(CANNOT_CHECK, detail, [host])]
+    detail = f"The OSDs of {host} would be purged, and are not safe to destroy: {answer.reason}"
+    return (
+        [] if answer.safe else [Risk.of(NOT_SAFE_TO_DESTROY, detail, [f"osd.{it}" for it in ids])]
+    )
 
 
 def remove(engine: Engine, host: DesiredHost, force: bool) -> None:
     """Raises Conflict while it has daemons. `force` removes a dead host with its daemons."""
-    in_contact = engine.hosts.is_in_contact(host.minion_id)
-    for fsid in host.clusters:
-        snapshot = engine.snapshot(fsid)
-        names = [daemon.name for daemon in snapshot.hosts[host.name].daemons(fsid)]
-        names += [f"osd.{osd_id}" for osd_id in osds_on(snapshot, host.name)]
-        if names and (in_contact or not force):
-            listed = ", ".join(sorted(set(names))[:5])
-            remedy = "drain it first" if in_contact else "if it will never come back, give it up"
-            raise Conflict(f"{host.name} still has {listed}: {remedy}")
+    _require_empty(engine, host, force)
     if not host.clusters:
         engine.hosts.drop(host)
         return
     host.deleting = True
     engine.desired.save_host(host)
+
+
+def _require_empty(engine: Engine, host: DesiredHost, is_dead: bool) -> None:
+    in_contact = engine.hosts.is_in_contact(host.minion_id)
+    for fsid in host.clusters:
+        snapshot = engine.snapshot(fsid)
+        names = [daemon.name for daemon in snapshot.hosts[host.name].daemons(fsid)]
+        names += [f"osd.{osd_id}" for osd_id in osds_on(snapshot, host.name)]
+        if names and (in_contact or not is_dead):
+            listed = ", ".join(sorted(set(names))[:5])
+            remedy = "drain it first" if in_contact else "if it will never come back, give it up"
+            raise Conflict(f"{host.name} still has {listed}: {remedy}")

@@ -11,7 +11,7 @@ import gevent
 import msgspec
 
 from calamari_api.resources.work import Kind
-from calamari_api.risks import NOTHING_ACCEPTED, Override
+from calamari_api.risks import NOTHING_ACCEPTED, Override, Risk
 
 from ...availability.guard import why_not_now
 from ...base.clock import now
@@ -30,7 +30,7 @@ from ..reports import identity_of
 from ..snapshot import ClusterSnapshot, HostState
 from ..specs import DriveGroupSpec
 from ..steps.access import why_unavailable
-from ..steps.osd_disks import has_room, service_on
+from ..steps.osd_disks import has_room, service_on, why_not_released
 from ..steps.osds import choice_on, create, hosts_of
 from ..steps.packages import install
 from ..steps.removals import changing_steps, is_gone
@@ -57,7 +57,7 @@ def remove(
     snapshot = engine.snapshot(fsid)
     planned = [_removal(snapshot, it, caller) for it in dict.fromkeys(map(str, ids))]
     for removal, disk in planned:
-        removal.replace, removal.zap, removal.force = replace, zap, override.force
+        removal.replace, removal.zap = replace, zap
         removal.accepted_risks = list(override.accepted) or None
         if disk is not None and zap:
             # Otherwise its drive group would at once create the next OSD on it
@@ -70,10 +70,14 @@ def remove(
 
 def require_drainable(snapshot: ClusterSnapshot, ids: Sequence[int], override: Override) -> None:
     """Raise Conflict if these OSDs could never be emptied, unless the caller accepts that."""
-    if snapshot.osd_map is not None:
-        leaving = {removal.osd_id for removal in snapshot.removals if not removal.replace}
-        found = removal_risks.of_drain(snapshot.osd_map, ids, leaving)
-        require_accepted(override, [each.risk for each in found], field="accept_risks")
+    require_accepted(override, risks_of_drain(snapshot, ids))
+
+
+def risks_of_drain(snapshot: ClusterSnapshot, ids: Sequence[int]) -> list[Risk]:
+    if snapshot.osd_map is None:
+        return []
+    leaving = {removal.osd_id for removal in snapshot.removals if not removal.replace}
+    return [each.risk for each in removal_risks.of_drain(snapshot.osd_map, ids, leaving)]
 
 
 def _removal(
@@ -193,7 +197,7 @@ def choose_disk(engine: Engine, removal: OsdRemoval, path: str) -> OsdRemoval:
     snapshot = engine.snapshot(removal.fsid)
     disk = disk_of(_reporting(snapshot, removal.host), path)
     if not has_room(snapshot, removal, disk):
-        raise _cannot_be_used(disk)
+        raise _cannot_be_used(removal.host, disk)
     removal.new_disk, removal.new_identity = disk.path, disk.identity
     engine.desired.save_removal(removal)
     return removal
@@ -208,7 +212,7 @@ def create_osd(
     require_online(host)
     disk = disk_of(host, new.data)
     if not disk.available and not (new.slots > 1 and disk.free):
-        raise _cannot_be_used(disk)
+        raise _cannot_be_used(host.name, disk)
     if missing := install(snapshot, host, "osd"):
         raise Conflict(
             f"The step '{missing.plan.headline}' must run first: apply an OSD service, or install"
@@ -256,7 +260,9 @@ def _reporting(snapshot: ClusterSnapshot, host_name: str) -> HostState:
     return host
 
 
-def _cannot_be_used(disk: Device) -> Conflict:
+def _cannot_be_used(host: str, disk: Device) -> Conflict:
+    if disk.needs_release:
+        return Conflict(why_not_released(host, disk), field="disk")
     return Conflict(f"{disk.path} cannot be used: {', '.join(disk.rejected_reasons)}", field="disk")
 
 

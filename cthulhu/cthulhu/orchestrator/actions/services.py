@@ -4,20 +4,23 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Sequence, Set
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from difflib import get_close_matches
 from typing import Any
 
 import msgspec
+
+from calamari_api.risks import NO_MIRRORING, Override, Risk
 
 from ...base.clock import now
 from ...base.redaction import HIDDEN
 from ...errors import Conflict, Invalid, NotFound
 from ...persistence.orchestrator import DesiredService
 from ...requests.caller import Caller
+from ...risk_check import require_accepted
 from ..daemon_types import TYPES, CephDaemonType, DaemonType, cannot_run, type_of
 from ..engine import Engine
-from ..reports import DaemonReport
+from ..reports import ACTIVE, DaemonReport
 from ..scheduler import MAX_PER_HOST, matching, runs_once_per_host, schedule
 from ..snapshot import AppliedSpec, ClusterSnapshot, HostState, service_of
 from ..specs import DriveGroupSpec, HostSpec, ServiceSpec, SpecInvalid, read_specs
@@ -171,6 +174,18 @@ def changed(engine: Engine, fsid: str, spec: ServiceSpec, caller: Caller) -> Des
     return DesiredService(fsid, name, data, created, now(), caller.user)
 
 
+def require_new(engine: Engine, fsid: str, spec: ServiceSpec, caller: Caller) -> None:
+    """Raise Conflict if this would replace another spec of the same name."""
+    name = spec.service_name()
+    exists = any(it.name == name and not it.service.deleting for it in engine.services(fsid))
+    if exists and changed(engine, fsid, spec, caller):
+        raise exists_already(name)
+
+
+def exists_already(name: str) -> Conflict:
+    return Conflict(f"The service {name} exists already. To change it, use PUT", field="spec")
+
+
 def with_secrets(given: Any, known: Any) -> Any:
     """Replace each `(hidden)` with the stored secret."""
     if isinstance(given, dict) and isinstance(known, dict):
@@ -183,14 +198,30 @@ def with_secrets(given: Any, known: Any) -> Any:
     return known if given == HIDDEN and known is not None else given
 
 
-def remove(engine: Engine, fsid: str, name: str, caller: Caller) -> AppliedSpec:
+def remove(engine: Engine, fsid: str, name: str, caller: Caller, override: Override) -> AppliedSpec:
     """Remove its daemons, then the spec. OSDs stay. Raises NotFound, Conflict."""
     applied = engine.desired.service(fsid, name)
     if name in ALWAYS:
         raise Conflict(f"A cluster needs the service {name}: change its placement instead")
     service = applied.service
+    if not service.deleting and not isinstance(applied.spec, DriveGroupSpec):
+        require_accepted(override, risks_of_removal(engine, fsid, name))
     service.deleting, service.changed_at, service.changed_by = True, now(), caller.user
     return engine.desired.save_service(service)
+
+
+def risks_of_removal(engine: Engine, fsid: str, name: str) -> list[Risk]:
+    """Return what would stop without the daemons of a service. Their steps do not check it again."""
+    snapshot = engine.full_snapshot(fsid)
+    names = [daemon.name for _, daemon in snapshot.daemons(name)]
+    with engine.admission({fsid: names}) as checks:
+        risks = [replace(it, waiting_for="").risk for it in checks[fsid].objections(names)]
+    daemons = (daemon for _, daemon in snapshot.all_daemons())
+    mirrors = {it.name for it in daemons if it.type == "rbd-mirror" and it.state in ACTIVE}
+    if mirrors and mirrors.issubset(names):
+        detail = f"Without {name}, the mirrored images in {snapshot.name} would get no more updates"
+        risks.append(Risk.of(NO_MIRRORING, detail, [name]))
+    return risks
 
 
 def set_unmanaged(

@@ -18,10 +18,10 @@ from ...requests.caller import Caller
 from ..engine import Engine
 from ..preview import drained, preview
 from ..share import Share
-from ..snapshot import ClusterSnapshot
+from ..snapshot import AppliedSpec, ClusterSnapshot
 from ..specs import AnySpec, HostSpec, ServiceSpec
 from ..specs.files import read_with_fields
-from . import hosts, monitor_count, options, services
+from . import hosts, options, outcome, services
 
 Outcome = Literal["added", "updated", "unchanged", "skipped"]
 Explicit = Mapping[str, Container[str]]
@@ -143,16 +143,17 @@ def apply(
                 rows.append(row)
             else:
                 done.append(("service", name, "unchanged"))
-        stored = {row.name for row in rows}
-        monitors = next(
-            (it for it in checked if it.service_type == "mon" and "mon" in stored), None
-        )
-        if monitors or changed:
-            left = monitor_count.planned(target, monitors)
-            monitor_count.check(engine, engine.snapshot(fsid), left, override, caller)
+        stored = {row.name: AppliedSpec(row, ServiceSpec.from_json(row.spec)) for row in rows}
+        after = {applied.name: applied for applied in engine.services(fsid)} | stored
+        targets = [replace(target, services=[after[name] for name in sorted(after)])]
+        for member in changed:  # labels and locations hold in each cluster of a host
+            elsewhere = [it for it in member.host.clusters if it != fsid]
+            targets += outcome.with_host(engine, replace(member.after(fsid), clusters=elsewhere))
+        named = {spec.service_name() for spec in checked}
+        locks.enter_context(outcome.accepted(engine, targets, override, named=named))
         with ExitStack() as undo:
             for member in (each for each in changed if each.maintenance):
-                _enter_maintenance(engine, fsid, member.host, caller, undo)
+                _enter_maintenance(engine, fsid, member.host, caller, override, undo)
             engine.desired.save_together([*(member.after(fsid) for member in changed), *rows])
             undo.pop_all()
         for member in changed:
@@ -164,14 +165,19 @@ def apply(
 
 
 def _enter_maintenance(
-    engine: Engine, fsid: str, host: DesiredHost, caller: Caller, undo: ExitStack
+    engine: Engine,
+    fsid: str,
+    host: DesiredHost,
+    caller: Caller,
+    override: Override,
+    undo: ExitStack,
 ) -> None:
     """This is the only change that can still be refused, so `undo` restores the earlier hosts."""
     former = deepcopy(host)
     undo.callback(engine.hosts.save if engine.hosts.peek(host.name) else engine.hosts.drop, former)
     _join(host, fsid)
     engine.desired.save_host(host)
-    engine.maintenance_mode.enter(host, NOTHING_ACCEPTED, caller)
+    engine.maintenance_mode.enter(host, override, caller)
 
 
 def _join(host: DesiredHost, fsid: str) -> None:

@@ -2,17 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from calamari_api.resources.orchestrator import StartUpgrade, UpgradeRow
+from calamari_api.risks import NO_MDS, Risk
 
 from ...errors import Conflict, Invalid
 from ...persistence.orchestrator import Upgrade
-from .. import multisite, prerequisites, versions
+from ...risk_check import RiskCheck
+from .. import acceptances, multisite, prerequisites, versions
 from ..engine import Engine
 from ..snapshot import ClusterSnapshot
 from ..steps import upgrade as steps
 from ..steps import upgrade_keys
 from ..steps.step import UPGRADE
 from ..unmanaged_hosts import with_unmanaged
+from . import outcome
 
 
 def row_of(engine: Engine, snapshot: ClusterSnapshot) -> UpgradeRow | None:
@@ -57,13 +62,47 @@ def check_version(
 def checked(
     engine: Engine, snapshot: ClusterSnapshot, given: StartUpgrade, field: str = "version"
 ) -> Upgrade:
-    """`hosts` may name failure domains; `field` names the version. Raises Invalid, Conflict."""
+    """Return the upgrade, if it is valid and the risks of its version are accepted. `field` names
+    the version. Raises Invalid, Conflict."""
+    upgrade = _selection(engine, snapshot, given, field)
+    _require_accepted(engine, snapshot, given, field)
+    return upgrade
+
+
+def _require_accepted(
+    engine: Engine,
+    snapshot: ClusterSnapshot,
+    given: StartUpgrade,
+    field: str,
+    outages: Sequence[Risk] = (),
+) -> None:
+    """Raise Conflict with all risks at once."""
+    check = RiskCheck(given.override)
+    realm = multisite.risks_of(lambda: engine.cluster_of(snapshot.fsid).view, snapshot, given)
+    for risk in (*versions.as_risks(snapshot, given.version), *realm):
+        check.add(risk, versions.RiskyVersion, field)
+    for risk in outages:
+        check.add(risk)
+    check.require_accepted()
+
+
+def risks_of_restarts(engine: Engine, snapshot: ClusterSnapshot, upgrade: Upgrade) -> list[Risk]:
+    """Return the risks of the daemons that have no standby. It may query the cluster."""
+    daemons = [*steps.chosen(snapshot, upgrade), *steps.keys_chosen(snapshot, upgrade)]
+    names = dict.fromkeys(daemon.name for _, daemon in daemons)
+    risks = outcome.without_standby(engine, snapshot.fsid, [[name] for name in names])
+    # Each file system goes down to one rank first, which makes standbys of its other daemons
+    systems = snapshot.mds_map.filesystems if snapshot.mds_map else ()
+    frees_mds = any(len(system.mdsmap.in_) > 1 for system in systems)
+    return [risk for risk in risks if not (frees_mds and risk.code == NO_MDS)]
+
+
+def _selection(
+    engine: Engine, snapshot: ClusterSnapshot, given: StartUpgrade, field: str
+) -> Upgrade:
+    """Return what is to be upgraded. `hosts` may name failure domains. Raises Invalid, Conflict."""
     version = given.version
     check_version(engine, snapshot, version, field)
-    versions.require_advisable(snapshot, given, field)
-    multisite.require_prepared(
-        lambda: engine.cluster_of(snapshot.fsid).view, snapshot, given, field
-    )
     places = {h.name: {h.name, *h.desired.location.values()} for h in snapshot.hosts.values()}
     for key, names, known in (
         ("types", given.types, set(steps.ORDER)),
@@ -99,10 +138,13 @@ def start(engine: Engine, fsid: str, given: StartUpgrade) -> None:
     if given.image:
         raise Invalid("Calamari upgrades this cluster from packages, not images", field="image")
     snapshot = engine.snapshot(fsid)
-    cluster, upgrade = snapshot.cluster, checked(engine, snapshot, given)
+    cluster, upgrade = snapshot.cluster, _selection(engine, snapshot, given, "version")
     if cluster.upgrade is not None and cluster.upgrade["version"] != upgrade["version"]:
         raise Conflict(f"An upgrade to {cluster.upgrade['version']} is in progress: stop it first")
+    outages = risks_of_restarts(engine, snapshot, upgrade)
+    _require_accepted(engine, snapshot, given, "version", outages)
     cluster.upgrade = upgrade
+    acceptances.keep(cluster, UPGRADE, outages)
     cluster.annotations = {
         key: value
         for key, value in cluster.annotations.items()

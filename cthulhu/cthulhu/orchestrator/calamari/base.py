@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+import shlex
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from errno import EAGAIN, EBUSY, EINVAL, ENOENT, EPERM
 from typing import Any, Protocol, TypeVar
 
@@ -21,6 +23,7 @@ from ..interface import (
     ProgressReference,
 )
 from ..interface.progress import Manager as CephManager
+from ..refusal import how_to_accept
 from ..snapshot import ClusterSnapshot, HostState
 
 T = TypeVar("T")
@@ -55,6 +58,21 @@ class AdapterBase(Orchestrator):
 
     def _host(self, name: str) -> HostState:
         return managed_host(self._engine, self.fsid, name)
+
+    @contextmanager
+    def _or_run(self, *words: str) -> Iterator[None]:
+        """End a refusal with the command that accepts its risks, since `ceph orch` cannot."""
+        try:
+            yield
+        except CalamariError as error:
+            if not error.risks:
+                raise
+            details = ". ".join(risk.detail.removesuffix(".") for risk in error.risks)
+            command = shlex.join(["calamari", *words, "--cluster", self.fsid])
+            advice = how_to_accept(command, error.risks)
+            raise type(error)(
+                f"{details}. {advice}", field=error.field, risks=error.risks
+            ) from None
 
     def _read(self, answer: Callable[[], T]) -> Completion[T]:
         return Completion(value=None, on_complete=lambda _: translate_errors(answer))

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
-from calamari_api.risks import FORCED, Override
+from calamari_api.resources.daemon import Interruption
+from calamari_api.risks import NOTHING_ACCEPTED, Override
 
 from ...base.clock import from_epoch
 from ...persistence.orchestrator import DaemonAction
@@ -57,13 +58,11 @@ class DaemonAdapter(OsdAdapter):
         daemon_id: str | None = None,
         force: bool = False,
     ) -> Completion[str]:
-        """Without `force` it has to pass the admission check."""
+        """`force` accepts what Ceph's `ok-to-stop` would refuse."""
         name, verb = daemon_named(daemon_name, image, daemon_type, daemon_id), _verb(action)
         return self._ask(
             f"{VERB_HEADLINES[verb]} {name}",
-            lambda: [
-                daemons.act(self._engine, self.fsid, name, verb, self.caller, Override(force))
-            ],
+            lambda: self._act([name], verb, Interruption(force=force).override),
             f"Scheduled to {action} {name}",
         )
 
@@ -71,9 +70,13 @@ class DaemonAdapter(OsdAdapter):
         """A managed service deploys replacements."""
         return self._ask(
             f"Removing {', '.join(names)}",
-            lambda: daemons.act_on_all(self._engine, self.fsid, names, "remove", self.caller),
+            lambda: self._act(names, "remove"),
             [f"Scheduled to remove {name}" for name in names],
         )
+
+    def _act(self, names: list[str], verb: str, override: Override = NOTHING_ACCEPTED) -> list[str]:
+        with self._or_run("daemon", verb, *names, *["--force"] * bool(override.accepted)):
+            return daemons.act_on_all(self._engine, self.fsid, names, verb, self.caller, override)
 
     def add_daemon(self, spec: ServiceSpec) -> Completion[list[str]]:
         """On each host of the placement that has none. Refused for a managed service."""
@@ -85,19 +88,26 @@ class DaemonAdapter(OsdAdapter):
         )
 
     def service_action(self, action: str, service_name: str) -> Completion[list[str]]:
-        """Start and stop act on all daemons at once; the others are rolling. To stop a whole
-        service is to ask for its outage, so that needs no `force`."""
+        """Start and stop act on all daemons at once; the others are rolling."""
         engine, verb = self._engine, _verb(action)
         message = f"{VERB_HEADLINES[verb]} {service_name}"
+
+        def roll() -> list[DaemonAction]:
+            # Ceph's module nfs asks for this after it has saved an export, which a refusal would
+            # report as failed. So the restart of a single gateway waits to be accepted instead
+            override = None if service_name.startswith("nfs.") else NOTHING_ACCEPTED
+            with self._or_run(
+                "service", "redeploy" if verb == "redeploy" else "restart", service_name
+            ):
+                return daemons.roll(engine, self.fsid, service_name, verb, override)
+
         if verb not in ("start", "stop"):
-            return self._enqueue(
-                message, lambda: daemons.roll(engine, self.fsid, service_name, verb)
-            )
+            return self._enqueue(message, roll)
         translate_errors(lambda: daemons.check_service_action(service_name, verb))
 
         def submit() -> list[str]:
             names = [daemon.name for _, daemon in daemons.members(engine, self.fsid, service_name)]
-            return daemons.act_on_all(engine, self.fsid, names, verb, self.caller, FORCED)
+            return self._act(names, verb)
 
         return self._ask(message, submit, [f"Scheduled to {action} {service_name}"])
 

@@ -9,13 +9,14 @@ from typing import Any
 import gevent
 import msgspec
 
-from calamari_api.resources.host import HostUpdate
-from calamari_api.risks import Override
+from calamari_api.inputs import UNSET
+from calamari_api.resources.daemon import Interruption
+from calamari_api.resources.host import HostDrain, HostMaintenance, HostUpdate
+from calamari_api.risks import LAST_ADMIN_HOST, NOT_SAFE_TO_DESTROY, Override
 
 from ...base.clock import from_epoch
 from ...errors import CalamariError
 from ...remote.jobs import JobFailed, NoAnswer
-from ...requests.caller import Caller
 from ..actions import hosts, specs
 from ..drives.disk import size_of
 from ..interface import (
@@ -32,14 +33,25 @@ from ..steps import access
 from ..steps.host_removal import osds_on
 from .base import AdapterBase, in_background, lines
 
+APPLY = ("service", "apply", "-f", "FILE")
+"""The command line for specs. It does not repeat them, because they may have secrets."""
+
 
 class HostAdapter(AdapterBase):
     def add_host(self, host_spec: HostSpec | str) -> Completion[str]:
         """Updates the address, labels and location of an existing host."""
         spec = HostSpec(hostname=host_spec) if isinstance(host_spec, str) else host_spec
+
+        def add() -> str:
+            verb = "update" if spec.hostname in self._snapshot().hosts else "add"
+            given = hosts.with_spec(HostUpdate(), spec, ())
+            words = ["host", verb, spec.hostname, *_options(given, is_new=verb == "add")]
+            with self._or_run(*(APPLY if spec.status == "maintenance" else words)):
+                return self._added(specs.apply(self._engine, self.fsid, [spec], self.caller)[0][1])
+
         return self._write(
             f"Adding host {spec.hostname}",
-            lambda: self._added(specs.apply(self._engine, self.fsid, [spec], self.caller)[0][1]),
+            add,
             lambda: float(not access.is_needed(self._snapshot(), self._host(spec.hostname))),
         )
 
@@ -53,7 +65,12 @@ class HostAdapter(AdapterBase):
             )
 
         def remove() -> str:
-            hosts.remove(self._engine, self._host(host).desired, force)
+            # With these flags, cephadm removes its last admin host, and purges a dead one's OSDs
+            codes = (LAST_ADMIN_HOST, *[NOT_SAFE_TO_DESTROY] * offline) if force else ()
+            words = [word for code in codes for word in ("--accept-risk", code)]
+            with self._or_run("host", "remove", host, *["--dead"] * force, *words):
+                override = Override(accepted=codes)
+                hosts.take_out(self._engine, self._host(host).desired, override, is_dead=force)
             return f"Removed host '{host}'"
 
         return self._write(
@@ -61,11 +78,12 @@ class HostAdapter(AdapterBase):
         )
 
     def drain_host(self, hostname: str, force: bool = False) -> Completion[str]:
-        """With `force`, it begins even if the OSDs can never be emptied."""
-
-        def drain(caller: Caller) -> list[str]:
+        def drain() -> list[str]:
             host = self._host(hostname)
-            hosts.drain(self._engine, host.desired, caller, Override(force))
+            with self._or_run("host", "drain", hostname):
+                hosts.drain(
+                    self._engine, host.desired, self.caller, HostDrain(force=force).override
+                )
             names = [daemon.name for daemon in host.daemons(self.fsid)]
             return [f"Scheduled to remove the following daemons from host '{hostname}'", *names]
 
@@ -73,7 +91,7 @@ class HostAdapter(AdapterBase):
             left = self._host(hostname).daemons(self.fsid)
             return float(not left and not osds_on(self._snapshot(), hostname))
 
-        return self._write(f"Draining host {hostname}", lambda: lines(drain(self.caller)), progress)
+        return self._write(f"Draining host {hostname}", lambda: lines(drain()), progress)
 
     def get_hosts(self) -> Completion[list[HostSpec]]:
         return self._read(lambda: [_spec(host) for host in self._full_snapshot().hosts.values()])
@@ -95,13 +113,16 @@ class HostAdapter(AdapterBase):
     ) -> Completion[str]:
         """`change` gets the labels that the host has when the completion runs."""
 
-        def update(caller: Caller) -> list[str]:
+        def update() -> str:
             host = self._host(name).desired
-            hosts.check_monitors(self._engine, host, change(host.labels), caller)
-            hosts.update(self._engine, host, change(host.labels))
-            return [text]
+            given = change(host.labels)
+            labels = {*(host.labels if given.labels is UNSET else given.labels)}
+            words = sorted(labels - {*host.labels}) or [*({*host.labels} - labels), "--remove"]
+            with self._or_run("host", "label", name, *words):  # an address has no risk
+                hosts.change(self._engine, host, given)
+            return text
 
-        return self._read(lambda: lines(update(self.caller)))
+        return self._read(update)
 
     def get_facts(self, hostname: str | None = None) -> Completion[list[dict[str, Any]]]:
         def facts() -> list[dict[str, Any]]:
@@ -118,10 +139,16 @@ class HostAdapter(AdapterBase):
 
         return self._read(ask)
 
-    def enter_host_maintenance(self, hostname: str, force: bool = False) -> Completion[str]:
+    def enter_host_maintenance(
+        self, hostname: str, force: bool = False, yes_i_really_mean_it: bool = False
+    ) -> Completion[str]:
+        """As in cephadm, only both flags together pass what `ok-to-stop` refuses."""
+        given = (Interruption if yes_i_really_mean_it else HostMaintenance)(force=force)
+
         def enter() -> str:
             host = self._host(hostname).desired
-            self._engine.maintenance_mode.enter(host, Override(force), self.caller)
+            with self._or_run("host", "enter-maintenance", hostname):
+                self._engine.maintenance_mode.enter(host, given.override, self.caller)
             return f"Host {hostname} enters maintenance mode"
 
         def progress() -> float:
@@ -173,6 +200,16 @@ class HostAdapter(AdapterBase):
     def _refresh(self, host: HostState) -> None:
         with suppress(NoAnswer, JobFailed, CalamariError):  # its last report is shown
             self._engine.hosts.ask(host.desired.minion_id, refresh_disks=True)
+
+
+def _options(given: HostUpdate, is_new: bool) -> list[str]:
+    """Return the options of `host add`, or of `host update`, for these changes."""
+    words = [word for each in given.labels or () for word in ("--label", each)]
+    if given.labels and not is_new:
+        words = ["--labels", ",".join(given.labels)]
+    for pair in (given.location or {}).items():
+        words += ["--location", "=".join(pair)]
+    return [*words, "--addr", given.addr] if given.addr else words
 
 
 def _spec(host: HostState) -> HostSpec:

@@ -6,7 +6,8 @@ import re
 from functools import partial
 
 from calamari_api.resources.disk import LIGHTS, Light
-from calamari_api.risks import Override
+from calamari_api.resources.osd_removal import OsdRemovalCreate
+from calamari_api.risks import DATA_LOST, Override
 
 from ...persistence.orchestrator import OsdRemoval
 from ..actions import disks, osds
@@ -45,12 +46,12 @@ class OsdAdapter(AdapterBase):
         how = {"replace": replace or destroy, "zap": zap}
 
         def remove() -> str:
-            if not how["replace"]:
+            override = Override(accepted=OsdRemovalCreate.forces if force else ())
+            if not (how["replace"] or force):
                 ids = [int(osd) for osd in osd_ids if str(osd).isdecimal()]
-                osds.require_drainable(self._snapshot(), ids, Override(force))
-            osds.remove(
-                self._engine, self.fsid, osd_ids, self.caller, override=Override(force), **how
-            )
+                with self._or_run("osd", "remove", *map(str, ids), *["--zap"] * zap):
+                    osds.require_drainable(self._snapshot(), ids, override)
+            osds.remove(self._engine, self.fsid, osd_ids, self.caller, override=override, **how)
             return "Scheduled OSD(s) for removal"
 
         return self._write(
@@ -80,11 +81,12 @@ class OsdAdapter(AdapterBase):
 
     def zap_device(self, host: str, path: str) -> Completion[str]:
         headline = f"Wiping {path} on {host}"
+        released = Override(accepted=(DATA_LOST,))  # Ceph calls this only with `--force`
 
         def submit() -> list[str]:
             there = self._host(host)
             disk = disks.disk_of(there, path)
-            return [disks.wipe(self._engine, self.fsid, there, disk, None, self.caller)]
+            return [disks.wipe(self._engine, self.fsid, there, disk, None, self.caller, released)]
 
         return self._ask(headline, submit, f"{headline}...")
 

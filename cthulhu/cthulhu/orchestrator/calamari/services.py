@@ -2,23 +2,31 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Sequence
 from typing import Any
 
 from calamari_api.resources.service_plan import ServicePlanRow
+from calamari_api.risks import NO_GATEWAY, Override
 
 from ...base.clock import from_epoch
-from ...requests.caller import Caller
 from ..actions import services
 from ..actions.specs import apply, plan
 from ..interface import Completion, OrchestratorEvent, ServiceDescription
 from ..preview import preview
 from ..snapshot import AppliedSpec, ClusterSnapshot
 from ..specs import AnySpec, DriveGroupSpec, ServiceSpec
-from .hosts import HostAdapter
+from .hosts import APPLY, HostAdapter
+
+NEXT_CALL_WITHIN = 5.0
+"""Seconds between two calls of one command of Ceph."""
 
 
 class ServiceAdapter(HostAdapter):
+    _emptied = "", 0.0
+    """The NFS service whose ingress was removed last, and when. `ceph nfs cluster rm` does that after
+    it has deleted all exports, so the gateways that it removes next serve nothing."""
+
     def describe_service(
         self,
         service_type: str | None = None,
@@ -46,8 +54,11 @@ class ServiceAdapter(HostAdapter):
         names = [spec.service_name() for spec in given]
         placeholders = {spec.service_name() for spec in given if spec.is_placeholder}
 
-        def change(caller: Caller) -> list[str]:
-            done = apply(self._engine, self.fsid, specs, caller, overwrite=not no_overwrite)
+        def change() -> list[str]:
+            with self._or_run(*APPLY):
+                done = apply(
+                    self._engine, self.fsid, specs, self.caller, overwrite=not no_overwrite
+                )
             return [self._outcome(*each, kept=each[1] not in placeholders) for each in done]
 
         def progress() -> float:
@@ -57,9 +68,7 @@ class ServiceAdapter(HostAdapter):
             ]
             return sum(shares) / len(shares) if shares else 1.0
 
-        return self._write(
-            f"Updating {', '.join(names) or 'hosts'}", lambda: change(self.caller), progress
-        )
+        return self._write(f"Updating {', '.join(names) or 'hosts'}", change, progress)
 
     def _outcome(self, kind: str, name: str, outcome: str, kept: bool) -> str:
         if kind == "host":
@@ -112,13 +121,18 @@ class ServiceAdapter(HostAdapter):
         return self.plan(groups)
 
     def remove_service(self, service_name: str, force: bool = False) -> Completion[str]:
-        """No data is removed, so `force` is ignored."""
+        """In cephadm, `force` only confirms that a service's OSDs stay, so it accepts no risk."""
 
         def remove() -> str:
             if service_name.startswith("ingress."):
                 # `ceph nfs cluster rm` removes one without asking whether there is any.
+                self._emptied = service_name.removeprefix("ingress."), time.monotonic()
                 return f"There is no service {service_name}"
-            services.remove(self._engine, self.fsid, service_name, self.caller)
+            name, since = self._emptied
+            is_emptied = name == service_name and time.monotonic() - since < NEXT_CALL_WITHIN
+            override = Override(accepted=(NO_GATEWAY,) if is_emptied else ())
+            with self._or_run("service", "remove", service_name):
+                services.remove(self._engine, self.fsid, service_name, self.caller, override)
             return f"Removed service {service_name}"
 
         return self._write(

@@ -11,10 +11,10 @@ from calamari_api.resources.orchestrator import StartUpgrade
 from ..actions import available, upgrades
 from ..interface import Completion, OrchestratorValidationError
 from ..interface.upgrades import UpgradeStatusSpec
-from ..multisite import UNKNOWN_REALM
 from ..pending_changes import of_upgrade
 from ..scheduler import matching
 from ..specs import PlacementSpec
+from ..steps.interruptions import words_of_upgrade
 from ..steps.upgrade import all_daemons, outdated
 from .base import AdapterBase, in_background, lines
 
@@ -48,11 +48,9 @@ class UpgradeAdapter(AdapterBase):
     ) -> Completion[str]:
         def check() -> str:
             snapshot = self._snapshot()
-            upgrade = upgrades.checked(
-                self._engine,
-                snapshot,
-                StartUpgrade(_version(image, version), accept_risks=[UNKNOWN_REALM]),
-            )
+            given = StartUpgrade(_version(image, version))
+            with self._or_run("upgrade", "start", given.version):
+                upgrade = upgrades.checked(self._engine, snapshot, given)
             return lines(
                 [f"{step.headline}. {step.effect}" for step in of_upgrade(snapshot, upgrade)]
                 or ["Nothing to do"]
@@ -77,8 +75,9 @@ class UpgradeAdapter(AdapterBase):
                 )
                 names = [host.name for host in found] or [hosts]
             only = list(daemon_types or ()), names, list(services or ()), limit
-            given = StartUpgrade(_version(image, version), *only, accept_risks=[UNKNOWN_REALM])
-            upgrades.start(self._engine, self.fsid, given)
+            given = StartUpgrade(_version(image, version), *only)
+            with self._or_run(*words_of_upgrade(given.given())):
+                upgrades.start(self._engine, self.fsid, given)
             return f"Initiating upgrade to {version}"
 
         def progress() -> float:

@@ -96,6 +96,11 @@ class Device(msgspec.Struct):
             if "osd_fsid" in lv
         ]
 
+    @property
+    def needs_release(self) -> bool:
+        """Return whether all that it holds is data without a signature, which only a zap gives up."""
+        return [(content.kind, content.path) for content in self.holds] == [("data", self.path)]
+
     def roles_of(self, uuid: str) -> set[str]:
         """The roles that the disk has in one OSD."""
         return {part.role for part in self.osd_parts if part.uuid == uuid}

@@ -55,3 +55,8 @@ def is_divisible(disk: Device) -> bool:
 def has_slot(disk: Device, slots: int) -> bool:
     """Whether the `slots`th part of it is free. LVM keeps a few extents for itself."""
     return is_divisible(disk) and room_of(disk) >= (size_of(disk) or 0) / slots - 8 * 1024**2
+
+
+def id_of(host: str, path: str) -> str:
+    """`n1:sdb`; slashes within a name are written as in /sys."""
+    return f"{host}:{path.removeprefix('/dev/').replace('/', '!')}"

@@ -44,7 +44,9 @@ class HostMethods:
         """Whether all its daemons are ok to stop."""
         raise NotImplementedError
 
-    def enter_host_maintenance(self, hostname: str, force: bool = False) -> Completion[str]:
+    def enter_host_maintenance(
+        self, hostname: str, force: bool = False, yes_i_really_mean_it: bool = False
+    ) -> Completion[str]:
         """Stop its daemons, and have nothing move to other hosts."""
         raise NotImplementedError
 

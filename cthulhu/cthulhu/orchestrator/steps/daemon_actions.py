@@ -72,4 +72,5 @@ def _restart(snapshot: ClusterSnapshot, queue: list[DaemonAction]) -> Iterator[F
     yield from together(
         snapshot,
         [(at, it, on_daemon(snapshot, at, verb, it.name, key=key_of(it))) for at, it in batch],
+        queue[0]["service"],
     )

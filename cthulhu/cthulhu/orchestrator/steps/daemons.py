@@ -6,9 +6,11 @@ An offline host keeps its daemons, since they may still be running.
 from __future__ import annotations
 
 from collections.abc import Iterator, Set
+from dataclasses import replace
 
 from calamari_agent.protocol import hosts
 
+from .. import acceptances
 from ..addresses import address_of, in_networks, why_no_address
 from ..daemon_types import options_of, type_of
 from ..reports import DaemonReport
@@ -32,6 +34,22 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
             yield from _end(snapshot, applied)
         elif not applied.spec.unmanaged:
             yield from _reconcile(snapshot, applied)
+    for service in acceptances.services(snapshot.cluster):
+        if not _has_disruptions_left(snapshot, service):
+            yield Finished(acceptances.key_of(service))
+
+
+def _has_disruptions_left(snapshot: ClusterSnapshot, service: str) -> bool:
+    if any(action["service"] == service for action in snapshot.cluster.daemon_actions):
+        return True
+    applied = snapshot.service(service)
+    if not applied or not applied.is_managed or applied.spec.service_type in SEPARATE:
+        return False
+    places = schedule(snapshot, applied.spec)
+    return bool(places.surplus) or any(
+        place.daemon and is_outdated(applied.spec, place.daemon, place.port)
+        for place in places.chosen
+    )
 
 
 def _reconcile(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[Finding]:
@@ -82,7 +100,7 @@ def _reconfigure(
         return
     for found in create(snapshot, applied, place, daemon.id, daemon):
         if isinstance(found, Step):
-            yield from together(snapshot, [(place.host, daemon, found)])
+            yield from together(snapshot, [(place.host, daemon, found)], applied.name)
         else:
             yield found
 
@@ -161,7 +179,9 @@ def _remove(
     if not host.online:
         yield Wait(applied.name, f"{daemon.name} is to be removed, but {host.name} does not report")
         return
-    yield on_daemon(snapshot, host, "remove", daemon.name, key=f"{applied.name} off {host.name}")
+    step = on_daemon(snapshot, host, "remove", daemon.name, key=f"{applied.name} off {host.name}")
+    override = acceptances.of(snapshot.cluster, applied.name)
+    yield replace(step, override=override, accepted_with=f"calamari daemon remove {daemon.name}")
 
 
 def daemon_id(applied: AppliedSpec, place: DaemonPlace, number: int = 0) -> str:

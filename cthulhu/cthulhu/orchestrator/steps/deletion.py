@@ -8,8 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from calamari_api.risks import FORCED
-
+from ..refusal import ANY_OUTAGE
 from ..snapshot import ClusterSnapshot
 from .step import Finding, Wait, on_daemon, on_host
 
@@ -37,7 +36,7 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         if rank(daemon.type) == first:
             key = f"end {daemon.name}"
             step = on_daemon(snapshot, host, "remove", daemon.name, key=key, last=True)
-            yield replace(step, override=FORCED)
+            yield replace(step, override=ANY_OUTAGE)  # the deletion was confirmed
     for host in hosts:
         if not host.online:
             yield Wait(

@@ -15,9 +15,11 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from calamari_api.resources.crush_rule import StepInput
+from calamari_api.risks import NEVER_CLEAN
 
 from ...cluster.crush import Crush, CrushRule
 from ...cluster.crush_steps import parse
+from ...errors import listed
 from ...requests.crush_expectations import CrushRuleIs
 from ...requests.plan import Plan
 from ..snapshot import ClusterSnapshot
@@ -33,7 +35,7 @@ RULE, OSD, HOST = "replicated_rule", "osd", "host"
 
 def initial_state(settings: Mapping[str, Mapping[str, Any]]) -> str:
     """The annotation for a cluster that is about to be bootstrapped with these options."""
-    return _option(settings) or NEW
+    return option(settings) or NEW
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
@@ -61,14 +63,23 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
         yield Wait(
             "osd", f"All replicas of an object may be on one host: remove {OPTION} from the spec"
         )
-    elif not _osds_are_coming(snapshot):
+    elif _osds_are_coming(snapshot):
+        return
+    elif why := _why_too_few_hosts(snapshot, rule):
+        yield Wait("osd", why, needs_person=True)
+    else:
         yield _edit(snapshot, crush, rule, desired).annotating(KEY, None)
+
+
+def is_one_host(snapshot: ClusterSnapshot) -> bool:
+    """Return whether Calamari has bootstrapped the cluster on one host, which still has all OSDs."""
+    return snapshot.cluster.annotations.get(KEY) == ONE_HOST and len(_hosts_with_osds(snapshot)) < 2
 
 
 def target(snapshot: ClusterSnapshot) -> str | None:
     """The bucket type that the rule is to have next. None: the option names no type."""
     state = snapshot.cluster.annotations.get(KEY, NEW)
-    number = _option(snapshot.cluster.policy.get("config", {}))
+    number = option(snapshot.cluster.policy.get("config", {}))
     number = number or ("" if state in (NEW, ONE_HOST) else state)
     if not number:
         return OSD if state == NEW and len(snapshot.hosts) == 1 else HOST
@@ -91,12 +102,13 @@ def describe(domain: str) -> str:
     return f"replicas on different {'OSD' if domain == OSD else domain}s"
 
 
-def _option(settings: Mapping[str, Mapping[str, Any]]) -> str:
+def option(settings: Mapping[str, Mapping[str, Any]], wanted: str = OPTION) -> str:
+    """Return the value that the monitors get from these sections; empty if they get none."""
     values = [
         str(value).strip()
         for section in ("mon", "global")
         for name, value in settings.get(section, {}).items()
-        if re.sub("[ -]", "_", name) == OPTION
+        if re.sub("[ -]", "_", name) == wanted
     ]
     return values[0] if values else ""
 
@@ -107,6 +119,22 @@ def _domain_of(rule: CrushRule) -> str | None:
         case [{"op": "take"}, {"op": "choose_firstn" | "chooseleaf_firstn", "num": 0} as how, _]:
             return str(how["type"])
     return None
+
+
+def _why_too_few_hosts(snapshot: ClusterSnapshot, rule: CrushRule) -> str:
+    """Return the risk of a rule that needs a host for each replica; empty if there is none."""
+    hosts, pools = (
+        len(_hosts_with_osds(snapshot)),
+        snapshot.osd_map.pools if snapshot.osd_map else (),
+    )
+    short = [pool.name for pool in pools if pool.rule_id == rule.rule_id and pool.size > hosts]
+    if not short:
+        return ""
+    return (
+        f"All replicas of an object may still be on one host. With {describe(HOST)}, the PGs of"
+        f" {listed(short, 5)} could never be clean on {hosts} hosts. Add a host, lower the size of"
+        f" these pools, or change the failure domain of {RULE} yourself and accept {NEVER_CLEAN}"
+    )
 
 
 def _osds_are_coming(snapshot: ClusterSnapshot) -> bool:

@@ -5,7 +5,11 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 
+from calamari_api.risks import LAST_ADMIN_HOST, Risk
+
 from ...rados.osds.commands import plan_removal
+from .. import acceptances
+from ..refusal import how_to_accept
 from ..reports import ACTIVE
 from ..snapshot import ClusterSnapshot, HostState
 from .monitors import gone
@@ -19,10 +23,15 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
 
 
 def _leave(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
+    subject = acceptances.of_host(host.name)
     if not snapshot.current:
         yield Wait(host.name, "No monitor is in contact")
         return
     if host.online and host.report and snapshot.fsid in host.report.clusters:
+        if risks := acceptances.of(snapshot.cluster, subject).remaining(of_keyring(snapshot, host)):
+            advice = how_to_accept(f"calamari host remove {host.name}", risks)
+            yield Wait(host.name, f"{risks[0].detail}. {advice}", needs_person=True)
+            return
         headline = f"Removing {host.name} from {snapshot.name}"
         yield on_host(snapshot, host, "leave", {}, headline, key=f"leave {host.name}")
         return
@@ -38,6 +47,8 @@ def _leave(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
     other = next((each for each in able if each.online), None)
     if revoke in snapshot.done or not able:
         yield Finished(host.desired)
+        if (key := acceptances.key_of(subject)) in snapshot.cluster.annotations:
+            yield Finished(key)
     elif other is None:
         yield Wait(host.name, f"No online host can revoke the cephx key of {host.name}")
     else:
@@ -52,6 +63,23 @@ def _leave(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:
             about=host.name,
             resource="host",
         )
+
+
+def of_keyring(snapshot: ClusterSnapshot, host: HostState) -> list[Risk]:
+    """Return the risk that the host takes the cluster's only admin keyring along."""
+
+    def keyring(there: HostState) -> str:
+        access = there.report.clusters.get(snapshot.fsid) if there.report else None
+        return access.admin_keyring if access else ""
+
+    others = (it for it in snapshot.hosts.values() if it is not host and not it.desired.deleting)
+    if not host.online or keyring(host) != "ours" or any(map(keyring, others)):
+        return []
+    detail = (
+        f"The keyring of client.admin would be deleted from /etc/ceph on {host.name}, and no other"
+        f" host of {snapshot.name} has it: copy it to one first"
+    )
+    return [Risk.of(LAST_ADMIN_HOST, detail, [host.name])]
 
 
 def _left_behind(snapshot: ClusterSnapshot, host: HostState) -> Iterator[Finding]:

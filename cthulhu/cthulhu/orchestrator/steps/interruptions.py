@@ -5,18 +5,21 @@ Like all steps, these then pass the admission check.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+import shlex
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
+from typing import Any
 
 from ...availability.pg_availability import bucket_of
 from ...cluster.osd_map import OsdMap
 from ...persistence.orchestrator import DesiredCluster
+from .. import acceptances
 from ..admission import Admission
 from ..disruptions import ROLLING
 from ..reports import DaemonReport
 from ..snapshot import ClusterSnapshot, HostState, service_of
 from .access import why_unavailable
-from .step import Finding, Step, Wait
+from .step import UPGRADE, Finding, Step, Wait
 
 KEY = ROLLING
 LIMIT, DEFAULT_LIMIT = "max parallel osds", 100
@@ -56,16 +59,31 @@ def domain_type(osd_map: OsdMap, osd: int) -> int:
     return min(found, default=types.get("host", 0))
 
 
-def together(snapshot: ClusterSnapshot, batch: Sequence[Restart]) -> Iterator[Finding]:
-    """The steps of a `next_batch`, or why they have to wait. Each has the `key_of` its daemon."""
+def together(
+    snapshot: ClusterSnapshot, batch: Sequence[Restart], subject: str
+) -> Iterator[Finding]:
+    """The steps of a `next_batch`, or why they have to wait. Each has the `key_of` its daemon.
+    `subject` is `UPGRADE` or the service, for which risks may have been accepted."""
     if snapshot.has_step(KEY):
         return
     if wait := _wait_for_hosts(snapshot, batch) or _wait_for_osds(snapshot, batch):
         yield wait
         return
+    override, upgrade = acceptances.of(snapshot.cluster, subject), snapshot.cluster.upgrade
+    command = f"calamari service restart {subject}"
+    if upgrade and subject == UPGRADE:
+        command = shlex.join(["calamari", *words_of_upgrade(upgrade)])
     for _, _, step in batch:
         step.plan.note["parallel"] = len(batch) > 1
-        yield replace(step, batch=batch[0][1].name)
+        yield replace(step, batch=batch[0][1].name, override=override, accepted_with=command)
+
+
+def words_of_upgrade(upgrade: Mapping[str, Any]) -> list[str]:
+    """Return the words of the command line for a stored upgrade, or for the input of one."""
+    words = ["upgrade", "start", upgrade["version"]]
+    for name in ("types", "hosts", "services"):
+        words += [f"--{name}", *upgrade[name]] if upgrade.get(name) else []
+    return [*words, "--limit", str(upgrade["limit"])] if upgrade.get("limit") else words
 
 
 def _wait_for_hosts(snapshot: ClusterSnapshot, batch: Sequence[Restart]) -> Wait | None:

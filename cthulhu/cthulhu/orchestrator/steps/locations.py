@@ -7,7 +7,8 @@ the two differ: an operator may have moved the bucket.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from itertools import pairwise
 
 from ...cluster.crush import Crush, CrushBucket
@@ -35,17 +36,30 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
             yield Finished(key)
         elif is_misplaced(snapshot, host):
             try:
-                commands = _moves(snapshot, snapshot.osd_map.crush, host)
+                plan = _plan(snapshot, host)
             except CannotMove as why:
                 yield Wait(
                     host.name, f"{host.name} is not moved to {describe(snapshot, host)}: {why}"
                 )
                 continue
-            headline = f"Moving {host.name} to {describe(snapshot, host)} in the CRUSH map"
-            plan = Plan(
-                kind="osd_map", headline=headline, commands=commands, about=["host", host.name]
-            )
             yield by_monitors(plan, key=key, about=host.name)
+
+
+def plans(snapshot: ClusterSnapshot, hosts: Iterable[HostState]) -> list[Plan]:
+    """Return the plans that move these hosts, as far as they are misplaced and can be moved."""
+    found = []
+    for host in (each for each in hosts if is_misplaced(snapshot, each)):
+        with suppress(CannotMove):
+            found.append(_plan(snapshot, host))
+    return found
+
+
+def _plan(snapshot: ClusterSnapshot, host: HostState) -> Plan:
+    """Raises CannotMove."""
+    assert snapshot.osd_map is not None
+    commands = _moves(snapshot, snapshot.osd_map.crush, host)
+    headline = f"Moving {host.name} to {describe(snapshot, host)} in the CRUSH map"
+    return Plan(kind="osd_map", headline=headline, commands=commands, about=["host", host.name])
 
 
 def to_move(snapshot: ClusterSnapshot) -> list[HostState]:

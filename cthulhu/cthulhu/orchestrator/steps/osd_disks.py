@@ -7,6 +7,8 @@ from collections.abc import Collection
 import msgspec
 from msgspec.structs import replace
 
+from calamari_api.risks import DATA_LOST
+
 from ...persistence.orchestrator import OsdRemoval
 from ..drives import Device
 from ..drives.disk import has_slot, is_local
@@ -88,6 +90,27 @@ def disks_for(snapshot: ClusterSnapshot, host: HostState) -> list[Device]:
         )
 
     return [seen(disk) for disk in host.report.disks]
+
+
+def why_not_released(host: str, disk: Device) -> str:
+    """Return the sentences for a disk that `needs_release`."""
+    return (
+        f"{disk.path} on {host} is not blank. If its data is not needed, run"
+        f" `calamari disk zap {host} {disk.path} --accept-risk {DATA_LOST}`"
+    )
+
+
+def as_if_released(host: HostState) -> HostState:
+    """Return the host with those of its disks blank that need a release."""
+    assert host.report is not None
+
+    def blank(disk: Device) -> Device:
+        if disk.needs_release:
+            return replace(disk, available=len(disk.rejected_reasons) == 1, free=None, holds=[])
+        return replace(disk, volumes=[blank(each) for each in disk.volumes])
+
+    report = replace(host.report, disks=tuple(map(blank, host.report.disks)))
+    return HostState(host.desired, report, host.online)
 
 
 def has_room(snapshot: ClusterSnapshot, removal: OsdRemoval, disk: Device) -> bool:

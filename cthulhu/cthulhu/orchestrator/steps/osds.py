@@ -7,11 +7,12 @@ from typing import Any
 from uuid import uuid4
 
 from ..drives import Choice, NewOsd, choose
+from ..drives.disk import id_of
 from ..scheduler import matching
 from ..snapshot import AppliedSpec, ClusterSnapshot, HostState
 from ..specs import DriveGroupSpec
 from .access import why_unavailable
-from .osd_disks import free_disks, osds_of
+from .osd_disks import as_if_released, free_disks, osds_of, why_not_released
 from .packages import install
 from .step import Finding, Finished, Step, Wait, on_host
 
@@ -58,11 +59,16 @@ def _on(
         return
     divided = group.osds_per_device or group.db_slots or group.wal_slots
     assert host.report is not None
-    if not divided and not any(each.available for each in host.report.devices()):
-        return
-    chosen = choice_on(snapshot, group, host).osds
-    if chosen:
+    has_room = divided or any(each.available for each in host.report.devices())
+    if has_room and (chosen := choice_on(snapshot, group, host).osds):
         yield create(snapshot, host, applied.name, chosen[0])
+    elif used := [disk for disk in host.report.devices() if disk.needs_release]:
+        wanted = choice_on(snapshot, group, as_if_released(host)).osds
+        paths = {path for osd in wanted for path in (osd.data, osd.db, osd.wal)}
+        for disk in (each for each in used if each.path in paths):
+            keep = f"calamari disk update {id_of(host.name, disk.path)} --kept-empty"
+            why = f"{why_not_released(host.name, disk)}. Otherwise run `{keep}`"
+            yield Wait(applied.name, why, needs_person=True)
 
 
 def choice_on(snapshot: ClusterSnapshot, group: DriveGroupSpec, host: HostState) -> Choice:

@@ -14,7 +14,6 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from calamari_api.resources.osd_removal import Phase
-from calamari_api.risks import FORCED
 
 from ...availability.live_state import osd_ids
 from ...cluster.maps import PgSummary
@@ -23,10 +22,11 @@ from ...rados.osds.changes import plan_marking
 from ...rados.osds.commands import plan_removal
 from ...work.pg_waits import prospect_of, reasons_against_removal
 from ..drives import Device
-from ..reports import ACTIVE, DaemonReport
+from ..refusal import ANY_OUTAGE
+from ..reports import ACTIVE, DaemonReport, is_among
 from ..snapshot import ClusterSnapshot, HostState
 from .access import why_unavailable
-from .osd_disks import layout_of, new_disks
+from .osd_disks import layout_of, new_disks, why_not_released
 from .replacements import replace_on
 from .step import Finding, Finished, Wait, by_monitors, on_daemon, on_host
 
@@ -140,7 +140,7 @@ def _clean(
         headline = f"Removing what {name} left on {host.name}"
         given = {"name": name, "uuid": removal.uuid}
         step = on_host(snapshot, host, "remove", given, headline, key=f"remove {name}", about=name)
-        yield replace(step, override=FORCED)  # it is no longer in the map
+        yield replace(step, override=ANY_OUTAGE)  # it is no longer in the map
     elif disks := _to_wipe(snapshot, removal):
         disk = disks[0]
         step = on_host(
@@ -192,7 +192,9 @@ def _why_no_disk(removal: OsdRemoval, host: HostState | None, name: str) -> str:
     if why := why_unavailable(host) or host.report.disks_error:
         return f"{waits}: {why}"
     if not removal.new_disk:
-        return waits
+        added = (disk for disk in host.report.disks if not is_among(disk, removal.known_disks))
+        used = [why_not_released(host.name, disk) for disk in added if disk.needs_release]
+        return ". ".join([waits, *used])
     chosen = host.report.device(removal.new_disk, removal.new_identity)
     why = f"cannot be used ({', '.join(chosen.rejected_reasons)})" if chosen else "is missing"
     return f"{waits}: the chosen {removal.new_disk} {why}"

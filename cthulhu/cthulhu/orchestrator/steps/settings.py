@@ -9,9 +9,11 @@ from ...requests.plan import Command, Plan
 from ..daemon_types import type_of
 from ..snapshot import ClusterSnapshot
 from ..specs import ServiceSpec
+from . import failure_domain
 from .step import Finding, Step, by_monitors
 
 KEY = "config "
+REPORTER_LEVEL = "mon_osd_reporter_subtree_level"
 
 
 def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
@@ -37,7 +39,11 @@ def missing(snapshot: ClusterSnapshot) -> Iterator[Step]:
 
 def desired(snapshot: ClusterSnapshot) -> Iterator[tuple[str, str, str, str]]:
     """Service, section, option and value. The section `mds.home` holds for `mds.home.n1`."""
-    for who, options in snapshot.cluster.policy.get("config", {}).items():
+    config = snapshot.cluster.policy.get("config", {})
+    # Ceph marks an OSD down when OSDs of two hosts report it, and otherwise only after 15 minutes
+    if failure_domain.is_one_host(snapshot) and REPORTER_LEVEL not in config.get("global", {}):
+        yield "config", "mon", REPORTER_LEVEL, "osd"
+    for who, options in config.items():
         yield from (("config", who, name, value) for name, value in options.items())
     for applied in snapshot.services:
         who = section_of(applied.spec)

@@ -16,7 +16,7 @@ from ...rados.holds.hold import Holder
 from ...rados.holds.settings import Setting
 from ...requests.plan import Plan
 from ..host_runner import KIND, HostNote, PreliminaryCall
-from ..refusal import Refusal
+from ..refusal import Refusal, how_to_accept
 from ..snapshot import ClusterSnapshot, HostState
 
 
@@ -36,6 +36,8 @@ class Step:
     """An annotation to store before the step starts."""
     override: Override = NOTHING_ACCEPTED
     """The risks of the admission check that the operator has accepted."""
+    accepted_with: str = ""
+    """The command with which a person accepts that the daemon has no standby."""
     is_maintenance: bool = False
     """It may run on a reserved host."""
     batch: str = ""
@@ -67,7 +69,12 @@ class Wait:
     needs_person: bool = field(default=False, compare=False)
 
     @classmethod
-    def of_refusal(cls, about: str, refusal: Refusal, asks: Sequence[str], left: int) -> Wait:
+    def of_refusal(
+        cls, about: str, refusal: Refusal, asks: Sequence[str], left: int, accepted_with: str = ""
+    ) -> Wait:
+        if accepted_with and refusal.unavoidable:
+            advice = how_to_accept(accepted_with, refusal.risks)
+            return cls(about, f"{refusal}. {advice}", asks, left, needs_person=True)
         return cls(about, str(refusal), asks, left, needs_person=refusal.needs_person)
 
 

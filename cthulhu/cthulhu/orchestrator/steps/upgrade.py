@@ -16,6 +16,7 @@ from ...errors import listed
 from ...persistence.orchestrator import Upgrade
 from ...requests.plan import Plan
 from ...work.claims import VERSION
+from .. import acceptances
 from ..daemon_types import TYPES
 from ..prerequisites import unmet
 from ..reports import DaemonReport
@@ -139,6 +140,8 @@ def steps(snapshot: ClusterSnapshot) -> Iterator[Finding]:
             return
         yield from upgrade_cephfs.kept_for_mixed_versions(snapshot)
     if upgrade is None:
+        if (key := acceptances.key_of(UPGRADE)) in snapshot.cluster.annotations:
+            yield Finished(key)
         return
     version = upgrade["version"]
     if upgrade["paused"]:
@@ -217,7 +220,9 @@ def _next(snapshot: ClusterSnapshot, left: list[Placed], version: str) -> Iterat
     if first := [found for it in batch if (found := _before_restart(snapshot, *it, version))]:
         yield from first
     else:
-        yield from together(snapshot, [(*it, _restart(snapshot, *it, version)) for it in batch])
+        yield from together(
+            snapshot, [(*it, _restart(snapshot, *it, version)) for it in batch], UPGRADE
+        )
 
 
 def _before_restart(
@@ -276,7 +281,7 @@ def _rotate(snapshot: ClusterSnapshot, left: list[Placed], version: str) -> Iter
     names = next_batch(snapshot, [daemon.name for _, daemon in alike])
     batch = [it for it in alike if it[1].name in names]
     yield from together(
-        snapshot, [(*it, upgrade_keys.rotate(snapshot, *it, version)) for it in batch]
+        snapshot, [(*it, upgrade_keys.rotate(snapshot, *it, version)) for it in batch], UPGRADE
     )
 
 

@@ -80,7 +80,7 @@ def lines_for(
         case RollingRebootCreate():
             yield ["reboot", "start", *_of_reboot(given), *override], ""
         case ServiceSpecInput(spec=spec):
-            yield _apply(spec)
+            yield _apply(spec, override)
         case OsdRemovalCreate(osd=first, others=others, replace=replace, zap=zap, paced=paced):
             verb, osds = "replace" if replace else "remove", map(str, [first, *others])
             yield (
@@ -96,7 +96,7 @@ def lines_for(
         case Zap(uuid=uuid):
             host, _, name = rest[0].partition(":")
             path = f"/dev/{name.replace('!', '/')}"
-            yield ["disk", "zap", host, path, *_option("--uuid", uuid)], ""
+            yield ["disk", "zap", host, path, *_option("--uuid", uuid), *override], ""
         case ClusterDeclaration(document=document):
             text = document if isinstance(document, str) else json.dumps(document)
             yield ["apply", "--name", rest[0], *plan, "-f", "-"], text.rstrip() + "\n"
@@ -111,9 +111,9 @@ def lines_for(
             yield from map(_apply, new.services)
     match (resource, method, *rest):
         case ("host" | "service", "DELETE", name):
-            yield [resource, "remove", name], ""
+            yield [resource, "remove", *override, name], ""
         case ("host", "POST", name, _, "give_up"):
-            yield ["host", "remove", "--dead", name], ""
+            yield ["host", "remove", "--dead", *override, name], ""
         case ("host" | "daemon" | "service" | "movement", "POST", name, _, verb):
             yield [resource, verb.replace("_", "-"), *override, name], ""
         case ("host_reservation", "POST", name, _, "cancel"):
@@ -163,8 +163,8 @@ def _of_reboot(given: RollingRebootCreate) -> list[str]:
     ]
 
 
-def _apply(spec: Any) -> tuple[list[str], str]:
-    return ["service", "apply", "-f", "-"], write_specs([checked(spec)])
+def _apply(spec: Any, override: Sequence[str] = ()) -> tuple[list[str], str]:
+    return ["service", "apply", *override, "-f", "-"], write_specs([checked(spec)])
 
 
 def _line(words: Sequence[str], text: str) -> str:

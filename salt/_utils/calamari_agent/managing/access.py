@@ -13,7 +13,7 @@ from ..mon_client import MonClient
 from ..protocol import conf_files
 from ..protocol.problems import AgentError, CommandError, invalid, refusal
 from ..protocol.sealing import seal
-from ..settings import DEFAULT_CLIENT
+from ..settings import DEFAULT_CLIENT, FALLBACK_CLIENT
 from . import cluster_rules, diamond, files, keys, mgr_module, packaged, sealing
 from .host import Host, deploy_user_of
 from .inputs import Document, Ident, Monitors, Uuid
@@ -73,6 +73,15 @@ def write_keyring(host: Host, fsid: str, entity: str, key: str) -> None:
     path = host.places.etc / f"{conf_path(host, fsid).stem}.{entity}.keyring"
     files.write(path, keys.keyring(entity, key))
     _remember(host, fsid, path)
+
+
+def admin_keyring(host: Host, fsid: str, conf: Path) -> str:
+    """Return `ours` if `leave` would delete the keyring of client.admin, `other` if it would stay,
+    and nothing if the host has none."""
+    path = host.places.etc / f"{conf.stem}.{FALLBACK_CLIENT}.keyring"
+    if not path.exists():
+        return ""
+    return "ours" if is_ours(host, fsid, path) else "other"
 
 
 def monitors_of(client: MonClient) -> str:

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from ..protocol.problems import AgentError, CommandError, refusal
+from ..protocol.problems import AgentError, CommandError, invalid, refusal
 from . import inventory, osd_ids, tools
 from .host import Host
 from .inputs import Device, Light, Switch, Text, Uuid
@@ -22,14 +22,25 @@ PATTERNS = {"ident": ("locate", "locate_off"), "fault": ("failure", "normal")}
 Result = dict[str, Any]
 
 
-def zap(host: Host, path: Device, uuid: Uuid | None = None, identity: Text | None = None) -> Result:
+def zap(
+    host: Host,
+    path: Device,
+    uuid: Uuid | None = None,
+    identity: Text | None = None,
+    release: Switch | None = None,
+) -> Result:
     """Wipe the OSDs on a device so that it can be reused. An empty device is not an error.
 
     With `uuid`, only that OSD's volumes are wiped. Without it, the device must hold nothing but
     OSDs of clusters that this host knows. `identity` is the device's identity in the report.
+    With `release`, a person has given up its data without a signature, and it may hold only that.
     """
+    if release and (uuid or identity is None):
+        raise invalid("release", "needs the device's identity, and no uuid")
     settings, target = host.settings, Target(path, identity)
     with inventory.changing(host):
+        if release:
+            writes.release(settings, target)
         storage = scan.current(settings, path, identity)
         device = guard.resolve(storage, target)
         held = {each.osd.uuid: each.osd for each in device.contents if each.osd}

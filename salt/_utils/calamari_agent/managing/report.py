@@ -22,7 +22,7 @@ from . import (
     packaged,
     packages,
 )
-from .access import is_ours
+from .access import admin_keyring, is_ours
 from .host import Host
 from .site import Site, all_daemons
 from .units import UnitState
@@ -82,6 +82,7 @@ def _clusters(host: Host) -> dict[str, Any]:
             "access": access,
             "ours": is_ours(host, conf.fsid, conf.path),
             "mgr_module": mgr_module.digest(host, conf.fsid),
+            "admin_keyring": admin_keyring(host, conf.fsid, conf.path),
         }
     return clusters
 

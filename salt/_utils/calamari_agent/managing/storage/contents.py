@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from .devices import UUID, Content, Device, OsdPart
+from .devices import UNSIGNED, UUID, Content, Device, OsdPart
 
 _ROLES = {"main": "block", "bluefs db": "db", "bluefs wal": "wal"}
 _KINDS = {
@@ -32,6 +32,10 @@ def read(device: Device, probe: dict[str, Any] | None, devices: Sequence[Device]
     device.osd = next(filter(None, osds), None)
     device.own = [Content("osd", device.path, str(osd), osd) for osd in parts.values()]
     device.own += [Content(kind, device.path, text) for kind, text in _others(device, probe, found)]
+    # A new OSD's dm-crypt mapping reads as random bytes
+    is_explained = device.own or device.children or any(each.osd for each in device.above())
+    if probe and probe.get("data_at") is not None and not is_explained:
+        device.own = [Content(UNSIGNED, device.path, "data without a signature")]
 
 
 def _tagged(

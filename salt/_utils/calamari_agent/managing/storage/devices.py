@@ -7,6 +7,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 UUID = r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"
+UNSIGNED = "data"
+"""The kind of content of a device that has no signature, and is not blank."""
 CONTENT_KINDS = {
     "osd": "Has BlueStore device label",
     "osd_group": "LVM detected",  # a volume group created for OSDs
@@ -15,7 +17,7 @@ CONTENT_KINDS = {
     "volume": "LVM detected", "partition": "Has partitions", "partition_table": "Has partitions",
     "file_system": "Has a FileSystem", "mounted": "Is mounted", "swap": "Has swap space",
     "raid": "Is a member of a RAID", "luks": "Is encrypted", "unreadable": "Cannot be read",
-    "unknown": "Has unknown data",
+    "unknown": "Has unknown data", UNSIGNED: "Is not blank",
 }  # fmt: skip
 """Each kind of content, with its `rejected_reasons` text (ceph-volume's, where it has one)."""
 

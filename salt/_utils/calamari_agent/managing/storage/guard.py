@@ -20,7 +20,7 @@ from pathlib import Path
 from ...protocol.problems import AgentError, refusal
 from ...settings import Settings
 from . import scan
-from .devices import Content, Device
+from .devices import UNSIGNED, Content, Device
 from .model import Storage
 
 BUSY_TIMEOUT = 15.0
@@ -91,6 +91,14 @@ def resolve(storage: Storage, target: Target) -> Device:
 def admit(device: Device, osds: Collection[str] | None = None) -> None:
     """Raises AgentError unless all that would be lost with the device belongs to these OSDs."""
     found = obstacles(device, osds)
+    if found:
+        raise _refusal(device, found)
+    require_unambiguous(device)
+
+
+def admit_released(device: Device) -> None:
+    """Raise AgentError unless all that the device holds is its own data without a signature."""
+    found = [it for it in obstacles(device) if (it.kind, it.path) != (UNSIGNED, device.path)]
     if found:
         raise _refusal(device, found)
     require_unambiguous(device)
@@ -201,10 +209,13 @@ def _refusal(device: Device, found: list[Content]) -> AgentError:
         "/etc/fstab",
         "osd": f"If its data is not needed: remove that OSD, then wipe {path} in Calamari (zap)",
         "osd_group": f"Wipe {path} in Calamari (zap)",
+        UNSIGNED: f"If its data is not needed: wipe {first.path} in Calamari (zap), and accept the "
+        "risk data_lost",
     }.get(
         first.kind,
         "Calamari only wipes OSDs. If the data is not needed, remove it on the host: "
-        f"`lsblk --fs {path}` shows it, `wipefs --all {path}` erases it",
+        f"`lsblk --fs {path}` shows it, `wipefs --all {path}` erases its signature. Then wipe "
+        "the disk in Calamari (zap)",
     )
     texts = [each.text for each in found[:5]] + ["more"] * (len(found) > 5)
     return refusal(code, f"{path} holds {', '.join(texts)}", fix, number)

@@ -21,14 +21,13 @@ from ... import programs
 from ...protocol.problems import AgentError, refusal
 from ...settings import Settings
 from ..standalone.start_osd import read_labels
+from . import samples
 from .model import Scan, Storage
 
 BLOCKS = Path("/sys/class/block")
 UDEV = Path("/run/udev/data")
 PROBE_LIMIT = 30.0
 """Seconds after which an unresponsive device counts as unreadable."""
-EDGE = 1024**2
-"""Bytes at each end of a device that must be readable: most signatures are there."""
 NOT_DISKS = re.compile(r"/dev/(rbd|nbd|drbd|zram|ram|zd|sr|fd)\d")
 """Block devices whose bytes are kept elsewhere, or not at all."""
 SYSFS = {
@@ -204,10 +203,8 @@ def _probe(name: str) -> dict[str, Any]:
         with open(name, "rb", buffering=0) as device:
             # OSDs and virtual machines write past the kernel's cache
             os.posix_fadvise(device.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
-            size = device.seek(0, os.SEEK_END)
-            for offset in (0, max(0, size - EDGE)):
-                if len(os.pread(device.fileno(), EDGE, offset)) < max(1, min(EDGE, size)):
-                    raise OSError(errno.EIO, os.strerror(errno.EIO))
+            for offset, length in samples.edges(device.seek(0, os.SEEK_END)):
+                samples.read(device.fileno(), offset, length)
         labels = {str(offset): label for offset, label in read_labels(name).items()}
     except OSError as error:
         return {"error": error.strerror}
@@ -217,4 +214,9 @@ def _probe(name: str) -> dict[str, Any]:
     if not re.search("^TYPE=", blkid["out"], re.MULTILINE):
         args = ["wipefs", "--no-act", "--noheadings", "--output", "TYPE", name]
         probe["wipefs"] = programs.run(args, limit=PROBE_LIMIT)
+    if not (labels or re.search("^(PT)?TYPE=", blkid["out"], re.MULTILINE)):
+        try:
+            probe["data_at"] = samples.first_data(name)
+        except OSError as error:
+            return {"error": error.strerror}
     return probe

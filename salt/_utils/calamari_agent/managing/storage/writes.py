@@ -17,7 +17,7 @@ from ...protocol.problems import AgentError, invalid, refusal
 from ...settings import Settings
 from .. import files, tools
 from ..standalone.start_osd import LABEL_SIZE, read_labels
-from . import guard, scan
+from . import guard, samples, scan
 from .devices import Device
 from .guard import Target
 
@@ -144,6 +144,15 @@ def remove_group(settings: Settings, target: Target) -> None:
     else:
         tools.run("vgremove", device.group.name)
     tools.run("pvremove", device.path)
+    _zero(device.node)  # LVM's metadata and the data of the volumes are still there
+
+
+def release(settings: Settings, target: Target) -> None:
+    """Make a device blank that holds data without a signature. Raises AgentError."""
+    device = guard.find(settings, target)
+    guard.admit_released(device)
+    guard.require_unused(device)
+    _zero(device.node)
 
 
 def roll_back(settings: Settings, uuid: str) -> None:
@@ -182,13 +191,16 @@ def _untag(device: Device, tags: list[str]) -> None:
 
 
 def _zero(node: str) -> None:
-    """The copies of BlueStore's label, then the start of the device."""
+    """Zero the copies of BlueStore's label and the samples, then the start of the device."""
     copies = [offset for offset in read_labels(node) if offset]
     descriptor = os.open(node, os.O_WRONLY | os.O_EXCL)
     try:
         size = os.lseek(descriptor, 0, os.SEEK_END)
         for offset in copies:
             os.pwrite(descriptor, bytes(LABEL_SIZE), offset)
+        for offset, length in samples.places(size):
+            if offset + length > HEAD:
+                os.pwrite(descriptor, bytes(length), offset)
         os.fsync(descriptor)
         os.pwrite(descriptor, bytes(min(HEAD, size)), 0)
         os.fsync(descriptor)
