@@ -1,10 +1,11 @@
 """List and tail a host's log files for Calamari (docs/dev/agent.md).
 
-Nothing outside the log root can be read, not even through a symbolic link. The root is `/var/log`,
-or `calamari: log_root:` in the minion's configuration.
+The agent runs as root, and every role that may read logs can call it. So only Ceph's directories in
+`/var/log` can be read, or else all of `calamari: log_root:` in the minion's configuration. Paths are
+relative to that root. A symbolic link that leads elsewhere is not followed.
 
 cephadm's daemons log to the journal. Each has the path `journal/<fsid>/<daemon>.log`, provided that
-the root contains `/var/log/ceph/<fsid>`, where they would otherwise log.
+`/var/log/ceph/<fsid>`, where they would otherwise log, can be read.
 """
 
 from __future__ import annotations
@@ -20,7 +21,8 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-DEFAULT_ROOT = "/var/log"
+DEFAULT_ROOT = Path("/var/log")
+CEPHS_DIRECTORIES = ("ceph", "radosgw")
 COMPRESSED = (".gz", ".bz2", ".xz", ".zip")
 BINARY = (".journal", ".journal~", "btmp", "wtmp", "lastlog", "faillog", "tallylog", ".db")
 CEPHADMS_DATA = Path("/var/lib/ceph")
@@ -39,23 +41,22 @@ def list_logs(subpath: str = ".") -> list[str] | None:
     Left out are binary, compressed and rotated files (whose names end with a digit), and those to
     which cephadm's daemons do not write. None when there is no such directory.
     """
-    root = _root()
-    top = _inside(root, subpath)
-    if top is None:
-        return None
-    units = _units(root)
+    root, readable = _places()
+    top = Path(os.path.normpath(root / subpath.lstrip("/")))
+    directories = readable if top == root else [top]
+    directories = [each for each in directories if _resolved(each) and each.is_dir()]
+    units = _units()
     found = [path for path in units if top in (root / path).parents]
-    if not found and not top.is_dir():
+    if root not in (top, *top.parents) or not (found or directories or top == root):
         return None
     unused = _unused_files(list(units.values()))
-    for path in _files(top):
+    for path in _files(directories):
         if len(found) >= MAX_FILES:
             break
         name = path.name
-        if name.endswith(COMPRESSED + BINARY) or name[-1].isdigit() or path in unused:
+        if name.endswith(COMPRESSED + BINARY) or name[-1].isdigit():
             continue
-        # A link's target must be inside the root too.
-        if _inside(root, str(path.relative_to(root))) is not None:
+        if (real := _resolved(path)) and real not in unused:
             found.append(str(path.relative_to(root)))
     return sorted(found)
 
@@ -65,10 +66,11 @@ def tail(subpath: str, n: int = 40) -> dict[str, Any] | None:
 
     At most 10,000 lines and 4 MiB are read, from the end. None when there is no such file.
     """
-    root, count = _root(), max(0, min(int(n), MAX_LINES))
-    if unit := _units(root).get(subpath.lstrip("/")):
+    count = max(0, min(int(n), MAX_LINES))
+    if unit := _units().get(subpath.lstrip("/")):
         return _tail_of_journal(unit, count)
-    path = _inside(root, subpath)
+    root, _ = _places()
+    path = _resolved(root / subpath.lstrip("/"))
     if path is None or path.name.endswith(COMPRESSED + BINARY):
         return None
     try:
@@ -77,7 +79,8 @@ def tail(subpath: str, n: int = 40) -> dict[str, Any] | None:
     except OSError:
         return None
     facts = os.fstat(descriptor)
-    if not stat.S_ISREG(facts.st_mode):
+    # The user ceph owns its directories, and could have replaced one by a link since the check
+    if not stat.S_ISREG(facts.st_mode) or not _resolved(Path(f"/proc/self/fd/{descriptor}")):
         os.close(descriptor)
         return None
     with os.fdopen(descriptor, "rb") as log:
@@ -106,36 +109,42 @@ def _last_lines(log: Any, size: int, count: int) -> list[str]:
     return whole[-count:]
 
 
-def _root() -> Path:
+def _places() -> tuple[Path, list[Path]]:
+    """Return the root of all paths, and the directories in it that may be read."""
     section = __opts__.get("calamari") or {}  # noqa: F821
-    return Path(os.path.realpath(section.get("log_root") or DEFAULT_ROOT))
+    if section.get("log_root"):
+        root = Path(os.path.realpath(section["log_root"]))
+        return root, [root]
+    return DEFAULT_ROOT, [DEFAULT_ROOT / name for name in CEPHS_DIRECTORIES]
 
 
-def _inside(root: Path, subpath: str) -> Path | None:
-    """The real path of `subpath`, None when that is not in the root."""
-    if "\0" in subpath:
+def _resolved(path: Path) -> Path | None:
+    """Return the real path, or None if that may not be read."""
+    if "\0" in str(path):
         return None
-    path = Path(os.path.realpath(root / subpath.lstrip("/")))
+    real = Path(os.path.realpath(path))
+    # /var/log/ceph itself may be a link to another disk
+    readable = {Path(os.path.realpath(each)) for each in _places()[1]}
     # Compare components, not strings: `/var/log2` is not inside `/var/log`.
-    return path if path == root or root in path.parents else None
+    return None if readable.isdisjoint((real, *real.parents)) else real
 
 
-def _files(top: Path) -> Iterator[Path]:
-    for directory, subdirectories, names in os.walk(top):
-        subdirectories.sort()
-        for name in sorted(names):
-            path = Path(directory) / name
-            if path.is_file():
-                yield path
+def _files(tops: list[Path]) -> Iterator[Path]:
+    for top in tops:
+        for directory, subdirectories, names in os.walk(top):
+            subdirectories.sort()
+            for name in sorted(names):
+                path = Path(directory) / name
+                if path.is_file():
+                    yield path
 
 
-def _units(root: Path) -> dict[str, str]:
+def _units() -> dict[str, str]:
     """The systemd units of cephadm's daemons on this host, by the paths of their logs."""
     found = {}
     for script in CEPHADMS_DATA.glob("*-*-*-*-*/*.*/unit.run"):
         fsid, daemon = script.parts[-3:-1]
-        directory = Path(os.path.realpath(CEPHADMS_LOGS / fsid))
-        if root in (directory, *directory.parents):
+        if _resolved(CEPHADMS_LOGS / fsid):
             found[f"journal/{fsid}/{daemon}.log"] = f"ceph-{fsid}@{daemon}.service"
     return found
 

@@ -102,6 +102,56 @@ def test_links_out_of_the_root_lead_nowhere(logs: ModuleType, root: Path) -> Non
     assert logs.tail("again.log")["lines"] == "one\ntwo"
 
 
+@pytest.fixture
+def by_default(logs: ModuleType, root: Path) -> ModuleType:
+    """Without `log_root`, and with `root` in the place of /var/log."""
+    vars(logs).update(__opts__={}, DEFAULT_ROOT=root)
+    (root / "auth.log").write_text("secret")
+    (root / "apt").mkdir()
+    (root / "apt" / "history.log").write_text("secret")
+    return logs
+
+
+def test_by_default_only_the_logs_of_ceph_are_served(by_default: ModuleType, root: Path) -> None:
+    (root / "radosgw").mkdir()
+    (root / "radosgw" / "gateway.log").write_text("a line")
+    assert by_default.list_logs() == ["ceph/ceph.log", "radosgw/gateway.log"]
+    assert by_default.tail("ceph/ceph.log", 1)["lines"] == "line 999"
+    for path in ("auth.log", "/syslog", "ceph/../auth.log", "apt/history.log"):
+        assert by_default.tail(path) is None
+    assert by_default.list_logs("apt") is by_default.list_logs("..") is None
+
+
+def test_a_link_among_the_logs_of_ceph_opens_no_other(by_default: ModuleType, root: Path) -> None:
+    (root / "ceph" / "linked.log").symlink_to(root / "auth.log")
+    (root / "ceph" / "up").symlink_to(root)
+    assert by_default.list_logs() == ["ceph/ceph.log"]
+    assert by_default.list_logs("ceph/up") is None
+    assert by_default.tail("ceph/linked.log") is by_default.tail("ceph/up/auth.log") is None
+
+
+def test_a_directory_that_becomes_a_link_before_the_file_is_opened_leads_nowhere(
+    by_default: ModuleType, root: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    directory, plain_open = root / "ceph" / "cluster", os.open
+    directory.mkdir()
+
+    def swap_and_open(path: Path, flags: int) -> int:
+        directory.rmdir()
+        directory.symlink_to(root)
+        return plain_open(path, flags)
+
+    with monkeypatch.context() as patch:
+        patch.setattr(os, "open", swap_and_open)
+        assert by_default.tail("ceph/cluster/auth.log") is None
+
+
+def test_the_logs_of_ceph_may_be_on_another_disk(by_default: ModuleType, root: Path) -> None:
+    (root / "ceph").symlink_to((root / "ceph").rename(root.parent / "disk"))
+    assert by_default.list_logs() == by_default.list_logs("ceph") == ["ceph/ceph.log"]
+    assert by_default.tail("ceph/ceph.log", 1)["lines"] == "line 999"
+
+
 def test_a_pipe_keeps_nobody_waiting(logs: ModuleType, root: Path) -> None:
     os.mkfifo(root / "pipe")
     assert logs.tail("pipe") is None

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ast
-import re
 import tempfile
 from collections.abc import Iterator
 from configparser import ConfigParser
@@ -87,9 +86,8 @@ def _of_the_agent() -> Defaults:
     settings = Settings.from_salt({"calamari": section}, {"fqdn": "host", "host": "host"})
     keys = (call.args[0] for call in section.get.call_args_list)
     defaults = {f"agent.{key}": _as_yaml(getattr(settings, key)) for key in keys}
-    log_tail = (ROOT / "salt/_modules/log_tail.py").read_text()
-    (log_root,) = re.findall(r'^DEFAULT_ROOT = "(.*)"', log_tail, re.MULTILINE)
-    return defaults | {"agent.log_root": log_root}
+    # Without it, log_tail.py serves less than the directory in which `Settings` looks for OSDs' logs
+    return defaults | {"agent.log_root": ""}
 
 
 def _as_yaml(value: Any) -> str:
