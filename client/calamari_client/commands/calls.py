@@ -136,7 +136,7 @@ class Calls:
     def id_of(self, resource: str, given: str) -> str:
         """The id of the object with this name, where ids are numbers. Raises CommandError."""
         if resource in BY_CLUSTER and given and not FSID.fullmatch(given):
-            return self.find_cluster(given, allow_deprecated=False)
+            return self.find_cluster(given)
         if not (name := resources()[resource].get("named_by")):
             return given
         reply = self.send(resource, "list")
@@ -160,10 +160,12 @@ class Calls:
             )
         return self._fsid
 
-    def find_cluster(
-        self, given: str | None, is_default: bool = False, allow_deprecated: bool = True
-    ) -> str:
-        """Return the fsid for a name, an fsid, or the beginning of one. Raises CommandError."""
+    def find_cluster(self, given: str | None, is_default: bool = False) -> str:
+        """Return the fsid for a name, an fsid, or the beginning of one. Raises CommandError.
+
+        Ceph's own name selects no cluster that has another in Calamari: many clusters share it, so
+        a script would come to act on a different one.
+        """
         try:
             known = self.read("cluster")
         except PermissionDenied:
@@ -178,21 +180,10 @@ class Calls:
         # The cluster of a new spec has not reported yet
         names = {row["fsid"]: row["id"] for row in specs}
         names |= {row["id"]: row.get("display_name", row["name"]) for row in known}
-        # Nearly every cluster is called ceph by Ceph itself, so that name is deprecated
-        own = [row["id"] for row in known if given == row["name"] != "ceph"]
         declared = [row["fsid"] for row in specs if given == row["id"]]
-        found = [*dict.fromkeys([*declared, *_matching(given, names)])] or own
+        found = [*dict.fromkeys([*declared, *_matching(given, names)])]
         if len(found) == 1:
             return str(found[0])
-        # Scripts for 2.2.0 rely on its rule: the name of a spec comes first, and then Ceph's name
-        deprecated = declared or [row["id"] for row in known if given == row["name"]]
-        if allow_deprecated and len(deprecated) == 1:
-            fsid = str(deprecated[0])
-            self.warn(
-                f"warning: the name {given} is deprecated for the cluster "
-                f"{_choices([fsid], names)}. Use {_unique_name(fsid, names)} instead"
-            )
-            return fsid
         if found:
             problem = f"The name {given} is ambiguous" if given else "There are several clusters"
             raise CommandError(
@@ -249,11 +240,6 @@ def _matching(given: str | None, names: Mapping[str, str]) -> list[str]:
     prefix = given.lower() if given and len(given) >= SHORTEST_PREFIX else " "
     named = [fsid for fsid, name in names.items() if given in (None, name)]
     return named or [fsid for fsid in names if fsid.startswith(prefix)]
-
-
-def _unique_name(fsid: str, names: Mapping[str, str]) -> str:
-    """Return the cluster's name, or its fsid if another cluster has the same name."""
-    return names[fsid] if _matching(names[fsid], names) == [fsid] else fsid
 
 
 def _choices(fsids: Iterable[str], names: Mapping[str, str]) -> str:
