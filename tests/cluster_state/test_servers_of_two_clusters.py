@@ -65,9 +65,37 @@ def test_a_host_of_both_clusters_is_one_server(world: World) -> None:
     assert set(_homes(world, OTHER_FSID).values()) == {"node1.first"}
 
 
-def test_a_silent_host_keeps_no_name_from_another_cluster(world: World) -> None:
+def test_a_silent_host_gets_no_daemons_of_another_cluster(world: World) -> None:
     world.heartbeat("node1.first", service("osd", 0))
+    raw = osd_map({"node1": [1]}, metadata={1: "node1"})
+    _receive(world, OTHER_FSID, raw)
     world.clock.advance(200)
     world.servers.tick()
+    _receive(world, OTHER_FSID, raw | {"epoch": 11})
+    assert _homes(world, OTHER_FSID)["1"] == "node1"
+    assert [server.minion_id for server in world.servers.servers(OTHER_FSID)] == [None]
+
+
+def test_a_host_whose_daemons_have_stopped_gets_none_of_another_cluster(world: World) -> None:
+    world.heartbeat("node1.first", service("osd", 0))
+    world.heartbeat("node1.first")
     _receive(world, OTHER_FSID, osd_map({"node1": [1]}, metadata={1: "node1"}))
-    assert _homes(world, OTHER_FSID)["1"] == "node1.first"
+    assert _homes(world, OTHER_FSID)["1"] == "node1"
+
+
+def test_a_new_agent_does_not_inherit_another_clusters_host_of_its_very_name(world: World) -> None:
+    raw = osd_map({"node1": [1]}, metadata={1: "node1"})
+    _receive(world, OTHER_FSID, raw)
+    world.heartbeat("node1", service("osd", 0))
+    _receive(world, OTHER_FSID, raw | {"epoch": 11})
+    assert world.services("node1") == {"osd.0": True}
+    assert _homes(world, OTHER_FSID)["1"] == f"node1.{OTHER_FSID}"
+
+
+def test_a_silent_host_is_not_replaced_by_its_namesake_in_another_cluster(world: World) -> None:
+    world.heartbeat("node1", service("osd", 0), minion_id="first")
+    world.clock.advance(200)
+    world.servers.tick()
+    world.heartbeat("node1", service("osd", 1, OTHER_FSID), minion_id="second")
+    assert [server.minion_id for server in world.servers.servers(FSID)] == ["first"]
+    assert [server.minion_id for server in world.servers.servers(OTHER_FSID)] == ["second"]

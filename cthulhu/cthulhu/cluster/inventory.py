@@ -36,6 +36,13 @@ class ServerInventory:
             del self.home[key]
         self.touched.add(fqdn)
 
+    def set_apart(self, server: ServerState) -> None:
+        """Free the id of a host without an agent, by adding its cluster's fsid to it."""
+        for key in list(server.services):
+            fqdn = f"{server.fqdn}.{key.fsid}"
+            known = self.servers.get(fqdn)
+            self.place(key, known or self.add(ServerState(fqdn, server.hostname, managed=False)))
+
     def fqdns_by_hostname(self, fsid: str | None = None) -> dict[str, str]:
         """Host name or FQDN to FQDN. Among servers of the same name, prefers the hosts of this
         cluster, then managed ones; hosts of other clusters are excluded."""

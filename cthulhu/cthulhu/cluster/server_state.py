@@ -106,16 +106,13 @@ class ServerState:
         return self.managed and not self.late and key in self.claims
 
     def is_elsewhere(self, fsid: str) -> bool:
-        """Whether this host is known to have only daemons of other clusters, by a live agent or, if
-        it has none, by their maps. Hosts of two clusters may have the same short name."""
-        if not self.managed:
-            return bool(self.services) and not self.has_services_of(fsid)
-        return (
-            not self.late
-            and bool(self.claims)
-            and not self.has_services_of(fsid)
-            and all(key.fsid != fsid for key in self.claims)
-        )
+        """Tell whether this host has only daemons of other clusters, as far as is known.
+
+        Hosts of two clusters may have the same name. A host stays with its cluster while its agent
+        is silent or its daemons are stopped, or the other cluster's users would get to see it.
+        """
+        fsids = {key.fsid for key in (*self.services, *self.claims)}
+        return bool(fsids) and fsid not in fsids
 
     def has_services_of(self, fsid: str) -> bool:
         return any(key.fsid == fsid for key in self.services)

@@ -307,7 +307,7 @@ class ServerMonitor:
     def _server_of(self, minion_id: str, heartbeat: ServerHeartbeat) -> ServerState:
         """The server of this minion, created if necessary."""
         inventory = self._inventory
-        fqdn = self._fqdn_for(minion_id, heartbeat.fqdn)
+        fqdn = self._fqdn_for(minion_id, heartbeat)
         server = inventory.servers.get(fqdn)
         if server is not None and server.minion_id == minion_id and not server.restored:
             return server
@@ -316,6 +316,9 @@ class ServerMonitor:
                 log.info("Minion %s now reports the FQDN %s instead of %s", minion_id, fqdn, former)
                 inventory.remove(former)
         server = inventory.servers.get(fqdn)
+        if server is not None and not server.managed and _is_another(server, heartbeat):
+            inventory.set_apart(server)
+            server = None
         if server is None:
             server = inventory.add(ServerState(fqdn, heartbeat.hostname, managed=False))
             # Merge the server that an OSD map named by the short host name.
@@ -328,11 +331,14 @@ class ServerMonitor:
                             inventory.place(key, server)
         return server
 
-    def _fqdn_for(self, minion_id: str, fqdn: str) -> str:
+    def _fqdn_for(self, minion_id: str, heartbeat: ServerHeartbeat) -> str:
         """If two hosts report the same FQDN ("localhost"), one is named by its minion id. A minion
         whose id is that FQDN has priority."""
+        fqdn = heartbeat.fqdn
         holder = self._inventory.servers.get(fqdn)
-        if holder is None or not holder.managed or holder.late or holder.minion_id == minion_id:
+        if holder is None or not holder.managed or holder.minion_id == minion_id:
+            return fqdn
+        if holder.late and not _is_another(holder, heartbeat):  # reinstalled, with a new minion id
             return fqdn
         if fqdn == minion_id:
             self._inventory.remove(fqdn)
@@ -420,6 +426,12 @@ class ServerMonitor:
                 self._stream.publish("server", None, msgspec.to_builtins(server.row()))
         if changed or removed:
             self._store.later(table.save, [server.stored() for server in changed], removed)
+
+
+def _is_another(server: ServerState, heartbeat: ServerHeartbeat) -> bool:
+    """Tell whether a heartbeat comes from a host that shares no cluster with this server."""
+    fsids = {key.fsid for key in heartbeat.running()}
+    return bool(fsids) and all(map(server.is_elsewhere, fsids))
 
 
 def _running(heartbeat: ServerHeartbeat) -> dict[ServiceKey, Service]:
