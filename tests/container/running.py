@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import re
 import ssl
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -57,7 +56,11 @@ class Container:
         return self.host.shell("podman logs calamari 2>&1")
 
     def passwords(self) -> list[str]:
-        return re.findall(r"Log in as admin with the password (\w+)", self.log())
+        """The first password, while its file exists. It is never in the log."""
+        words = "podman", "exec", "calamari", "cat", "/var/lib/calamari/first-password"
+        found = self.host.run(*words, check=False).stdout.split()
+        assert not any(it in self.log() for it in found)
+        return found
 
     def wait_for(self, holds: Callable[[], Any], timeout: float = 180) -> None:
         assert processes.wait_until(holds, timeout, 1), self.log()[-6000:]

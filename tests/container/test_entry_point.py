@@ -9,9 +9,11 @@ from pathlib import Path
 
 import pytest
 from cryptography import x509
+from django.test import Client
 
 from calamari_agent.protocol.caps import MANAGE
 from calamari_ctl.container import RUN, SHIPPED, connect, https_address
+from calamari_ctl.container.__main__ import add_first_user
 from calamari_ctl.errors import CommandError
 from calamari_ctl.serve import certificate
 from calamari_ctl.serve.programs import PROGRAMS
@@ -26,6 +28,23 @@ FSID = "0f6f3a1e-52c4-4d0b-9a57-3c1b8e7d2a90"
 
 def fingerprint(directory: Path, names: str = "") -> str:
     return certificate.check(*certificate.provide(directory, names))
+
+
+@pytest.mark.django_db
+def test_the_first_password_is_never_logged_and_its_file_goes_after_a_login(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    file = tmp_path / "first-password"
+    add_first_user(file)
+    password = file.read_text().strip()
+    add_first_user(file)
+    assert (file.read_text().strip(), file.stat().st_mode & 0o777) == (password, 0o600)
+    logged = "".join(capsys.readouterr())
+    assert (str(file) in logged, password in logged) == (True, False)
+    login = {"username": "admin", "password": password}
+    assert Client().post("/api/v2/auth/login", login, "application/json").status_code == 200
+    add_first_user(file)
+    assert not file.exists()
 
 
 def test_the_certificate_has_the_given_names_and_a_private_key(tmp_path: Path) -> None:

@@ -23,7 +23,7 @@ def test_three_commands_and_two_minutes_lead_to_maps_and_graphs(
     request.addfinalizer(container.remove)
     (start,) = commands("docs/container-image.md", "--restart unless-stopped")
     (make_key,) = commands("README.md", "auth get-or-create")
-    (show_password,) = commands("docs/container-image.md", "podman logs calamari |")
+    (show_password,) = commands("docs/container-image.md", "podman exec calamari cat")
     with cluster_beside(host, new_path("ceph"), release) as cluster:
         assert cluster.shell("ceph version").startswith(f"ceph version {release}.")
         path = f"cluster/{cluster.made.fsid}"

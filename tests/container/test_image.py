@@ -135,7 +135,7 @@ def test_a_second_container_on_the_volume_is_refused(served: Served) -> None:
     assert "Another container uses this volume" in done.stderr
 
 
-def test_a_restart_keeps_connection_minion_and_certificate_and_prints_no_password(
+def test_a_restart_keeps_connection_minion_and_certificate_and_deletes_the_used_password(
     served: Served,
 ) -> None:
     container = served.container
@@ -149,7 +149,7 @@ def test_a_restart_keeps_connection_minion_and_certificate_and_prints_no_passwor
     container.log_in(served.password, served.browser)
     served.create_pool("after-the-restart")
     assert container.exec(*identity) == before
-    assert container.passwords() == [served.password]
+    assert container.passwords() == []
 
 
 def test_a_backup_is_restored_into_a_new_volume(served: Served) -> None:

@@ -66,19 +66,25 @@ def set_up_https() -> None:
     (RUN / "https.conf").write_text("".join(f"{line};\n" for line in lines))
 
 
-def add_first_user() -> None:
+def add_first_user(file: Path) -> None:
+    """Create the first user, with its password in a file: many more people can read a container's
+    log than its volume, and logs are kept elsewhere. The file goes once it has been used."""
     from django.contrib.auth.models import User
     from django.db import transaction
 
     from calamari_rest.roles import Role, assign_role
 
-    if User.objects.exists():
-        return
-    password = secrets.token_hex(12)
-    # Printed before it is committed: a kill leaves no user whose password nobody knows
-    with transaction.atomic():
-        assign_role(User.objects.create_user("admin", "", password), Role.SUPERUSER)
-        print(f"Log in as admin with the password {password} (it is printed only this once)")
+    if not User.objects.exists():
+        password = secrets.token_hex(12)
+        # The file comes first, so that a kill leaves no user whose password nobody knows
+        write_private(file, f"{password}\n")
+        with transaction.atomic():
+            assign_role(User.objects.create_user("admin", "", password), Role.SUPERUSER)
+    unused = User.objects.filter(username="admin", last_login=None).first()
+    if unused and file.exists() and unused.check_password(file.read_text().strip()):
+        print(f"Log in as admin. The password is in the container's file {file}")
+    else:
+        file.unlink(missing_ok=True)
 
 
 def main(command: list[str]) -> None:
@@ -93,7 +99,7 @@ def main(command: list[str]) -> None:
             set_up_https()
             if status := calamari_ctl(["initialize", "--no-admin"]):
                 sys.exit(status)
-            add_first_user()
+            add_first_user(VOLUME / "first-password")
             command = [sys.executable, "-m", f"{__package__}.supervise"]
         os.execvp(command[0], command)
     except (CommandError, ConfigError, OSError) as error:
