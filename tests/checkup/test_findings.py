@@ -12,7 +12,7 @@ from cthulhu.checkup.catalogue import all_checks
 from cthulhu.persistence.models import AcceptanceRecord, PastStateRecord
 from tests.fixtures.service.fake_hosts import wait_for
 from tests.fixtures.web.in_process import client_of, make_role
-from tests.fixtures.web.two_clusters import OURS, THEIRS, call, get
+from tests.fixtures.web.two_clusters import OURS, call, get
 
 pytestmark = [pytest.mark.usefixtures("web_in_process"), pytest.mark.thorough]
 
@@ -68,13 +68,12 @@ def test_an_acceptance_outlasts_a_restart_and_ends_at_its_time(risky, monkeypatc
     assert findings(risky)[LOW]["accepted"] is None
 
 
-def test_forgetting_a_cluster_deletes_its_acceptances_and_its_history(risky):
+def test_forgetting_a_cluster_deletes_its_acceptances_but_not_its_history(risky):
     accept(risky)
     kept = AcceptanceRecord.objects.filter(fsid=OURS), PastStateRecord.objects.filter(fsid=OURS)
     wait_for(lambda: all(it.exists() for it in kept))
     risky.do("DELETE", f"cluster/{OURS}")
-    assert [it.count() for it in kept] == [0, 0]
-    assert PastStateRecord.objects.filter(fsid=THEIRS).exists()
+    assert [it.exists() for it in kept] == [False, True]
 
 
 def test_a_finding_names_its_section_of_the_manual(risky):

@@ -44,7 +44,7 @@ def test_one_pass_prunes_the_tables_of_the_core_and_of_the_features(
 ) -> None:
     monkeypatch.setattr(incidents, "MAX_ENDED_INCIDENTS", 2)
     manager = calls.manager
-    manager.cluster_table.add(FSID, "ceph")
+    manager.cluster_table.add_new(FSID, "ceph")
     manager.hooks.on_prune.insert(0, lambda: 1 / 0)
     for days in (370, 369, 368, 367, 366, 364):
         EventRecord.objects.create(when=ago(days), severity=5, message=str(days))

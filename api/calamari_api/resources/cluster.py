@@ -90,7 +90,7 @@ RESOURCE = Resource(
     name="cluster",
     scope=Scope.CLUSTER,
     help="Ceph clusters that report to Calamari. DELETE discards a cluster's cached maps; it "
-    "reappears when its monitors report again, and keeps its desired state (see "
+    "reappears when its monitors report again, and keeps its history and desired state (see "
     "`orchestrator`). POST bootstraps a new cluster on a managed host, then adds the other "
     "hosts and deploys its services.",
     row=ClusterRow,
@@ -107,6 +107,7 @@ RESOURCE = Resource(
         ClusterUpdate,
         replies={200: ClusterRow},
         superuser=True,
+        harmless="Labels only filter lists and route notifications, and change nothing in Ceph.",
     ),
     delete=Operation("Discard the cached maps of the cluster", DELETE, NEVER, replies={204: None}),
 )

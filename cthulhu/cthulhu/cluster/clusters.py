@@ -14,7 +14,6 @@ from ..base.clock import now
 from ..base.hooks import Hooks
 from ..errors import NotFound
 from ..persistence import clusters as table
-from ..persistence import health as health_table
 from ..persistence.store import Store
 from .monitor import ClusterMonitor
 
@@ -65,10 +64,12 @@ class Clusters:
         added = self.add(fsid, name)
         # Stored before any request of this cluster, which a restart could not resume without.
         self._store.later(table.touch, fsid, name, now())
+        added.health_log.on_added()
         return added
 
     def forget(self, fsid: str) -> None:
-        """It comes back when an agent reports it again. Raises NotFound."""
+        """Discard its present state, until an agent reports it again. Its history stays until it
+        expires. Raises NotFound."""
         cluster = self.get(fsid)
         for listener in reversed(self._hooks.on_forget_cluster):
             listener(fsid)
@@ -79,8 +80,8 @@ class Clusters:
                 self._forgotten[fsid, minion_id] = cluster.clock_of(minion_id), time.monotonic()
         self._monitors.pop(fsid).forget()
         cluster.view.servers.forget_cluster(fsid)
+        cluster.health_log.on_removed()
         self._store.run(table.forget, fsid)
-        self._store.run(health_table.forget, fsid)
 
     def on_heartbeat(self, fsid: str, minion_id: str, payload: dict[str, Any]) -> None:
         if fsid not in self._monitors:

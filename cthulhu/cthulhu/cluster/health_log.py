@@ -69,6 +69,19 @@ class HealthLog:
             cleared = [(NO_CONTACT, _NO_CONTACT_MESSAGE)]
             self._store.later(table.record, self._fsid, cleared, [], now())
 
+    def on_removed(self) -> None:
+        """End the active checks. The history shows the time until the cluster returns as unknown."""
+        when = now()
+        cleared = [(code, it.message) for code, it in self._open.items() if code != NO_CONTACT]
+        self._store.later(table.record, self._fsid, cleared, [], when)
+        self._store.later(table.drop_notes, self._fsid, [*self._notes])
+        self.on_lost_contact(when)
+
+    def on_added(self) -> None:
+        """End the unknown time of a cluster that was removed before."""
+        cleared = [(NO_CONTACT, _NO_CONTACT_MESSAGE)]
+        self._store.later(table.record, self._fsid, cleared, [], now())
+
     def since(self, code: str) -> datetime | None:
         """When an active check was first seen; None if it is not active."""
         active = self._open.get(code)

@@ -133,14 +133,21 @@ class History:
 
     def _prune(self) -> None:
         for fsid, kind in self._store.run(table.recorded):
-            first = self._store.run(table.first_needed, fsid, kind, now() - KEPT, MOST_BYTES)
+            end = self._store.run(table.next_id, fsid, kind)  # the cluster may return meanwhile
+            if self._store.run(table.has_expired, fsid, kind, now() - KEPT):
+                first = end
+            else:
+                first = self._store.run(table.first_needed, fsid, kind, now() - KEPT, MOST_BYTES)
             self._store.run_batches(table.forget_before, fsid, kind, first)
 
     def _forget(self, fsid: str) -> None:
         if followed := self._followed.pop(fsid, None):
             gevent.killall([*followed.workers.values()])
         self._opened = None
-        self._store.run(table.forget, fsid)
+        for kind in (OSD_MAP, CONFIG):
+            if self._store.run(table.earliest, fsid, kind):
+                # An empty delta tells that the last state held until now, so it expires from now on
+                self._store.run(table.add, fsid, kind, now(), False, states.packed({}))
 
 
 def _record_maps(followed: _Followed) -> None:

@@ -249,9 +249,8 @@ class Incidents:
 
     def _forget(self, fsid: str) -> None:
         if current := self._open.pop(fsid, None):
-            current.stop()
+            current.end(time.time(), "Calamari")  # closed, because the trouble may go on
         self.ended_count.pop(fsid, None)
-        self._store.run(table.forget, fsid)
 
     def _stoppable(self, cluster: ClusterMonitor, layout: Layout) -> Container[str]:
         if managed := self._hosts.all(cluster.fsid):

@@ -11,7 +11,7 @@ from django.db.models import Q
 from ..base.clock import now
 from ..listing.parameters import Listing
 from .listing import Column, Page, Table, query_table
-from .models import HealthCheckRecord, HealthMuteRecord
+from .models import ClusterRecord, HealthCheckRecord, HealthMuteRecord
 from .pruning import delete_batch
 
 
@@ -103,6 +103,7 @@ def forget_before(days: float) -> int:
     return delete_batch(HealthCheckRecord.objects.filter(until__lt=limit))
 
 
-def forget(fsid: str) -> None:
-    HealthCheckRecord.objects.filter(fsid=fsid).delete()
-    HealthMuteRecord.objects.filter(fsid=fsid).delete()
+def forget_removed_before(days: float) -> int:
+    """Do the same with the last row of each removed cluster, which has no end."""
+    old = HealthCheckRecord.objects.filter(until=None, since__lt=now() - timedelta(days=days))
+    return delete_batch(old.exclude(fsid__in=ClusterRecord.objects.values("fsid")))

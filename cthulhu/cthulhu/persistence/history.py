@@ -5,9 +5,9 @@ from __future__ import annotations
 from datetime import datetime
 from typing import NamedTuple
 
-from django.db.models import QuerySet
+from django.db.models import Max, QuerySet
 
-from .models import PastStateRecord
+from .models import ClusterRecord, PastStateRecord
 from .pruning import delete_batch
 
 
@@ -72,8 +72,15 @@ def forget_before(fsid: str, kind: str, first: int) -> int:
     return delete_batch(_of(fsid, kind).filter(id__lt=first).order_by("-id"))
 
 
-def forget(fsid: str) -> None:
-    PastStateRecord.objects.filter(fsid=fsid).delete()
+def has_expired(fsid: str, kind: str, before: datetime) -> bool:
+    """Tell whether the cluster has been removed, and has no record since that time."""
+    is_known = ClusterRecord.objects.filter(fsid=fsid).exists()
+    return not is_known and not _of(fsid, kind).filter(when__gte=before).exists()
+
+
+def next_id(fsid: str, kind: str) -> int:
+    """Return an id above those of the present records."""
+    return int(_of(fsid, kind).aggregate(last=Max("id"))["last"] or 0) + 1
 
 
 def newest(fsid: str, kind: str, since: datetime, most: int) -> list[tuple[Record, bool]]:

@@ -79,7 +79,3 @@ def forget_beyond(fsid: str, most: int) -> int:
     """Delete a batch of a cluster's ended incidents, except for the last. Return 0 if there is none."""
     ended = IncidentRecord.objects.filter(fsid=fsid).exclude(ended_at=None)
     return delete_batch(ended.order_by("-pk")[most:], BATCH_INCIDENTS)
-
-
-def forget(fsid: str) -> None:
-    IncidentRecord.objects.filter(fsid=fsid).delete()

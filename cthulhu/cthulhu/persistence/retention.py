@@ -45,6 +45,7 @@ class Retention:
 
     def _prune_core(self) -> None:
         self._store.run_batches(requests.forget_before, self._config.request_retention_days)
-        self._store.run_batches(health.forget_before, self._config.health_retention_days)
+        for forget in (health.forget_before, health.forget_removed_before):
+            self._store.run_batches(forget, self._config.health_retention_days)
         self._store.run_batches(events.forget_before, self._config.event_retention_days)
         self._store.run_batches(events.count_new)

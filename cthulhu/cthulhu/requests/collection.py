@@ -231,10 +231,17 @@ class RequestCollection:
 
     def forget_cluster(self, fsid: str) -> None:
         """Cancel the requests that need its ClusterMonitor; those on a host go on."""
-        for active in list(self._active.values()):
-            if active.request.record.fsid == fsid and isinstance(active.runner, Runner):
-                self.cancel(active.request.id)
+        for request in self.needing_monitor(fsid):
+            self.cancel(request.id)
         self._slots.pop(fsid, None)
+
+    def needing_monitor(self, fsid: str) -> list[UserRequest]:
+        """List the requests that cannot go on without the cluster's ClusterMonitor."""
+        return [
+            active.request
+            for active in self._active.values()
+            if active.request.record.fsid == fsid and isinstance(active.runner, Runner)
+        ]
 
     def under_way(self, fsid: str) -> list[UserRequest]:
         """The requests of a cluster for which `on_end` has not been called yet."""

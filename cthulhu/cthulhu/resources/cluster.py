@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 from calamari_api.resources.cluster import ClusterCreate, ClusterRow, ClusterUpdate
+from calamari_api.risks import CLUSTER_ALIVE, Risk
 from cthulhu.base.clock import iso
 from cthulhu.cluster.health_verdict import health_verdict
 from cthulhu.cluster.maps import Health
 from cthulhu.cluster.monitor import ClusterMonitor
 from cthulhu.cluster.releases import note_on
 from cthulhu.cluster.sync_objects import SyncType
+from cthulhu.errors import listed
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.actions.clusters import bootstrap, forget
 from cthulhu.resource import Caller, Query, Result
 from cthulhu.resources.shared.ctl_commands import CtlResource
+from cthulhu.risk_check import require_accepted
 
 
 class ClusterListResource(CtlResource):
@@ -42,6 +45,16 @@ class ClusterListResource(CtlResource):
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
         """Forget what was observed. It comes back when an agent reports it again."""
+        cluster = manager.cluster(identifier)
+        running = [it for it in manager.requests.needing_monitor(identifier) if not it.finished]
+        # Without contact they could not end anyway, and a lost cluster must remain removable
+        if running and not cluster.stale:
+            detail = (
+                f"{cluster.name} is running, and these requests would be cancelled halfway: "
+                f"{listed([it.plan.headline for it in running], 5)}"
+            )
+            risk = Risk.of(CLUSTER_ALIVE, detail, [it.id for it in running])
+            require_accepted(caller.override, [risk])
         forget(manager.orchestrator, identifier)
         return Result(204)
 
