@@ -27,8 +27,13 @@ MARK = b"Calamari backup 1"
 
 
 def backup(options: argparse.Namespace, config: Config) -> None:
-    """While Calamari runs: the database is as it was at one moment."""
     target = Path(options.file)
+    write_backup(config, target)
+    print(f"Wrote {target}. It holds salt-master's private key: keep it secret")
+
+
+def write_backup(config: Config, target: Path) -> None:
+    """Write the database as it is at one moment, even while Calamari runs. Raises CommandError."""
     try:
         with tempfile.TemporaryDirectory(dir=target.parent) as scratch:
             dump = Path(scratch, dump_name(config))
@@ -36,9 +41,8 @@ def backup(options: argparse.Namespace, config: Config) -> None:
             write_archive(
                 target, MARK, {dump.name: dump, **settings_files(config), **key_files(config)}
             )
-    except (OSError, sqlite3.OperationalError) as error:
+    except (OSError, sqlite3.DatabaseError) as error:
         raise CommandError(f"No backup was written to {target}: {error}") from error
-    print(f"Wrote {target}. It holds salt-master's private key: keep it secret")
 
 
 def write_archive(target: Path, mark: bytes, places: dict[str, Path]) -> None:
@@ -56,9 +60,19 @@ def write_archive(target: Path, mark: bytes, places: dict[str, Path]) -> None:
                         if path.is_file():
                             zipped.write(path, name / path.relative_to(place))
             made.chmod(0o600)
+            _sync(made)
             made.replace(target)
+            _sync(target.parent)
     except OSError as error:
         raise CommandError(f"Nothing was written to {target}: {error}") from error
+
+
+def _sync(path: Path) -> None:
+    descriptor = os.open(path, os.O_RDONLY)
+    try:
+        os.fsync(descriptor)
+    finally:
+        os.close(descriptor)
 
 
 def _require_replaceable(target: Path, mark: bytes) -> None:

@@ -23,6 +23,8 @@ def add_commands(parser: Parser) -> None:
     first.add_argument("--admin-password", help=PASSWORD)
     first.add_argument("--admin-email", default="", help="The address of the first superuser")
     first.add_argument("--no-admin", action="store_true", help="Do not create a first superuser")
+    text = "Upgrade the database without backing it up first"
+    first.add_argument("--no-backup", action="store_true", help=text)
 
     made = {}
     for run, text in (

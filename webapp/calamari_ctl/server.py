@@ -24,18 +24,17 @@ from cthulhu.rpc.client import LostRemote, RpcClient, RpcError
 from .errors import CommandError
 from .failures import hidden, real_user
 from .metrics import write_carbon_files
+from .migrating import migrate
 from .users import ask_name, ask_password
 
 
 def initialize(options: argparse.Namespace, config: Config) -> None:
     """Everything a new server needs; on a server that has it all, nothing changes."""
-    from django.core.management import call_command
-
     from calamari_rest.audit import audited_command
 
     if make_secret_key(config.secret_key_path):
         print(f"Created the secret key {config.secret_key_path}")
-    call_command("migrate", interactive=False, verbosity=0)
+    migrate(config, backs_up=not options.no_backup)
     if config.has_sqlite:
         Path(config.database_url.partition("///")[2]).chmod(0o640)
     print("The database is up to date")
