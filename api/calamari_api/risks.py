@@ -52,6 +52,9 @@ OTHER_CLUSTER = _code(
 CLUSTER_ALIVE = _code(
     "cluster_alive", "The cluster that you want to delete from Calamari is still running."
 )
+SECOND_CLUSTER = _code(
+    "second_cluster", "A new cluster would be created on hosts that already run another one."
+)
 RISKY_VERSION = _code(
     "risky_version", "The chosen version of Ceph has a known bug, or is not maintained."
 )
@@ -76,7 +79,7 @@ NAMED_IN_PLACEMENT = _code(
     "The host that you want to drain is listed by name in a service's placement.",
 )
 NOT_ENCRYPTED = _code("not_encrypted", "An encrypted OSD could be replaced by an unencrypted OSD.")
-FORMATS_DISKS = _code("formats_disks", "An OSD service of cephadm would format empty disks.")
+FORMATS_DISKS = _code("formats_disks", "Empty disks would be formatted as OSDs.")
 GATEWAY_DOWN = _code(
     "gateway_down", "cephadm refuses to stop a gateway because another gateway is already down."
 )

@@ -1,4 +1,4 @@
-"""calamari-ctl asks before a step with a risk, on a terminal only."""
+"""On a terminal, calamari-ctl asks about the risks of a plan. A script has to name them."""
 
 from __future__ import annotations
 
@@ -59,8 +59,8 @@ def test_only_yes_applies_a_plan_and_a_changed_one_is_shown_again(there, apply):
     for answer in ("\n", "", "no\n"):
         status, printed = apply(ALL_DISKS, answers=[answer])
         assert (status, versions(there)) == (1, {})
-    assert "n1:/dev/sdb. The empty disk is formatted [! formats a disk]" in printed
-    assert "This plan formats a disk (5 steps)" in printed
+    assert "n1:/dev/sdb. The empty disk is formatted [! formats_disks]" in printed
+    assert "Risk formats_disks: Create an OSD on n1:/dev/sd" in printed
 
     def a_disk_appears():
         insert_disk(there, "/dev/sdd")
@@ -71,12 +71,21 @@ def test_only_yes_applies_a_plan_and_a_changed_one_is_shown_again(there, apply):
     assert (status, versions(there)) == (0, {"lab": 1})
 
 
-def test_nothing_is_asked_without_a_risk_or_terminal_or_with_yes_or_an_id(there, apply):
+def test_nothing_is_asked_without_a_risk_or_with_the_id_or_the_codes(there, apply):
     assert apply(HEAD, answers=[])[0] == 0
     declare(there)
     assert apply(HEAD, "--plan-id", "other", answers=[])[0] == 1
     plan_id = apply(HEAD, "--dry-run", answers=[])[1].split()[-1]
     assert apply(HEAD, "--plan-id", plan_id, answers=[])[0] == 0
-    assert apply(ALL_DISKS, "--yes", answers=[])[0] == 0
-    assert apply(HEAD | {"osds": ALL_DISKS["osds"]})[0] == 0
-    assert versions(there) == {"lab": 5}
+    assert apply(ALL_DISKS, "--accept-risk", "formats_disks", answers=[])[0] == 0
+    assert versions(there) == {"lab": 4}
+
+
+@pytest.mark.parametrize(("words", "answers"), [((), None), (("--yes",), [])])
+def test_a_script_is_refused_and_told_what_to_add(there, apply, words, answers):
+    declare(there)
+    status, printed = apply(HEAD, *words, answers=answers)
+    assert (status, versions(there)) == (1, {"lab": 1})
+    advice = printed.rpartition("To do it anyway, add ")[2].splitlines()[0].split()
+    assert advice == ["--accept-risk", "no_mds", "--accept-risk", "no_gateway"]
+    assert apply(HEAD, *words, *advice, answers=answers)[0] == 0

@@ -5,8 +5,9 @@ from __future__ import annotations
 import gevent
 import pytest
 
-from calamari_api.resources.cluster_spec import CallerRights
+from calamari_api.resources.cluster_spec import Application
 from cthulhu.declared.plan import PlanChanged
+from cthulhu.errors import Conflict
 from cthulhu.resource import Caller
 from tests.fixtures.service.lab import (
     ALL_DISKS,
@@ -48,7 +49,7 @@ def test_a_disk_that_appears_while_the_call_is_validated_is_noticed(there):
     draft = registry.draft("lab", ALL_DISKS, Caller("admin"))
     insert_disk(there, "/dev/sdd")
     with pytest.raises(PlanChanged):
-        registry.declare(draft, draft.plan.id, CallerRights())
+        registry.declare(draft, Application(plan_id=draft.plan.id))
 
 
 def test_of_two_calls_at_once_one_is_applied(there):
@@ -75,11 +76,15 @@ def test_a_new_cluster_keeps_its_id_until_another_is_declared_on_its_hosts(there
         there.manager.orchestrator.forget_cluster(there.manager.declared.fsids()["one"])
 
 
-def test_a_reversion_has_a_plan_and_an_id(there):
+@pytest.mark.refuses("cluster_spec revert")
+def test_a_reversion_with_a_risk_is_refused_without_the_id_of_its_plan(there):
     declare(there, HEAD)
     declare(there, HEAD | {"mgr": {"count": 2}})
     draft = post(there, "plan_revert", version=1)
-    assert [step["risks"] for step in draft["plan"]] == [["reduces_redundancy"]]
+    assert [step["risks"] for step in draft["plan"]] == [["redundancy_lost"]]
+    with pytest.raises(Conflict, match="add to accept_risks: redundancy_lost"):
+        post(there, "revert", version=1)
+    assert versions(there) == {"lab": 2}
     with pytest.raises(PlanChanged):
         post(there, "revert", version=2, plan_id=draft["plan_id"])
     assert post(there, "revert", version=1, plan_id=draft["plan_id"])["version"] == 3

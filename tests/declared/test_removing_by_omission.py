@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from calamari_api.resources.cluster_spec import RESOURCE, CallerRights
+from calamari_api.resources.cluster_spec import RESOURCE, Application, CallerRights
 from calamari_api.scopes import Permission, Scope
+from tests.fixtures.declared import accepting
 from tests.fixtures.service.lab import HEAD, MDS, declare, versions
 from tests.fixtures.web.in_process import client_of, make_role
 from tests.orchestrator.test_entry_points_agree import entries  # noqa: F401
@@ -44,7 +45,7 @@ def test_each_way_to_remove_needs_the_permission(there):
     refused(editor.post, f"{URL}/revert", version=1)
     for command, operation in RESOURCE.operations.items():
         if operation.input:
-            assert issubclass(operation.input, CallerRights)
+            assert issubclass(operation.input, CallerRights | Application)
             send, url = (
                 (remover.put, URL) if command == "replace" else (remover.post, f"{URL}/{command}")
             )
@@ -60,5 +61,5 @@ def test_each_way_to_remove_needs_the_permission(there):
         assert send(url, body, content_type="application/json").status_code in status
     assert versions(there) == {"lab": 2}
     for client, document in ((editor, FULL | {"mgr": {"count": 2}}), (remover, HEAD)):
-        reply = client.put(URL, {"document": document}, content_type="application/json")
+        reply = client.put(URL, accepting(document), content_type="application/json")
         assert reply.status_code == 200

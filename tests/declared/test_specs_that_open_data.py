@@ -31,22 +31,33 @@ def spec(name, entry):
     return HEAD | {"storage": {name: [entry]}}
 
 
-def step_of(name, given, held=None):
+def difference_of(name, given, held=None):
     *_, entry = Document(spec(name, given)).storage.values()
-    return Difference(entry, held and Found("1", entry.settings | held)).step()
+    return Difference(entry, held and Found("1", entry.settings | held))
+
+
+def step_of(name, given, held=None):
+    return difference_of(name, given, held).step()
 
 
 @pytest.mark.thorough
 @pytest.mark.usefixtures("entries")
-def test_apply_asks_on_a_terminal_and_not_in_a_script(there, apply):  # noqa: F811
+def test_an_export_needs_its_clients_and_one_for_everybody_is_a_risk(there, apply):  # noqa: F811
     status, printed = apply(spec("nfs_exports", EXPORT | {"clients": None}), "--yes")
     assert status
     assert "storage.nfs_exports[0].clients: This key has no value" in printed
-    status, printed = apply(spec("nfs_exports", EXPORT), answers=["\n"])
+    status, printed = apply(spec("nfs_exports", EXPORT), "--accept-risk", "wider_access")
     assert (status, versions(there)) == (1, {})
-    assert "may read, change and delete the data, also as root" in printed
-    assert "This plan opens data to everybody." in printed
-    assert (apply(spec("nfs_exports", EXPORT))[0], versions(there)) == (0, {"lab": 1})
+    assert "storage.nfs_exports[0].clients" in printed
+    for given, words in (
+        ({"clients": ["*"]}, "Everybody who can reach a gateway may read"),
+        ({"clients": [NET], "squash": "none"}, "also as root"),
+    ):
+        status, printed = apply(spec("nfs_exports", EXPORT | given))
+        assert (status, versions(there)) == (1, {})
+        assert words in printed
+        assert "add --accept-risk wider_access\n" in printed
+    assert apply(spec("nfs_exports", EXPORT | {"clients": [NET]}))[0] == 0
 
 
 @pytest.mark.parametrize(
@@ -78,13 +89,13 @@ def test_a_key_without_a_value_is_refused_unless_it_is_stored(document, field):
 
 
 def test_a_harmless_key_without_a_value_is_still_left_out():
-    assert not step_of("pools", {"name": "a", "quota": None}).risks
+    assert not step_of("pools", {"name": "a", "quota": None}).effect
 
 
 def test_a_new_export_takes_only_addresses():
     storage = Document(spec("nfs_exports", EXPORT | {"clients": ["a;b"]})).storage
     with pytest.raises(Invalid) as refusal:
-        plan_storage(None, storage, {})
+        plan_storage(None, None, storage, {})
     assert refusal.value.field == "storage.nfs_exports[0].clients"
 
 
@@ -110,7 +121,8 @@ def test_a_step_names_who_gains_access_to_an_export(blocks, given, gains, loses)
     held |= {"custom_rules": held["custom"], "rules": [NfsRule(**it) for it in rules_of(export)]}
     step = step_of("nfs_exports", EXPORT | given, held)
     assert step.opens_to == gains
-    assert step.risks == ["opens_access"] * bool(gains) + ["interrupts_service"] * loses
+    assert step.impact == ("interrupts" if loses else "none")
+    assert difference_of("nfs_exports", EXPORT | given, held).risks_of_repair()
 
 
 @pytest.mark.parametrize(
@@ -124,8 +136,7 @@ def test_a_step_names_who_gains_access_to_an_export(blocks, given, gains, loses)
     ],
 )
 def test_so_does_a_step_for_policies_caps_and_subvolumes(name, given, held, gains):
-    step = step_of(name, given, held)
-    assert (step.opens_to, "opens_access" in step.risks) == (gains, bool(gains))
+    assert step_of(name, given, held).opens_to == gains
 
 
 def test_a_step_prints_the_parts_that_differ_and_no_others():

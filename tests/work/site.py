@@ -146,7 +146,9 @@ class Site:
         if self._declared:
             row, entries = self._declared
             storage = StorageController(row, entries, True, registry.engine, self.manager.eventer)
-            registry._controllers["lab"] = SimpleNamespace(row=row, storage=storage)
+            registry._controllers["lab"] = SimpleNamespace(
+                row=row, storage=storage, repairs=False, work=list
+            )
             storage.start()
 
     def _state_of(self, host):

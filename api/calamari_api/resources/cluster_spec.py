@@ -20,6 +20,7 @@ from calamari_api.declaration import (
 )
 from calamari_api.formats import Time, one_of
 from calamari_api.inputs import INTERNAL, UNSET, Document, Input, Int32, Unset, at_most
+from calamari_api.risks import AcceptsRisks, Risk
 from calamari_api.scopes import Scope
 from calamari_api.verdict import Verdict
 
@@ -28,9 +29,6 @@ STATES = (
     *("Ready", "Ignored", "Connecting", "Connected"),
 )
 PART_CONDITIONS = ("MonsReady", "MgrReady", "OsdsReady", "ServicesReady", "StorageReady")
-INTERRUPTS, REDUCES, FORMATS = "interrupts_service", "reduces_redundancy", "formats_disk"
-SECOND_CLUSTER, DELETES, OPENS = "second_cluster", "deletes_data", "opens_access"
-RISKS = INTERRUPTS, REDUCES, FORMATS, SECOND_CLUSTER, DELETES, OPENS
 
 
 class ConditionRow(msgspec.Struct):
@@ -55,14 +53,14 @@ class PlannedRow(msgspec.Struct):
     service: str = ""
     host: str = ""
     done: bool = False
-    risks: list[Annotated[str, one_of(*RISKS)]] = []
-    """The reasons why a person should confirm the step"""
+    risks: list[str] = []
+    """The codes of the step's risks"""
     disks: dict[str, str] = {}
     """The identity of each device that a new OSD writes to, by path; the data device is first"""
     storage: str = ""
     """The object of `storage` that it creates or changes, such as `bucket photos`"""
     opens_to: list[str] = []
-    """Who gains access if the risk is `opens_access`: `everybody`, users or networks"""
+    """Who gains access if the risk is `wider_access`: `everybody`, users or networks"""
 
 
 class ClusterSpecRow(msgspec.Struct):
@@ -105,6 +103,9 @@ class ClusterDraftRow(msgspec.Struct):
     """The id to submit in order to apply exactly this plan; null for a stored version"""
     removes: list[str] = []
     """The services, hosts and options that a planned version leaves out"""
+    risks: list[Risk] = []
+    """The risks of a planned version. Applying it is refused until `accept_risks` accepts each, or
+    `plan_id` is given"""
 
 
 class CallerRights(Input):
@@ -116,16 +117,29 @@ class CallerRights(Input):
     """The grants that the role does not have, such as `pool:create`"""
 
 
+class Application(AcceptsRisks):
+    """The base of the calls that apply a spec. It repeats the fields of `CallerRights`, because a
+    struct can have only one base with fields."""
+
+    may_delete: Annotated[bool, INTERNAL] = True
+    lacking: Annotated[list[str], INTERNAL] = []
+    plan_id: Annotated[str, at_most(64)] | Unset = UNSET
+    """Apply the spec only if it, its steps and their risks still match the plan with this id. This
+    accepts the risks of that plan"""
+
+
 class ClusterDocument(CallerRights, kw_only=True):
     document: Document
     """The cluster spec, as an object or in YAML"""
+    version: Int32 | Unset = UNSET
+    """Plan only if this is the current version, or if there is none and this is 0"""
 
 
-class ClusterDeclaration(ClusterDocument):
+class ClusterDeclaration(Application, kw_only=True):
+    document: Document
+    """The cluster spec, as an object or in YAML"""
     version: Int32 | Unset = UNSET
     """Apply the spec only if this is the current version, or if there is none and this is 0"""
-    plan_id: Annotated[str, at_most(64)] | Unset = UNSET
-    """Apply the spec only if it and its steps still match the plan with this id"""
 
 
 class ClusterAdoption(CallerRights, kw_only=True):
@@ -140,9 +154,9 @@ class ClusterVersion(CallerRights, kw_only=True):
     """The version to restore"""
 
 
-class ClusterReversion(ClusterVersion):
-    plan_id: Annotated[str, at_most(64)] | Unset = UNSET
-    """Apply the spec only if it and its steps still match the plan with this id"""
+class ClusterReversion(Application, kw_only=True):
+    version: Int32
+    """The version to restore"""
 
 
 class ClusterDestruction(CallerRights, kw_only=True):
@@ -150,7 +164,13 @@ class ClusterDestruction(CallerRights, kw_only=True):
     """The name of the cluster, to confirm that its data is destroyed"""
 
 
-_plan = partial(Operation, needs=UPDATE, retry=ALWAYS, replies={200: ClusterDraftRow})
+_plan = partial(
+    Operation,
+    needs=UPDATE,
+    retry=ALWAYS,
+    replies={200: ClusterDraftRow},
+    harmless="It only computes a plan, and stores nothing.",
+)
 
 RESOURCE = Resource(
     name="cluster_spec",
@@ -173,7 +193,13 @@ RESOURCE = Resource(
         ClusterDeclaration,
         replies={200: ClusterSpecRow, 201: ClusterSpecRow},
     ),
-    delete=Operation("Delete the cluster if it has no data", DELETE, NEVER, replies={204: None}),
+    delete=Operation(
+        "Delete the cluster if it has no data",
+        DELETE,
+        NEVER,
+        replies={204: None},
+        harmless="It deletes only the cluster that it names, and only if Ceph reports it as empty.",
+    ),
     commands={
         "plan": _plan("Show what a cluster spec would change", input=ClusterDocument),
         "adopt": Operation(
@@ -182,6 +208,8 @@ RESOURCE = Resource(
             NEVER,
             ClusterAdoption,
             replies={201: ClusterDraftRow},
+            harmless="It is refused if the generated spec would change anything, and that spec"
+            " only reports drift.",
         ),
         "plan_revert": _plan(
             "Show what restoring an earlier version would change", input=ClusterVersion
@@ -199,9 +227,15 @@ RESOURCE = Resource(
             NEVER,
             ClusterDestruction,
             replies={204: None},
+            harmless="It destroys only the cluster that it names, and needs that name again as"
+            " its confirmation.",
         ),
         "release": Operation(
-            "Delete the cluster spec and keep the cluster", UPDATE, NEVER, replies={204: None}
+            "Delete the cluster spec and keep the cluster",
+            UPDATE,
+            NEVER,
+            replies={204: None},
+            harmless="The cluster keeps its daemons, options and storage.",
         ),
     },
     own_urls=True,

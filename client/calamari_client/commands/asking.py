@@ -34,6 +34,7 @@ class Asker:
         self._server_url = server_url
         self._transport = transport
         self._asks: bool = getattr(options, "ask", False)
+        self._is_told_not_to_ask: bool = getattr(options, "yes", False)
         self._if_match: str | None = getattr(options, "if_match", None)
         self._lacks_sentence = getattr(options, "confirm", "") is None
         self._agreed: dict[str, Mapping[str, Any] | None] = {}
@@ -88,7 +89,8 @@ class Asker:
                     _tell(line)
             raise
         except ApiError as error:
-            if _is_acceptable(call, error) and (self._asks or is_interactive()):
+            may_ask = self._asks or (is_interactive() and not self._is_told_not_to_ask)
+            if _is_acceptable(call, error) and may_ask:
                 return self._send_for(
                     seen, _with_risks_accepted(call, error.risks, self._server_url)
                 )

@@ -199,14 +199,14 @@ class Command:
             return printable(f"There is no {noun(found[1])} {found[2]}")
         if isinstance(problem, Invalid) and self.lists and "__" in (problem.field or ""):
             return printable(f"--filter: {detail.removeprefix(f'{problem.field}: ')}")
-        if self.resource in SPECS:
-            return detail
         if isinstance(problem, ApiError) and problem.risks:
             if not any("accept_risks" in each.fields for each in self.all_arguments):
                 return printable(without_advice(problem))
             codes = advised((risk["code"], risk["accept"]) for risk in problem.risks)
             options = " ".join(f"{ACCEPT_RISK.word} {shlex.quote(code)}" for code in codes)
             return printable(f"{without_advice(problem)}. To do it anyway, add {options}")
+        if self.resource in SPECS:
+            return detail
         detail = printable(self._in_own_words(detail))
         about = next((it for it in self.all_arguments if problem.field in it.fields), None)
         about = about or next((it for it in LISTING if it.dest == problem.field), None)

@@ -7,13 +7,13 @@ import os
 import re
 import sys
 import time
-from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import nullcontext, redirect_stdout, suppress
 from typing import Any
 
 from ..connection import Reply
 from ..errors import ApiError, ClientError, CommandError, Conflict, OutcomeUnknown
+from ..risks import remaining
 from ..waiting import POLL_INTERVAL
 from .arguments import argument, count, local, switch
 from .calls import Calls
@@ -24,14 +24,6 @@ from .output import print_rows, printable, sparse, table, tell, waited
 from .subjects import Subject
 
 SPEC = "cluster_spec"
-RISKS = {
-    "second_cluster": "creates a second cluster",
-    "interrupts_service": "interrupts a service",
-    "reduces_redundancy": "reduces redundancy",
-    "formats_disk": "formats a disk",
-    "deletes_data": "deletes data",
-    "opens_access": "opens data",
-}
 
 
 def apply(options: argparse.Namespace, calls: Calls) -> Any:
@@ -42,7 +34,7 @@ def apply(options: argparse.Namespace, calls: Calls) -> Any:
     name = _name(name or "")
 
     def plan() -> Reply:
-        return calls.send(SPEC, "plan", name, {**options.fields, "document": text, "plan_id": None})
+        return calls.send(SPEC, "plan", name, {"document": text})
 
     def store(draft: dict[str, Any], more: dict[str, str]) -> Reply:
         body = {**options.fields, "document": text, "version": draft["version"] - 1, **more}
@@ -78,6 +70,7 @@ def _store_again(calls: Calls, name: str, body: dict[str, Any], draft: dict[str,
 
 def _plan(calls: Calls, draft: dict[str, Any]) -> dict[str, Any]:
     _show(draft)
+    _show_risks(draft.get("risks", ()))
     print(f"Plan id: {draft['plan_id']}")
     calls.changed = bool(draft["difference"]) or not all(step["done"] for step in draft["plan"])
     return {"changed": calls.changed, **draft}
@@ -94,7 +87,7 @@ def _review(
         draft = plan().data
         _show(draft)
         if asks:
-            _confirm(draft)
+            _confirm(draft, options.fields.get("accept_risks", ()))
         plan_id = draft["plan_id"] if asks else options.plan_id
         try:
             return store(draft, {} if plan_id is None else {"plan_id": plan_id})
@@ -127,21 +120,27 @@ def _is_interactive(options: argparse.Namespace) -> bool:
         return False
 
 
-def _confirm(draft: dict[str, Any]) -> None:
-    """Raises CommandError unless the plan has no risks, or the answer is yes."""
-    counts = Counter(risk for step in draft["plan"] for risk in _risks(step))
-    if not counts:
+def _show_risks(risks: Iterable[Mapping[str, Any]]) -> None:
+    for risk in risks:
+        tell(f"Risk {risk['code']}: {risk['detail']}")
+
+
+def _confirm(draft: dict[str, Any], accepted: Collection[str]) -> None:
+    """Raises CommandError unless all risks of the plan are accepted, or the answer is yes."""
+    risks = remaining(draft.get("risks", ()), accepted)
+    # An older server only marks the steps
+    is_marked = "risks" not in draft and any(step["risks"] for step in draft["plan"])
+    if not (risks or is_marked):
         return
-    risks = ", ".join(
-        risk + (f" ({count} steps)" if count > 1 else "") for risk, count in counts.items()
-    )
+    print()
+    _show_risks(risks)
     try:
         with nullcontext(sys.stdin) if sys.stdin.isatty() else open("/dev/tty") as terminal:
             with suppress(ImportError):  # Windows
                 import termios
 
                 termios.tcflush(terminal, termios.TCIFLUSH)  # what was typed or pasted ahead
-            print(f"\nThis plan {risks}.\nApply it? [y/N] ", end="", flush=True)
+            print("Accept the risks, and apply this plan? [y/N] ", end="", flush=True)
             answer = terminal.readline()
     except KeyboardInterrupt:
         answer = ""
@@ -149,12 +148,6 @@ def _confirm(draft: dict[str, Any]) -> None:
         print()
     if answer.strip().lower() not in ("y", "yes"):
         raise CommandError("Nothing was applied", code="declined")
-
-
-def _risks(step: dict[str, Any]) -> list[str]:
-    is_public = "everybody" in step.get("opens_to", ())
-    words = {**RISKS, "opens_access": "opens data to everybody"} if is_public else RISKS
-    return [words.get(risk, risk) for risk in step["risks"]]
 
 
 def _name(name: str) -> str:
@@ -173,7 +166,7 @@ def _tell_version(name: str, reply: Reply) -> None:
 def _tell(plan: list[dict[str, Any]]) -> None:
     for step in plan:
         line = f"[{'x' if step['done'] else ' '}] {step['headline']}. {step['effect']}".rstrip(". ")
-        risks = ", ".join(_risks(step))
+        risks = ", ".join(step["risks"])
         print(printable(f"{line} [! {risks}]" if risks and not step["done"] else line))
     if not plan:
         print("Nothing to do")
@@ -230,15 +223,16 @@ def history(options: argparse.Namespace, calls: Calls) -> Any:
 
 
 def revert(options: argparse.Namespace, calls: Calls) -> Any:
-    def post(operation: str, more: dict[str, str]) -> Reply:
-        return calls.send(SPEC, operation, options.id, {**options.fields, "plan_id": None, **more})
+    def post(operation: str, fields: dict[str, Any]) -> Reply:
+        return calls.send(SPEC, operation, options.id, fields)
+
+    def plan() -> Reply:
+        return post("plan_revert", {"version": options.fields["version"]})
 
     if options.dry_run:
-        return _plan(calls, post("plan_revert", {}).data)
+        return _plan(calls, plan().data)
     with redirect_stdout(calls.progress):
-        reply = _review(
-            options, lambda: post("plan_revert", {}), lambda _, more: post("revert", more)
-        )
+        reply = _review(options, plan, lambda _, more: post("revert", {**options.fields, **more}))
     _tell_version(options.id, reply)
     return None
 
@@ -301,7 +295,7 @@ OFFERS = sparse(
 SOURCE = FILE, local("--name", "The cluster's name, if the cluster spec has none")
 REVIEW = (
     switch("--dry-run", "Only show the plan and its id"),
-    switch("-y --yes", "Do not ask for confirmation on a terminal"),
+    switch("-y --yes", "Do not ask on a terminal. A risk still has to be accepted"),
 )
 PURGE = argument("--confirm", help="The name once more, to destroy the data too", metavar="NAME")
 PARTS = [argument(f"--{it}", nargs="+") for it in ("types", "hosts", "services")]
@@ -322,7 +316,7 @@ SUBJECTS = (
         command("delete", "delete", PURGE, covers="purge", run=delete),
         command("release", "release", says="{id} keeps running, without a cluster spec")]),
     Subject("", SPEC, id=False, commands=[
-        command("plan", "plan", *SOURCE, without="document", audited=False, run=apply,
+        command("plan", "plan", *SOURCE, without="document version", audited=False, run=apply,
                 help="Show what applying a cluster spec would do"),
         command("apply", "replace", *SOURCE, *REVIEW, WAIT, without="document version", run=apply,
                 help="Apply a cluster spec as the desired state")]),

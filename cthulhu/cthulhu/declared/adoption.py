@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Set
 from typing import Any
 
-from calamari_api.resources.cluster_spec import ClusterAdoption
+from calamari_api.resources.cluster_spec import Application, ClusterAdoption
 
 from ..errors import Conflict
 from ..orchestrator import versions
@@ -58,7 +58,7 @@ def adopt(
             " that would spread to more hosts. Add those hosts first, or make the services"
             " unmanaged"
         )
-    registry.declare(draft, None, given)
+    registry.declare(draft, Application(may_delete=given.may_delete, lacking=given.lacking))
     return controller.row, notes
 
 

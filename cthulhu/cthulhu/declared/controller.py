@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
+from dataclasses import replace
 
 from calamari_api.resources.cluster_spec import ConditionRow, PlannedRow
+from calamari_api.resources.work import Kind, State
+from calamari_api.risks import Risk
 
 from ..base.clock import iso, now
 from ..errors import CalamariError, Conflict
@@ -16,15 +19,19 @@ from ..orchestrator.actions import hosts
 from ..orchestrator.engine import Engine
 from ..orchestrator.pending_changes import pending_changes
 from ..orchestrator.snapshot import NO_SCHEDULE, ClusterSnapshot, HostState
-from ..orchestrator.steps import deletion, locations, without_maps
+from ..orchestrator.steps import deletion, locations, settings, without_maps
 from ..orchestrator.unmanaged_hosts import with_unmanaged
-from ..persistence.orchestrator import Declaration, DesiredCluster, DesiredHost
+from ..persistence.orchestrator import Declaration, DesiredCluster, DesiredHost, DesiredService
 from ..requests.caller import Caller
-from . import desired_state
+from ..work.claims import Work
+from . import desired_state, kept
 from .conditions import conditions
 from .config_drift import ConfigDrift
 from .document import Document
+from .risks import added_risks, why_waiting
 from .storage.controller import StorageController
+
+Row = DesiredHost | DesiredService
 
 
 class SpecController:
@@ -43,9 +50,11 @@ class SpecController:
         self._eventer = eventer
         self._fsids = fsids
         self._caller = Caller(user=row.changed_by)
-        self._config = ConfigDrift(self._engine, row.fsid)
-        repairs = self.document.cluster.drift == "repair"
-        self.storage = StorageController(row, self.document.storage, repairs, engine, eventer)
+        self.config = ConfigDrift(self._engine, row.fsid)
+        self.repairs = self.document.cluster.drift == "repair"
+        self.storage = StorageController(row, self.document.storage, self.repairs, engine, eventer)
+        self._unrepaired: dict[str, str] = {}
+        """For each host, service and option that has drifted, why its repair needs a person."""
 
     def desired_snapshot(self, snapshot: ClusterSnapshot) -> ClusterSnapshot:
         """Includes the hosts that could join now. Queries no host."""
@@ -65,6 +74,13 @@ class SpecController:
             snapshot, self.row, self.document, candidates, self._fsids()
         )
 
+    def drafted_snapshot(self, snapshot: ClusterSnapshot) -> ClusterSnapshot:
+        """Return the snapshot that applying this draft gives, which also reverts drifted options."""
+        target = self.desired_snapshot(snapshot)
+        for option in self.config.found:
+            target.cluster.annotate(settings.KEY + option, "")
+        return target
+
     def write(self) -> None:
         """Write the rows of a new version; later, with `drift: repair`, those that have drifted."""
         snapshot = self._engine.snapshot(self.row.fsid)
@@ -73,17 +89,22 @@ class SpecController:
         target = self.desired_snapshot(snapshot)
         is_new = not desired_state.is_applied(snapshot, self.row)
         begun = target.cluster.annotations.items() - snapshot.cluster.annotations.items()
-        if is_new or (self.document.cluster.drift == "repair" and not snapshot.paused):
-            for message in [] if is_new else self._repairable(snapshot, target):
-                self._eventer.emit(
-                    Severity.INFO, f"{self.row.name}: {message}; repairing it", fsid=snapshot.fsid
-                )
-            try:
-                self._write_rows(snapshot, target)
-            except Conflict:
-                return  # a draining step of a re-added host is running; its end starts a pass
-            if self._config.found:
-                self._config.repair()
+        rows, options = list(desired_state.differing(snapshot, target)), self.config.found
+        if is_new:
+            self._unrepaired = {}
+            self._engine.annotate(snapshot.fsid, kept.ANNOTATION, None)
+        elif self.repairs and not snapshot.paused:
+            rows, options = self._without_risks(snapshot, target)
+            for name in _names(rows, options):
+                message = f"{self.row.name}: {_differs(name)}; repairing it"
+                self._eventer.emit(Severity.INFO, message, fsid=snapshot.fsid)
+        else:
+            rows, options = [], []
+        try:
+            self._write_rows(snapshot, rows)
+        except Conflict:
+            return  # a draining step of a re-added host is running; its end starts a pass
+        self.config.repair(options)
         cluster = snapshot.cluster
         if is_new:
             cluster.upgrade, cluster.mgr_module = target.cluster.upgrade, target.cluster.mgr_module
@@ -95,7 +116,7 @@ class SpecController:
         if not snapshot.paused and not without_maps.is_due(snapshot):
             self._remove_dropped_hosts(cluster)
         if snapshot.current:
-            self._config.check()
+            self.config.check()
 
     def reapply(self) -> bool:
         """Apply this version as if it were new. Returns whether that changed anything."""
@@ -106,8 +127,48 @@ class SpecController:
         self.write()
         return changes
 
-    def _write_rows(self, snapshot: ClusterSnapshot, target: ClusterSnapshot) -> None:
-        for row in list(desired_state.differing(snapshot, target)):
+    def _without_risks(
+        self, snapshot: ClusterSnapshot, target: ClusterSnapshot
+    ) -> tuple[list[Row], list[str]]:
+        """Return the rows and options that may be repaired, and note why the others may not."""
+        rows, options, unrepaired = [], [], {}
+
+        def may_repair(name: str, risks: list[Risk]) -> bool:
+            if kept.is_kept(snapshot.cluster, name):
+                unrepaired[name] = kept.WHY
+            elif risks:
+                unrepaired[name] = why_waiting(risks)
+            return name not in unrepaired
+
+        repaired = snapshot  # two repairs can be harmless alone, and not together
+        for row in desired_state.differing(snapshot, target):
+            after = _with_row(repaired, target, row)
+            if may_repair(name_of(row), added_risks(repaired, pending_changes(after))):
+                rows.append(row)
+                repaired = after
+        for option in self.config.found:
+            if may_repair(f"option {option}", self.config.risks.get(option, [])):
+                options.append(option)
+        self._unrepaired = unrepaired
+        return rows, options
+
+    def work(self) -> list[Work]:
+        """Return the repairs of hosts, services and options that need a person, for the register."""
+        reasons = [f"{_differs(name)}. {why}" for name, why in self._unrepaired.items()]
+        if not reasons:
+            return []
+        work = Work(
+            kind=Kind.DEPLOYMENT,
+            object=f"cluster spec {self.row.name}",
+            headline=f"Drift repair of the cluster spec {self.row.name}",
+            state=State.NEEDS_PERSON,
+            status=". ".join(reasons[:3]),
+            needs_ending=False,
+        )
+        return [work]
+
+    def _write_rows(self, snapshot: ClusterSnapshot, rows: Iterable[Row]) -> None:
+        for row in rows:
             if not isinstance(row, DesiredHost):
                 self._engine.desired.save_service(row)
                 continue
@@ -132,13 +193,8 @@ class SpecController:
                         hosts.remove(self._engine, host, force=False)
 
     def _repairable(self, snapshot: ClusterSnapshot, target: ClusterSnapshot) -> list[str]:
-        rows = desired_state.differing(snapshot, target)
-        found = [
-            f"The {'host' if isinstance(row, DesiredHost) else 'service'} {row.name}"
-            for row in rows
-        ]
-        found += [f"The option {option}" for option in self._config.found]
-        return [f"{what} differs from the cluster spec" for what in found]
+        names = _names(desired_state.differing(snapshot, target), self.config.found)
+        return [". ".join(filter(None, [_differs(it), self._unrepaired.get(it)])) for it in names]
 
     def drift(self, snapshot: ClusterSnapshot) -> list[str]:
         """All differences from the spec, including those that are never repaired."""
@@ -195,3 +251,25 @@ class SpecController:
                     self._engine.annotate(snapshot.fsid, row.type, f"{row.holds} {row.since}")
                     self._engine.notify(snapshot.fsid)
         return left, rows
+
+
+def name_of(row: Row) -> str:
+    return f"{'host' if isinstance(row, DesiredHost) else 'service'} {row.name}"
+
+
+def _names(rows: Iterable[Row], options: Iterable[str]) -> list[str]:
+    return [*map(name_of, rows), *(f"option {option}" for option in options)]
+
+
+def _differs(name: str) -> str:
+    return f"The {name} differs from the cluster spec"
+
+
+def _with_row(snapshot: ClusterSnapshot, target: ClusterSnapshot, row: Row) -> ClusterSnapshot:
+    """Return the snapshot with one host or service as it is in `target`."""
+    if isinstance(row, DesiredHost):
+        hosts = {**snapshot.hosts, row.name: target.hosts[row.name]}
+        return replace(snapshot, hosts=dict(sorted(hosts.items())))
+    services = [applied for applied in snapshot.services if applied.name != row.name]
+    services += [applied for applied in target.services if applied.name == row.name]
+    return replace(snapshot, services=sorted(services, key=lambda applied: applied.name))

@@ -14,10 +14,10 @@ from ..orchestrator.specs.errors import SpecInvalid
 from ..orchestrator.specs.record import named
 
 _DANGERS = {
-    r"storage\.nfs_exports\.clients": "a new export admits everybody",
+    r"storage\.nfs_exports\.clients": "an existing export keeps all its clients",
     r"storage\.nfs_exports\.path": "the whole file system is exported",
     r"storage\.nfs_exports\.read_only": "a new export is writable",
-    r"storage\.nfs_exports\.squash": "clients of a new export may act as root",
+    r"storage\.nfs_exports\.squash": "an existing export keeps its mapping of users",
     r"storage\.cephx_users\.namespace": "the user gets the whole pool",
     r"storage\.cephx_users\.path": "the user gets the whole file system",
     r"storage\.cephx_users\.subvolume_group": "the user gets the group csi",

@@ -2,20 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Set
+from collections.abc import Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass
 from functools import partial
 from hashlib import sha256
 
 import msgspec
 
-from calamari_api.resources.cluster_spec import SECOND_CLUSTER, CallerRights, PlannedRow
+from calamari_api.resources.cluster_spec import Application, CallerRights, PlannedRow
+from calamari_api.risks import SECOND_CLUSTER, Risk
 
 from ..errors import CalamariError, Conflict, listed
 from ..orchestrator.pending_changes import pending_changes
 from ..orchestrator.scheduler import NO_MATCH, matching, schedule
 from ..orchestrator.snapshot import ClusterSnapshot
 from ..orchestrator.steps import bootstrap
+from ..risk_check import require_accepted
+from .document import Document
+from .replicas import with_coming_osds
+from .risks import added_risks, distinct, entries_for
 from .storage.plan import StoragePlan
 
 _listed = partial(listed, most=10)
@@ -38,23 +43,50 @@ class SpecPlan:
     source: str
     """What the caller has submitted, with the cluster's name and the new version. It has no stored
     secret, which could otherwise be guessed from the id."""
-    steps: list[PlannedRow]
-    removes: list[str]
+    storage: StoragePlan
+    on_hosts: Sequence[PlannedRow] = ()
+    """The steps of the orchestrator."""
+    risks_on_hosts: Sequence[Risk] = ()
+    removes: Sequence[str] = ()
     """The services, hosts and options that the spec leaves out, such as `service rgw.web`."""
-    notes: list[str]
-    permissions: Mapping[str, str]
-    """As in StoragePlan."""
+    notes: Sequence[str] = ()
+
+    @property
+    def steps(self) -> list[PlannedRow]:
+        return [*self.on_hosts, *self.storage.marked_steps()]
+
+    @property
+    def risks(self) -> list[Risk]:
+        of_storage = (risk for risks in self.storage.risks.values() for risk in risks)
+        return distinct([*self.risks_on_hosts, *of_storage])
 
     @property
     def id(self) -> str:
-        return sha256(msgspec.json.encode([self.source, self.steps, self.removes])).hexdigest()[:16]
+        """It leaves out the risks' details, which can have figures such as a pool's usage."""
+        parts = [self.source, self.steps, self.removes, entries_for(self.risks)]
+        return sha256(msgspec.json.encode(parts)).hexdigest()[:16]
 
-    def check(self, plan_id: str | None, rights: CallerRights) -> None:
-        """Raises MayNotDeclare, MayNotDelete, PlanChanged."""
-        for permission in sorted(self.permissions.keys() & set(rights.lacking)):
+    def admit(self, given: Application) -> dict[str, list[str]]:
+        """Return what is accepted for each step of the storage, by its key. Raises PlanChanged,
+        Conflict with the risks, and as `check_rights`."""
+        self.check_rights(given)
+        if not given.plan_id:
+            require_accepted(given.override, self.risks)
+        elif given.plan_id != self.id:
+            raise PlanChanged(
+                "The cluster spec, its steps or their risks differ from that plan, so nothing was"
+                " applied: review the new plan",
+                field="plan_id",
+            )
+        return self.storage.accepted(given.override)
+
+    def check_rights(self, rights: CallerRights | Application) -> None:
+        """Raises MayNotDeclare, MayNotDelete."""
+        permissions = self.storage.permissions
+        for permission in sorted(permissions.keys() & set(rights.lacking)):
             scope, _, verb = permission.partition(":")
             raise MayNotDeclare(
-                f"The {self.permissions[permission]} needs the permission `{verb}` in the scope"
+                f"The {permissions[permission]} needs the permission `{verb}` in the scope"
                 f" `{scope}`",
                 field="document",
             )
@@ -64,33 +96,32 @@ class SpecPlan:
                 " `delete` in the scope `orchestrator`",
                 field="document",
             )
-        if plan_id not in (None, self.id):
-            raise PlanChanged(
-                "The cluster spec or its steps differ from that plan, so nothing was applied:"
-                " review the new plan",
-                field="plan_id",
-            )
 
 
 def plan_of(
     source: str,
     snapshot: ClusterSnapshot,
     target: ClusterSnapshot,
+    document: Document,
     dropped_hosts: Set[str],
     names: Mapping[str, str],
     storage: StoragePlan,
+    queried: Sequence[Risk],
 ) -> SpecPlan:
-    """`target` is the snapshot with the spec applied; `names` has those of clusters, by fsid."""
+    """`target` is the snapshot with the spec applied; `names` has those of clusters, by fsid.
+    `queried` are the risks of options and of an upgrade, for which the cluster has been asked."""
     steps = pending_changes(target)
+    is_begun = bootstrap.is_due(snapshot)
     if bootstrap.is_due(target) and (others := list(_other_clusters(target, names))):
-        steps[0].risks = [SECOND_CLUSTER]  # the bootstrap
+        steps[0].risks = [] if is_begun else [SECOND_CLUSTER]  # the bootstrap
         steps[0].effect = (
             f"{'. '.join(others)}. This creates another, separate cluster there; to change an"
             " existing one, use its name"
         )
+    of_replicas, storage = with_coming_osds(target, steps, document, storage)
+    risks = [*added_risks(snapshot, steps), *of_replicas, *queried]
     removes = list(_removed(snapshot, target, dropped_hosts))
-    notes = [*_notes(target), *storage.notes]
-    return SpecPlan(source, steps + storage.steps, removes, notes, storage.permissions)
+    return SpecPlan(source, storage, steps, risks, removes, list(_notes(target)))
 
 
 def _other_clusters(target: ClusterSnapshot, names: Mapping[str, str]) -> Iterator[str]:

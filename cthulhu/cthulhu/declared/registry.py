@@ -12,10 +12,11 @@ import gevent
 import msgspec
 from gevent.lock import RLock
 
-from calamari_api.resources.cluster_spec import CallerRights
+from calamari_api.resources.cluster_spec import Application
 from calamari_api.resources.host import HostUpdate
 from calamari_api.resources.orchestrator import StartUpgrade
 from calamari_api.resources.work import Kind
+from calamari_api.risks import Risk
 
 from ..base.clock import now
 from ..base.hooks import Hooks
@@ -25,7 +26,6 @@ from ..mgr import installing
 from ..orchestrator.actions import clusters, hosts, options, upgrades
 from ..orchestrator.actions.services import with_secrets
 from ..orchestrator.engine import Engine
-from ..orchestrator.multisite import UNKNOWN_REALM
 from ..orchestrator.share import Share
 from ..orchestrator.snapshot import ClusterSnapshot
 from ..orchestrator.specs.files import read_document
@@ -39,12 +39,13 @@ from ..requests.caller import Caller
 from ..requests.user_request import UserRequest
 from ..work.claims import Work
 from ..work.register import Source
-from . import limits, validation
+from . import kept, limits, validation
 from .controller import SpecController
 from .desired_state import APPLIED
 from .document import Document
 from .fields import require
 from .plan import PlanChanged, SpecPlan, plan_of
+from .risks import risks_of_options, with_raised_risks
 from .storage import controller as storage
 from .storage.plan import StoragePlan, plan_storage
 
@@ -64,6 +65,8 @@ class Draft:
     notes: list[str]
     """Of the validation."""
     storage: StoragePlan
+    queried: list[Risk]
+    """As for `plan_of`."""
 
 
 class Registry:
@@ -79,10 +82,13 @@ class Registry:
     def register(self, hooks: Hooks) -> None:
         hooks.on_restore.append(self.restore)
         hooks.on_start.append(self.start)
-        source = Source(
-            Kind.DECLARED_STORAGE, self._list, self.engine.desired.fsids, has_claims=False
-        )
-        self.engine.work.sources.append(source)
+        self.engine.work.sources += [
+            Source(kind, work, self.engine.desired.fsids, has_claims=False)
+            for kind, work in (
+                (Kind.DECLARED_STORAGE, self._storage_work),
+                (Kind.DEPLOYMENT, self._repair_work),
+            )
+        ]
         self.engine.requests.on_end.append(self._on_end)
         hooks.on_cluster_added.append(lambda _: self.name_clusters())
         self.engine.on_drop.append(self.release)
@@ -105,9 +111,11 @@ class Registry:
         for controller in self._controllers.values():
             controller.storage.start()
 
-    def _list(self, fsid: str) -> list[Work]:
-        own = [controller for controller in self.all() if controller.row.fsid == fsid]
-        return [work for controller in own for work in controller.storage.work()]
+    def _storage_work(self, fsid: str) -> list[Work]:
+        return controller.storage.work() if (controller := self.of(fsid)) else []
+
+    def _repair_work(self, fsid: str) -> list[Work]:
+        return controller.work() if (controller := self.of(fsid)) else []
 
     def all(self) -> list[SpecController]:
         return [self._controllers[name] for name in sorted(self._controllers)]
@@ -154,6 +162,7 @@ class Registry:
         data = with_secrets(asked, json.loads(former.document)) if former else asked
         document = Document(data)
         top = document.cluster
+        require(top.name, "name", "This key has no value", "Give the cluster's name")
         require(
             top.name == name, "name", f"This is the cluster spec of {top.name}", f"Call it {name}"
         )
@@ -177,12 +186,38 @@ class Registry:
         )
         self._check_free(row)
         controller = SpecController(row, self.engine, self._eventer, self.fsids)
-        notes = [] if top.external else self._validate(self._snapshot(row), controller, caller)
+        controller.config.take(present.config.found if present else ())
+        notes, queried = list[str](), list[Risk]()
+        if not top.external:
+            snapshot = self._snapshot(row)
+            notes = self._validate(snapshot, controller, caller)
+            queried = self._queried_risks(snapshot, controller.drafted_snapshot(snapshot))
         source = f"{name} {version} {source or json.dumps(asked, default=str)}"
         view = self.engine.cluster_of(fsid).view if self._is_known(fsid) else None
-        before = self.get(name).document.storage if name in self._controllers else {}
-        planned = plan_storage(view, controller.document.storage, before)
-        return Draft(controller, self._plan(controller, source, planned), notes, planned)
+        before = present.document.storage if present else {}
+        planned = plan_storage(self.engine.guard, view, controller.document.storage, before)
+        if present and _is_same(present.row, row):
+            planned.leave_out_accepted(present.storage.accepted)
+        plan = self._plan(controller, source, planned, queried)
+        return Draft(controller, plan, notes, planned, queried)
+
+    def _queried_risks(self, snapshot: ClusterSnapshot, target: ClusterSnapshot) -> list[Risk]:
+        """Return the risks of a draft's upgrade and options. Raises as `upgrades.checked`."""
+        risks: list[Risk] = []
+        if (upgrade := target.cluster.upgrade) and upgrade != snapshot.cluster.upgrade:
+
+            def check(accepted: list[str]) -> None:
+                given = StartUpgrade(upgrade["version"], accept_risks=accepted)
+                upgrades.checked(self.engine, target, given, "ceph_version")
+
+            risks += with_raised_risks(check)[1]
+        if self._is_known(snapshot.fsid):
+            taken = [step.plan.commands for step in settings.missing(snapshot)]
+            new = [it.plan.commands for it in settings.missing(target)]
+            commands = [command for each in new if each not in taken for command in each]
+            view = self.engine.cluster_of(snapshot.fsid).view
+            risks += risks_of_options(self.engine.guard, view, commands)
+        return risks
 
     def _is_known(self, fsid: str) -> bool:
         return any(cluster.fsid == fsid for cluster in self.engine.monitors.all())
@@ -201,16 +236,18 @@ class Registry:
             raise ClusterUnavailable(f"{without_maps.WHY}, and a plan for {row.name} needs them")
         return snapshot
 
-    def _plan(self, controller: SpecController, source: str, planned: StoragePlan) -> SpecPlan:
+    def _plan(
+        self, controller: SpecController, source: str, planned: StoragePlan, queried: list[Risk]
+    ) -> SpecPlan:
         row, document = controller.row, controller.document
         if document.cluster.external:
-            return SpecPlan(source, planned.steps, [], planned.notes, planned.permissions)
+            return SpecPlan(source, planned)
         snapshot, former = self._snapshot(row), self._controllers.get(row.name)
         before = former.document.hostnames if former else snapshot.cluster.policy.get("hosts", {})
         dropped = set(before) - document.hostnames
         names = {fsid: name for name, fsid in self.fsids().items()}
-        target = controller.desired_snapshot(snapshot)
-        return plan_of(source, snapshot, target, dropped, names, planned)
+        target = controller.drafted_snapshot(snapshot)
+        return plan_of(source, snapshot, target, document, dropped, names, planned, queried)
 
     def _check_free(self, row: Declaration, overtaken: type[Conflict] = Conflict) -> None:
         for name, fsid in self.fsids().items():
@@ -248,9 +285,6 @@ class Registry:
             it.row.name: it.document for it in self.all() if it.row.name != controller.row.name
         }
         validation.check(seen, target, document, others)
-        if target.cluster.upgrade and target.cluster.upgrade != snapshot.cluster.upgrade:
-            upgrade = StartUpgrade(target.cluster.upgrade["version"], accept_risks=[UNKNOWN_REALM])
-            upgrades.checked(self.engine, target, upgrade, "ceph_version")
         if snapshot.mons and target.cluster.mgr_module != snapshot.cluster.mgr_module:
             installing.check(self.engine, target, replace=False)
         config = {
@@ -259,21 +293,23 @@ class Registry:
         }
         return options.check(self.engine, target, document.services, config)
 
-    def declare(self, draft: Draft, plan_id: str | None, rights: CallerRights) -> bool:
-        """Whether anything changed. An identical spec only repairs drift. Raises Conflict, and as
-        `SpecPlan.check`."""
+    def declare(self, draft: Draft, given: Application) -> bool:
+        """Return whether anything changed. An identical spec only repairs drift. Raises Conflict,
+        and as `SpecPlan.admit`."""
         controller, store = draft.controller, self._store
         row = controller.row
         self.require_writable(row.fsid)
         with self._writing:
-            self._check_free(row, Conflict if plan_id is None else PlanChanged)
+            self._check_free(row, PlanChanged if given.plan_id else Conflict)
             # Again, because the draft has waited for hosts, and this call for the lock
-            plan = self._plan(controller, draft.plan.source, draft.storage)
-            plan.check(plan_id, rights)
+            plan = self._plan(controller, draft.plan.source, draft.storage, draft.queried)
+            accepted = plan.admit(given)
             row.plan = msgspec.to_builtins(plan.steps)
             former = self._controllers.get(row.name)
-            if former and json.loads(former.row.document) == json.loads(row.document):
-                return former.reapply() | former.storage.apply(plan.steps)
+            if former and _is_same(former.row, row):
+                former.config.take(controller.config.found)
+                # In this order, because `reapply` waits until the annotations are stored
+                return former.storage.apply(plan.steps, accepted) | former.reapply()
             self.engine.desired.save_cluster(self.engine.cluster(row.fsid))
             store.run(table.save, row)
             versions = self._versions.setdefault(row.name, [])
@@ -281,7 +317,7 @@ class Registry:
             self._controllers[row.name] = controller
             if former:
                 former.storage.stop()
-            controller.storage.start()
+            controller.storage.start(accepted)
             self.name_clusters()
             if len(versions) > KEPT_VERSIONS:
                 store.later(table.drop, versions.pop(0))
@@ -303,27 +339,27 @@ class Registry:
                 for who, given in cluster.policy.get("config", {}).items():
                     for option in given:
                         cluster.annotate(f"{settings.KEY}{who} {option}", None)
-                cluster.annotate(APPLIED, None)
-                cluster.annotate(storage.ANNOTATION, None)
+                for annotation in (APPLIED, storage.ANNOTATION, kept.ANNOTATION):
+                    cluster.annotate(annotation, None)
                 cluster.policy = Policy()
                 self.engine.desired.save_cluster(cluster)
                 self.engine.notify(fsid)
             self.name_clusters()
 
-    def _of(self, fsid: str) -> SpecController | None:
+    def of(self, fsid: str) -> SpecController | None:
         return next((each for each in self._controllers.values() if each.row.fsid == fsid), None)
 
     def _on_end(self, request: UserRequest) -> None:
-        if controller := self._of(request.record.fsid or ""):
+        if controller := self.of(request.record.fsid or ""):
             controller.storage.on_end(request)
 
     def _before_pass(self, fsid: str) -> None:
         with self._writing:
-            if controller := self._of(fsid):
+            if controller := self.of(fsid):
                 controller.write()
 
     def _after_pass(self, fsid: str) -> None:
-        controller = self._of(fsid)
+        controller = self.of(fsid)
         if controller is None and deletion.DELETING not in self.engine.cluster(fsid).annotations:
             return
         snapshot = self.engine.snapshot(fsid)
@@ -335,3 +371,7 @@ class Registry:
     def _end(self, snapshot: ClusterSnapshot) -> None:
         clusters.drop(self.engine, snapshot.fsid)
         self._eventer.emit(Severity.INFO, f"The cluster {snapshot.name} is deleted")
+
+
+def _is_same(one: Declaration, other: Declaration) -> bool:
+    return bool(json.loads(one.document) == json.loads(other.document))

@@ -8,13 +8,26 @@ from dataclasses import replace
 
 import msgspec
 
-from calamari_api.resources.cluster_spec import FORMATS, INTERRUPTS, REDUCES, PlannedRow
+from calamari_api.resources.cluster_spec import PlannedRow
+from calamari_api.risks import (
+    CLIENTS_DISCONNECTED,
+    DATA_LOST,
+    FEW_MONITORS,
+    FORMATS_DISKS,
+    NEVER_CLEAN,
+    NO_GATEWAY,
+    NO_MDS,
+    NO_MIRRORING,
+    NO_MONITORING,
+    NO_QUORUM,
+    REDUNDANCY_LOST,
+)
 
 from ..aliases import BOOTSTRAP_HOST, HEADLINES
 from ..persistence.orchestrator import Declaration, Upgrade
 from .drives import Device
 from .preview import preview, restarts
-from .removal_risks import of_drain
+from .removal_risks import of_drain, of_monitors
 from .reports import DaemonReport
 from .scheduler import schedule
 from .snapshot import AppliedSpec, ClusterSnapshot
@@ -45,8 +58,14 @@ RESTARTS = {
     "osd": "Its PGs are briefly degraded",
     "mds": "CephFS pauses until an MDS has taken over",
 }
-RESTART_RISKS = {"mon": [REDUCES], "osd": [REDUCES], "mgr": [], "crash": []}
-"""By daemon type; the restart of any other interrupts its service."""
+GATEWAYS = ("rgw", "nfs", "iscsi")
+WITHOUT_DAEMONS = {
+    **dict.fromkeys(GATEWAYS, NO_GATEWAY),
+    **dict.fromkeys(("alertmanager", "prometheus"), NO_MONITORING),
+    "mds": NO_MDS,
+    "rbd-mirror": NO_MIRRORING,
+}
+"""By daemon type, the risk of removing a service's last daemon."""
 
 
 def pending_changes(snapshot: ClusterSnapshot) -> list[PlannedRow]:
@@ -157,18 +176,30 @@ def _taken(snapshot: ClusterSnapshot, new_osds: list[PlannedRow]) -> ClusterSnap
     return replace(snapshot, hosts=hosts) if new_osds else snapshot
 
 
-def _of_restart(kind: str) -> tuple[str, list[str]]:
-    """Its effect and risks."""
-    return RESTARTS.get(kind, RECONNECT), list(RESTART_RISKS.get(kind, [INTERRUPTS]))
+def _of_restart(kind: str, count: int) -> tuple[str, list[str]]:
+    """Return its effect and risks, in a service of `count` daemons."""
+    if kind == "mon" and count < 3:
+        return "The cluster is unavailable until it is back", [NO_QUORUM]
+    if kind == "mds" and count < 2:
+        return "CephFS stops until it is back", [NO_MDS]
+    return RESTARTS.get(kind, RECONNECT), [CLIENTS_DISCONNECTED] if kind in GATEWAYS else []
 
 
 def _of_removal(kind: str, before: int, after: int) -> tuple[str, list[str]]:
-    """Its effect and risks, by the service's numbers of daemons. A successor runs first."""
+    """Return its effect and risks, by the service's numbers of daemons. A successor runs first."""
     if not after:
-        return "The service stops; its data is kept", [INTERRUPTS]
-    effect, risks = _of_restart(kind)
-    risks = [risk for risk in risks if risk != REDUCES]
-    return effect, [*risks, REDUCES] if after < before else risks
+        code = WITHOUT_DAEMONS.get(kind)
+        return "The service stops; its data is kept", [code] if code else []
+    effect, risks = RESTARTS.get(kind, RECONNECT), []
+    if kind in GATEWAYS:
+        risks.append(CLIENTS_DISCONNECTED)
+    if kind == "mon" and of_monitors(before, after):
+        risks.append(FEW_MONITORS)
+    elif after < before and kind in ("mon", "mgr", *WITHOUT_DAEMONS):
+        risks.append(REDUNDANCY_LOST)
+    if after < before:
+        effect += f", and the service is left with {after} of {before} daemons"
+    return effect, risks
 
 
 def _daemons(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[PlannedRow]:
@@ -189,14 +220,14 @@ def _daemons(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[Planne
         yield interrupt(f"Remove {each.daemon} from {each.host}", each.host, *goes)
     for each in restarts(applied.spec, schedule(snapshot, applied.spec)):
         headline = f"Restart {each.daemon} with its new options"
-        yield interrupt(headline, each.host, *_of_restart(kind))
+        yield interrupt(headline, each.host, *_of_restart(kind, len(there)))
 
 
 def _osds(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[PlannedRow]:
     if not isinstance(applied.spec, DriveGroupSpec) or not applied.is_managed:
         return
     impact = _rebalancing(snapshot)
-    formats = "The empty disk is formatted"
+    formats, risks = "The empty disk is formatted", [FORMATS_DISKS]
     formats += "" if impact == "none" else ", and gets its share of the data"
     for host in hosts_of(snapshot, applied.spec):
         if not host.takes_daemons or host.report is None:
@@ -204,7 +235,7 @@ def _osds(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[PlannedRo
         if not host.report.disks and (host.report.disks_at is None or host.report.disks_error):
             effect = "Empty disks that match become OSDs"
             headline = f"Scan the disks of {host.name}"
-            yield PlannedRow(headline, "none", effect, applied.name, host.name, risks=[FORMATS])
+            yield PlannedRow(headline, "none", effect, applied.name, host.name, risks=risks)
         elif any(disk.available for disk in host.report.disks):
             for osd in choice_on(snapshot, applied.spec, host).osds:
                 headline = f"{NEW_OSD} {host.name}:{osd.data}"
@@ -213,7 +244,7 @@ def _osds(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[PlannedRo
                 others = " and ".join(dict.fromkeys(filter(None, (osd.db, osd.wal))))
                 effect = f"{formats}. It also writes to {others}" if others else formats
                 yield PlannedRow(
-                    headline, impact, effect, applied.name, host.name, risks=[FORMATS], disks=disks
+                    headline, impact, effect, applied.name, host.name, risks=risks, disks=disks
                 )
 
 
@@ -228,7 +259,7 @@ def _crush(snapshot: ClusterSnapshot, getting_osds: set[str]) -> Iterator[Planne
         effect = f"Pools of the default CRUSH rule survive the loss of one {domain}"
         risks = []
         if domain == failure_domain.OSD:
-            effect, risks = "All replicas of an object may be on one host", [REDUCES]
+            effect, risks = "All replicas of an object may be on one host", [REDUNDANCY_LOST]
         yield PlannedRow(f"Place {failure_domain.describe(domain)}", impact, effect, risks=risks)
     for host in locations.to_move(snapshot):
         yield PlannedRow(
@@ -242,13 +273,14 @@ def _crush(snapshot: ClusterSnapshot, getting_osds: set[str]) -> Iterator[Planne
 def _drains(snapshot: ClusterSnapshot, getting_osds: set[str]) -> Iterator[PlannedRow]:
     daemons = snapshot.all_daemons()
     going = [(host, it) for host, it in daemons if it.type == "osd" and not host.keeps_daemons]
-    effect = "Its data is moved to other OSDs first"
+    effect, risks = "Its data is moved to other OSDs first", [REDUNDANCY_LOST]
     if snapshot.osd_map and not getting_osds:  # new OSDs may take the data
         ids = [int(daemon.id) for _, daemon in going]
-        effect = next((each.what for each in of_drain(snapshot.osd_map, ids, ())), effect)
+        for objection in of_drain(snapshot.osd_map, ids, ()):
+            effect, risks = objection.what, [NEVER_CLEAN]
     for host, daemon in going:
         headline = f"Drain and remove {daemon.name} on {host.name}"
-        yield PlannedRow(headline, "moves_data", effect, "osd", host.name, risks=[REDUCES])
+        yield PlannedRow(headline, "moves_data", effect, "osd", host.name, risks=risks)
 
 
 def _other_changes(snapshot: ClusterSnapshot) -> Iterator[PlannedRow]:
@@ -277,7 +309,7 @@ def of_upgrade(snapshot: ClusterSnapshot, desired: Upgrade) -> Iterator[PlannedR
         if daemon in servers[:1]:
             effect = "One MDS serves the file system until all have been restarted"
             for headline in before:
-                yield PlannedRow(headline, "interrupts", effect, risks=[INTERRUPTS])
+                yield PlannedRow(headline, "interrupts", effect)
         if host.name not in seen and host.report and upgrade.old_packages(host, version):
             others = ", ".join(
                 sorted({each.fsid for each in host.report.daemons} - {snapshot.fsid})
@@ -307,18 +339,18 @@ def of_upgrade(snapshot: ClusterSnapshot, desired: Upgrade) -> Iterator[PlannedR
 
 
 def _restart(snapshot: ClusterSnapshot, host: str, daemon: DaemonReport, how: str) -> PlannedRow:
-    effect, risks = _of_restart(daemon.type)
-    if daemon.type == "mon" and len(snapshot.mons) < 3:
-        effect, risks = "The cluster is unavailable until it is back", [INTERRUPTS]
-    return PlannedRow(f"Restart {daemon.name} {how}", "interrupts", effect, host=host, risks=risks)
+    """Return a step of an upgrade. Its risks are those of the whole (`upgrades.checked`)."""
+    peers = snapshot.mons if daemon.type == "mon" else snapshot.daemons(daemon.service)
+    effect, _ = _of_restart(daemon.type, len(peers))
+    return PlannedRow(f"Restart {daemon.name} {how}", "interrupts", effect, host=host)
 
 
 def _deletion(snapshot: ClusterSnapshot) -> Iterator[PlannedRow]:
     for host, daemon in sorted(snapshot.all_daemons(), key=lambda it: deletion.rank(it[1].type)):
         headline = f"Remove {daemon.name} from {host.name}"
-        yield PlannedRow(headline, "interrupts", host=host.name, risks=[INTERRUPTS])
+        yield PlannedRow(headline, "interrupts", host=host.name)
     wipes = snapshot.cluster.policy.get("wipe_disks")
-    effect, risks = ("are wiped", [FORMATS]) if wipes else ("stay as they are", [])
+    effect, risks = ("are wiped", [DATA_LOST]) if wipes else ("stay as they are", [])
     for name in snapshot.hosts:
         headline = f"Erase the cluster from {name}"
         yield PlannedRow(headline, "destroys_data", f"Its disks {effect}", host=name, risks=risks)

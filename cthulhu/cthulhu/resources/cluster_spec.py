@@ -50,10 +50,7 @@ class ClusterSpecResource(CtlResource):
         attributes: api.ClusterDeclaration,
         caller: Caller,
     ) -> Result:
-        draft = manager.declared.draft(identifier, attributes.document, caller)
-        if attributes.version not in (UNSET, draft.controller.row.version - 1):
-            raise Conflict(f"{identifier} was changed meanwhile: reload it", field="version")
-        return _declare(manager, draft, attributes)
+        return _declare(manager, _drafted(manager, identifier, attributes, caller), attributes)
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:
         deleting.delete(manager.declared, identifier, None, caller.user)
@@ -75,9 +72,9 @@ class ClusterSpecResource(CtlResource):
     ) -> Result:
         declared = manager.declared
         match arguments:
-            case api.ClusterDocument(document=document):
-                return _plan(manager, declared.draft(identifier, document, caller), arguments)
-            case api.ClusterVersion(version=version):
+            case api.ClusterDocument():
+                return _plan(manager, _drafted(manager, identifier, arguments, caller), arguments)
+            case api.ClusterVersion(version=version) | api.ClusterReversion(version=version):
                 draft = declared.draft_reversion(identifier, version, caller)
                 if isinstance(arguments, api.ClusterReversion):
                     return _declare(manager, draft, arguments)
@@ -95,18 +92,29 @@ class ClusterSpecResource(CtlResource):
         return Result(204)
 
 
+def _drafted(
+    manager: Manager, name: str, given: api.ClusterDocument | api.ClusterDeclaration, caller: Caller
+) -> Draft:
+    """Raises Conflict unless `version` is the current one, and as `Registry.draft`."""
+    if given.version == 0 and manager.declared.versions(name):
+        raise Conflict(f"The cluster spec {name} exists already", field="version")
+    draft = manager.declared.draft(name, given.document, caller)
+    if given.version not in (UNSET, draft.controller.row.version - 1):
+        raise Conflict(f"{name} was changed meanwhile: reload it", field="version")
+    return draft
+
+
 def _plan(manager: Manager, draft: Draft, rights: api.CallerRights) -> Result:
     plan = draft.plan
-    plan.check(None, rights)
-    row = _draft(manager, draft.controller.row, [*plan.notes, *draft.notes])
-    row.plan, row.plan_id, row.removes = plan.steps, plan.id, plan.removes
+    plan.check_rights(rights)
+    row = _draft(manager, draft.controller.row, [*plan.notes, *plan.storage.notes, *draft.notes])
+    row.plan, row.plan_id, row.removes = plan.steps, plan.id, list(plan.removes)
+    row.risks = plan.risks
     return Result(200, row)
 
 
-def _declare(
-    manager: Manager, draft: Draft, given: api.ClusterDeclaration | api.ClusterReversion
-) -> Result:
-    if not manager.declared.declare(draft, given.plan_id or None, given):
+def _declare(manager: Manager, draft: Draft, given: api.Application) -> Result:
+    if not manager.declared.declare(draft, given):
         return Result(304)
     controller = draft.controller
     return Result(200 if controller.row.version > 1 else 201, _row(manager, controller))

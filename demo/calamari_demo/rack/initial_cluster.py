@@ -39,7 +39,7 @@ def create_cluster(admin: ApiClient, rack: Rack, timeout: float = 120) -> str:
             service["placement"] = {"hosts": names[-1:]}
     if len(names) == 2:  # three replicas on two hosts would never be clean
         document["config"]["global"]["osd_pool_default_size"] = 2
-    reply = admin.put("cluster_spec/lab", {"document": document})
+    reply = admin.put("cluster_spec/lab", {"document": document, "accept_risks": ["formats_disks"]})
     if reply.status_code != 201:
         raise DemoError(f"Calamari refused the cluster spec: {reply.text}")
     fsid: str = reply.json()["fsid"]

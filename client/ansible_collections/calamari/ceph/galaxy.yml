@@ -1,6 +1,6 @@
 namespace: calamari
 name: ceph
-version: 1.1.0
+version: 2.0.0
 readme: README.md
 authors: [The Calamari developers]
 description: Cluster specs, host reservations and facts through Calamari's REST API

@@ -7,6 +7,8 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
+from calamari_agent.protocol.nfs_rules import OTHERS
+
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, Invalid
 from ...storage.cephfs import filesystems
@@ -140,7 +142,8 @@ def _exports(view: ClusterView) -> Entries:
     for row in current_exports(view):
         source = ("subvolume",) if row.subvolume else ("filesystem", "path", "bucket")
         rules = () if row.custom_rules else ("read_only", "squash", "clients")
-        yield _of(row, "nfs_cluster", "pseudo_path", *source, *rules)
+        export = _of(row, "nfs_cluster", "pseudo_path", *source, *rules)
+        yield export | ({"clients": row.clients or [OTHERS]} if rules else {})
 
 
 _READERS: Mapping[str, Callable[[ClusterView], Entries]] = {

@@ -5,6 +5,9 @@
        └──the spec is applied again──┘
 
 What is pending is stored, so that a restart neither skips an object nor repairs a reported one.
+
+Each step passes the guard. What a person has accepted holds for one request, so the same step is
+judged anew after a change by hand. A step with any other risk stays pending, and needs a person.
 """
 
 from __future__ import annotations
@@ -13,7 +16,7 @@ import logging
 import time
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from textwrap import shorten
 
 import gevent
@@ -22,10 +25,19 @@ from gevent.event import Event
 
 from calamari_api.resources import work as api
 from calamari_api.resources.cluster_spec import PlannedRow
+from calamari_api.risks import (
+    CANNOT_CHECK,
+    FORMATS_DISKS,
+    NEVER_CLEAN,
+    NODOWN,
+    PGS_INACTIVE,
+    Override,
+    Risk,
+)
 
 from ...base.backoff import backoff
 from ...cluster.view import ClusterView
-from ...errors import CalamariError
+from ...errors import CalamariError, Conflict
 from ...events.eventer import Eventer, Severity
 from ...orchestrator.engine import Engine
 from ...orchestrator.pending_changes import pending_changes, stored_plan
@@ -34,9 +46,12 @@ from ...persistence.orchestrator import Declaration
 from ...requests.caller import Caller
 from ...requests.plan import Plan
 from ...requests.user_request import State, UserRequest
-from ...work.claims import Claim, HeldByWork, Work
+from ...work.claims import Claim, Work
+from .. import kept
+from ..risks import distinct, why_waiting
 from .entry import Entry
 from .kinds import KINDS
+from .progress import Attempts, Progress, StorageStatus
 from .survey import Difference, survey
 
 log = logging.getLogger(__name__)
@@ -44,6 +59,10 @@ log = logging.getLogger(__name__)
 ANNOTATION = "storage"
 NOTE = "declared"
 """In a request's plan: the key of its object."""
+ACCEPTED = "declared with"
+"""There too: the version, and what was accepted for the step. A failure gives that back."""
+TRANSIENT = {CANNOT_CHECK, NODOWN, PGS_INACTIVE}
+"""The risks that end without a person, when the cluster answers or its hosts are back."""
 CEPH_NAMES = {"standby_replay": "allow_standby_replay"}
 """The settings that Ceph names differently from a spec."""
 MAX_RUNNING = 16
@@ -54,35 +73,6 @@ REST_FACTOR = 50
 FIRST_BACKOFF, MAX_BACKOFF = 2.0, 600.0
 FAILED_AFTER = 3
 """Attempts. A manager that restarts, or a map that is a moment late, fails one or two."""
-
-
-class Progress(msgspec.Struct):
-    """Stored in the cluster's annotation."""
-
-    version: int = 0
-    pending: set[str] = set()
-    known: set[str] = set()
-    """Objects that any version has declared, until they are seen to be gone."""
-    begun: bool = False
-    """The cluster's daemons have been deployed once."""
-
-
-@dataclass(frozen=True)
-class Attempts:
-    count: int
-    why: str
-    retry_at: float
-    is_failure: bool
-
-
-@dataclass(frozen=True)
-class StorageStatus:
-    left: list[PlannedRow]
-    waits: list[str]
-    failures: list[str]
-    drift: list[str]
-    unknown: list[str]
-    """Why it is not known whether applied objects are still as declared."""
 
 
 class StorageController:
@@ -101,6 +91,8 @@ class StorageController:
         self._waits: dict[str, str] = {}
         self._held: dict[str, str] = {}
         """For each object, which other work holds a setting that differs."""
+        self._risky: dict[str, str] = {}
+        """For each object, why its step needs a person."""
         self._attempts: dict[str, Attempts] = {}
         self._completed = Counter[str]()
         """Requests that have completed since their object was last seen as declared."""
@@ -110,25 +102,38 @@ class StorageController:
         self._stopped = False
         self._active_at = self._survey_at = time.monotonic()
 
-    def start(self) -> None:
+    @property
+    def accepted(self) -> Mapping[str, list[str]]:
+        """As in Progress."""
+        return self._progress.accepted
+
+    def start(self, accepted: Mapping[str, list[str]] | None = None) -> None:
+        """`accepted` is given for a new version, as for `apply`."""
         stored = self._engine.cluster(self._row.fsid).annotations.get(ANNOTATION, "{}")
         self._progress = msgspec.json.decode(stored, type=Progress)
         if not self._entries and not self._progress.known:
             return
         if self._progress.version != self._row.version:
-            self.apply(stored_plan(self._row))
+            self._progress.accepted = {}
+            self.apply(stored_plan(self._row), accepted or {})
         else:
             self._take_steps(stored_plan(self._row))
         gevent.spawn(self._run)
 
-    def apply(self, plan: Sequence[PlannedRow]) -> bool:
-        """Make all objects pending. Returns whether the plan has a step for any."""
+    def apply(self, plan: Sequence[PlannedRow], accepted: Mapping[str, list[str]]) -> bool:
+        """Make all objects pending, with what was accepted for each. Return whether the plan has a
+        step for any."""
         if not self._entries and not self._progress.known:
             return False
         progress = self._progress
         progress.version, progress.pending = self._row.version, set(self._entries)
         progress.known |= progress.pending
         self._take_steps(plan)
+        progress.accepted = {
+            key: sorted({*progress.accepted.get(key, ()), *accepted.get(key, ())})
+            for key in self._steps
+        }
+        self._risky.clear()
         self._attempts.clear()
         self._completed.clear()
         self._drift = {key: it for key, it in self._drift.items() if key not in self._entries}
@@ -147,33 +152,44 @@ class StorageController:
                 self._completed[key] += 1
             else:
                 self._failed(key, request.record.error_message or request.record.status)
+                version, accepted = request.plan.note.get(ACCEPTED, (None, []))
+                if version == self._row.version and key in self._progress.pending:
+                    self._progress.accepted.setdefault(key, accepted)
             self._wake()
 
     def status(self) -> StorageStatus:
+        """A repair that needs a person is drift. A step that a person has applied is a failure."""
         attempts = [(key, it) for key, it in self._attempts.items() if key in self._steps]
         waits = [why for key, why in self._waits.items() if key in self._steps]
+        unrepaired = self._unrepaired()
+        refused = [why for key, why in self._risky.items() if key not in unrepaired]
+        due = self._steps.keys() - unrepaired.keys()
         return StorageStatus(
-            left=[self._steps[key] for key in self._entries if key in self._steps],
+            left=[self._steps[key] for key in self._entries if key in due],
             waits=waits + [f"{key}: {it.why}" for key, it in attempts if not it.is_failure],
-            failures=[f"{key}: {it.why}" for key, it in attempts if it.is_failure],
-            drift=sorted(self._drift.values()),
+            failures=refused + [f"{key}: {it.why}" for key, it in attempts if it.is_failure],
+            drift=sorted((self._drift | unrepaired).values()),
             unknown=[f"{key}: {why}" for key, why in self._unknown.items()],
         )
+
+    def _unrepaired(self) -> dict[str, str]:
+        return {key: why for key, why in self._risky.items() if key not in self.accepted}
 
     def work(self) -> list[Work]:
         """Return what is still to be created or repaired, for the register."""
         status = self.status()
-        if not (status.left or self._held):
+        if not (status.left or self._held or self._risky):
             return []
-        reasons = [*status.failures, *status.waits, *self._held.values()]
+        for_a_person = [*status.failures, *self._unrepaired().values()]
+        reasons = [*for_a_person, *status.waits, *self._held.values()]
         state = api.State.WAITING if reasons else api.State.RUNNING
-        is_only_held = self._steps.keys() <= self._held.keys()
+        is_only_held = self._steps.keys() <= {*self._held, *self._risky}
         return [
             Work(
                 kind=api.Kind.DECLARED_STORAGE,
                 object=self._row.name,
                 headline=f"Storage of the cluster spec {self._row.name}",
-                state=api.State.NEEDS_PERSON if status.failures else state,
+                state=api.State.NEEDS_PERSON if for_a_person else state,
                 status=reasons[0] if reasons else status.left[0].headline,
                 user=self._row.changed_by,
                 progress=None if is_only_held else (len(status.left),),
@@ -297,6 +313,8 @@ class StorageController:
         self._drift.pop(key, None)
         if difference.is_settled:
             pending.discard(key)
+            self._progress.accepted.pop(key, None)
+            self._risky.pop(key, None)
             self._steps.pop(key, None)
             self._attempts.pop(key, None)
             self._completed.pop(key, None)
@@ -307,14 +325,18 @@ class StorageController:
                 return False
             pending.add(key)
             self._active_at = time.monotonic()
-            message = f"{self._row.name}: {shorten(difference.drift(), 500)}; repairing it"
-            self._eventer.emit(Severity.INFO, message, fsid=self._row.fsid)
+        if key not in self.accepted and kept.is_kept(self._engine.cluster(self._row.fsid), key):
+            self._risky[key] = f"{difference.drift()}. {kept.WHY}"
+            return False
+        if key not in self.accepted and (risks := difference.risks_of_repair()):
+            self._wait_for_a_person(difference, risks)
+            return False
         self._steps.setdefault(key, difference.step())
         return True
 
     def _begin(self, view: ClusterView, difference: Difference) -> None:
         entry = difference.entry
-        if not self._progress.pending.isdisjoint(entry.needs):
+        if not self._progress.pending.isdisjoint(entry.needs - self._unrepaired().keys()):
             return
         try:
             if why := KINDS[entry.kind].waits_for(view, entry):
@@ -323,21 +345,49 @@ class StorageController:
             # Ceph may store a value in another form, which no further request would change
             is_futile = difference.conflict or self._completed[entry.key] >= FAILED_AFTER
             plan = None if is_futile else difference.plan(view)
+            if plan is None:
+                self._risky.pop(entry.key, None)
+                self._failed(entry.key, difference.conflict or difference.drift())
+            elif not self._blocked():
+                self._submit(view, difference, plan)
         except CalamariError as error:
+            self._risky.pop(entry.key, None)
             self._failed(entry.key, error.detail, is_known=error.status != 503)
-            return
-        if plan is None:
-            self._failed(entry.key, difference.conflict or difference.drift())
-        elif not self._blocked():
-            plan.note = {**plan.note, NOTE: entry.key}
-            self._submit(view, entry, plan)
 
-    def _submit(self, view: ClusterView, entry: Entry, plan: Plan) -> None:
+    def _submit(self, view: ClusterView, difference: Difference, plan: Plan) -> None:
+        key, guard = difference.entry.key, self._engine.guard
+        accepted = self.accepted.get(key)
+        override = None if accepted is None else Override(accepted=tuple(accepted))
+        plan.note = {**plan.note, NOTE: key}
         try:
-            with self._engine.guard.admitting(view, plan, work_id=""):
+            with guard.admitting(view, plan, override, work_id=""):
+                if self._stopped:
+                    return
+                if accepted is None:
+                    message = f"{self._row.name}: {shorten(difference.drift(), 500)}; repairing it"
+                    self._eventer.emit(Severity.INFO, message, fsid=self._row.fsid)
+                elif key not in self._held:  # otherwise the held settings need a further request
+                    # Stored before the request, so that no crash lets the acceptance outlast it
+                    plan.note[ACCEPTED] = [self._row.version, accepted]
+                    self._progress.accepted.pop(key, None)
+                    self._save()
+                self._risky.pop(key, None)
                 self._engine.requests.submit(view.fsid, plan, Caller(user=self._row.changed_by))
-        except HeldByWork as error:
-            self._waits[entry.key] = f"{entry.key}: {error.detail}"
+        except Conflict as error:
+            if {risk.code for risk in error.risks} <= self._transient_codes():
+                self._risky.pop(key, None)
+                why = ". ".join(risk.detail for risk in error.risks) or error.detail
+                self._waits[key] = f"{key}: {why}"
+            else:
+                self._wait_for_a_person(difference, distinct(error.risks))
+
+    def _transient_codes(self) -> set[str]:
+        steps = pending_changes(self._engine.snapshot(self._row.fsid))
+        gets_osds = any(FORMATS_DISKS in step.risks for step in steps)
+        return TRANSIENT | ({NEVER_CLEAN} if gets_osds else set())
+
+    def _wait_for_a_person(self, difference: Difference, risks: Sequence[Risk]) -> None:
+        self._risky[difference.entry.key] = f"{difference.drift()}. {why_waiting(risks)}"
 
     def _failed(self, key: str, why: str, is_known: bool = True) -> None:
         count = self._attempts[key].count + 1 if key in self._attempts else 1

@@ -9,7 +9,7 @@ from typing import Any, ClassVar
 import msgspec
 
 from calamari_api.catalogue import declarations
-from calamari_api.resources.cluster_spec import DELETES, INTERRUPTS, REDUCES
+from calamari_api.risks import DATA_LOST, IN_USE, IO_BLOCKED, REDUNDANCY_LOST, WIDER_ACCESS, Risk
 
 from ...cluster import pool_attributes
 from ...cluster.view import ClusterView
@@ -55,6 +55,8 @@ class StorageKind:
     """Settings that are chosen at creation."""
     disruptive: ClassVar[Collection[str]] = ()
     """Settings whose change can lock clients out."""
+    admits: ClassVar[bool] = False
+    """Creating one gives access to clients that exist already."""
     together: ClassVar[Collection[str]] = ()
     """Settings that an update gives even if they do not differ."""
 
@@ -87,22 +89,33 @@ class StorageKind:
         else:
             self.checked("PATCH", changed)
 
-    def create(self, view: ClusterView, entry: Entry) -> Plan | None:
-        return self.factory(view).create(self.checked("POST", self.body_of(entry)))
+    def create(self, view: ClusterView, entry: Entry, accepting: dict[str, Any]) -> Plan | None:
+        return self.factory(view).create(self.checked("POST", self.body_of(entry) | accepting))
 
     def update(self, view: ClusterView, found: Found, changed: dict[str, Any]) -> Plan | None:
         return self.factory(view).update(found.id, self.checked("PATCH", changed))
 
-    def impact_of(self, changed: Mapping[str, Any], found: Found | None) -> tuple[str, list[str]]:
+    def impact_of(self, changed: Mapping[str, Any], found: Found | None) -> str:
         """Of an update, as in PlannedRow. `found` is None for an object that cannot be read."""
-        held = found.settings if found else {}
-        is_tighter = any(
-            name.startswith("quota_") and value and value < (held.get(name) or 2**64)
-            for name, value in changed.items()
-        )
-        if is_tighter or not changed.keys().isdisjoint(self.disruptive):
-            return "interrupts", [INTERRUPTS]
-        return "none", []
+        is_tighter = _lowers_a_quota(changed, found)
+        return "interrupts" if is_tighter or self.takes_access(changed, found) else "none"
+
+    def takes_access(self, changed: Mapping[str, Any], found: Found | None) -> bool:
+        return not changed.keys().isdisjoint(self.disruptive)
+
+    def risks_of_repair(
+        self, entry: Entry, changed: Mapping[str, Any], found: Found | None
+    ) -> list[Risk]:
+        """Return the harm that the API allows to a call which names exactly that effect. Nobody has
+        named it for a repair, and the change by hand may have been the way out of an outage."""
+        key, risks = entry.key, []
+        if found is None and self.admits:
+            risks.append(Risk.of(WIDER_ACCESS, "Its clients would get their access back", [key]))
+        if _lowers_a_quota(changed, found):
+            risks.append(Risk.of(IO_BLOCKED, "A lower quota could block its writers", [key]))
+        if self.takes_access(changed, found):
+            risks.append(Risk.of(IN_USE, "Clients could lose their access", [key]))
+        return risks
 
     def permissions(self, entry: Entry) -> list[str]:
         scope = declarations()[self.resource].scope
@@ -138,13 +151,28 @@ class Pools(StorageKind):
         enabled = found.settings["application"]
         return super().update(view, found, _adding_application(changed, enabled))
 
-    def impact_of(self, changed: Mapping[str, Any], found: Found | None) -> tuple[str, list[str]]:
-        impact, risks = super().impact_of(changed, found)
-        held = found.settings if found else {}
+    def impact_of(self, changed: Mapping[str, Any], found: Found | None) -> str:
+        moves = changed.keys() & {"size", "crush_rule"}
+        return "moves_data" if moves else super().impact_of(changed, found)
+
+    def risks_of_repair(
+        self, entry: Entry, changed: Mapping[str, Any], found: Found | None
+    ) -> list[Risk]:
+        risks = super().risks_of_repair(entry, changed, found)
         sizes = changed.keys() & {"size", "min_size"}
-        if "crush_rule" in changed or any(changed[it] < held.get(it, 256) for it in sizes):
-            risks.append(REDUCES)
-        return "moves_data" if changed.keys() & {"size", "crush_rule"} else impact, risks
+        is_smaller = found and any(changed[name] < found.settings[name] for name in sizes)
+        if is_smaller or "crush_rule" in changed:
+            detail = "Its data could survive fewer failures"
+            risks.append(Risk.of(REDUNDANCY_LOST, detail, [entry.key]))
+        return risks
+
+
+def _lowers_a_quota(changed: Mapping[str, Any], found: Found | None) -> bool:
+    held = found.settings if found else {}
+    return any(
+        name.startswith("quota_") and value and value < (held.get(name) or 2**64)
+        for name, value in changed.items()
+    )
 
 
 def _adding_application(settings: Mapping[str, Any], enabled: list[str]) -> dict[str, Any]:
@@ -197,7 +225,7 @@ class Subvolumes(InFilesystem):
 
 class Access(InFilesystem):
     name, resource, factory = names.ACCESS, "subvolume", SubvolumeRequestFactory
-    disruptive = ("access",)
+    disruptive, admits = ("access",), True
 
     def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
         subvolumes = _in_filesystems(view, {names.parse_access_id(it)[1] for it in ids})
@@ -211,8 +239,9 @@ class Access(InFilesystem):
     def check_input(self, entry: Entry, changed: dict[str, Any] | None) -> None:
         self.checked("POST", self.body_of(entry), "authorize")
 
-    def create(self, view: ClusterView, entry: Entry) -> Plan | None:
-        return self.update(view, Found(names.parse_access_id(entry.id), {}), entry.settings)
+    def create(self, view: ClusterView, entry: Entry, accepting: dict[str, Any]) -> Plan | None:
+        found = Found(names.parse_access_id(entry.id), {})
+        return self.update(view, found, entry.settings | accepting)
 
     def update(self, view: ClusterView, found: Found, changed: dict[str, Any]) -> Plan | None:
         user, subvolume = found.id
@@ -273,9 +302,16 @@ class Buckets(InGateway):
         held = found.settings["lifecycle"] if found else None
         documents.lifecycle_of(entry.settings.get("lifecycle"), held)
 
-    def impact_of(self, changed: Mapping[str, Any], found: Found | None) -> tuple[str, list[str]]:
-        impact, risks = super().impact_of(changed, found)
-        return ("destroys_data", [*risks, DELETES]) if changed.get("lifecycle") else (impact, risks)
+    def impact_of(self, changed: Mapping[str, Any], found: Found | None) -> str:
+        return "destroys_data" if changed.get("lifecycle") else super().impact_of(changed, found)
+
+    def risks_of_repair(
+        self, entry: Entry, changed: Mapping[str, Any], found: Found | None
+    ) -> list[Risk]:
+        risks = super().risks_of_repair(entry, changed, found)
+        if changed.get("lifecycle"):
+            risks.append(Risk.of(DATA_LOST, "The lifecycle could delete objects", [entry.key]))
+        return risks
 
     def permissions(self, entry: Entry) -> list[str]:
         return super().permissions(entry) + ["s3:delete"] * ("lifecycle" in entry.settings)
@@ -285,6 +321,7 @@ class Exports(StorageKind):
     name, resource, factory = names.EXPORT, "nfs_export", NfsExportRequestFactory
     fixed = ("filesystem", "path", "subvolume", "bucket")
     disruptive = together = nfs_values.ACCESS_FIELDS
+    admits = True
 
     def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
         rows = current_exports(view)
@@ -303,12 +340,11 @@ class Exports(StorageKind):
         held = found.settings["clients"] if found else []
         nfs_values.clients(entry.settings.get("clients", held), held)
 
-    def impact_of(self, changed: Mapping[str, Any], found: Found | None) -> tuple[str, list[str]]:
+    def takes_access(self, changed: Mapping[str, Any], found: Found | None) -> bool:
         if found and found.settings["filesystem"]:  # for a bucket, Ceph restarts the gateways
             before, after = rules_around(found.settings, changed)
-            if not exposure.openings(after, before):
-                return "none", []
-        return super().impact_of(changed, found)
+            return bool(exposure.openings(after, before))
+        return super().takes_access(changed, found)
 
 
 def _found(row: Any, **more: Any) -> Found:

@@ -8,18 +8,21 @@ from dataclasses import dataclass, field
 from typing import Any
 
 import gevent
+from msgspec.structs import replace
 
 from calamari_api.resources.cluster_spec import PlannedRow
+from calamari_api.risks import Override, Risk
 
-from ...availability.change import Change
-from ...availability.never_clean import Foresight
+from ...availability.guard import ChangeGuard
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, Invalid, listed
 from ...orchestrator.specs.errors import SpecInvalid
+from ...requests.plan import risks_of
 from ..fields import inside
+from ..risks import distinct, entries_for
 from .entry import GROUP, Entry
 from .kinds import KINDS
-from .survey import Difference, Survey, survey, with_openings
+from .survey import Difference, Survey, openings_of, survey, with_openings
 
 READ_TIMEOUT = 12.0
 CHECK_TIMEOUT = 6.0
@@ -41,10 +44,32 @@ class StoragePlan:
     notes: list[str] = field(default_factory=list)
     permissions: dict[str, str] = field(default_factory=dict)
     """Such as `s3:create`, with the first object that needs it."""
+    risks: dict[str, list[Risk]] = field(default_factory=dict)
+    """By the key of the step's object. One that shows only later makes the step wait."""
+
+    def marked_steps(self) -> list[PlannedRow]:
+        return [
+            replace(step, risks=[*dict.fromkeys(it.code for it in self.risks[step.storage])])
+            for step in self.steps
+        ]
+
+    def accepted(self, override: Override) -> dict[str, list[str]]:
+        """Return for each step its own risks, and whatever the call has accepted beyond the plan."""
+        planned = {entry for risks in self.risks.values() for entry in entries_for(risks)}
+        beyond = set(override.accepted) - {entry for entry in planned if ":" in entry}
+        return {key: sorted({*entries_for(own), *beyond}) for key, own in self.risks.items()}
+
+    def leave_out_accepted(self, accepted: Mapping[str, list[str]]) -> None:
+        """Drop the risks that were accepted for the same steps, which are still to be taken."""
+        for key in self.risks.keys() & accepted.keys():
+            self.risks[key] = Override(accepted=tuple(accepted[key])).remaining(self.risks[key])
 
 
 def plan_storage(
-    view: ClusterView | None, entries: Mapping[str, Entry], before: Mapping[str, Entry]
+    guard: ChangeGuard,
+    view: ClusterView | None,
+    entries: Mapping[str, Entry],
+    before: Mapping[str, Entry],
 ) -> StoragePlan:
     """`view` is None for a cluster that does not exist yet; `before` is the present version.
     Raises Invalid."""
@@ -58,7 +83,10 @@ def plan_storage(
             _check_input(
                 entry, {it: entry.settings[it] for it in entry.settings if it not in fixed}
             )
-            plan.steps.append(_unknown_step(entry))
+            # One that was declared before is likely to exist, and then nothing is opened
+            opens = openings_of(entry, {}, entry.settings) if is_new else []
+            plan.steps.append(with_openings(_unknown_step(entry), opens))
+            plan.risks[key] = risks_of(opens)
         elif difference.conflict and is_new:
             raise SpecInvalid(difference.conflict, "Declare it as it is", field=entry.field)
         elif not difference.is_settled:
@@ -66,6 +94,7 @@ def plan_storage(
             with inside(entry.field):
                 KINDS[entry.kind].check(entry, difference.found)
             plan.steps.append(difference.step())
+            plan.risks[key] = risks_of(difference.openings())
             open_items.append(difference)
         # Even if it matches now, because `drift: repair` would act for the caller later
         if is_new or not difference.is_settled:
@@ -79,7 +108,7 @@ def plan_storage(
     if view:
         missing = entries.keys() - seen.found.keys()
         ready = (it for it in open_items if missing.isdisjoint(it.entry.needs))
-        plan.notes.extend(_check(view, ready))
+        _check(guard, view, ready, plan)
     return plan
 
 
@@ -99,26 +128,26 @@ def _refusal(entry: Entry, error: Invalid) -> SpecInvalid:
 
 def _unknown_step(entry: Entry) -> PlannedRow:
     effect = "It cannot be read now. It is created or changed if it differs"
-    impact, risks = KINDS[entry.kind].impact_of(entry.settings, None)
-    step = PlannedRow(f"Check {entry.key}", impact, effect, risks=risks, storage=entry.key)
-    return with_openings(step, entry, {}, entry.settings)
+    impact = KINDS[entry.kind].impact_of(entry.settings, None)
+    return PlannedRow(f"Check {entry.key}", impact, effect, storage=entry.key)
 
 
-def _check(view: ClusterView, differences: Iterable[Difference]) -> list[str]:
-    """Refuse the values that the API would refuse. What there is no time for, or what depends on
-    other steps, is checked when it is applied. Returns the API's warnings."""
+def _check(
+    guard: ChangeGuard, view: ClusterView, differences: Iterable[Difference], plan: StoragePlan
+) -> None:
+    """Refuse the values that the API would refuse, and add its risks and warnings to the plan. What
+    there is no time for, or what depends on other steps, is checked when it is applied."""
     warnings: list[str] = []
+    risks: dict[str, list[Risk]] = {}
     deadline = time.monotonic() + CHECK_TIMEOUT
 
     def refusal() -> Invalid | None:
         for each in differences:
+            key = each.entry.key
             try:
-                if time.monotonic() < deadline and not each.conflict and (plan := each.plan(view)):
-                    texts = [it.message for it in plan.warnings]
-                    texts += [
-                        risk.detail for risk in Foresight(Change(view, plan.commands)).risks()
-                    ]
-                    warnings.extend(f"{each.entry.key}: {text}" for text in texts)
+                if time.monotonic() < deadline and not each.conflict and (step := each.plan(view)):
+                    warnings.extend(f"{key}: {it.message}" for it in step.warnings)
+                    risks[key] = distinct(guard.risks_of(view, step))
             except Invalid as error:
                 return _refusal(each.entry, error)
             except CalamariError:
@@ -129,4 +158,5 @@ def _check(view: ClusterView, differences: Iterable[Difference]) -> list[str]:
     checker.join(CHECK_TIMEOUT)
     if checker.value:
         raise checker.value
-    return warnings
+    plan.notes.extend(warnings)
+    plan.risks.update(risks)

@@ -8,11 +8,13 @@ from typing import Any
 
 import gevent
 
-from calamari_api.resources.cluster_spec import OPENS, PlannedRow
+from calamari_api.resources.cluster_spec import PlannedRow
+from calamari_api.risks import Risk
 
 from ...cluster.view import ClusterView
 from ...errors import CalamariError
-from ...requests.plan import Plan
+from ...requests.plan import Opening, Plan, risks_of
+from ..risks import with_raised_risks
 from .entry import ACCESS, Entry, parse_key
 from .kinds import KINDS, Found, Reading
 from .wording import change_of
@@ -86,13 +88,23 @@ class Difference:
         if self.found is None:
             verb = "Grant" if entry.kind == ACCESS else "Create"
             step = PlannedRow(f"{verb} {entry.key}", storage=entry.key)
-            return with_openings(step, entry, {}, entry.settings)
-        impact, risks = kind.impact_of(self.changed, self.found)
-        effect = self.conflict or self._changes(self.changed)
-        step = PlannedRow(f"Change {entry.key}", impact, effect, risks=risks, storage=entry.key)
-        if self.conflict:
-            return step
-        return with_openings(step, entry, self.found.settings, self.changed)
+        else:
+            impact = kind.impact_of(self.changed, self.found)
+            effect = self.conflict or self._changes(self.changed)
+            step = PlannedRow(f"Change {entry.key}", impact, effect, storage=entry.key)
+        return with_openings(step, self.openings())
+
+    def openings(self) -> list[Opening]:
+        if self.found is None:
+            return openings_of(self.entry, {}, self.entry.settings)
+        return [] if self.conflict else openings_of(self.entry, self.found.settings, self.changed)
+
+    def risks_of_repair(self) -> list[Risk]:
+        """Return the risks that the step has if no person has asked for it. It needs no query."""
+        kind = KINDS[self.entry.kind]
+        return risks_of(self.openings()) or kind.risks_of_repair(
+            self.entry, self.changed, self.found
+        )
 
     def drift(self) -> str:
         if self.found is None:
@@ -101,12 +113,22 @@ class Difference:
         return f"The {self.entry.key} differs from the cluster spec: {changes}"
 
     def plan(self, view: ClusterView) -> Plan | None:
-        """As the API would make it. Raises what its factory raises."""
+        """Return the plan that the API would make, with all risks that its factory finds. Raises the
+        factory's other errors."""
         kind = KINDS[self.entry.kind]
-        if self.found is None:
-            return kind.create(view, self.entry)
-        held = {it: self.found.settings[it] for it in kind.together if it in self.entry.settings}
-        return kind.update(view, self.found, held | self.changed)
+
+        def planned(accepted: list[str]) -> Plan | None:
+            accepting = {"accept_risks": accepted} if accepted else {}
+            if self.found is None:
+                return kind.create(view, self.entry, accepting)
+            together = (name for name in kind.together if name in self.entry.settings)
+            held = {name: self.found.settings[name] for name in together}
+            return kind.update(view, self.found, held | self.changed | accepting)
+
+        plan, raised = with_raised_risks(planned)
+        if plan:
+            plan.risks = [*raised, *plan.risks]
+        return plan
 
     def _differing(self) -> dict[str, Any]:
         if self.found is None:
@@ -124,12 +146,12 @@ class Difference:
         return "; ".join(change_of(name, held.get(name), wanted[name]) for name in names)
 
 
-def with_openings(
-    step: PlannedRow, entry: Entry, held: Mapping[str, Any], changed: Mapping[str, Any]
-) -> PlannedRow:
-    """Marks the step if it widens access, by the rule of the API's dry runs."""
-    if opens := KINDS[entry.kind].factory.openings(held, {**entry.creation, **changed}):
-        step.risks = [OPENS, *step.risks]
-        step.opens_to = list(dict.fromkeys(each.to for each in opens))
-        step.effect = ". ".join(filter(None, [*(each.message for each in opens), step.effect]))
+def openings_of(entry: Entry, held: Mapping[str, Any], changed: Mapping[str, Any]) -> list[Opening]:
+    return KINDS[entry.kind].factory.openings(held, {**entry.creation, **changed})
+
+
+def with_openings(step: PlannedRow, opens: list[Opening]) -> PlannedRow:
+    """Add to the step who gains which access."""
+    step.opens_to = list(dict.fromkeys(each.to for each in opens))
+    step.effect = ". ".join(filter(None, [*(each.message for each in opens), step.effect]))
     return step

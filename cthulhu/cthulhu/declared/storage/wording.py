@@ -6,6 +6,7 @@ import json
 from contextlib import suppress
 from typing import Any
 
+from calamari_agent.protocol.nfs_rules import OTHERS
 from calamari_client import sizes
 
 from ...errors import Invalid
@@ -26,7 +27,7 @@ def change_of(name: str, held: Any, wanted: Any) -> str:
 
 def _parts(name: str, value: Any) -> list[str]:
     if name == "clients":
-        return list(value or ["everybody"])
+        return ["everybody" if each == OTHERS else each for each in value or [OTHERS]]
     if name == "caps":
         return [f"{service} {_json(cap)}" for service, cap in caps.present(value).items()]
     if name == "lifecycle" and value:

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import Any
+import json
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any, NoReturn
 from urllib.parse import quote
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
@@ -21,9 +22,26 @@ def run(options: dict[str, Any], work: Callable[[AnsibleModule, Any], dict[str, 
         client = Client(**{name: module.params[name] for name in OPTIONS})
         result = work(module, client)
     except ClientError as error:
-        more = {name: getattr(error, name) for name in ("code", "field", "request_id")}
-        module.fail_json(msg=str(error), **more)
+        fail(module, error)
     module.exit_json(**result)
+
+
+def fail(module: AnsibleModule, error: Any, **more: Any) -> NoReturn:
+    """End the task with an error of the client."""
+    more |= {name: getattr(error, name) for name in ("code", "field", "request_id")}
+    if risks := getattr(error, "risks", ()):
+        more |= {"msg": refusal_of(risks), "risks": risks}
+    module.fail_json(**{"msg": str(error), **more})
+    raise AssertionError("fail_json has returned")
+
+
+def refusal_of(risks: Sequence[Mapping[str, Any]]) -> str:
+    """Return the risks, with what the task needs in order to go on."""
+    from calamari_client.risks import advised
+
+    details = ". ".join(risk["detail"].removesuffix(".") for risk in risks)
+    entries = advised((risk["code"], risk["accept"]) for risk in risks)
+    return f"{details}. To do it anyway, add to the task's accept_risks: {json.dumps(entries)}"
 
 
 def below(cluster: str, path: str) -> str:

@@ -1,0 +1,86 @@
+"""The risks of a spec's steps, from the checks that the API has for the same changes."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Sequence
+from typing import TypeVar
+
+from calamari_api.resources.cluster_spec import PlannedRow
+from calamari_api.risks import Risk
+from calamari_client.risks import advised
+
+from ..availability.guard import ChangeGuard
+from ..cluster.view import ClusterView
+from ..errors import CalamariError, listed
+from ..orchestrator.pending_changes import pending_changes
+from ..orchestrator.snapshot import ClusterSnapshot
+from ..requests.plan import Command
+
+T = TypeVar("T")
+MAX_NAMED = 10
+
+
+def distinct(risks: Iterable[Risk]) -> list[Risk]:
+    return list({(risk.detail, *risk.accept): risk for risk in risks}.values())
+
+
+def entries_for(risks: Iterable[Risk]) -> list[str]:
+    """Return the entries of `accept_risks` that accept exactly these risks."""
+    return sorted({entry for risk in risks for entry in risk.accept})
+
+
+def with_raised_risks(check: Callable[[list[str]], T]) -> tuple[T, list[Risk]]:
+    """Repeat a check, which gets `accept_risks` and changes nothing, until it has raised all of its
+    risks. Return them with its result. Raises its other errors."""
+    raised: list[Risk] = []
+    while True:
+        accepted = entries_for(raised)
+        try:
+            return check(accepted), raised
+        except CalamariError as error:
+            if set(accepted).issuperset(entries_for(error.risks)):
+                raise
+            raised += error.risks
+
+
+def added_risks(before: ClusterSnapshot, steps: Sequence[PlannedRow]) -> list[Risk]:
+    """Return the risks of steps on hosts, apart from those that the cluster takes anyway."""
+    if not any(step.risks for step in steps):
+        return []
+    taken = {(code, step.headline) for step in pending_changes(before) for code in step.risks}
+    alike: dict[tuple[str, str], list[PlannedRow]] = defaultdict(list)
+    for step in steps:
+        for code in (code for code in step.risks if (code, step.headline) not in taken):
+            alike[code, step.effect].append(step)
+    return [
+        Risk.of(
+            code,
+            f"{listed([step.headline for step in group], MAX_NAMED)}. {effect}",
+            map(_subject, group),
+        )
+        for (code, effect), group in alike.items()
+    ]
+
+
+def _subject(step: PlannedRow) -> str:
+    if step.disks:
+        return f"{step.host}:{next(iter(step.disks))}"
+    return " on ".join(filter(None, (step.service, step.host))) or "the default rule"
+
+
+def risks_of_options(
+    guard: ChangeGuard, view: ClusterView, commands: Sequence[Command]
+) -> list[Risk]:
+    """Return the risks of setting and unsetting options. It may query the cluster."""
+    return guard.judge(guard.change(view, commands)) if commands else []
+
+
+def why_waiting(risks: Sequence[Risk]) -> str:
+    """Return why a step of Calamari's own waits, and how a person can let it go on."""
+    details = ". ".join(risk.detail.removesuffix(".") for risk in risks)
+    codes = ", ".join(advised((risk.code, risk.accept) for risk in risks))
+    return (
+        f"Calamari does not take this step by itself. {details}. Change the spec, or apply it again"
+        f" and accept these risks: {codes}"
+    )
