@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import errno
 import json
+from functools import partial
 from unittest.mock import Mock
 
 import pytest
@@ -38,6 +39,45 @@ def leave_the_map(cephadm, name):
     cephadm.mapped = [entry for entry in cephadm.mapped if entry[0] != name]
 
 
+def problems_of(cephadm, name):
+    current = cephadm.manager.problems.current(cephadm.manager.cluster(FSID), [])
+    return [problem.title for problem in current if name in problem.title]
+
+
+def read_again(cephadm):
+    cephadm.raises()
+    cephadm.logs("Detected new or changed devices on ceph2")
+    cephadm.tick()
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize("name", [GATEWAY, "nfs.home.ceph2", "haproxy.s3.ceph2"])
+def test_a_gateway_that_has_exited_with_0_is_a_problem_outside_of_a_maintenance(watched, name):
+    if name != GATEWAY:
+        watched.add_daemon(name, "ceph2", name.rpartition(".")[0])
+    leave_the_map(watched, name)
+    watched.set_running(name, False)
+    read_again(watched)
+    assert problems_of(watched, name) == [f"{name} on ceph2 is down"]
+    watched.host("ceph2")["status"] = "maintenance"
+    read_again(watched)
+    assert problems_of(watched, name) == []
+
+
+@pytest.mark.thorough
+def test_a_gateway_that_calamari_has_stopped_is_no_problem_until_it_has_run_again(watched):
+    request = watched.act(f"daemon/{GATEWAY}", "stop", accept_risks=["no_gateway"])
+    watched.work()
+    watched.ended(request)
+    leave_the_map(watched, GATEWAY)
+    read_again(watched)
+    assert problems_of(watched, GATEWAY) == []
+    for runs in (True, False):
+        watched.set_running(GATEWAY, runs)
+        read_again(watched)
+    assert problems_of(watched, GATEWAY) == ["rgw.ceph2 on ceph2 is down"]
+
+
 @pytest.mark.thorough
 def test_a_quiet_cluster_is_not_asked(watched):
     watched.raw = Mock(side_effect=watched.raw)
@@ -56,10 +96,7 @@ def test_a_silent_gateway_makes_cephadm_look_at_its_host_even_with_a_read_only_k
 
 @pytest.mark.thorough
 def test_a_silent_gateway_is_a_problem_until_it_is_back_even_if_cephadm_is_busy(watched):
-    def problems():
-        current = watched.manager.problems.current(watched.manager.cluster(FSID), [])
-        return [problem.title for problem in current if GATEWAY in problem.title]
-
+    problems = partial(problems_of, watched, GATEWAY)
     watched.refreshes = False
     watched.raises()
     watched.reports(standbys=1, silent_gateways=[GATEWAY])

@@ -18,6 +18,7 @@ from cthulhu.work.pg_waits import prospect_of
 from tests.fixtures.service.fake_hosts import wait_for
 
 from .scripted_cephadm import ACTIVE_MGR, FSID, STANDBY_MGR, STATUS, Cephadm
+from .test_specs_and_hosts import risks
 
 pytestmark = pytest.mark.thorough
 
@@ -116,7 +117,9 @@ def test_a_host_whose_osds_fail_is_not_declared_by_a_command_for_another_host(ce
 
 def test_an_upgrade_declares_only_the_daemon_that_it_is_deploying(cephadm, monkeypatch):
     monkeypatch.setattr(logged_actions, "SHORTEST_SECONDS", 0)
-    cephadm.act(STATUS, "start_upgrade", version="20.2.5")
+    cephadm.act(
+        STATUS, "start_upgrade", version="20.2.5", types=["mgr"], accept_risks=["no_quorum"]
+    )
     assert not declared(cephadm)
     for daemon in ("osd.1", "osd.2"):
         cephadm.logs(f"Deploying daemon {daemon} on ceph2")
@@ -205,30 +208,29 @@ def test_a_spec_declares_the_daemons_that_it_removes(cephadm):
     assert declared(cephadm) == Objects.of(daemons=["crash.ceph2"])
 
 
-@pytest.mark.parametrize(("service", "warns"), [("mon", True), ("mgr", False)])
-def test_a_plan_and_its_request_warn_of_restarts_if_the_monitors_change(cephadm, service, warns):
+@pytest.mark.refuses("service_file create")
+def test_a_spec_that_changes_the_monitors_is_a_risk_and_its_plan_says_so(cephadm):
     cephadm.plan = {"add": ["ceph2"], "remove": []}
-    spec = {"service_type": service, "placement": {"count": 3}}
+    spec = {"service_type": "mon", "placement": {"count": 3}}
     (plan,) = cephadm.send("POST", "service_plan", specs=[spec])
-    assert ("may restart each OSD" in " ".join(plan["notes"])) is warns
-    (row,) = cephadm.send("POST", "service_file", text=json.dumps(spec))
-    assert ("may restart each OSD" in cephadm.request(row["request"]).headline) is warns
+    assert "without a safety check" in " ".join(plan["notes"])
+    assert risks(cephadm, "POST", "service_file", text=json.dumps(spec)) == ["io_blocked:monitors"]
+    assert cephadm.sent == []
+    cephadm.send("POST", "service_file", text=json.dumps(spec | {"service_type": "mgr"}))
 
 
-def test_a_label_that_adds_a_monitor_warns_of_restarts(cephadm):
+def test_a_label_that_adds_a_monitor_is_a_risk(cephadm):
     cephadm.listed("ls", "service_name", "mon")["placement"] = {"label": "mon"}
     cephadm.host("ceph1")["labels"].append("mon")
-    reply = cephadm.send("PATCH", "host/ceph2", labels=["mon"])
-    assert "may restart each OSD" in cephadm.request(reply["request_id"]).headline
+    assert risks(cephadm, "PATCH", "host/ceph2", labels=["mon"]) == ["io_blocked:monitors"]
 
 
-def test_a_drain_that_removes_a_monitor_warns_of_restarts(cephadm):
+def test_a_drain_that_removes_a_monitor_is_a_risk_even_with_force(cephadm):
     cephadm.listed("ls", "service_name", "mon")["placement"] = {"count": 5}
     cephadm.add_daemon("mon.ceph2", "ceph2", "mon")
     plans = {row["service"]: row for row in cephadm.send("POST", "service_plan", without=["ceph2"])}
-    assert "may restart each OSD" in " ".join(plans["mon"]["notes"])
-    request = cephadm.act("host/ceph2", "drain", force=True)["request"]
-    assert "may restart each OSD" in cephadm.request(request).headline
+    assert "without a safety check" in " ".join(plans["mon"]["notes"])
+    assert "io_blocked:monitors" in risks(cephadm, "POST", "host/ceph2/command/drain", force=True)
 
 
 @pytest.mark.parametrize(

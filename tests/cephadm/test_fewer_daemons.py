@@ -30,9 +30,10 @@ def three(cephadm):
     return cephadm
 
 
-def lower(cephadm, *removed, **more):
+def lower(cephadm, *removed):
     cephadm.plan = {"add": [], "remove": list(removed)}
-    return cephadm.send("POST", "service", spec=monitors(3 - len(removed)), **more)
+    accepted = ["few_monitors", "io_blocked"]
+    return cephadm.send("POST", "service", spec=monitors(3 - len(removed)), accept_risks=accepted)
 
 
 def test_a_count_is_met_when_no_host_is_left(three):
@@ -42,24 +43,23 @@ def test_a_count_is_met_when_no_host_is_left(three):
     assert three.get("service/mon")["why"] == "2 of 5 daemons are deployed"
 
 
-def test_a_script_is_warned_of_two_monitors(three):
-    (warning,) = lower(three, "mon.ceph3")["warnings"]
-    assert warning.startswith(TOO_FEW.format(2))
-
-
-def test_two_monitors_are_a_risk_for_a_person(three):
-    three.service.is_strict = True
+@pytest.mark.refuses("service create", "host drain", "host update")
+def test_two_monitors_are_a_risk(three):
     three.plan = {"add": [], "remove": ["mon.ceph3"]}
-    assert risks(three, "POST", "service", spec=monitors(2)) == ["few_monitors:2"]
-    assert refused(three, "host/ceph3", "drain") == ["few_monitors"]
-    assert risks(three, "PATCH", "host/ceph3", labels=["_no_schedule"]) == ["few_monitors:2"]
-    assert "warnings" not in lower(three, "mon.ceph3", accept_risks=["few_monitors:2"])
+    both = ["few_monitors:2", "io_blocked:monitors"]
+    assert risks(three, "POST", "service", spec=monitors(2)) == both
+    assert refused(three, "host/ceph3", "drain") == ["few_monitors", "io_blocked"]
+    assert risks(three, "PATCH", "host/ceph3", labels=["_no_schedule"]) == both
+    assert three.sent == []
+    three.send("POST", "service", spec=monitors(2), accept_risks=both)
 
 
-def test_a_monitor_that_moves_is_no_risk(three):
+def test_a_monitor_that_moves_is_a_risk_only_where_cephadm_restarts_osds_for_it(three):
     three.replies["orch host ls"][1].append({"hostname": "ceph4", "labels": [], "status": ""})
-    row = three.act("host/ceph3", "drain")
-    assert (row["status"], row["warnings"]) == ("draining", [])
+    assert refused(three, "host/ceph3", "drain") == ["io_blocked"]
+    for daemon in three.replies["orch ps"][1]:
+        daemon["version"] = "19.2.3"
+    assert three.act("host/ceph3", "drain")["status"] == "draining"
 
 
 def test_a_request_says_that_cephadm_keeps_the_second_monitor(three):
@@ -99,9 +99,13 @@ def test_a_drain_that_cannot_finish_is_refused_before_any_command(cephadm):
     cephadm.changed()
     with pytest.raises(Conflict, match="replicated_rule needs 2 hosts, and would have 1"):
         cephadm.act("host/ceph2", "drain")
-    assert sent(cephadm, "host/ceph2", "drain", force=True).endswith("drain ceph2 --force")
+    assert refused(cephadm, "host/ceph2", "drain", force=True) == ["never_clean"]
+    assert sent(cephadm, "host/ceph2", "drain", accept_risks=["never_clean"]).endswith(
+        "drain ceph2"
+    )
 
 
+@pytest.mark.refuses("osd_removal create")
 def test_the_last_osd_of_a_needed_host_is_not_removed(cephadm):
     cephadm.reaches(cephadm.send("POST", "osd_removal", osd=1)["request"], "verifying")
     assert "never_clean:pool rbd" in risks(cephadm, "POST", "osd_removal", osd=2)

@@ -477,7 +477,8 @@ def test_a_cluster_of_ceph_16_is_not_upgraded_because_its_monitors_may_use_level
         cephadm.act(STATUS, "start_upgrade", version="18.2.7")
     for daemon in cephadm.replies["orch ps"][1]:
         daemon["version"] = "17.2.8"
-    cephadm.act(STATUS, "start_upgrade", version="18.2.7", image="registry.example.com/ceph:reef")
+    image = "registry.example.com/ceph:reef"
+    cephadm.act(STATUS, "start_upgrade", version="18.2.7", image=image, accept_risks=["no_quorum"])
     wait_for(lambda: bool(cephadm.sent))
     assert cephadm.sent == ["ceph orch upgrade start --image registry.example.com/ceph:reef"]
 
@@ -492,7 +493,12 @@ def test_an_upgrade_is_refused_until_multi_site_rgw_is_prepared(cephadm, monkeyp
     with pytest.raises(Conflict, match="rgw_sigv4_insecure"):
         cephadm.act(STATUS, "start_upgrade", version="20.2.4")
     assert not cephadm.sent
-    cephadm.act(STATUS, "start_upgrade", version="20.2.4", accept_risks=["multisite"])
+    cephadm.act(
+        STATUS,
+        "start_upgrade",
+        version="20.2.4",
+        accept_risks=["multisite", "no_quorum", "io_blocked"],
+    )
     wait_for(lambda: bool(cephadm.sent))
 
 
@@ -506,7 +512,9 @@ def test_an_upgrade_passes_our_rules_and_holds_back_other_restarts(cephadm):
         cephadm.act(STATUS, "start_upgrade", version="20.2.5")
     cephadm.work()
     cephadm.ended(request)
-    cephadm.act(STATUS, "start_upgrade", version="20.2.5", types=["mgr", "mon"])
+    cephadm.act(
+        STATUS, "start_upgrade", version="20.2.5", types=["mgr", "mon"], accept_risks=["no_quorum"]
+    )
     wait_for(lambda: cephadm.get(STATUS)["upgrade"] is not None)
     assert cephadm.sent[1] == "ceph orch upgrade start --ceph-version 20.2.5 --daemon-types mgr,mon"
     row = cephadm.get(STATUS)

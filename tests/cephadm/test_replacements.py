@@ -9,9 +9,11 @@ from cthulhu.errors import Conflict
 from tests.fixtures.service.fake_hosts import wait_for
 
 from .scripted_cephadm import STANDBY_MGR, STATUS
+from .test_specs_and_hosts import risks
 
 pytestmark = pytest.mark.thorough
 REPLACE = {"osd": 2, "replace": True, "zap": True}
+REUSED, PLAIN = "formats_disks:osd.2", "not_encrypted:osd.2"
 
 
 def run_ceph_18(cephadm):
@@ -80,32 +82,51 @@ def test_the_replacement_of_an_osd_that_others_have_destroyed_is_encrypted(cepha
 
 
 @pytest.mark.parametrize(
-    ("devices", "more", "is_refused"),
+    ("devices", "more", "expected"),
     [
-        ({"all": True}, {}, True),
-        ({"paths": ["/dev/loop2"]}, {}, True),
-        ({"paths": ["/dev/disk/by-path/pci-0000:00:1f.2-ata-2"]}, {}, True),
-        ({"paths": ["/dev/loop1"]}, {}, False),
-        ({"size": "1T:"}, {}, False),
-        ({"all": True}, {"unmanaged": True}, False),
-        ({"all": True}, {"placement": {"label": "other"}}, False),
+        ({"all": True}, {}, [REUSED, PLAIN]),
+        ({"paths": ["/dev/loop2"]}, {}, [REUSED, PLAIN]),
+        ({"paths": ["/dev/disk/by-path/pci-0000:00:1f.2-ata-2"]}, {}, [REUSED, PLAIN]),
+        ({"paths": ["/dev/loop1"]}, {}, [PLAIN]),
+        ({"size": "1T:"}, {}, [PLAIN]),
+        ({"all": True}, {"encrypted": True}, [REUSED]),
+        ({"all": True}, {"unmanaged": True}, []),
+        ({"all": True}, {"placement": {"label": "other"}}, []),
     ],
 )
-def test_a_service_that_would_take_the_disk_unencrypted_is_a_risk(
-    cephadm, devices, more, is_refused
+def test_a_service_that_could_take_the_old_disk_or_the_new_one_unencrypted_is_a_risk(
+    cephadm, devices, more, expected
 ):
     encrypt(cephadm)
     cephadm.add_osd_service("plain", "ceph2", data_devices=devices).update(more)
-    if is_refused:
-        with pytest.raises(Conflict, match=r"osd\.2 is encrypted, but osd\.plain would replace it"):
-            cephadm.send("POST", "osd_removal", **REPLACE)
-    destroy(cephadm, accept_risks=["not_encrypted:osd.2"] if is_refused else [])
+    if expected:
+        assert risks(cephadm, "POST", "osd_removal", **REPLACE) == expected
+        assert cephadm.sent == []
+    destroy(cephadm, accept_risks=expected)
+
+
+def test_a_removal_that_wipes_a_disk_which_a_service_would_take_again_is_a_risk(cephadm):
+    cephadm.add_osd_service("all", "ceph2", data_devices={"all": True})
+    assert risks(cephadm, "POST", "osd_removal", osd=2, zap=True) == [REUSED]
+    cephadm.reaches(cephadm.send("POST", "osd_removal", osd=2)["request"], "verifying")
+
+
+def test_no_spec_or_label_gives_an_encrypted_osd_a_plain_replacement_later(cephadm):
+    encrypt(cephadm)
+    service = cephadm.add_osd_service("big", "ceph2", data_devices={"size": "1T:"})
+    service["placement"] = {"label": "big"}
+    destroy(cephadm)
+    assert risks(cephadm, "PATCH", "host/ceph2", labels=["big"]) == [PLAIN]
+    options = {"data_devices": {"size": "1T:"}}
+    spec = {"service_type": "osd", "service_id": "big", "placement": {"hosts": ["ceph2"]}}
+    assert risks(cephadm, "POST", "service", spec=spec | {"spec": options}) == [PLAIN]
+    cephadm.send("POST", "service", spec=spec | {"spec": options | {"encrypted": True}})
 
 
 def test_a_paced_replacement_is_refused_before_its_drain(cephadm):
     encrypt(cephadm)
     cephadm.add_osd_service("plain", "ceph2", data_devices={"all": True})
-    with pytest.raises(Conflict, match=r"osd\.2 is encrypted, but osd\.plain would replace it"):
+    with pytest.raises(Conflict, match=r"osd\.2 is encrypted, but osd\.plain could replace it"):
         cephadm.send("POST", "osd_removal", **REPLACE, paced=True)
 
 

@@ -121,8 +121,3 @@ def test_a_dry_run_that_changes_the_cluster_is_skipped(cephadm):
         assert plan["adds"][0]["host"] == "ceph2"
     plan_of(cephadm, gateway | {"spec": {"pool": "rbd"}})
     assert len(cephadm.dry_runs) == 1
-
-
-def test_the_removal_of_an_iscsi_service_names_its_targets(cephadm):
-    done(cephadm, "POST", "service", spec={"service_type": "iscsi", "service_id": "a"})
-    assert "the configuration of its targets" in done(cephadm, "DELETE", "service/iscsi.a").headline

@@ -93,7 +93,10 @@ def test_a_placement_that_loses_the_quorum_is_refused_and_its_plan_says_so(cepha
     (plan,) = cephadm.send("POST", "service_plan", specs=[spec])
     assert plan["removes"] == [{"host": "ceph1", "daemon": "mon.ceph1"}]
     assert "lose quorum" in plan["notes"][0]
-    assert risks(cephadm, "POST", "service_file", text=json.dumps(spec)) == ["no_quorum:mon.ceph1"]
+    assert risks(cephadm, "POST", "service_file", text=json.dumps(spec)) == [
+        "no_quorum:mon.ceph1",
+        "io_blocked:monitors",
+    ]
 
 
 def test_a_disk_that_differs_in_the_last_scan_stops_an_osd_spec(cephadm):

@@ -18,6 +18,7 @@ from .spec_steps import DesiredChange, RemoveService
 from .state import short
 from .steps import DaemonAction, Step
 from .stored_steps import step_of
+from .upgrade_steps import UpgradeStage
 
 
 def request_objects(monitor: ClusterMonitor, request: UserRequest) -> Objects:
@@ -66,6 +67,6 @@ def _interrupted_objects(step: Step) -> Objects:
         case DesiredChange():
             # cephadm's log names the daemons that it chooses or replaces
             return Objects.of(daemons=step.certain_removals)
-        case Drain() | RemoveService():
+        case Drain() | RemoveService() | UpgradeStage():
             return Objects.of(daemons=step.interrupts)
     return NO_OBJECTS

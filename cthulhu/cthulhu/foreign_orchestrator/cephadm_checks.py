@@ -109,11 +109,11 @@ def of_last_admin(state: State, host: str) -> list[Objection]:
 
 
 def of_drain(state: State, host: str, override: Override) -> list[Objection]:
-    found = of_last_admin(state, host)
+    found = []
     if services := sorted(each.name for each in state.services if each.names_host(host)):
         what = f"The placement of {named(services)} names {host}, which would get no daemon"
         found.append(Objection(risks.NAMED_IN_PLACEMENT, what, services))
-    return if_checked(state, override, found)
+    return of_last_admin(state, host) + if_checked(state, override, found)
 
 
 def if_checked(state: State, override: Override, found: Iterable[Objection]) -> list[Objection]:

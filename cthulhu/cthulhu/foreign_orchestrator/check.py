@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from calamari_api.risks import UPGRADE_RUNNING
+from calamari_api.risks import PGS_INACTIVE, UPGRADE_RUNNING
 
 from ..availability import live_state
 from ..availability.live_state import LiveState, osd_ids
@@ -23,7 +23,7 @@ from ..persistence.orchestrator import DesiredCluster, DesiredHost
 from ..unclean.held import reasons_of
 from ..work.claims import Claims
 from .gateway_services import GatewayServices
-from .state import Daemon, Host, State
+from .state import Daemon, Host, State, named
 
 CEPH_TYPES = (
     *("mgr", "mon", "crash", "osd", "mds", "rgw"),
@@ -43,6 +43,8 @@ class Check:
     claims: Claims = field(default_factory=Claims)
     remapped: frozenset[str] = frozenset()
     """See `Disruptions.remapped`."""
+    has_stages: bool = False
+    """Another request is a stage of an upgrade that is not paused."""
 
     @property
     def reserved(self) -> Mapping[str, str]:
@@ -59,7 +61,8 @@ class Check:
         if not names:
             return []
         found = list(GatewayServices(self.state, self.absent, self.reserved).objections(groups))
-        if (upgrade := self.state.upgrade) and not upgrade.is_paused:
+        upgrade = self.state.upgrade
+        if not upgrade.is_paused if upgrade else self.has_stages:
             what = "cephadm is upgrading the cluster, and restarts daemons without this check"
             found.append(Objection(UPGRADE_RUNNING, what, (), "the upgrade to end or to be paused"))
         live = live_state.read(self.monitor.view, names)
@@ -70,6 +73,19 @@ class Check:
         snapshot = replace(snapshot, live=live, disrupted=disrupted, claims=self.claims)
         admission = Admission(replace(snapshot, remapped=self.remapped))
         return found + [each for group in groups for each in admission.objections(group, removing)]
+
+    def of_restarted_osds(self, names: Collection[str]) -> list[Objection]:
+        """Return why these OSDs cannot restart even one at a time, however long each may wait."""
+        osd_map = self.monitor.view.osd_map
+        ids = {pool for osd in osd_ids(names) for pool in osd_map.pools_by_osd.get(osd, ())}
+        pools = [pool for pool in osd_map.pools if pool.id in ids and pool.size <= pool.min_size]
+        if not pools:
+            return []
+        about = sorted(f"pool {pool.name}" for pool in pools)
+        what = (
+            f"The restart of any OSD stops I/O on {named(about)}, whose size is only its min_size"
+        )
+        return [Objection(PGS_INACTIVE, what, about)]
 
     def _may_run(self, live: LiveState, name: str) -> bool:
         daemon = self.state.daemon_by_name.get(name)

@@ -11,6 +11,7 @@ from typing import TypeVar
 import gevent
 
 from calamari_agent.protocol.orchestrator import CEPHADM
+from calamari_api.risks import Risk
 
 from ..cluster.deployment_tool import advice
 from ..cluster.monitor import ClusterMonitor
@@ -31,9 +32,11 @@ from ..risk_check import require_accepted
 from . import effects, inventory, state
 from .check import Check
 from .inventory import Inventory
+from .logged_actions import logged_actions
 from .state import State
 from .steps import KIND, Step
 from .stored_steps import step_of
+from .upgrade_steps import UpgradeStage
 
 T = TypeVar("T")
 
@@ -47,6 +50,7 @@ MAY_FOLLOW = 600.0
 it. Nothing takes back an action that cephadm has scheduled."""
 ADMITTED = "admitted"
 """In the progress of a request."""
+_ANY_AGE = 10 * 365 * 86400.0
 
 
 class _Shared:
@@ -137,6 +141,17 @@ class ForeignCluster:
             (it, step_of(it.plan)) for it in under_way if it.plan.kind == KIND and not it.finished
         ]
 
+    def history(self) -> list[UserRequest]:
+        """Return all requests that the journal still has, and the unfinished ones last."""
+        unfinished = [request for request, _ in self.steps()]
+        ended = self.store.run(journal.ended_within, _ANY_AGE, KIND)
+        ended.sort(key=lambda record: record.requested_at)
+        return [*(UserRequest(it) for it in ended if it.fsid == self.fsid), *unfinished]
+
+    def stages(self) -> list[tuple[UserRequest, UpgradeStage]]:
+        """Return the unfinished stages of an upgrade. There are two while one hands over."""
+        return [(it, step) for it, step in self.steps() if isinstance(step, UpgradeStage)]
+
     # Changes
 
     @property
@@ -159,11 +174,14 @@ class ForeignCluster:
             absent = self._absent(own)
             found = state.read(self.monitor.view)
             found.require("hosts", "daemons")
+            absent |= logged_actions(self.monitor).scheduled_stops(found)
             view, under_way = self.monitor.view, self.engine.requests.under_way(self.fsid)
             remapped = self.engine.snapshots.disruptions.remapped(
                 self.fsid, under_way, view.osd_map, view.manager_contact.stats_delay
             )
-            yield Check(self.monitor, found, absent, self.engine.work.claims(self.fsid), remapped)
+            has_stages = any(it is not own and not step.is_paused(it) for it, step in self.stages())
+            claims = self.engine.work.claims(self.fsid)
+            yield Check(self.monitor, found, absent, claims, remapped, has_stages)
 
     @contextmanager
     def changing(self, own: UserRequest | None = None) -> Iterator[Check]:
@@ -175,8 +193,10 @@ class ForeignCluster:
             check.state.require(*check.state.unread)
             yield check
 
-    def submit(self, check: Check, plan: Plan, caller: Caller) -> str:
-        """Within `changing`; returns the request. Raises Conflict, NotFound."""
+    def submit(self, check: Check, plan: Plan, caller: Caller, risks: Iterable[Risk] = ()) -> str:
+        """Submit the plan within `changing`, and return the request. Raises Conflict, NotFound.
+
+        `risks` are those that only the planner knows, such as those of the steps that follow."""
         # The same call may have been admitted while this one waited for the lock
         if known := self.engine.requests.known(caller):
             return known
@@ -185,6 +205,8 @@ class ForeignCluster:
         for request, other in self.steps():
             is_same = request.plan.about == plan.about and type(other) is type(step)
             is_sent = request.record.state == Phase.VERIFYING
+            if isinstance(other, UpgradeStage) and not request.record.progress.get(ADMITTED):
+                continue  # it may wait for the very change, and is checked again
             if is_same and is_sent and other.is_replaced_by(step):
                 continue
             # A new label and a new spec may together select what neither does alone
@@ -192,11 +214,9 @@ class ForeignCluster:
             if is_same or overlaps or _daemons_of(request.plan, other) & _daemons_of(plan, step):
                 raise in_progress(request)
         disks = self.require(check, step)
-        if not (step.force or step.rolls):
-            found = self.objections(check, step, disks)
-            require_accepted(step.override, [objection.risk for objection in found])
-        risks = effects.monitor_risks(check.state, step.monitor_change)
-        require_accepted(step.override, risks)
+        found = [] if step.rolls else self.objections(check, step, disks)
+        of_monitors = effects.monitor_risks(check.state, step.monitor_change, step.changes_monitors)
+        require_accepted(step.override, [*(each.risk for each in found), *of_monitors, *risks])
         return self.engine.requests.submit(self.fsid, plan, caller)
 
     def require(self, check: Check, step: Step) -> Inventory:
@@ -218,7 +238,7 @@ class ForeignCluster:
     def accepted(self, check: Check, step: Step) -> set[str]:
         """The codes of the risks that the step has now, and that its caller has accepted or that
         are waived. cephadm gets a flag only for these."""
-        found = self.objections(check, step) if step.accepted and not step.force else []
+        found = self.objections(check, step) if step.accepted else []
         codes = {objection.code for objection in found if step.override.accepts(objection.risk)}
         return codes | step.waived(check.state)
 

@@ -13,9 +13,10 @@ from typing import Any
 
 import msgspec
 
+from calamari_agent.protocol.connections import has_new_cephx
 from calamari_agent.protocol.orchestrator import PREVIEW
 from calamari_api.resources.service_plan import PlacedRow, ServicePlanRow, TakenRow
-from calamari_api.risks import CANNOT_CHECK, DROPS_SECRET, FORMATS_DISKS, Risk
+from calamari_api.risks import CANNOT_CHECK, DROPS_SECRET, FORMATS_DISKS, IO_BLOCKED, Risk
 
 from ..cluster.command_output import typed
 from ..cluster.view import ClusterView
@@ -24,6 +25,7 @@ from ..orchestrator import removal_risks
 from ..orchestrator.drives import Device
 from ..orchestrator.refusal import Objection
 from ..orchestrator.snapshot import NO_SCHEDULE
+from ..orchestrator.versions import numbers
 from . import osd_services
 from .inventory import EMPTY, Inventory
 from .state import Daemon, Host, Service, State, named
@@ -34,7 +36,6 @@ ADDRESS_OPTIONS = ("networks", "bind_addrs", "virtual_ip", "virtual_ips_list")
 """cephadm removes a service's daemons from the hosts that have no address to match these."""
 DEFAULT_COUNTS = {"ingress": 2, "rgw": 2, "iscsi": 1, "nfs": 1, "nvmeof": 1, "smb": 1}
 """The gateways that cephadm keeps for a spec without a placement."""
-MONITOR_WARNING = "cephadm then reconfigures all Ceph daemons, and may restart each OSD"
 LAST_MONITORS = "it does not stop one of the last two monitors"
 
 
@@ -93,8 +94,6 @@ class Effect:
 
     def row(self) -> ServicePlanRow:
         warnings = [warning.what for warning in self.warnings]
-        if self.changes_monitors:
-            warnings.append(f"The monitors change. {MONITOR_WARNING}")
         return ServicePlanRow(
             self.service,
             [PlacedRow(host, self.service) for host in self.adds],
@@ -194,10 +193,25 @@ def of_drain(state: State, names: Sequence[str]) -> list[Effect]:
     return of_hosts(state, EMPTY, drained)
 
 
-def monitor_risks(state: State, change: int) -> list[Risk]:
-    """Return the advisory risks of a `monitor_change`."""
+def monitor_risks(state: State, change: int, changes_monitors: bool) -> list[Risk]:
+    """Return the risks of a `monitor_change`, which is 0 if a monitor only moves."""
     count = len(state.of("mon"))
-    return removal_risks.of_monitors(count, count + change)
+    risks = removal_risks.of_monitors(count, count + change)
+    if changes_monitors and _may_restart_osds(state):
+        detail = (
+            "When the monitors change, cephadm reconfigures all Ceph daemons. It may then restart"
+            " one OSD after the other without a safety check, so I/O can stall until they are back"
+        )
+        risks.append(Risk.of(IO_BLOCKED, detail, ["monitors"]))
+    return risks
+
+
+def _may_restart_osds(state: State) -> bool:
+    """Return whether cephadm stops an OSD to write a keyring whose text has changed. That came with
+    the rotation of keys."""
+    versions = [numbers(each.version or "") for each in state.daemons if each.type == "mgr"]
+    may_rotate = not versions or any(not each or has_new_cephx(each) for each in versions)
+    return may_rotate and any(daemon.type == "osd" for daemon in state.daemons)
 
 
 def why_monitor_stays(state: State, name: str) -> str:

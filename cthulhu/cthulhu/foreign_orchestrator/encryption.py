@@ -5,14 +5,15 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 
 from calamari_agent.protocol.orchestrator import ENCRYPTED
+from calamari_api.risks import NOT_ENCRYPTED
 
 from ..cluster.command_output import typed
 from ..cluster.view import ClusterView
 from ..errors import CommandRefused
-from ..orchestrator.drives import Device
+from ..orchestrator.refusal import Objection
 from .inventory import Inventory
-from .osd_services import applies_to, may_take
-from .state import Host, State
+from .osd_services import applies_to
+from .state import Host, State, named
 
 DEFAULT_SERVICE = "osd.default"
 """That of all OSDs which were added by their path. Its spec says nothing about them."""
@@ -49,12 +50,19 @@ def _keys_at_monitors(view: ClusterView, uuids: Sequence[str]) -> dict[str, bool
     return typed(answer, dict[str, bool])
 
 
-def plain_services(state: State, host: Host, disks: Sequence[Device]) -> list[str]:
-    """The OSD services that would create an unencrypted OSD on such a disk as soon as it is empty.
-    Without `disks`, those that could take any disk of the host."""
+def plain_services(state: State, host: Host) -> list[str]:
+    """Return the OSD services that could create an unencrypted OSD on the host. Their filters do not
+    count, because the new disk is not known yet."""
     return sorted(
         service.name
         for service in state.services
         if service.is_stored and applies_to(service, host) and not service.sets("encrypted")
-        if not disks or any(may_take(service, disk) for disk in disks)
     )
+
+
+def plain_replacement(osd: str, is_encrypted: bool | None, services: Sequence[str]) -> Objection:
+    what = (
+        f"{osd} {'is' if is_encrypted else 'may be'} encrypted, but {named(services)} could replace"
+        " it with an unencrypted OSD: make that service unmanaged, or let it encrypt"
+    )
+    return Objection(NOT_ENCRYPTED, what, [osd])

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from calamari_agent.protocol.orchestrator import CEPHADM
-from calamari_api.resources.daemon import AdmissionRow, Interruption
-from calamari_api.resources.host import HostActivation, HostCreate, HostRow, HostUpdate
-from calamari_api.risks import Override, override_of
+from calamari_api.inputs import UNSET
+from calamari_api.resources.daemon import AdmissionRow
+from calamari_api.resources.host import HostCreate, HostRow, HostUpdate
+from calamari_api.risks import AcceptsRisks, Override, override_of
 
 from ..base.clock import iso
 from ..errors import Conflict, NotFound
@@ -16,7 +19,7 @@ from ..orchestrator.versions import numbers
 from ..requests.caller import Caller
 from ..requests.plan import Plan
 from ..requests.user_request import UserRequest
-from . import effects, host_changes
+from . import effects, host_changes, predecessors
 from .cephadm_checks import WARNINGS
 from .check import CEPH_TYPES, Check
 from .cluster import ForeignCluster
@@ -89,9 +92,11 @@ class ForeignHosts(ForeignResource):
 
     def delete(self, identifier: str, caller: Caller) -> str:
         name = self._name(identifier)
-        command = orch("host rm", {"hostname": name})
-        plan = plan_of(RemoveHost(host=name), f"Removing the host {name}", ["host", name], command)
+        step = RemoveHost(host=name, accepted=list(caller.override.accepted))
         with self.cluster.changing() as check:
+            is_last_admin = bool(self.cluster.accepted(check, step))
+            command = orch("host rm", {"hostname": name}, force=is_last_admin)
+            plan = plan_of(step, f"Removing the host {name}", ["host", name], command)
             return self.cluster.submit(check, plan, caller)
 
     def _activate(self, identifier: str, override: Override, caller: Caller) -> HostRow | str:
@@ -103,14 +108,16 @@ class ForeignHosts(ForeignResource):
 
     def _change(self, check: Check, host: Host, given: HostUpdate, caller: Caller) -> HostRow | str:
         if plan := host_changes.changing(check, host, given):
-            return self.cluster.submit(check, plan, caller)
+            after = host if given.labels is UNSET else replace(host, labels=given.labels)
+            risks = predecessors.risks_of_labels(self.cluster, check.state, host, after)
+            return self.cluster.submit(check, plan, caller, risks)
         return self._rows(check.state, [host])[0]
 
     def apply(
         self,
         identifier: str,
         command: str,
-        arguments: Interruption | HostActivation | None,
+        arguments: AcceptsRisks | None,
         caller: Caller,
     ) -> HostRow | str:
         if command == "activate":
@@ -199,15 +206,13 @@ class ForeignHosts(ForeignResource):
 
     def _plan(self, check: Check, host: Host, command: str, override: Override) -> Plan | None:
         """None if the host is in that state already."""
-        name, force, accepted = host.name, override.force, list(override.accepted)
+        name, accepted = host.name, list(override.accepted)
         osds = [daemon.name for daemon in check.state.on(name) if daemon.type == "osd"]
         others = [daemon.name for daemon in check.state.on(name) if daemon.type != "osd"]
         step: Step
         match command:
             case "enter_maintenance" if not host.maintenance:
-                step = EnterMaintenance(
-                    host=name, interrupts=[*others, *osds], force=force, accepted=accepted
-                )
+                step = EnterMaintenance(host=name, interrupts=[*others, *osds], accepted=accepted)
                 return _maintenance(step, self.cluster.accepted(check, step))
             # `offline` hides `maintenance`
             case "exit_maintenance" if host.why_unavailable:
@@ -215,13 +220,11 @@ class ForeignHosts(ForeignResource):
                 headline = f"Ending the maintenance of {name}"
                 return plan_of(ExitMaintenance(host=name), headline, ["host", name], leave)
             case "drain":
-                step = Drain(
-                    host=name, interrupts=others, osds=osds, force=force, accepted=accepted
-                )
+                step = Drain(host=name, interrupts=others, osds=osds, accepted=accepted)
                 found = effects.of_drain(check.state, [name])
                 step.monitor_change = sum(effect.monitor_change for effect in found)
                 warnings = self.cluster.accepted(check, step).intersection(WARNINGS)
-                drain = orch("host drain", {"hostname": name}, force=force or bool(warnings))
+                drain = orch("host drain", {"hostname": name}, force=bool(warnings))
                 return plan_of(step, f"Draining {name}", ["host", name], drain)
             case "stop_draining" if host.is_new:
                 raise Conflict(f"{name} is new, and its disks would be formatted: activate it")
@@ -236,8 +239,8 @@ def _maintenance(step: Step, accepted: set[str]) -> Plan:
     command = orch(
         "host maintenance enter",
         {"hostname": step.host},
-        force=step.force or bool(accepted),
-        yes_i_really_mean_it=step.force or bool(accepted.difference(WARNINGS)),
+        force=bool(accepted),
+        yes_i_really_mean_it=bool(accepted.difference(WARNINGS)),
     )
     return plan_of(step, f"Putting {step.host} into maintenance", ["host", step.host], command)
 

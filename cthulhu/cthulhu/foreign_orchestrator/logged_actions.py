@@ -25,6 +25,8 @@ LONGEST_ENTRY_SECONDS = 150.0
 """Of entering maintenance. systemd waits up to two minutes for a daemon to stop."""
 SHORTEST_SECONDS = 15.0
 """An action is listed for so long even if it has ended, because its line may arrive late."""
+LONGEST_QUEUE_SECONDS = 600.0
+"""For so long, a stop that cephadm has scheduled is expected to follow."""
 LOST_LINES_SECONDS = 90.0
 """After a change of the monitor map, Ceph itself may have lost the lines of this time."""
 LAST_LINES = (
@@ -37,6 +39,10 @@ RECONFIGURED_WITHOUT_RESTART = frozenset(
 """OSDs are not among them: cephadm 20.2.4 restarts one if the text of its keyring changes."""
 
 _DAEMON_ACTION = re.compile(r"(Deploying|Reconfiguring|Removing) daemon (\S+) (?:on|from) \S+")
+_SCHEDULED = (
+    re.compile(r"Schedule (start|stop|restart|redeploy) daemon (\S+)$"),
+    re.compile(r"(Start|Stop|Restart|Redeploy) service (\S+)$"),
+)
 _MAINTENANCE_COMMAND = re.compile(r'"prefix": ?"orch host maintenance enter"')
 _HOSTNAME = re.compile(r'"hostname": ?"([^"]+)"')
 _MAINTENANCE_ENTERED = re.compile(r"maintenance mode request for (\S+) has SET")
@@ -50,6 +56,8 @@ class Action:
     verb: str
     began_at: float
     ends_at: float
+    logged_at: float = 0.0
+    """The stamp of its line, in seconds since the epoch."""
 
     def finish(self, moment: float) -> None:
         self.ends_at = min(self.ends_at, max(moment, self.began_at + SHORTEST_SECONDS))
@@ -60,6 +68,8 @@ class LoggedActions:
         self.on_daemons: dict[str, Action] = {}
         self.maintenance_commands: dict[str, Action] = {}
         """By host. cephadm may have refused them, which it does not log."""
+        self._scheduled: dict[str, Action] = {}
+        """The stops and restarts, by the name of the daemon or the service."""
         self.line_count = 0
         """The lines that cephadm has logged so far."""
         self._generation = 0
@@ -78,6 +88,18 @@ class LoggedActions:
             self._take_in_new(monitor.log.latest(RING_SIZE, "*", "debug"))
         self.on_daemons = _unfinished(self.on_daemons)
         self.maintenance_commands = _unfinished(self.maintenance_commands)
+        self._scheduled = _unfinished(self._scheduled)
+
+    def scheduled_stops(self, state: State) -> set[str]:
+        """Return the daemons that cephadm is yet to stop or restart, whoever has asked for that."""
+        found = set()
+        for name, action in self._scheduled.items():
+            daemons = [state.daemon(name)] if name in state.daemon_by_name else state.of(name)
+            for daemon in daemons:
+                # Both times are by the cluster's clocks
+                if daemon.started and daemon.started.timestamp() < action.logged_at:
+                    found.add(daemon.name)
+        return found
 
     def catch_up(self, monitor: ClusterMonitor) -> None:
         """Ask the monitors for the last lines, because the agent loses some during an election.
@@ -110,6 +132,7 @@ class LoggedActions:
         if line.channel == CHANNEL:
             self.line_count += 1
             self._take_in_cephadm_line(line.message, moment)
+            self._take_in_scheduled(line, moment)
         elif line.channel == "audit" and _MAINTENANCE_COMMAND.search(line.message):
             for host in _HOSTNAME.findall(line.message):
                 command = Action("Entering", moment, moment + LONGEST_ENTRY_SECONDS)
@@ -132,6 +155,15 @@ class LoggedActions:
             if command:
                 # The health check follows this line
                 command.finish(moment + SHORTEST_SECONDS)
+
+    def _take_in_scheduled(self, line: LogEntryRow, moment: float) -> None:
+        for found in filter(None, (pattern.match(line.message) for pattern in _SCHEDULED)):
+            verb, name = found.groups()
+            if verb.lower() == "start":  # cephadm keeps one action for each daemon
+                self._scheduled.pop(name, None)
+            else:
+                stamp = datetime.fromisoformat(line.stamp or "").timestamp()
+                self._scheduled[name] = Action(verb, moment, moment + LONGEST_QUEUE_SECONDS, stamp)
 
     def _take_in_orderly_stop(self, osd: str, moment: float) -> None:
         """Take a stop right after a change of monitors for cephadm's, whose own line may be lost."""

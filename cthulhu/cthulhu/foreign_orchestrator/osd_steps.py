@@ -7,7 +7,7 @@ from typing import Any
 
 import msgspec
 
-from calamari_api.risks import NOT_ENCRYPTED, NOT_SAFE_TO_DESTROY
+from calamari_api.risks import FORMATS_DISKS, NOT_SAFE_TO_DESTROY
 
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.osd_map import Osd
@@ -18,10 +18,10 @@ from ..orchestrator.actions.disks import id_of
 from ..orchestrator.drives import Device
 from ..orchestrator.refusal import Objection
 from ..requests.kind import Done, Failed, Verdict, Waiting
-from . import encryption, inventory, osd_progress
+from . import encryption, inventory, osd_progress, osd_services
 from .inventory import Inventory
 from .osd_progress import names_of
-from .state import State, named
+from .state import Host, State, named
 from .steps import Observation, Step
 
 ALWAYS_WIPES = 19
@@ -54,6 +54,11 @@ class RemoveOsds(Step, tag="remove_osds", kw_only=True):
     @property
     def hosts(self) -> list[str]:
         return sorted({osd.host for osd in self.osds})
+
+    @property
+    def skips_drain(self) -> bool:
+        """Return whether cephadm gets `--force`, which is for all OSDs of the command."""
+        return all(self.override.accepts_for(NOT_SAFE_TO_DESTROY, osd.name) for osd in self.osds)
 
     def stopping(self) -> Sequence[Sequence[str]]:
         return [[osd.name] for osd in self.osds]
@@ -103,16 +108,12 @@ class RemoveOsds(Step, tag="remove_osds", kw_only=True):
             ids = [osd.id for osd in self.osds]
             found += removal_risks.of_drain(monitor.view.osd_map, ids, state.leaving_osds)
         for osd in self.osds:
-            if not self.replace or osd.encrypted is False:
-                continue
-            own = disks.of_osd(osd.host, osd.uuid)
-            if services := encryption.plain_services(state, state.host(osd.host), own):
-                what = (
-                    f"{osd.name} {'is' if osd.encrypted else 'may be'} encrypted, but"
-                    f" {named(services)} would replace it with an unencrypted OSD: make that service"
-                    " unmanaged, or let it encrypt"
-                )
-                found.append(Objection(NOT_ENCRYPTED, what, [osd.name]))
+            host = state.host(osd.host)
+            if self.zap:
+                found += _of_reuse(state, host, osd, disks.of_osd(osd.host, osd.uuid))
+            needs_key = self.replace and osd.encrypted is not False
+            if needs_key and (services := encryption.plain_services(state, host)):
+                found.append(encryption.plain_replacement(osd.name, osd.encrypted, services))
         return found
 
     def afterwards(self, monitor: ClusterMonitor) -> dict[str, Any]:
@@ -275,6 +276,25 @@ def wiped_with(disks: Inventory, osd: RemovedOsd) -> list[str]:
             field="zap",
         )
     return [disk.identity for disk, _ in found]
+
+
+def _of_reuse(state: State, host: Host, osd: RemovedOsd, disks: list[Device]) -> list[Objection]:
+    """Object if a service would create an OSD on the disk as soon as it is wiped."""
+    services = sorted(
+        service.name
+        for service in state.services
+        if service.is_stored and not host.draining and osd_services.applies_to(service, host)
+        if any(
+            osd_services.may_take(service, it) for it in disks if "block" in it.roles_of(osd.uuid)
+        )
+    )
+    if not services:
+        return []
+    what = (
+        f"As soon as the disk of {osd.name} is wiped, {named(services)} would create an OSD on it"
+        " again, even if the disk is failing: make that service unmanaged until the disk is out"
+    )
+    return [Objection(FORMATS_DISKS, what, [osd.name])]
 
 
 def _wipes_what_it_replaces(monitor: ClusterMonitor, state: State) -> bool:

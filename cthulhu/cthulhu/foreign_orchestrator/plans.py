@@ -13,7 +13,6 @@ from calamari_api.risks import NOTHING_ACCEPTED, UPGRADE_RUNNING, Override
 
 from ..orchestrator.steps.step import VERB_HEADLINES
 from ..requests.plan import Command, Plan
-from .effects import MONITOR_WARNING
 from .state import Daemon, State, order_of
 from .steps import KIND, NOTE, DaemonAction, Step, running
 
@@ -38,8 +37,6 @@ def orch(words: str, placed: dict[str, Any] | None = None, **options: Any) -> Co
 
 
 def plan_of(step: Step, headline: str, about: Sequence[str], *commands: Command) -> Plan:
-    if step.changes_monitors:
-        headline += f" (the monitors change; {MONITOR_WARNING})"
     note = {NOTE: msgspec.to_builtins(step)}
     return Plan(
         kind=KIND,
@@ -57,7 +54,6 @@ def action_on(
     return DaemonAction(
         host=daemon.host,
         interrupts=[] if verb == "start" else [daemon.name],
-        force=override.force,
         accepted=list(override.accepted),
         verb=verb,
         daemon=daemon.name,
@@ -72,13 +68,15 @@ def on_daemon(step: DaemonAction, accepted: Collection[str] = ()) -> Plan:
     if step.verb == "redeploy":
         command = orch("daemon redeploy", {"name": name})
     else:
-        force = step.force or step.rolls or any(code != UPGRADE_RUNNING for code in accepted)
+        force = step.rolls or any(code != UPGRADE_RUNNING for code in accepted)
         command = orch("daemon", {"action": step.verb, "name": name}, force=force)
     headline = f"{VERB_HEADLINES[step.verb]} {name} on {step.host}"
     return plan_of(step, headline, ["daemon", name], command)
 
 
-def next_of_roll(state: State, service: str, verb: str, after: str = "") -> Plan | None:
+def next_of_roll(
+    state: State, service: str, verb: str, override: Override, after: str = ""
+) -> Plan | None:
     """For the first running daemon of the service whose name comes after that one."""
     left = [it for it in running(state, state.of(service)) if it.order > order_of(after)]
-    return on_daemon(action_on(left[0], verb, service=service)) if left else None
+    return on_daemon(action_on(left[0], verb, override, service)) if left else None

@@ -57,13 +57,8 @@ class ForeignRemovals(ForeignResource):
     def _plan(self, state: State, given: OsdRemovalCreate) -> Plan:
         view = self.cluster.monitor.view
         osds = [self._osd(state, it) for it in dict.fromkeys([given.osd, *given.others])]
-        step = RemoveOsds(
-            osds=osds,
-            replace=given.replace,
-            zap=given.zap,
-            force=given.force,
-            accepted=given.accept_risks,
-        )
+        accepted = list(given.override.accepted)
+        step = RemoveOsds(osds=osds, replace=given.replace, zap=given.zap, accepted=accepted)
         ids = [osd.id for osd in osds]
         headline = f"Removing {named([osd.name for osd in osds])}"
         needs_disks = step.zap or step.replace
@@ -78,9 +73,8 @@ class ForeignRemovals(ForeignResource):
             for osd in osds:
                 osd.disks = wiped_with(disks, osd)
         words = [str(osd) for osd in ids]
-        skips_drain = all(given.skips_drain(osd) for osd in ids)
         command = orch(
-            "osd rm", {"osd_id": words}, replace=step.replace, force=skips_drain, zap=step.zap
+            "osd rm", {"osd_id": words}, replace=step.replace, force=step.skips_drain, zap=step.zap
         )
         return plan_of(step, headline, ["osd", words[0]], command)
 
@@ -170,7 +164,7 @@ class ForeignRemovals(ForeignResource):
                 removals[osd] = Removal(osd, step.host, replace=True)
             elif isinstance(step, RemoveOsds) and not request.results:  # cephadm has not got it yet
                 host = next(each.host for each in step.osds if each.id == osd)
-                removals[osd] = Removal(osd, host, step.replace, step.zap, step.force)
+                removals[osd] = Removal(osd, host, step.replace, step.zap, step.skips_drain)
         removals |= {removal.osd_id: removal for removal in state.removals}
         disks = inventory.EMPTY
         if removals:

@@ -9,28 +9,33 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Collection, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
 from uuid import UUID, uuid5
 
 import gevent
+import msgspec
+
+from calamari_api.risks import PGS_INACTIVE
 
 from ..availability import live_state
 from ..errors import CalamariError, Conflict, NoReply, NotFound
 from ..orchestrator.engine import RESOURCES
-from ..orchestrator.refusal import Refusal
+from ..orchestrator.refusal import Objection, Refusal
 from ..remote.jobs import JobFailed, NoAnswer
 from ..requests.caller import Caller
 from ..requests.kind import Done, Failed, Kind, Verdict, Waiting
+from ..requests.plan import Plan
 from ..requests.separate_runner import SeparateRunner
 from ..requests.user_request import State as Phase
 from ..requests.user_request import UserRequest
-from . import inventory, plans, state, steps
+from . import inventory, plans, state, steps, upgrades
 from .cluster import ADMITTED, ForeignCluster
 from .state import named
-from .steps import KIND, DaemonAction, Observation
+from .steps import KIND, DaemonAction, Observation, Step
 from .stored_steps import step_of
+from .upgrade_steps import UPGRADED, UpgradeStage
 
 POLL, SLOWEST_POLL = 1.5, 30.0
 """Seconds between two looks at the cluster; they grow with the time that has been waited."""
@@ -116,11 +121,13 @@ class CephadmRunner(SeparateRunner):
             self._await_new(hosts, "disks", lambda again: self._scans(hosts, again))
         with self._foreign.changing(self.request) as check:
             disks = self._foreign.require(check, step)
-            found = [] if step.force else self._foreign.objections(check, step, disks)
-            if step.rolls:  # as in `Admission.refusal_of`
-                found = [objection for objection in found if not objection.unavoidable]
-            if refusal := Refusal.of(found, step.override):
-                self.request.stuck_status = str(refusal) if refusal.needs_person else None
+            if isinstance(step, UpgradeStage) and step.is_paused(self.request):
+                raise NotNow("The upgrade is paused")
+            found = self._foreign.objections(check, step, disks)
+            if remaining := tuple(each for each in found if not _is_accepted(step, each)):
+                refusal = Refusal(remaining)
+                is_stuck = refusal.needs_person or (step.rolls and refusal.unavoidable)
+                self.request.stuck_status = str(refusal) if is_stuck else None
                 raise NotNow(str(refusal))
             before = step.baseline(Observation(self._cluster, check.state, self.request))
             self._note({ADMITTED: True, "before": before})
@@ -234,11 +241,33 @@ class CephadmRunner(SeparateRunner):
     def _submit_next(self, found: state.State) -> None:
         """The id of the next request follows from this one's, so a restart cannot double it."""
         step, record, requests = self._step, self.request.record, self._foreign.engine.requests
-        if not (isinstance(step, DaemonAction) and step.rolls):
+        if not step.rolls:
             return
         identifier = str(uuid5(UUID(record.id), "next"))
         try:
             requests.get(identifier)
         except NotFound:
-            if plan := plans.next_of_roll(found, step.service, step.verb, step.daemon):
-                requests.submit(record.fsid, plan, Caller(record.user, record.remote), identifier)
+            # With the lock, a pause or a stop of the upgrade finds the new request too
+            with self._foreign.engine.work.checking(self._cluster.fsid):
+                if plan := self._next_plan(found):
+                    caller = Caller(record.user, record.remote)
+                    requests.submit(record.fsid, plan, caller, identifier)
+
+    def _next_plan(self, found: state.State) -> Plan | None:
+        step = self._step
+        if isinstance(step, DaemonAction):
+            return plans.next_of_roll(found, step.service, step.verb, step.override, step.daemon)
+        if not isinstance(step, UpgradeStage):
+            return None
+        ended = msgspec.structs.replace(step, begins_paused=step.is_paused(self.request))
+        with self._foreign.changing(self.request) as check:
+            return upgrades.next_stage(check, ended, self.request.record.progress[UPGRADED])
+
+
+def _is_accepted(step: Step, objection: Objection) -> bool:
+    """Return whether the caller has accepted the objection. For a rolling step it has accepted the
+    outage of pools that no waiting avoids, and not that one OSD stops before the last has recovered."""
+    if not (step.rolls and objection.code == PGS_INACTIVE):
+        return objection.is_lifted_by(step.override)
+    pools = [name for name in objection.about if name.startswith("pool ")]
+    return objection.needs_person and replace(objection, about=pools).is_lifted_by(step.override)

@@ -7,6 +7,7 @@ from typing import Any
 import yaml
 
 from calamari_api.resources.service import DaemonServiceRow, ServiceSpecInput
+from calamari_api.risks import Risk
 
 from ..base.clock import iso
 from ..base.redaction import redacted
@@ -16,6 +17,7 @@ from ..requests.caller import Caller
 from ..requests.user_request import State as Phase
 from ..requests.user_request import UserRequest
 from . import plans, specs
+from .check import Check
 from .cluster import in_progress
 from .resource import UNCHANGED, ForeignResource
 from .spec_steps import INDISPENSABLE, ApplySpecs, DesiredChange, RemoveService
@@ -53,7 +55,12 @@ class ForeignServices(ForeignResource):
         """`--force` only confirms that the OSDs of a service stay."""
         with self.cluster.changing() as check:
             going = [each.name for each in check.state.of(identifier) if each.type != "osd"]
-            step = RemoveService(service=identifier, interrupts=going)
+            step = RemoveService(
+                service=identifier,
+                interrupts=going,
+                serving=[] if _has_substitute(check.state, identifier) else going,
+                accepted=list(caller.override.accepted),
+            )
             has_osds = identifier.startswith("osd.")
             command = plans.orch("rm", {"service_name": identifier}, force=has_osds)
             headline = f"Removing the service {identifier}"
@@ -73,10 +80,10 @@ class ForeignServices(ForeignResource):
                 raise NotFound.of(self.name, identifier)
             if other := self._requests().get(identifier):
                 raise in_progress(other)
-            plan = plans.next_of_roll(check.state, identifier, command)
+            plan = plans.next_of_roll(check.state, identifier, command, caller.override)
             if plan is None:
                 raise Conflict(f"No daemon of {identifier} is running")
-            self.cluster.submit(check, plan, caller)
+            self.cluster.submit(check, plan, caller, _risks_of_roll(check, identifier))
             service = check.state.service_by_name[identifier]
             return self._row(check.state, service, self._requests().get(identifier))
 
@@ -129,6 +136,28 @@ class ForeignServices(ForeignResource):
             request=roll.id if roll else None,
             checked_at=iso(service.last_refresh),
         )
+
+
+def _has_substitute(state: State, name: str) -> bool:
+    """Return whether it is an RGW service, and another one serves the same zone."""
+    service = state.service_by_name.get(name)
+    if service is None or service.type != "rgw":
+        return False
+    return any(
+        state.state_of(daemon) == "running"
+        for other in state.services
+        if other.type == "rgw" and other.name != name
+        if all(other.options.get(it) == service.options.get(it) for it in ("rgw_realm", "rgw_zone"))
+        for daemon in state.of(other.name)
+    )
+
+
+def _risks_of_roll(check: Check, service: str) -> list[Risk]:
+    """Return the risks that no waiting ends, such as the restart of the only gateway."""
+    daemons = running(check.state, check.state.of(service))
+    found = check.objections([[daemon.name] for daemon in daemons if daemon.type != "osd"])
+    found += check.of_restarted_osds([daemon.name for daemon in daemons if daemon.type == "osd"])
+    return [objection.risk for objection in found if objection.is_lasting]
 
 
 def _may_be_replaced(request: UserRequest) -> bool:

@@ -12,6 +12,7 @@ from msgspec.structs import replace
 
 from calamari_agent.protocol.checks import MAPPED_DAEMONS
 from calamari_agent.protocol.orchestrator import service_name
+from calamari_api.risks import DATA_LOST, NO_MIRRORING
 
 from ..cluster.monitor import ClusterMonitor
 from ..errors import Conflict, NotFound
@@ -254,6 +255,11 @@ class RemoveHost(Step, tag="remove_host"):
         if services := [each.name for each in state.services if each.names_host(name)]:
             raise Conflict(f"The placement of {named(services)} names {name}: change it first")
 
+    def objections(
+        self, monitor: ClusterMonitor, state: State, disks: Inventory
+    ) -> list[Objection]:
+        return cephadm_checks.of_last_admin(state, self.host)
+
     def verdict(self, observed: Observation) -> Verdict:
         if self.host not in observed.state.host_by_name:
             return Done()
@@ -264,13 +270,24 @@ class RemoveHost(Step, tag="remove_host"):
 
 class RemoveService(Step, tag="remove_service", kw_only=True):
     service: str
+    serving: list[str] = []
+    """Those of `interrupts` that clients could miss."""
 
     def stopping(self) -> Sequence[Sequence[str]]:
-        """As with Calamari's own orchestrator, whoever deletes a service means its outage."""
-        return []
+        return [self.serving]
 
     def to_list(self, state: State) -> set[str]:
         return set()
+
+    def objections(
+        self, monitor: ClusterMonitor, state: State, disks: Inventory
+    ) -> list[Objection]:
+        of_stop = cephadm_checks.of_stop(state, self.interrupts)
+        found = [objection for objection in of_stop if objection.code == NO_MIRRORING]
+        if self.service.startswith("iscsi."):
+            what = f"cephadm would delete the configuration of the targets of {self.service}"
+            found.append(Objection(DATA_LOST, what, [self.service]))
+        return found
 
     def require(self, monitor: ClusterMonitor, state: State) -> None:
         service = state.service_by_name.get(self.service)

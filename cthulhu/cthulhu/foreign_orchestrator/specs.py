@@ -16,7 +16,7 @@ from calamari_api.risks import Override
 from ..errors import Invalid
 from ..orchestrator.specs.files import read_document, read_entries
 from ..requests.caller import Caller
-from . import effects, inventory
+from . import effects, inventory, predecessors
 from .check import Check
 from .cluster import ForeignCluster
 from .clusters import ForeignClusters
@@ -54,7 +54,9 @@ class ForeignPlans(_PostOnly):
         with self.cluster.changing() as check:
             found = _effects(check, specs) or effects.of_drain(check.state, given.without)
             for effect in found:
-                risks = effects.monitor_risks(check.state, effect.monitor_change)
+                risks = effects.monitor_risks(
+                    check.state, effect.monitor_change, effect.changes_monitors
+                )
                 effect.notes += [risk.detail for risk in risks]
                 if (
                     effect.monitor_change < 0
@@ -127,7 +129,8 @@ def apply(
             commands = [(APPLY, {"spec": spec, "__words__": APPLY_WORDS}) for spec in changed]
             about = ["service", *found] if len(found) == 1 else ["service"]
             plan = plan_of(step, f"Applying the spec of {named(list(found))}", about, *commands)
-            request = cluster.submit(check, plan, caller)
+            risks = predecessors.risks_of_specs(cluster, check.state, changed)
+            request = cluster.submit(check, plan, caller, risks)
     return [
         AppliedSpecRow("service", name, "updated" if before else "added", request)
         if name in found

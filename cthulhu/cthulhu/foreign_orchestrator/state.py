@@ -236,6 +236,11 @@ class State(msgspec.Struct, dict=True):
             return "unknown"
         return _STATES.get(daemon.status, "unknown")
 
+    def is_unmanaged(self, daemon: Daemon) -> bool:
+        """Return whether cephadm ignores actions on the daemon because of its service's spec."""
+        service = self.service_by_name.get(daemon.service or "")
+        return service is not None and service.unmanaged and service.is_stored
+
     def listed_at(self, host: str) -> datetime | None:
         """By the clock of the manager."""
         return max(filter(None, (it.last_refresh for it in self.on(host))), default=None)

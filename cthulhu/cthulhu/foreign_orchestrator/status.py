@@ -13,10 +13,14 @@ from ..base.clock import from_epoch, iso
 from ..errors import CalamariError, Conflict, Invalid, NotFound
 from ..orchestrator import multisite, prerequisites, versions
 from ..orchestrator.actions.clusters import work_rows
+from ..orchestrator.engine import RESOURCES
 from ..orchestrator.prerequisites import NO_LEVELDB
+from ..persistence import requests as journal
 from ..requests.caller import Caller
 from ..requests.plan import Command
+from ..requests.user_request import UserRequest
 from ..work.claims import VERSION, HeldByWork
+from . import upgrades
 from .check import CEPH_TYPES, Check, snapshot_of
 from .cluster import ForeignCluster, in_progress
 from .clusters import ForeignClusters
@@ -26,6 +30,14 @@ from .plans import orch, plan_of
 from .resource import Call, ForeignResource
 from .state import PAUSED, State
 from .steps import Switch
+from .upgrade_steps import (
+    IS_PAUSED,
+    Selection,
+    Stage,
+    UpgradeStage,
+    has_same_image,
+    upgraded_manager,
+)
 
 UPGRADED_TYPES = (
     *CEPH_TYPES,
@@ -63,13 +75,15 @@ class ForeignStatus(ForeignResource):
         else:
             state, checked_at = cached.value, iso(from_epoch(cached.when))
             unknown = [f"{cluster.backend} does not answer now"] if cached.stale else []
-        why_not, upgrade = cluster.why_no_commands, state.upgrade
+        why_not, upgrade = cluster.why_no_commands, _upgrade_row(state)
+        for request, stage in cluster.stages()[-1:]:
+            upgrade = _row_of_stage(state, request, stage)
         why_upgrade_unknown = unknown[0] if unknown else state.unread.get("upgrade", "")
         if cluster.backend != CEPHADM:
             why_upgrade_unknown = "Rook does not report its upgrades to Ceph"
         commands = ["start_upgrade"]
         if upgrade:
-            commands = ["resume_upgrade" if upgrade.is_paused else "pause_upgrade", "stop_upgrade"]
+            commands = ["resume_upgrade" if upgrade.paused else "pause_upgrade", "stop_upgrade"]
         row = api.OrchestratorRow(
             id=cluster.fsid,
             name=cluster.monitor.name,
@@ -79,7 +93,7 @@ class ForeignStatus(ForeignResource):
             hosts_offline=sum(host.offline for host in state.hosts),
             waiting=[],
             working=work_rows(cluster.engine, cluster.fsid),
-            upgrade=_upgrade_row(state),
+            upgrade=upgrade,
             mgr_module=api.BackendRow("absent", "", None, None, False),
             backend=cluster.backend,
             commands=[] if why_not else [*commands, "update"],
@@ -117,15 +131,27 @@ class ForeignStatus(ForeignResource):
             if command in ("start_upgrade", "resume_upgrade"):
                 self._require_quiet(check.state)
             if isinstance(arguments, api.StartUpgrade):
-                headline = f"Starting the upgrade to Ceph {arguments.version}"
-                request = self._switch(
-                    check, words, headline, self._start(check, arguments), caller
-                )
-            elif check.state.upgrade is None:
+                request = self._start(check, arguments, caller)
+            elif not (check.state.upgrade or self.cluster.stages()):
                 raise Conflict("No upgrade is in progress")
             else:
-                request = self._switch(check, words, HEADLINES[words], orch(words), caller)
+                request = ""
+                if check.state.upgrade:
+                    request = self._switch(check, words, HEADLINES[words], orch(words), caller)
+                self._switch_stages(command)
+                self.cluster.remember(check.state)
         return self._after(request)
+
+    def _switch_stages(self, command: str) -> None:
+        """Pause, resume or stop the stages. OSDs that cephadm has been given are still upgraded."""
+        for request, _ in self.cluster.stages():
+            if command == "stop_upgrade":
+                self.cluster.engine.requests.cancel(request.id)
+                continue
+            record = request.record
+            record.progress = {**record.progress, IS_PAUSED: command == "pause_upgrade"}
+            self.cluster.store.run(journal.save, request.id, {"progress": record.progress})
+        self.cluster.monitor.view.announce(RESOURCES)
 
     def _require_quiet(self, state: State) -> None:
         """cephadm's own check does not know of the stops that it has only scheduled."""
@@ -134,11 +160,30 @@ class ForeignStatus(ForeignResource):
         if holder := self.cluster.engine.work.claims(self.cluster.fsid).holder_of(VERSION):
             raise HeldByWork(f"{holder.holding(VERSION)}. Wait for that work, or end it")
         for request, step in self.cluster.steps():
-            if step.interrupts:
+            if step.interrupts and not isinstance(step, UpgradeStage):
                 raise in_progress(request)
 
-    def _start(self, check: Check, given: api.StartUpgrade) -> Command:
-        """Raises Invalid, Conflict."""
+    def _start(self, check: Check, given: api.StartUpgrade, caller: Caller) -> str:
+        """Submit the upgrade or its first stage, and return the request. Raises Invalid, Conflict."""
+        self._require_possible(check, given)
+        image, accepted = given.image or "", list(given.override.accepted)
+        wanted = Selection(
+            given.version, image, given.types, given.hosts, given.services, given.limit
+        )
+        if upgrades.needs_stages(check.state, wanted):
+            plan = upgrades.first_stage(check, wanted, accepted)
+        else:
+            plan = plan_of(
+                Switch(command="upgrade start", accepted=accepted),
+                f"Starting the upgrade to Ceph {given.version}",
+                [self.name, self.cluster.fsid],
+                upgrades.starting(wanted),
+            )
+        if plan is None:
+            raise Conflict(f"These daemons already run Ceph {given.version}")
+        return self.cluster.submit(check, plan, caller, upgrades.risks(check, wanted))
+
+    def _require_possible(self, check: Check, given: api.StartUpgrade) -> None:
         state, snapshot = check.state, snapshot_of(self.cluster.monitor, check.state)
         versions.check(snapshot, given.version, "version")
         for field, names, known in (
@@ -148,26 +193,21 @@ class ForeignStatus(ForeignResource):
         ):
             if wrong := set(names) - known:
                 raise Invalid(f"{min(wrong)} is not one of the cluster's {field}", field=field)
+        service_types = {state.service_by_name[name].type for name in given.services}
+        if len(service_types) > 1 or (service_types and given.types):
+            what = "cephadm takes either types, or services that all have the same type"
+            raise Invalid(what, field="services")
         if reasons := prerequisites.unmet(snapshot, given.version):
             if versions.numbers(min(versions.running(snapshot), default="")) < (NO_LEVELDB,):
                 reasons.append("If you have checked that yourself, use `ceph orch upgrade start`")
             raise Conflict(". ".join(reasons), field="version")
+        targets = [step.wanted.version for _, step in self.cluster.stages()]
+        if targets or state.upgrade:
+            target = targets[0] if targets else state.upgrade and state.upgrade.target_image
+            raise Conflict(f"An upgrade to {target} is in progress: stop it first")
+        _require_no_new_wipes(state, given.version)
         versions.require_advisable(snapshot, given, "version")
         multisite.require_prepared(lambda: self.cluster.monitor.view, snapshot, given, "version")
-        if state.upgrade:
-            raise Conflict(
-                f"An upgrade to {state.upgrade.target_image} is in progress: stop it first"
-            )
-        _require_no_new_wipes(state, given.version)
-        return orch(
-            "upgrade start",
-            image=given.image,
-            ceph_version=None if given.image else given.version,
-            daemon_types=",".join(given.types),
-            hosts=",".join(given.hosts),
-            services=",".join(given.services),
-            limit=given.limit,
-        )
 
     def _switch(
         self, check: Check, words: str, headline: str, command: Command, caller: Caller
@@ -176,7 +216,8 @@ class ForeignStatus(ForeignResource):
         return self.cluster.submit(check, plan, caller)
 
     def _after(self, request: str) -> api.OrchestratorRow:
-        self.cluster.await_briefly(request)
+        if request:
+            self.cluster.await_briefly(request)
         return self.rows()[0]
 
 
@@ -187,6 +228,27 @@ def _require_no_new_wipes(state: State, version: str) -> None:
             f"The replacement of {names_of(unwiped)} is to keep the old disk, which cephadm {version}"
             " would wipe: wait for the replacement, or cancel it"
         )
+
+
+def _row_of_stage(state: State, request: UserRequest, stage: UpgradeStage) -> api.UpgradeRow:
+    """Return the row of the whole upgrade. cephadm knows at most of the present stage."""
+    wanted, manager = stage.wanted, upgraded_manager(state)
+    chosen = wanted.daemons(state)
+    daemons = [daemon for kind in CEPH_TYPES for daemon in chosen if daemon.type == kind]
+    if manager and stage.stage is not Stage.FIRST:
+        image = manager.container_image_name
+        left = [daemon for daemon in daemons if not has_same_image(daemon, manager)]
+    else:
+        image = (state.upgrade and state.upgrade.target_image) or wanted.image
+        left = [daemon for daemon in daemons if not wanted.has_version(daemon)]
+    return api.UpgradeRow(
+        version=wanted.version,
+        done=len(daemons) - len(left),
+        left=[daemon.name for daemon in left],
+        paused=state.upgrade.is_paused if state.upgrade else stage.is_paused(request),
+        why=f"{request.plan.headline}: {request.record.status}",
+        image=image or None,
+    )
 
 
 def _upgrade_row(state: State) -> api.UpgradeRow | None:

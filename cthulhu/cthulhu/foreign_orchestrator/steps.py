@@ -1,7 +1,7 @@
 """The changes that cephadm makes for Calamari: what each needs, and when its effect is seen.
 
 A step is stored in its request, so the tags and fields stay as they are. `host_steps`,
-`osd_steps` and `spec_steps` have those on hosts, OSDs and the desired state.
+`osd_steps`, `spec_steps` and `upgrade_steps` have those on hosts, OSDs, specs and upgrades.
 """
 
 from __future__ import annotations
@@ -116,7 +116,7 @@ class Step(msgspec.Struct, kw_only=True):
     interrupts: list[str] = []
     """The daemons on which the admission check does not count until the request has ended."""
     force: bool = False
-    """It need not pass the admission check."""
+    """Only in requests that 2.5.0 or earlier has stored, where it accepts every risk."""
     accepted: list[str] = []
     """The caller's `accept_risks`."""
     monitor_change: int = 0
@@ -128,7 +128,7 @@ class Step(msgspec.Struct, kw_only=True):
 
     @property
     def rolls(self) -> bool:
-        """It is part of a rolling restart, and waits for its turn instead of failing."""
+        """It is part of a rolling restart or an upgrade, and waits for its turn instead of failing."""
         return False
 
     @property
@@ -285,16 +285,13 @@ class Switch(Step, tag="switch", kw_only=True):
 
 def why_no_actions(state: State, daemon: Daemon) -> str:
     """Why cephadm would keep an action on this daemon for later; empty if it runs it at once."""
-    host, service = (
-        state.host_by_name.get(daemon.host),
-        state.service_by_name.get(daemon.service or ""),
-    )
+    host = state.host_by_name.get(daemon.host)
     if state.paused:
         return PAUSED
-    if service and service.unmanaged and service.is_stored:
+    if state.is_unmanaged(daemon):
         return (
-            f"{service.name} is unmanaged, and cephadm does not start or stop the daemons of such a"
-            f" service: run `ceph orch set-managed {service.name}`, or use systemctl on the host"
+            f"{daemon.service} is unmanaged, and cephadm does not start or stop the daemons of such"
+            f" a service: run `ceph orch set-managed {daemon.service}`, or use systemctl on the host"
         )
     return host.why_unavailable if host else ""
 

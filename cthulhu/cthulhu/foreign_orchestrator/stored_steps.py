@@ -9,6 +9,7 @@ from .host_steps import Drain, EnterMaintenance, ExitMaintenance, StopDraining
 from .osd_steps import AddOsd, KeepOsd, RemoveOsds
 from .spec_steps import AddHost, ApplySpecs, ChangeHost, RemoveHost, RemoveService
 from .steps import NOTE, DaemonAction, Step, Switch
+from .upgrade_steps import UpgradeStage
 
 AnyStep = (
     DaemonAction
@@ -25,6 +26,7 @@ AnyStep = (
     | AddHost
     | ChangeHost
     | RemoveHost
+    | UpgradeStage
 )
 
 

@@ -24,6 +24,7 @@ from ..cluster.monitor import ClusterMonitor
 from ..cluster.s3_gateways import S3Gateways
 from ..cluster.sync_objects import SyncType, Version
 from ..errors import CalamariError
+from . import stopped_gateways
 from .cluster import ForeignCluster, last_state
 from .clusters import ForeignClusters
 from .logged_actions import logged_actions
@@ -148,7 +149,7 @@ def _compare_with_maps(cluster: ForeignCluster, watched: _State) -> None:
         daemon.name: daemon.host
         for daemon in state.daemons
         if daemon.name in missing and state.state_of(daemon) == "running"
-    }
+    } | stopped_gateways.find(cluster, state, mapped)
     moment = time.monotonic()
     doubts = {}
     hosts = set()

@@ -139,7 +139,7 @@ def _is_muted(look: Look, code: str) -> bool:
 
 
 def _gateway_signs(look: Look) -> Iterator[Problem]:
-    """Yield the silent gateways that cephadm still lists as running."""
+    """Yield the gateways that are down, and for which cephadm raises no check."""
     if not _is_muted(look, "CEPHADM_FAILED_DAEMON"):
         for daemon, host in look.view.state(LostGateways).hosts.items():
             yield _sign(look, daemon, look.daemon(daemon, host), look.since(daemon))
