@@ -246,7 +246,7 @@ def test_an_upgrade_is_paused_and_resumed_and_shows_its_progress(cluster: TwoHos
     cluster.settle()
     cluster.wait_for("service/mgr", lambda it: it["running"] == 2)
     version = cluster.get(f"{path}/versions")["running"][0]
-    chosen = {"types": ["mgr"], "hosts": ["ceph1"]}
+    chosen = {"types": ["mgr"], "hosts": ["ceph1"], "accept_risks": ["no_quorum", "io_blocked"]}
     cluster.change("post", f"{path}/start_upgrade", version=version, image=image, **chosen)
     upgrade = cluster.wait_for(path, lambda row: row["upgrade"] and not row["working"])["upgrade"]
     assert (upgrade["image"], upgrade["left"][0][:9]) == (image, "mgr.ceph1")

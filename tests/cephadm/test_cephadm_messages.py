@@ -153,8 +153,10 @@ def change_of_monitors(lab: Lab, meanwhile: Meanwhile) -> None:
     first_boots = _prepare_osd_restarts(lab)
     spec = {"service_type": "mon", "placement": {"hosts": ["ceph1", "ceph2"]}}
     (plan,) = lab.change("post", "service_plan", specs=[spec])
-    assert "may restart each OSD" in " ".join(plan["notes"])
-    (applied,) = lab.change("post", "service_file", text=json.dumps(spec))
+    assert "without a safety check" in " ".join(plan["notes"])
+    (applied,) = lab.change(
+        "post", "service_file", text=json.dumps(spec), accept_risks=["few_monitors", "io_blocked"]
+    )
     meanwhile()
     lab.finish(applied)
     _await_osd_restarts(lab, first_boots)

@@ -115,7 +115,11 @@ def test_a_service_may_not_replace_an_encrypted_osd_with_a_plain_one(cluster: Lv
 
     def findings() -> list[str]:
         refused = cluster.refusal("osd_removal", osd=1, others=[2], replace=True, zap=True)
-        return [risk["detail"].partition(", but osd.plain")[0] for risk in refused["risks"]]
+        return [
+            risk["detail"].partition(", but osd.plain")[0]
+            for risk in refused["risks"]
+            if risk["code"] == "not_encrypted"
+        ]
 
     cluster.settle()
     assert findings() == ["osd.1 may be encrypted", "osd.2 may be encrypted"]

@@ -130,7 +130,9 @@ def test_a_request_ends_when_its_spec_is_replaced(cluster: Cluster) -> None:
 def test_one_monitor_is_a_risk_and_cephadm_keeps_two(cluster: Cluster) -> None:
     cluster.settle()
     said = calamari(cluster, "service apply -f -", status=1, given=json.dumps(monitors(1)))
-    assert "warning: Only 1 of 3 monitors would be left" in said
+    assert "Only 1 of 3 monitors would be left" in said
+    words = "service apply -f - --accept-risk few_monitors --accept-risk io_blocked"
+    said = calamari(cluster, words, status=1, given=json.dumps(monitors(1)))
     assert "does not stop one of the last two monitors" in said
     time.sleep(DOWNTIME_SECONDS)
     assert cephadm_shell(cluster.first, "ceph mon dump").count("] mon.ceph") == 2

@@ -86,7 +86,8 @@ def test_the_disks_of_a_new_host_are_named_before_they_are_formatted(cluster, ho
 def test_a_placement_that_loses_the_quorum_is_refused(cluster):
     spec = {"service_type": "mon", "placement": {"hosts": ["ceph2"]}}
     assert [risk["code"] for risk in cluster.refusal("service", spec=spec)["risks"]] == [
-        "no_quorum"
+        "no_quorum",
+        "io_blocked",
     ]
     assert orch(cluster, "ls mon")[0]["placement"] == {"hosts": ["ceph1"]}
 
@@ -137,5 +138,5 @@ def test_a_daemon_follows_a_label_and_goes_with_its_service(cluster):
     }
     (plan,) = cluster.change("post", "service_plan", specs=[ingress])
     assert [each["host"] for each in plan["adds"]] == ["ceph2"]
-    cluster.finish(cluster.change("delete", "service/rgw.s3"))
+    cluster.finish(cluster.change("delete", "service/rgw.s3", accept_risks=["no_gateway"]))
     assert {each["service_type"] for each in orch(cluster, "ls")} == {"crash", "mgr", "mon", "osd"}

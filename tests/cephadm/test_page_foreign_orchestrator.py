@@ -137,8 +137,7 @@ def test_cephadms_hosts_disks_and_services_offer_what_the_server_lists(
     upgrade = WAITS | {"version": "20.2.5", "done": 1, "left": ["osd.0"], "paused": False}
     cephadm.state |= {"upgrade": upgrade, "commands": ["pause_upgrade", "stop_upgrade"]}
     ui.confirm("Start the upgrade")
-    strict = {"version": "20.2.5", "force": False}
-    assert cephadm.sent.pop() == (f"orchestrator/{ui.fsid}/start_upgrade", strict)
+    assert cephadm.sent.pop() == (f"orchestrator/{ui.fsid}/start_upgrade", {"version": "20.2.5"})
     expect(ui.page.get_by_text("1 of 2 daemons have been upgraded")).to_be_visible(timeout=PATIENCE)
     States.judge(ui.page, "upgrade")
     assert cut_off(ui.page) == []

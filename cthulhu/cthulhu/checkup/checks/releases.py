@@ -114,8 +114,8 @@ def release_allows_unsafe_stops(
     yield Found(
         evidence,
         "Ask `calamari osd ok-to-stop` before you stop OSDs, and reserve a host with "
-        "`calamari host with` before you take it down. Under cephadm, upgrade the OSDs of one host "
-        "at a time (`--hosts`), when `calamari host ok-to-stop` agrees. Under Rook, set "
+        "`calamari host with` before you take it down. Under cephadm, upgrade with "
+        "`calamari upgrade start`, which takes one host at a time. Under Rook, set "
         "`storage.osdMaxUpdatesInParallel` to 1 and `upgradeOSDRequiresHealthyPGs` to true.",
         source=fault.source,
     )
