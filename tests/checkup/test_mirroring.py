@@ -17,6 +17,16 @@ def test_each_mirrored_clone_is_an_error(found):
     }
 
 
+def test_the_error_stays_after_the_clone_is_flattened(found):
+    images = MirroredImages([], 0, flattened=[("vms/a", "Resync the copy in munich")])
+    assert [*found(None, images, options())] == ["mirrored_clone:vms/a"]
+
+
+def test_a_pool_with_its_own_delay_keeps_its_copies(found):
+    assert not found(None, MirroredImages([], 2, with_own_delay=2), options())
+    assert found(None, MirroredImages([], 2, with_own_delay=1), options())
+
+
 @pytest.mark.parametrize(
     ("delays", "section"),
     [

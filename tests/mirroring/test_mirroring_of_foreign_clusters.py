@@ -86,7 +86,7 @@ def test_a_replayed_journal_has_no_problem_and_its_copy_goes_with_the_trash(cala
     for site in (east, west):
         calamari.wait_for(lambda it=site: it.mirroring().get("problem", "") is None, PATIENCE, 2)
         assert not site.copy_time()
-    east.ctl("remove", spec, "--force", "--keep-days=7")
+    east.ctl("remove", spec, "--accept-risk=deletes_copy", "--keep-days=7")
     calamari.wait_for(lambda: "journal" not in west.rbd("ls", west.pool), 120, 3)
 
 

@@ -69,6 +69,21 @@ def test_the_schedule_of_a_namespace_is_inherited(images):
     wait_until_shown(images, spec, 3 * 3600, "no_peer")
 
 
+@pytest.mark.refuses("rbd_image disable_mirroring", "rbd_image demote")
+def test_a_primary_is_neither_disabled_nor_demoted_under_a_client_unless_that_is_accepted(images):
+    spec = images.create("kept")
+    images.done(enable(images, spec))
+    with images.opened("kept"):
+        for command, code in (("disable_mirroring", "deletes_copy"), ("demote", "in_use")):
+            reply = images.command("rbd_image", spec, command)
+            assert [risk["code"] for risk in reply.json()["risks"]] == [code]
+    assert images.rbd("info", spec, "--format=json")["mirroring"]["primary"]
+    images.done(
+        images.command("rbd_image", spec, "disable_mirroring", accept_risks=["deletes_copy"])
+    )
+    assert "mirroring" not in images.rbd("info", spec, "--format=json")
+
+
 def test_a_forced_promotion_says_that_its_loss_is_unknown(images):
     spec = images.create("demoted")
     images.rbd("mirror", "image", "enable", spec, "snapshot")
@@ -99,7 +114,7 @@ def test_ceph_itself_does_not_mirror_a_restored_image(images):
 
 
 @pytest.mark.parametrize("body", [{"mode": "snapshot", "interval": 300}, {"mode": "journal"}])
-def test_the_trash_needs_force_and_a_restored_image_is_mirrored_as_before(images, body):
+def test_the_trash_is_a_risk_and_a_restored_image_is_mirrored_as_before(images, body):
     mode = body["mode"]
     spec = images.create(f"trashed-{mode}")
     images.done(enable(images, spec, **body))
@@ -107,9 +122,9 @@ def test_the_trash_needs_force_and_a_restored_image_is_mirrored_as_before(images
     if mode == "snapshot":  # as the manager does within a minute of the move
         images.rbd(*SCHEDULE, "rm", "-p", images.pool, f"--image=trashed-{mode}")
     reply = images.delete("rbd_image", spec)
-    assert refused(reply) == (409, "force")
+    assert refused(reply) == (409, "accept_risks")
     assert "the other cluster deletes its copy" in reply.json()["detail"]
-    images.done(images.command("rbd_image", spec, "remove", force=True))
+    images.done(images.command("rbd_image", spec, "remove", accept_risks=["deletes_copy"]))
     images.done(images.command("rbd_trash", f"{images.pool}/{image_id}", "restore", name=mode))
     restored = f"{images.pool}/{mode}"
     assert images.rbd("info", restored, "--format=json")["mirroring"]["mode"] == mode
@@ -117,14 +132,14 @@ def test_the_trash_needs_force_and_a_restored_image_is_mirrored_as_before(images
     assert "calamari.mirrored" not in images.rbd("image-meta", "list", restored)
 
 
-def test_turning_off_the_journal_of_a_mirrored_image_needs_force(images):
+def test_turning_off_the_journal_of_a_mirrored_image_is_a_risk(images):
     images.rbd("namespace", "create", f"{images.pool}/whole")
     images.rbd("mirror", "pool", "enable", f"{images.pool}/whole", "pool")
     spec = images.create("whole/journalled")
     plain = {"features": images.rbd("info", spec, "--format=json")["features"]}
     images.rbd("feature", "enable", spec, "journaling")
     path, api = images.path("rbd_image", spec), images.calamari.admin
-    assert refused(api.patch(path, plain)) == (409, "force")
+    assert refused(api.patch(path, plain)) == (409, "accept_risks")
     assert images.rbd("info", spec, "--format=json")["mirroring"]["state"] == "enabled"
-    images.done(api.patch(path, plain | {"force": True}))
+    images.done(api.patch(path, plain | {"accept_risks": ["deletes_copy"]}))
     assert "mirroring" not in images.rbd("info", spec, "--format=json")

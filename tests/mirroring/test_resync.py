@@ -87,6 +87,7 @@ def test_a_promotion_and_a_resync_survive_the_loss_of_their_jobs(calamari, sites
     assert west.rbd("export", f"{west.pool}/{kept}", "-") == written != "east"
 
 
+@pytest.mark.refuses("rbd_image resync")
 def test_it_is_refused_while_both_copies_are_demoted(calamari, sites):
     east, west, spec = mirrored(calamari, sites, "demoted")
     east.rbd("mirror", "image", "demote", spec)

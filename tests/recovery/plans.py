@@ -64,5 +64,5 @@ class Plan:
 
     def delete(self) -> None:
         for _ in range(2):
-            self.post("cancel")
+            self.post("cancel", accept_risks=["io_blocked"])
         assert self.server.admin.delete(f"recovery_plan/{self.name}").status_code == 204

@@ -28,8 +28,7 @@ def test_the_site_is_lost_and_returns(new_path):
         once(berlin, "create", [UNMIRRORED], 1 << 20)
         plan = Plan.create(berlin, munich)
         assert UNMIRRORED in plan.check()["not_mirrored"]["reason"]
-        # Without `to`, a failover stays in berlin if a busy munich does not answer in time
-        refused = plan.post("failover", to="munich").json()
+        refused = plan.post("failover").json()
         assert "two_primaries" in [risk["code"] for risk in refused["risks"]]
         written_at = once(berlin, "write", SPECS, 1)
         server.wait_for(lambda: plan.check()["age"]["state"] == "ok", 60, 2)

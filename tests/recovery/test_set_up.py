@@ -13,6 +13,7 @@ import pytest
 from calamari_agent import cap_fixes
 from calamari_agent.protocol import caps
 from calamari_agent.protocol.cephx import words_of
+from calamari_agent.protocol.rbd import DELETE_DELAY
 from calamari_demo import processes
 from tests.fixtures.mirrored_images import client_of, once
 from tests.fixtures.secret_search import SecretSearch
@@ -268,6 +269,20 @@ def test_one_way_mirroring_gets_its_second_direction(sites):
     plan.delete()
 
 
+def test_an_image_for_which_the_other_cluster_has_no_room_is_skipped(sites):
+    berlin, munich = sites
+    new_pool(sites, "tight")
+    munich.ceph.ceph("osd", "pool", "set-quota", "tight", "max_bytes", str(6 << 20))
+    for name, size in (("large", 12 << 20), ("small", 1 << 20)):
+        berlin.rbd("import", "-", f"tight/{name}", stdin=os.urandom(size))
+    plan = Plan.create(*sites, name="tight", namespaces=["tight"])
+    wait_for_check(plan, "space", "warning", "have yet to be copied")
+    large, small = plan.run("set_up")["images"]
+    assert (large["stage"], small["stage"]) == ("skipped", "done")
+    assert "the pool tight of munich has room for" in large["status"]
+    plan.delete()
+
+
 def test_the_checkup_finds_a_mirrored_clone_and_copies_that_are_deleted_at_once(plan):
     berlin, munich = plan.berlin, plan.munich
     admin = plan.server.admin
@@ -280,8 +295,12 @@ def test_the_checkup_finds_a_mirrored_clone_and_copies_that_are_deleted_at_once(
     (clone,) = plan.server.wait_for(lambda: findings(berlin, "mirrored_clone"), 150, 2)
     assert clone["id"] == f"mirrored_clone:{POOL}/clone"
     berlin.rbd("flatten", f"{POOL}/clone")
+    plan.server.wait_for(lambda: "is damaged" in str(findings(berlin, "mirrored_clone")), 150, 2)
+    berlin.rbd("mirror", "image", "disable", f"{POOL}/clone")
     plan.server.wait_for(lambda: not findings(berlin, "mirrored_clone"), 150, 2)
 
+    assert munich.rbd("config", "pool", "get", POOL, DELETE_DELAY).strip() == b"86400"
+    munich.rbd("config", "pool", "remove", POOL, DELETE_DELAY)
     (delay,) = plan.server.wait_for(lambda: findings(munich, "copies_deleted_at_once"), 150, 2)
     fix = delay["fix"]
     assert admin.request(fix["method"], munich.path(fix["path"]), fix["body"]).status_code == 202

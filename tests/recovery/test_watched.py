@@ -12,7 +12,7 @@ from tests.fixtures.two_sites import two_sites
 
 from .file_mirror import SOURCE, TARGET, file_mirror, in_filesystem
 from .plans import Plan
-from .second_zone import second_zone
+from .second_zone import BUCKET, second_zone
 
 pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(1500)]
 
@@ -95,6 +95,21 @@ def test_a_zone_whose_sync_never_began_raises_the_alert(sites, zones):
     wait_for_alert(plan)
 
 
+def test_a_zone_with_a_bucket_that_is_not_synced_is_not_called_current(sites, zones):
+    plan, bucket = Plan(*sites, "objects"), f"--bucket={BUCKET}"
+    zones.second.start()
+    wait_for_copy(plan, "munich", "ok")
+    zones.master.admin("bucket", "sync", "disable", bucket)
+    wait_for_copy(plan, "munich", "unknown", f"may lack the objects of {BUCKET}")
+    zones.master.admin("bucket", "sync", "enable", bucket)
+    wait_for_copy(plan, "munich", "ok")
+    zones.master.admin("sync", "group", "create", bucket, "--group-id=no", "--status=forbidden")
+    wait_for_copy(plan, "munich", "unknown", f"may lack the objects of {BUCKET}")
+    zones.master.admin("sync", "group", "remove", bucket, "--group-id=no")
+    wait_for_copy(plan, "munich", "ok")
+    zones.second.kill()
+
+
 def test_a_stopped_zone_raises_the_alert_with_its_true_age(sites, zones):
     plan = Plan(*sites, "objects")
     zones.second.start()
@@ -127,6 +142,25 @@ def test_a_zone_that_lacks_only_a_user_is_late(sites, zones):
     set_target_age(plan, 60)
 
     assert wait_for_copy(plan, "munich", "warning", "metadata sync from berlin is behind") < created
+
+
+def test_a_copy_is_ok_only_with_the_files_of_a_renamed_directory(sites, mirror):
+    name = f"{SOURCE}:/moving"
+    in_filesystem(sites[0], SOURCE, "write('/moving/old/file', 'data')")
+    mirror.command("add", SOURCE, "/moving")
+    plan = Plan.create(*sites, "renamed", namespaces=[], directories=[name])
+    mirror.snapshot("/moving", "before")
+    wait_for_copy(plan, name, "ok")
+    in_filesystem(sites[0], SOURCE, "fs.rename('/moving/old', '/moving/new')")
+    began, _ = mirror.snapshot("/moving", "after")
+    mirror.wait_for_copy("/moving", "after")
+    # It depends on the release whether cephfs-mirror loses the file
+    if not in_filesystem(sites[1], TARGET, "exists('/moving/.snap/after/new/file')"):
+        wait_for_copy(plan, name, "warning", "Its copy has 2 files, which are not the 3", began)
+        in_filesystem(sites[0], SOURCE, "fs.utime('/moving/new/file')")
+        began, _ = mirror.snapshot("/moving", "touched")
+    wait_for_copy(plan, name, "ok", after=began)
+    plan.delete()
 
 
 def test_a_stopped_cephfs_mirror_raises_the_alert_with_the_true_age(sites, mirror):

@@ -19,6 +19,10 @@ class ModelMirror:
         self.marks = {(fsid, name): [] for fsid in (FSID, SECOND) for name in NAMES}
         self.is_stalled = False
         self.clients = []
+        self.facts = {}
+        """By fsid and name: further fields of an image's row."""
+        self.unread = {FSID: [], SECOND: []}
+        """The names of the images that cannot be read."""
         for name in NAMES:
             self._add(FSID, name, Role.PRIMARY)
         self.advance()
@@ -55,9 +59,15 @@ class ModelMirror:
             {"pool": 1, "namespace": "", "id": f"{fsid} {name}", "name": name, "global_id": name}
             | {"mode": "snapshot", "primary": name in self.primaries(fsid), "is_scheduled": True}
             | {"marks": [list(mark) for mark in self.marks[fsid, name]]}
+            | self.facts.get((fsid, name), {})
             for name in NAMES
+            if name not in self.unread[fsid]
         ]
-        return {"images": images, "pools": {1: {"daemons": [{"instance": "1", "errors": []}]}}}
+        return {
+            "images": images,
+            "unread": [f"1//{fsid} {name}" for name in self.unread[fsid]],
+            "pools": {1: {"daemons": [{"instance": "1", "errors": []}]}},
+        }
 
     def change(self, given):
         for image in given["images"]:

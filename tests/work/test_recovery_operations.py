@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+import time
+from datetime import datetime
+
+import gevent
 import pytest
 
-from cthulhu.errors import ClusterLimited, ClusterUnavailable, Conflict, Invalid
+from calamari_agent.protocol.rbd import COPIES
+from cthulhu.errors import ClusterLimited, ClusterUnavailable, Conflict, Invalid, NoReply
 from cthulhu.requests.caller import Caller
 from tests.fixtures.orchestrator.model import FSID
 
@@ -80,6 +85,7 @@ def test_a_failover_needs_only_the_surviving_cluster(site, plan):
     assert ended(site, plan)["state"] == "complete"
 
 
+@pytest.mark.refuses("recovery_plan failover")
 def test_a_failover_is_refused_for_each_image_whose_loss_was_not_accepted(site, plan):
     with pytest.raises(Conflict) as refusal:
         site.command(plan, "failover", accept_risks=["writes_lost"])
@@ -93,6 +99,85 @@ def test_a_failover_is_refused_for_each_image_whose_loss_was_not_accepted(site, 
     site.command(plan, "failover", images=["data/disk-a"], accept_risks=["writes_lost:data/disk-a"])
     ended(site, plan)
     assert site.ceph.mirror.primaries(SECOND) == ["disk-a"]
+
+
+def test_a_failover_does_not_turn_to_the_active_cluster_when_the_standby_is_silent(site, plan):
+    site.wait(20)
+    site.second_site.is_lost = True
+    with pytest.raises(ClusterUnavailable, match="images in ceph, name it in `to`"):
+        site.command(plan, "failover", accept_risks=["writes_lost"])
+    assert site.call("GET", f"{plan}/operations") == []
+    site.command(plan, "failover", to=FSID)
+    assert ended(site, plan)["status"].startswith("It has moved 0 of 0 images. The target was")
+
+
+@pytest.mark.parametrize("has_returned", [False, True])
+def test_a_repeated_failover_does_not_go_back_to_the_outdated_images(site, plan, has_returned):
+    site.wait(20)
+    site.monitor.is_lost = True
+    first = site.command(plan, "failover", accept_risks=["writes_lost"])
+    ended(site, plan)
+    site.monitor.is_lost = not has_returned
+    assert site.command(plan, "failover")["id"] == first["id"]
+
+
+def test_a_slow_manager_does_not_delay_a_failover(site, plan, monkeypatch):
+    def ask_slowly(commands, *more, **options):
+        ((prefix, given),) = commands
+        if prefix == COPIES and not given["without_manager"]:
+            gevent.sleep(25)
+            raise NoReply("The agent did not respond within 25 s")
+        return ask(commands, *more, **options)
+
+    site.wait(20)
+    ask = site.second_site.ask
+    monkeypatch.setattr(site.second_site, "ask", ask_slowly)
+    site.monitor.is_lost = True
+    site.wait(36)  # one judgement has timed out, and the next one waits
+    began = time.time()
+    site.command(plan, "failover", accept_risks=["writes_lost"])
+    assert ended(site, plan)["state"] == "complete"
+    assert time.time() - began < 15
+
+
+def test_the_larger_loss_is_announced_for_an_image_that_cannot_be_read(site, plan):
+    mirror, now = site.ceph.mirror, int(time.time())
+    for copy_time in (now - 600, now - 60):
+        mirror.facts = {(SECOND, name): {"copy_time": copy_time} for name in NAMES}
+        site.command(plan, "check")
+    site.monitor.is_lost = True
+    mirror.unread[SECOND] = ["disk-a"]
+    unread, read = site.command(plan, "preview", kind="failover")["images"]
+    assert datetime.fromisoformat(unread["lost_since"]).timestamp() == now - 600
+    assert datetime.fromisoformat(read["lost_since"]).timestamp() >= now - 60
+
+
+@pytest.mark.refuses("recovery_plan cancel")
+def test_a_second_cancel_leaves_images_without_a_primary_only_if_that_is_accepted(site, plan):
+    site.wait(20)
+    site.ceph.mirror.is_stalled = True
+    site.command(plan, "switch")
+    site.until(lambda: not site.ceph.mirror.primaries(FSID))
+    site.second_site.is_lost = True
+    site.command(plan, "cancel")
+    with pytest.raises(Conflict) as refusal:
+        site.command(plan, "cancel")
+    assert codes(refusal) == ["io_blocked"]
+    assert site.call("GET", plan)["operation"]["state"] == "cancelling"
+    assert site.command(plan, "cancel", accept_risks=["io_blocked"])["state"] == "cancelled"
+
+
+@pytest.mark.refuses("recovery_plan failback")
+def test_a_failback_that_would_replace_the_newest_writes_is_refused(site, plan):
+    site.wait(20)
+    site.monitor.is_lost = True
+    site.command(plan, "failover", accept_risks=["writes_lost"])
+    ended(site, plan)
+    site.monitor.is_lost = False
+    with pytest.raises(Conflict) as refusal:
+        site.command(plan, "failback", to=SECOND)
+    assert codes(refusal) == ["discards_newest"]
+    assert site.ceph.mirror.primaries(SECOND) == [*NAMES]
 
 
 def test_a_client_that_appears_later_holds_all_images_back(site, plan):

@@ -237,3 +237,5 @@ class MirroredImages:
     """What the complete mirror snapshots of the copies hold. Empty: no copy is made by snapshots."""
     with_own_delay: int = 0
     """How many of the copies are in a pool that sets its own delay for deletions."""
+    flattened: Sequence[tuple[str, str]] = ()
+    """The former clones whose copies are damaged, each with the cause and the repair."""

@@ -29,6 +29,7 @@ from ..storage.nfs import exposure
 from ..storage.nfs import inventory as nfs
 from ..storage.rbd import mirror_content, mirror_copies
 from ..storage.rbd.cache import rbd_pools
+from ..storage.rbd.mirror_verdicts import flattened_clones
 from ..storage.rbd.specs import Spec
 from ..storage.s3 import buckets
 from ..storage.s3.gateways import has_gateway, is_in_use, use_version
@@ -276,7 +277,8 @@ def _mirrored_images(view: ClusterView) -> facts.MirroredImages:
     content = mirror_content.content_at_rest(view, pools, by_snapshots) if by_snapshots else ""
     delayed = _pools_with_delay(survey.pools)
     with_own_delay = sum(not copy.primary and copy.pool in delayed for copy in survey.images)
-    return facts.MirroredImages(sorted(clones), copies, gap, content, with_own_delay)
+    flattened = sorted(flattened_clones(view, pools).items())
+    return facts.MirroredImages(sorted(clones), copies, gap, content, with_own_delay, flattened)
 
 
 def _pools_with_delay(pools: Mapping[int, mirror_copies.Peering]) -> frozenset[int]:
@@ -288,7 +290,8 @@ def _mirrored_roles(view: ClusterView) -> Hashable:
     known = mirror_copies.known(view).values()
     clones = frozenset((copy.key, copy.name) for copy in known if copy.is_clone)
     delayed = _pools_with_delay(view.state(mirror_copies.Known).pools)
-    return clones, sum(not copy.primary for copy in known), delayed
+    flattened = frozenset(flattened_clones(view, rbd_pools(view)) if known else ())
+    return clones, sum(not copy.primary for copy in known), delayed, flattened
 
 
 def _changes(view: ClusterView) -> Hashable:

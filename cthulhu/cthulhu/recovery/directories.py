@@ -23,7 +23,8 @@ from ..cluster.view import ClusterView
 from ..errors import AgentFailed, CalamariError, CommandRefused
 from ..storage.cephfs import ranks
 from ..storage.rbd.mirror_pairs import duration
-from . import ages
+from . import ages, directory_contents
+from .directory_contents import Place
 from .plan import RecoveryPlan
 
 STALLED = "stalled"
@@ -57,6 +58,8 @@ class Side:
     snapshots: Mapping[str, Sequence[Snapshot] | None] = field(default_factory=dict)
     error: str = ""
     """Why it could not be read."""
+    filesystem: str = ""
+    """The name of the target's file system."""
 
 
 @dataclass(frozen=True)
@@ -89,8 +92,26 @@ def read(plan: RecoveryPlan, primary: ClusterView, secondary: ClusterView) -> li
         filesystem, path = split(name)
         last = ages.last_copy_time(plan.directory_copies, name)
         copy_time, verdict = judge(found[filesystem], path, last, plan.target_age, time.time())
+        if verdict.is_ok:
+            target = found[filesystem].target
+            original, copy = _newest_pair(found[filesystem], path)
+            content = directory_contents.compare(
+                Place(primary, filesystem, path, original.id),
+                Place(secondary, target.filesystem, path, copy.id),
+            )
+            verdict = verdict if content.is_ok else content
         rows.append(ages.row(name, copy_time, verdict))
     return rows
+
+
+def _newest_pair(mirroring: Mirroring, path: str) -> tuple[Snapshot, Snapshot]:
+    """Return the newest snapshot that has a copy, and that copy. There must be one."""
+    copies = {copy.source_id: copy for copy in mirroring.target.snapshots[path] or ()}
+    copied = [
+        original for original in mirroring.source.snapshots[path] or () if original.id in copies
+    ]
+    original = max(copied, key=lambda snapshot: snapshot.created)
+    return original, copies[original.id]
 
 
 def judge(
@@ -187,7 +208,7 @@ def _read_target(
                 unread = Side(error=ages.cannot_read(secondary, error.detail))
             continue
         if origin <= set(listing.origin.split()):
-            return Side(listing.directories)
+            return Side(listing.directories, filesystem=name)
     return unread
 
 

@@ -14,7 +14,7 @@ from calamari_api.resources.recovery_plan import WatchedCopy
 from calamari_api.verdict import Verdict
 
 from ..cluster.view import ClusterView
-from ..errors import CalamariError
+from ..errors import CalamariError, listed
 from . import ages
 from .plan import RecoveryPlan
 from .zone_progress import METADATA, Feed, Heads, Progress
@@ -29,6 +29,23 @@ class _Status(msgspec.Struct):
     feeds: list[Feed] = []
     realm_id: str = ""
     gateways: int | None = None
+    has_policy: bool = False
+    """Whether the zone group has a sync policy."""
+    excluded: list[str] = []
+    """The buckets whose sync is disabled, or that have a sync policy."""
+    why_no_buckets: str = ""
+
+    @property
+    def why_incomplete(self) -> str:
+        """Return why the zone may lack objects although it has applied all logs; empty if it cannot."""
+        if self.excluded:
+            buckets = listed(self.excluded, 5)
+            return f"It may lack the objects of {buckets}, whose sync is disabled or has a policy"
+        if self.has_policy:
+            return "It may lack buckets, because its zone group has a sync policy"
+        if self.why_no_buckets:
+            return f"It is not known whether all buckets are synced: {self.why_no_buckets}"
+        return ""
 
 
 class _Memory:
@@ -134,6 +151,9 @@ def _read_zone(
     copy_time, verdict = judge([lag for _, lag in lags], last, plan.target_age, now, hint)
     if verdict.is_unknown and copy_time and _is_still_late(plan, zone, status.feeds, now):
         verdict = ages.warning(ages.too_old(now - copy_time, plan.target_age), hint, verdict.reason)
+    if verdict.is_ok and status.why_incomplete:
+        plan.late_zones = [name for name in plan.late_zones if name != zone]
+        verdict = Verdict.unknown(status.why_incomplete)
     return copy_time, verdict
 
 

@@ -31,6 +31,8 @@ def mirrored_clone(images: MirroredImages) -> Iterator[Found]:
             f"{CLONE_REPAIR}.",
             spec,
         )
+    for spec, damage in images.flattened:
+        yield Found(f"{spec} was a mirrored clone, and its copy is damaged", f"{damage}.", spec)
 
 
 @check(

@@ -33,18 +33,18 @@ def describe(pair: Pair) -> str:
     """Return the damage of either side with its repair; empty if none is known."""
     sides = [pair, pair.reversed] if pair.other else [pair]
     for side in sides:
-        if not has_own_writes(side.own) and (why := why_damaged(side.own, side.other)):
-            return f"{why}. Resync the copy in {side.here}"
-    for side in sides:
         if side.peer and side.other and _is_promoted_without_data(side.own, side.other):
             return (
                 f"{side.here} has promoted a copy that lacks the data of its former parent. Only "
                 f"{side.peer.name} has that data: keep it with `rbd copy` before any resync"
             )
+    for side in sides:
+        if not has_own_writes(side.own) and (why := why_damaged(side.own, side.other)):
+            return f"{why}. Resync the copy in {side.here}"
     if pair.peer is None and pair.own.flattening:
         return (
-            f"It was flattened while it was mirrored. {FLATTEN_FAULT}, and the other site is not "
-            "connected. To replace the copy, disable mirroring and enable it again"
+            f"It was flattened while it was mirrored. {FLATTEN_FAULT}, and no connected cluster "
+            "shows a new copy. Unless a resync is making one, disable mirroring and enable it again"
         )
     return ""
 

@@ -113,6 +113,18 @@ def judge_known(
             yield copy, pair, judge(pair, view.state(Known).pools.get(copy.pool), theirs)
 
 
+def flattened_clones(view: ClusterView, pools: Mapping[int, str]) -> dict[str, str]:
+    """Return the damage of each former clone of a cluster, by the last readings."""
+    found = {}
+    for copy in mirror_copies.known(view).values():
+        if copy.flattening and copy.pool in pools:
+            spec = str(Spec(pools[copy.pool], copy.namespace, copy.name))
+            pair, _ = known_pair(view, spec, copy, neighbours_of(view))
+            if damage := mirror_damage.describe(pair):
+                found[spec] = damage
+    return found
+
+
 def added_to(
     images: dict[str, Image], view: ClusterView, pools: Mapping[int, str]
 ) -> dict[str, Image]:

@@ -48,6 +48,7 @@ COMMANDS = commands_of(
         "mirror peers": mirroring.peers,
         "mirror states": mirroring.states,
         "mirror snapshots": mirroring.snapshots,
+        "mirror files": mirroring.files,
         "schedule ls": schedules.listed,
         "schedule target": schedules.target,
         "schedule room": schedules.room,

@@ -53,3 +53,11 @@ def snapshots(client: MonClient, arguments: Arguments) -> Any:
     return mount.run(
         client, "mirror_snapshots", filesystem, "/", paths=paths, seconds=READING_SECONDS
     )
+
+
+def files(client: MonClient, arguments: Arguments) -> Any:
+    """Return the number of files in one snapshot of a `path`, and a checksum of their names."""
+    filesystem = arguments["filesystem"]
+    require_serving(client, filesystem)
+    given = {"snapshot": arguments["snapshot"], "seconds": READING_SECONDS}
+    return mount.run(client, "mirror_files", filesystem, arguments["path"], **given)

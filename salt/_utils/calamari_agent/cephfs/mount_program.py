@@ -16,11 +16,13 @@ import os
 import signal
 import sys
 import time
+import zlib
 from ctypes import byref, c_size_t, c_void_p
 from operator import itemgetter
 from typing import Any, Dict, Iterator, List, Optional, Tuple
 
 _IS_DIRECTORY = 4
+_IS_FILE = 8
 _STATX_INO = 0x100
 _NUMBERS = {
     "used_bytes": "ceph.dir.rbytes",
@@ -77,12 +79,16 @@ class Mount:
 
     def entries(self, path: bytes) -> Iterator[Tuple[bytes, bool]]:
         """Names, and whether each is a directory."""
+        return ((name, kind == _IS_DIRECTORY) for name, kind in self.typed_entries(path))
+
+    def typed_entries(self, path: bytes) -> Iterator[Tuple[bytes, int]]:
+        """Yield each name with its `d_type`."""
         directory, entry = c_void_p(), _Entry()
         _checked(self._lib.ceph_opendir(self._handle, path, byref(directory)))
         try:
             while _checked(self._lib.ceph_readdir_r(self._handle, directory, byref(entry))):
                 if entry.name not in (b".", b".."):
-                    yield entry.name, entry.type == _IS_DIRECTORY
+                    yield entry.name, entry.type
         finally:
             self._lib.ceph_closedir(self._handle, directory)
 
@@ -243,7 +249,7 @@ def mirror_snapshots(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
     end = time.monotonic() + task["seconds"]
     for directory in task["paths"]:
         try:
-            found[directory] = _own_snapshots(mount, directory.encode())
+            found[directory] = list(_snapshots_by_path(mount, directory.encode()).values())
         except (FileNotFoundError, NotADirectoryError):
             found[directory] = None
         if time.monotonic() > end:
@@ -251,14 +257,36 @@ def mirror_snapshots(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
     return {"origin": mount.attribute(path, "ceph.mirror.info") or "", "directories": found}
 
 
-def _own_snapshots(mount: Mount, path: bytes) -> List[Dict[str, Any]]:
+def mirror_files(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
+    """Count the regular files in the snapshot with the id `snapshot`, for at most `seconds`."""
+    roots = [
+        root for root, it in _snapshots_by_path(mount, path).items() if it["id"] == task["snapshot"]
+    ]
+    if not roots:
+        raise OSError(errno.ESTALE, "The snapshot has been removed")
+    found = {"count": 0, "checksum": 0, "is_complete": False}
+    waiting, end = [b""], time.monotonic() + task["seconds"]
+    while waiting:
+        directory = waiting.pop()
+        for name, kind in mount.typed_entries(roots[0] + directory):
+            if time.monotonic() > end:
+                return found
+            if kind == _IS_DIRECTORY:
+                waiting.append(directory + b"/" + name)
+            elif kind == _IS_FILE:
+                found["count"] += 1
+                found["checksum"] += zlib.crc32(directory + b"/" + name)
+    return dict(found, is_complete=True)
+
+
+def _snapshots_by_path(mount: Mount, path: bytes) -> Dict[bytes, Dict[str, Any]]:
     directory = mount.snapshot_directory(path)
-    found = []
+    found = {}
     for name, _ in list(mount.entries(directory)):
         if name.startswith(b"_"):  # it belongs to a parent directory
             continue
         try:
-            found.append(mount.snapshot_facts(directory + b"/" + name))
+            found[directory + b"/" + name] = mount.snapshot_facts(directory + b"/" + name)
         except FileNotFoundError:
             continue  # removed meanwhile
     return found
@@ -273,7 +301,16 @@ def set_quotas(mount: Mount, path: bytes, task: Dict[str, Any]) -> Any:
 
 _VERBS = {
     verb.__name__: verb
-    for verb in (browse, content, largest, snapshots, count_snapshots, mirror_snapshots, set_quotas)
+    for verb in (
+        browse,
+        content,
+        largest,
+        snapshots,
+        count_snapshots,
+        mirror_snapshots,
+        mirror_files,
+        set_quotas,
+    )
 }
 
 

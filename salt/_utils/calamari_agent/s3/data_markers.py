@@ -27,8 +27,7 @@ _HEADER = struct.Struct("<BBI")
 def read(client: MonClient, log_pool: str, source_id: str) -> dict[str, Any]:
     """Return the state of the sync, and each shard's marker and retries. Raises CommandError."""
     pool_name, _, namespace = log_pool.partition(":")
-    listed = checked("osd lspools", client.json("osd lspools"), [{"poolname": str, "poolnum": int}])
-    pools = {pool["poolname"]: pool["poolnum"] for pool in listed}
+    pools = pool_ids(client)
     if pool_name not in pools:
         return NEVER_BEGUN
     with objects.reader_of(client) as read_objects:
@@ -57,6 +56,11 @@ def read(client: MonClient, log_pool: str, source_id: str) -> dict[str, Any]:
         if marker.data
     ]
     return {"state": state, "shard_count": count, "shards": shards}
+
+
+def pool_ids(client: MonClient) -> dict[str, int]:
+    listed = checked("osd lspools", client.json("osd lspools"), [{"poolname": str, "poolnum": int}])
+    return {pool["poolname"]: pool["poolnum"] for pool in listed}
 
 
 def decode_info(data: bytes) -> tuple[str, int]:

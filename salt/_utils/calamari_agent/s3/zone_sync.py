@@ -17,11 +17,12 @@ from ..own_commands import Arguments
 from ..protocol.problems import CommandError
 from ..rbd.program import query
 from ..reply_shapes import checked
-from . import data_markers, own_user
+from . import data_markers, own_user, sync_exclusions
 from .endpoints import SERVICE_MAP
 
 METADATA, DATA = "metadata", "data"
 DEFAULT_LOG_WINDOW_SECONDS = 30
+MAX_EXCLUDED = 1000
 _LOGS = {METADATA: "mdlog", DATA: "datalog"}
 _SHARD_OPTIONS = {METADATA: "--rgw-md-log-max-shards", DATA: "--rgw-data-log-num-shards"}
 
@@ -54,7 +55,21 @@ def status(client: MonClient, arguments: Arguments) -> dict[str, Any]:
         if source is not own and source["group"] == own["group"] and is_followed:
             position = data_markers.read(client, zone["log_pool"], source["id"])
             feeds.append(_feed(DATA, source, position))
-    return {"realm_id": zone["realm_id"], "feeds": feeds, "gateways": _count_gateways(client, name)}
+    group = next(it for it in period["period_map"]["zonegroups"] if it["name"] == own["group"])
+    return {
+        "realm_id": zone["realm_id"],
+        "feeds": feeds,
+        "gateways": _count_gateways(client, name),
+        "has_policy": bool(group.get("sync_policy", {}).get("groups")),
+        **_exclusions(client, zone["domain_root"]),
+    }
+
+
+def _exclusions(client: MonClient, domain_root: str) -> dict[str, Any]:
+    try:
+        return {"excluded": sync_exclusions.excluded_buckets(client, domain_root)[:MAX_EXCLUDED]}
+    except CommandError as error:  # the age of the zone can still be judged
+        return {"why_no_buckets": error.message}
 
 
 def heads(client: MonClient, arguments: Arguments) -> dict[str, Any]:
