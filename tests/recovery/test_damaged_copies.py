@@ -1,6 +1,6 @@
 """No copy that differs is `ok`, and no copy that is right blocks a failover.
 
-The tests share two real sites, and run in their order.
+The tests share two real sites. The last three build on each other, and end with the loss of one.
 """
 
 from __future__ import annotations
@@ -23,10 +23,11 @@ MIB = 1 << 20
 BASE, TRIMMED, SPILLED, SEPARATE = (
     f"{POOL}/{name}" for name in ("base", "trimmed", "spilled", "separate")
 )
-CLONES = BY_RBD, BY_CALAMARI, REWRITTEN, AS_ADVISED = [
-    f"{POOL}/{name}" for name in ("by-rbd", "by-calamari", "rewritten", "as-advised")
+CLONES = BY_RBD, BY_CALAMARI, REWRITTEN = [
+    f"{POOL}/{name}" for name in ("by-rbd", "by-calamari", "rewritten")
 ]
 MIRRORED = [BASE, TRIMMED, SPILLED, *CLONES]
+AS_ADVISED = f"{POOL}/as-advised"
 DATA_POOL = "fast"
 FAILOVER_SECONDS = 60
 
@@ -39,8 +40,7 @@ def plan(new_path):
         berlin.rbd("pool", "init", DATA_POOL)
         berlin.rbd("import", "-", BASE, stdin=os.urandom(8 * MIB))
         berlin.rbd("import", "-", TRIMMED, stdin=os.urandom(16 * MIB))
-        for spec in (SPILLED, SEPARATE):
-            berlin.rbd("import", f"--data-pool={DATA_POOL}", "-", spec, stdin=os.urandom(MIB))
+        berlin.rbd("import", f"--data-pool={DATA_POOL}", "-", SPILLED, stdin=os.urandom(MIB))
         berlin.rbd("snap", "create", f"{BASE}@s")
         berlin.rbd("snap", "protect", f"{BASE}@s")
         once(berlin, "mirror", [BASE, TRIMMED, SPILLED])
@@ -69,8 +69,15 @@ def risks_of(reply):
     return {risk["code"]: risk for risk in reply.json()["risks"]}
 
 
+def checks(plan):
+    """Return the checks of a reading in which both clusters have answered."""
+    return plan.server.wait_for(
+        lambda: (found := plan.check())["contact"]["state"] == "ok" and found, 240, 2
+    )
+
+
 def verdicts(plan):
-    plan.check()
+    checks(plan)
     return {row["id"]: row["verdict"] for row in plan.get("/images")}
 
 
@@ -100,11 +107,12 @@ def damaged_in_failover(plan):
 
 
 def test_the_set_up_skips_an_image_whose_data_pool_is_missing(plan):
+    plan.berlin.rbd("create", "--size=1M", f"--data-pool={DATA_POOL}", SEPARATE)
     (step,) = plan.run("set_up")["images"]
     assert (step["id"], step["stage"]) == (SEPARATE, "skipped")
     assert step["status"] == "munich lacks its data pool fast: create it there"
     assert "data_pool" not in plan.munich.rbd_json("info", SPILLED)
-    verdict = plan.check()["pools"]
+    verdict = checks(plan)["pools"]
     assert verdict["state"] == "warning"
     assert f"munich lacks the data pool fast of {SEPARATE}, {SPILLED}" in verdict["reason"]
     plan.berlin.rbd("rm", SEPARATE)
@@ -130,6 +138,10 @@ def test_a_call_that_would_destroy_a_copy_is_refused(plan):
 @pytest.mark.refuses("rbd_image enable_mirroring")
 def test_the_advice_for_a_clone_gives_an_equal_copy_and_the_old_one_stays_in_the_trash(plan):
     berlin, munich = plan.berlin, plan.munich
+    plan.run("set_up")
+    berlin.rbd("clone", f"{BASE}@s", AS_ADVISED)
+    once(berlin, "mirror", [AS_ADVISED])
+    wait_for_copies(berlin, munich, [AS_ADVISED])
     assert "disable its mirroring, and enable it again" in verdicts(plan)[AS_ADVISED]["reason"]
     complete(berlin, AS_ADVISED, "disable_mirroring", accept_risks=["deletes_copy"])
     assert [*risks_of(command(berlin, AS_ADVISED, "enable_mirroring"))] == ["mirrored_clone"]
@@ -140,6 +152,7 @@ def test_the_advice_for_a_clone_gives_an_equal_copy_and_the_old_one_stays_in_the
     )
     assert trashed["status"].startswith("protected until")
     wait_for_copies(berlin, munich, [AS_ADVISED])
+    assert verdicts(plan)[AS_ADVISED]["state"] != "error"
 
 
 def test_a_flattened_clone_stays_damaged_across_a_restart(plan):
@@ -209,6 +222,6 @@ def test_only_the_damaged_copy_blocks_a_failover_and_a_frozen_manager_delays_not
     finally:
         processes.send(manager, signal.SIGCONT)
     print(f"The failover took {seconds:.1f} s")
-    assert (row["to"], row["status"]) == (munich.fsid, "It has moved 6 of 6 images")
+    assert (row["to"], row["status"]) == (munich.fsid, "It has moved 5 of 5 images")
     assert once(munich, "is_primary", MIRRORED) == dict.fromkeys(right, True) | {BY_RBD: False}
     assert seconds < FAILOVER_SECONDS

@@ -19,6 +19,8 @@ class ModelMirror:
         self.marks = {(fsid, name): [] for fsid in (FSID, SECOND) for name in NAMES}
         self.is_stalled = False
         self.clients = []
+        self.others = []
+        """The rows of the images that are not mirrored, in both clusters."""
         self.facts = {}
         """By fsid and name: further fields of an image's row."""
         self.unread = {FSID: [], SECOND: []}
@@ -65,6 +67,7 @@ class ModelMirror:
         ]
         return {
             "images": images,
+            "others": self.others,
             "unread": [f"1//{fsid} {name}" for name in self.unread[fsid]],
             "pools": {1: {"daemons": [{"instance": "1", "errors": []}]}},
         }

@@ -10,7 +10,9 @@ import pytest
 
 from calamari_agent.protocol.rbd import COPIES
 from cthulhu.errors import ClusterLimited, ClusterUnavailable, Conflict, Invalid, NoReply
+from cthulhu.recovery import room
 from cthulhu.requests.caller import Caller
+from cthulhu.storage.cephfs.pools import Space
 from tests.fixtures.orchestrator.model import FSID
 
 from .model_mirror import NAMES, SECOND
@@ -178,6 +180,34 @@ def test_a_failback_that_would_replace_the_newest_writes_is_refused(site, plan):
         site.command(plan, "failback", to=SECOND)
     assert codes(refusal) == ["discards_newest"]
     assert site.ceph.mirror.primaries(SECOND) == [*NAMES]
+
+
+@pytest.mark.parametrize(("free", "expected"), [(150, ["io_blocked"]), (250, [])])
+def test_a_failback_needs_room_for_the_kept_image_and_the_new_copy(
+    site, plan, monkeypatch, free, expected
+):
+    site.ceph.mirror.facts = {(SECOND, "disk-a"): {"size": 100}}
+    monkeypatch.setattr(room, "why_figures_are_missing", lambda *_: None)
+    monkeypatch.setattr(room, "usage_of", lambda *_: Space(stored=100, max_avail=free))
+    site.wait(20)
+    site.monitor.is_lost = True
+    site.command(plan, "failover", accept_risks=["writes_lost"])
+    ended(site, plan)
+    site.monitor.is_lost = False
+    risks = site.command(plan, "preview", kind="failback")["risks"]
+    assert [risk["code"] for risk in risks] == expected
+
+
+def test_the_images_of_a_namespace_that_the_plan_lacks_are_not_overlooked(site, plan):
+    def verdict():
+        checks = site.command(plan, "check")["checks"]
+        return next(check["verdict"] for check in checks if check["name"] == "not_mirrored")
+
+    site.ceph.mirror.others = [{"pool": 1, "namespace": "tenant", "id": "c", "name": "disk"}]
+    assert verdict()["state"] == "warning"
+    assert verdict()["reason"].endswith("exclude data/tenant/*")
+    site.call("PATCH", plan, excluded=["data/tenant/*"])
+    assert verdict()["state"] == "ok"
 
 
 def test_a_client_that_appears_later_holds_all_images_back(site, plan):

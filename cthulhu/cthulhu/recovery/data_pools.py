@@ -47,8 +47,8 @@ def faults(reading: Reading) -> list[str]:
     unused = defaultdict[tuple[str, str], list[str]](list)
     for site in reading.sites.values():
         other = reading.other(site)
-        if site.error or other.error:
-            return []
+        if other.error or not site.pools:
+            continue
         sides: list[tuple[Listed, Listed | None]] = [
             (image, None) for image in reading.not_mirrored(site)
         ]
@@ -62,7 +62,7 @@ def faults(reading: Reading) -> list[str]:
                 continue
             if name := lacking_for(reading, site, original):
                 missing[other.name, name].append(site.spec_of(original))
-            elif copy:
+            elif copy and not site.error:  # a resync needs the primary
                 unused[other.name, name_in(site, original)].append(site.spec_of(original))
     return [
         f"{cluster} lacks the data pool {pool} of {listed(sorted(specs), NAMED)}: create it there"

@@ -11,6 +11,7 @@ from calamari_api.risks import (
     DAMAGED_COPY,
     DISCARDS_NEWEST,
     IN_USE,
+    IO_BLOCKED,
     LEFT_BEHIND,
     MIRRORED_CLONE,
     NO_MIRRORING,
@@ -28,6 +29,7 @@ from . import drill_verdict, obstacles
 from .move_steps import Action, Step, next_step, returns_outdated, unread_step
 from .operation import Turn
 from .reading import PlanImage, Reading
+from .room import Room
 from .run import count_images, read_many
 
 NAMED = 5
@@ -143,6 +145,7 @@ class _Check:
         yield from _risk(DISCARDS_NEWEST, what, newest)
         what = f"These were deleted in {source}, and would return with their content from before the failover:"
         yield from _risk(WRITES_LOST, what, [image.spec for image in self.returning])
+        yield from self._of_room(replaced)
         yield from self._of_daemons()
         if self._kind is Kind.SWITCH:
             yield from self._of_clients()
@@ -184,6 +187,20 @@ class _Check:
             state = cause or f"{source.name} works, so a switch loses nothing"
             what = f"{state}. {source.name} would stay primary for"
             yield from _risk(TWO_PRIMARIES, what, alive)
+
+    def _of_room(self, replaced: Sequence[Pair]) -> Iterator[Risk]:
+        """Yield the risk that the resyncs fill the target.
+
+        Each writes a duplicate of the outdated image and a new copy, while the trash has the old one.
+        """
+        room = Room(self._reading, self._source, versions=2)
+        lacking = {
+            pair.spec: why for pair in replaced if (why := room.take(pair.other or pair.own))
+        }
+        if lacking:
+            reasons = listed([f"{spec} ({why})" for spec, why in lacking.items()], NAMED)
+            detail = f"{self._target.name} could become full, which blocks its writes: {reasons}"
+            yield Risk.of(IO_BLOCKED, detail, lacking)
 
     def _of_daemons(self) -> Iterator[Risk]:
         """Yield the pools in which nothing would copy the last writes."""

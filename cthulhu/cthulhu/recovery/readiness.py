@@ -224,6 +224,12 @@ def _of_not_mirrored(reading: Reading) -> Verdict:
     specs = [image.spec for image in reading.images if not image.global_id]
     if specs:
         return Verdict.warning(f"Not mirrored: {listed(specs, NAMED)}")
+    if namespaces := reading.overlooked_namespaces():
+        return Verdict.warning(
+            f"A pool's name selects only its default namespace, so the images of "
+            f"{listed(namespaces, NAMED)} are not mirrored: add the namespace to the plan, or "
+            f"exclude {namespaces[0]}/*"
+        )
     return Verdict.ok("All images are mirrored")
 
 

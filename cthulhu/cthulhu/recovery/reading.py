@@ -116,12 +116,23 @@ class Reading:
 
     def not_mirrored(self, site: Site) -> list[Listed]:
         """Return the images of a cluster that should have a copy, and are not mirrored."""
-        return [
-            image
-            for image in self._in_plan(site, site.survey.others)
-            if not (image.is_discarded or image.name.startswith(TEMPORARY))
-            if not self._why_excluded(site.spec_of(image))
-        ]
+        others = self._in_plan(site, site.survey.others)
+        return [image for image in others if self._needs_copy(site, image)]
+
+    def overlooked_namespaces(self) -> list[str]:
+        """Return the namespaces with unmirrored images in pools of which the plan has the default one."""
+        places = {(place.pool, place.namespace) for place in self.plan.places}
+        found = {
+            (site.pools[image.pool], image.namespace)
+            for site in self.sites.values()
+            for image in site.survey.others
+            if image.namespace and self._needs_copy(site, image)
+        }
+        return sorted(f"{pool}/{name}" for pool, name in found - places if (pool, "") in places)
+
+    def _needs_copy(self, site: Site, image: Listed) -> bool:
+        is_ours = image.is_discarded or image.name.startswith(TEMPORARY)
+        return not is_ours and not self._why_excluded(site.spec_of(image))
 
     def not_mirrored_specs(self, site: Site) -> list[str]:
         if site.error:

@@ -43,9 +43,13 @@ def being_copied(reading: Reading, source: Site) -> list[Listed]:
 
 
 class Room:
-    """Shares the other cluster's free space among the images of `source`, in the order of asking."""
+    """Shares the other cluster's free space among the images of `source`, in the order of asking.
 
-    def __init__(self, reading: Reading, source: Site) -> None:
+    `versions` is how many times each image would be written there.
+    """
+
+    def __init__(self, reading: Reading, source: Site, versions: int = 1) -> None:
+        self._versions = versions
         self._source, self._target = source, reading.other(source)
         self._taken = Counter[str]()
         for image in being_copied(reading, source):
@@ -54,14 +58,16 @@ class Room:
 
     def take(self, image: Listed) -> str:
         """Reserve room for the image's copy. Return why there is none; empty if there is."""
-        pool = self._pool_of(image)
+        pool, needed = self._pool_of(image), self._versions * bytes_at_most(image)
+        if not needed:
+            return ""
         if pool not in self._limits:
             self._limits[pool] = self._limit_of(pool)
-        limit, needed = self._limits[pool], bytes_at_most(image)
+        limit = self._limits[pool]
         if limit is not None and self._taken[pool] + needed > limit:
             left = rounded_size(max(0, limit - self._taken[pool]))
             return (
-                f"Its copy needs up to {rounded_size(needed)}, and the pool {pool} of "
+                f"It needs up to {rounded_size(needed)}, and the pool {pool} of "
                 f"{self._target.name} has room for {left} more"
             )
         self._taken[pool] += needed
@@ -81,5 +87,5 @@ class Room:
                 free = available(theirs, usage.max_avail, usage.stored, usage.objects)
                 # Thin images without an object map are much smaller than their sizes
                 source = usage_of(self._source, ours.id)
-                return None if source and source.stored <= free else free
+                return None if source and self._versions * source.stored <= free else free
         return None
