@@ -390,6 +390,7 @@ def test_a_text_is_checked_without_a_change(compiled: bytes, tmp_path: Path) -> 
     mon: Any = Mon(compiled)
     checked = crush_maps.check_text(mon, as_text(compiled))
     digest = crush_maps.text_digest(as_text(compiled))
+    assert [rule["rule_id"] for rule in checked.pop("crush")["rules"]] == [0, 2]
     assert checked == {"ok": True, "version": 5, "digest": digest, "rules": [0, 2]}
     told = crush_maps.check_text(mon, "hello")
     assert told == {"ok": False, "message": "line 1: parse error at 'hello'", "line": 1}

@@ -117,6 +117,7 @@ def test_an_osd_that_is_up_cannot_be_ended(calamari: Calamari, command: str) -> 
     assert reply.json()["detail"].startswith(f"{command} not valid on 0: osd.0 is up")
 
 
+@pytest.mark.refuses("osd destroy", "osd purge")
 def test_it_is_marked_out_lost_destroyed_and_purged(
     calamari: Calamari, doomed: int, pool_name: str
 ) -> None:
@@ -133,6 +134,7 @@ def test_it_is_marked_out_lost_destroyed_and_purged(
     down, endings = row(calamari, doomed), ["lost", "destroy", "purge", "move"]
     assert (down["valid_commands"], down["more_commands"]) == ([], endings)
 
+    assert command("destroy").json()["risks"]
     refused = command("purge")
     assert (refused.status_code, refused.json()["code"]) == (409, "conflict")
     # Ceph's own words, which depend on whether the manager has heard of all placement groups yet

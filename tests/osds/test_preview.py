@@ -68,7 +68,7 @@ def test_a_copy_for_which_there_is_no_other_host_stays(calamari: Calamari) -> No
 def test_what_operators_regret_of_a_pool_is_told_before_it_is_made(calamari: Calamari) -> None:
     body = {"name": "regretted", "pg_num": 33, "size": 2, "min_size": 1, "applications": ["rbd"]}
     told = foretold(calamari, {"method": "POST", "path": "pool", "body": body})
-    assert {warning["field"] for warning in told["warnings"]} == {"min_size", "pg_num"}
+    assert {warning["field"] for warning in told["warnings"]} == {"pg_num"}
     assert (told["pgs_remapped"], told["uncounted"]) == (0, False)
 
 

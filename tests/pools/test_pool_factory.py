@@ -283,7 +283,10 @@ def test_a_pool_that_is_still_growing_to_that_goal_needs_no_request(
 
 
 def test_a_pool_is_deleted_by_its_name_and_gone_by_its_id(factory: Checked) -> None:
-    plan = factory.delete(1)
+    sentence = "delete data with unknown size and 0 clients"
+    with pytest.raises(Conflict, match=f"confirm with: {sentence}$"):
+        factory.delete(1)
+    plan = factory.apply(1, "remove", {"confirm": sentence})
     assert plan is not None
     ((prefix, arguments),) = plan.commands
     assert (prefix, arguments["pool"], arguments["pool2"]) == ("osd pool delete", "data", "data")

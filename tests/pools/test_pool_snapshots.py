@@ -46,7 +46,6 @@ def test_a_snapshot_is_removed() -> None:
     [
         (KEPT, "already exists"),
         (POOL | {"flags_names": "hashpspool,selfmanaged_snaps"}, "unmanaged snaps mode"),
-        (POOL | {"application_metadata": {"rbd": {}}}, "belongs to rbd"),
     ],
 )
 def test_a_snapshot_that_would_do_harm_is_refused(pool: dict[str, Any], word: str) -> None:
@@ -55,10 +54,10 @@ def test_a_snapshot_that_would_do_harm_is_refused(pool: dict[str, Any], word: st
     assert word in caught.value.detail
 
 
-def test_a_pool_of_rbd_is_snapshotted_when_somebody_insists() -> None:
+def test_a_snapshot_of_a_pool_of_rbd_has_a_risk() -> None:
     pool = POOL | {"application_metadata": {"rbd": {}}}
-    plan = factory_for(pool).create({"pool": 1, "name": "monday", "force": True})
-    assert plan is not None
+    plan = factory_for(pool).create({"pool": 1, "name": "monday"})
+    assert [risk.code for risk in plan.risks] == ["blocks_snapshots"]
 
 
 def test_pool_and_name_must_be_there() -> None:

@@ -81,14 +81,20 @@ def test_pools_that_cannot_be_tiers_are_refused(
     assert caught.value.field == field
 
 
-def test_readonly_requires_force() -> None:
-    factory = factory_for(BASE, CACHE)
-    wanted = {"pool": "base", "cache_pool": "cache", "mode": "readonly"}
+def test_a_cache_that_ceph_fills_needs_a_limit() -> None:
     with pytest.raises(Invalid) as caught:
-        factory.create(wanted)
-    assert caught.value.field == "mode"
-    plan = factory.create(wanted | {"force": True})
-    assert plan is not None
+        factory_for(BASE, CACHE).create({"pool": "base", "cache_pool": "cache"})
+    assert caught.value.field == "target_max_bytes"
+    with pytest.raises(Invalid):
+        factory_for(TIERED[0], TIERED[1] | {"target_max_bytes": 9}).update(
+            2, {"target_max_bytes": 0}
+        )
+
+
+def test_force_allows_only_a_cache_that_is_not_empty() -> None:
+    wanted = {"pool": "base", "cache_pool": "cache", "mode": "readonly", "target_max_objects": 5}
+    plan = factory_for(BASE, CACHE).create(wanted | {"force": True})
+    assert [risk.code for risk in plan.risks] == ["stale_reads"]
     assert plan.commands[0][1]["force_nonempty"] == "--force-nonempty"
 
 
@@ -97,6 +103,7 @@ def test_mode_and_overlay_are_changed() -> None:
     plan = factory.update(2, {"mode": "proxy", "overlay": False})
     assert plan is not None
     assert plan.commands == [REMOVE_OVERLAY, mode("proxy")]
+    assert [risk.code for risk in plan.risks] == ["data_lost"]
     assert factory.update(2, {"mode": "writeback", "overlay": True}) is None
     with pytest.raises(Conflict):
         factory.update(2, {"mode": "none"})

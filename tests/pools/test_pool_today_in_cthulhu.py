@@ -230,7 +230,8 @@ def test_a_refused_deletion_says_how_to_allow_it() -> None:
     with pytest.raises(Conflict) as caught:
         factory.delete(1)
     assert "ceph config set mon mon_allow_pool_delete true" in caught.value.detail
-    assert factory_for(POOL, mon_allow_pool_delete="true").delete(1) is not None
+    with pytest.raises(Conflict, match="confirm with"):
+        factory_for(POOL, mon_allow_pool_delete="true").delete(1)
 
 
 # Showing

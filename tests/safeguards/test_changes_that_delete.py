@@ -14,8 +14,6 @@ pytestmark = pytest.mark.usefixtures("web_in_process")
     ("path", "harmless", "deleting"),
     [
         ("rbd_image/rbd/a", {"size": 1024}, {"allow_shrink": True}),
-        ("rbd_image/rbd/a", {"size": 1024}, {"force": True}),
-        ("rbd_namespace/rbd", {"mirroring": "disabled"}, {"force": True}),
         ("rbd_image/rbd/a", {"size": 1024}, {"accept_risks": ["deletes_copy"]}),
         ("rbd_namespace/rbd", {"mirroring": "disabled"}, {"accept_risks": ["deletes_copy"]}),
     ],

@@ -120,6 +120,7 @@ def test_a_change_that_leaves_enough_hosts_has_no_risk(commands):
         ((), ("calamari crush edit", BY_RACK), [UNCLEAN, INACTIVE]),
         ((4, 5), setting("min_size", 3), [INACTIVE]),
         ((4, 5), out(0), []),
+        ((4, 5), ("osd pool create", {"pool": "new"}), []),
         ((4, 5), ("osd purge", {"id": 4}), []),
         ((2, 3, 4, 5), ("osd in", {"ids": ["2"]}), []),
     ],

@@ -1,4 +1,4 @@
-"""What is warned of really stays unclean, and what is not warned of becomes clean."""
+"""What is refused really stays unclean, and what is not refused becomes clean."""
 
 from __future__ import annotations
 
@@ -13,7 +13,6 @@ from .test_confirmations_send_if_match import Terminal, program, script, token  
 
 pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(900)]
 
-STRICT = {"Prefer": "handling=strict"}
 SETTLING = 10
 """Seconds. These pools are empty, so their PGs need less to become clean."""
 
@@ -57,23 +56,24 @@ def _clean(calamari, neighbour):
     calamari.ceph("osd", "in", "0", "1", str(neighbour))
 
 
-def send(calamari, method, path, body, headers=None):
-    return getattr(calamari.admin, method)(calamari.cluster_path(path), body, headers=headers)
+def send(calamari, method, path, body):
+    return getattr(calamari.admin, method)(calamari.cluster_path(path), body)
 
 
-def warned(calamari, method, path, body):
-    """Check that a person is refused, make the change as a script, and return its warnings."""
-    refusal = send(calamari, method, path, body, STRICT)
+def accepted(calamari, method, path, body):
+    """Check that the change is refused, accept its risks, and return their details."""
+    refusal = send(calamari, method, path, body)
     assert refusal.status_code == 409, refusal
-    reply = send(calamari, method, path, body)
-    assert reply.json()["warnings"] == [risk["detail"] for risk in refusal.json()["risks"]]
+    risks = refusal.json()["risks"]
+    entries = [entry for risk in risks for entry in risk["accept"]]
+    reply = send(calamari, method, path, body | {"accept_risks": entries})
     request = calamari.wait_for_request(reply.json()["request_id"])
     assert not request["error"], request
-    return " ".join([*reply.json()["warnings"], request["status"]])
+    return " ".join([*(risk["detail"] for risk in risks), request["status"]])
 
 
 def unasked(calamari, method, path, body):
-    carried_out(calamari, send(calamari, method, path, body, STRICT))
+    carried_out(calamari, send(calamari, method, path, body))
 
 
 def bucket(calamari, name):
@@ -81,14 +81,14 @@ def bucket(calamari, name):
     return next(f"crush_node/{node['id']}" for node in nodes if node["name"] == name)
 
 
-def test_only_the_last_osd_of_a_host_is_warned_of(calamari, neighbour):
+def test_only_the_last_osd_of_a_host_is_refused(calamari, neighbour):
     unasked(calamari, "patch", f"osd/{neighbour}", {"in": False})
     becomes_clean(calamari)
     call = {"method": "PATCH", "path": "osd/0", "body": {"in": False}}
     preview = send(calamari, "post", "preview", {"changes": [call]}).json()
     assert (preview["verdict"]["state"], preview["pgs_remapped"]) == ("warning", 0)
     assert "on node1 are marked out" in preview["verdict"]["reason"]
-    assert "on node1 are marked out" in warned(calamari, "patch", "osd/0", {"in": False})
+    assert "on node1 are marked out" in accepted(calamari, "patch", "osd/0", {"in": False})
     stays_unclean(calamari)
 
     def findings(check):
@@ -102,20 +102,19 @@ def test_only_the_last_osd_of_a_host_is_warned_of(calamari, neighbour):
 
 
 def test_a_bulk_update_is_judged_as_a_whole(calamari, neighbour):
-    def results(changes, headers):
-        return send(calamari, "patch", "osd", changes, headers).json()["results"]
+    def results(changes):
+        return send(calamari, "patch", "osd", changes).json()["results"]
 
     def all_carried_out(found):
         for each in found:
             assert not calamari.wait_for_request(each["request_id"])["error"]
 
     both = [{"id": osd, "in": False} for osd in (0, neighbour)]
-    assert [each["status"] for each in results(both, STRICT)] == [409, 409]
+    assert [each["status"] for each in results(both)] == [409, 409]
     unasked(calamari, "patch", f"osd/{neighbour}", {"in": False})
-    all_carried_out(results([both[0], {"id": neighbour, "in": True}], STRICT))
+    all_carried_out(results([both[0], {"id": neighbour, "in": True}]))
     becomes_clean(calamari)
-    (result,) = results(both[1:], None)
-    assert "could never be clean" in result["warnings"][0]
+    (result,) = results([both[1] | {"accept_risks": ["never_clean"]}])
     all_carried_out([result])
 
 
@@ -125,17 +124,17 @@ def test_the_refusal_of_a_paced_movement_names_the_host(calamari):
     assert "osd.1 on node2" in refusal
 
 
-def test_a_host_without_weight_or_in_another_root_is_warned_of(calamari):
+def test_a_host_without_weight_or_in_another_root_is_refused(calamari):
     host, weight = bucket(calamari, "node2"), calamari.cluster.command("osd df")["nodes"][0]
     move, reweight = f"{host}/command/move", f"{host}/command/reweight"
     calamari.ceph("osd", "crush", "add-bucket", "aside", "root")
     try:
-        assert "CRUSH weight 0" in warned(calamari, "post", reweight, {"weight": 0})
+        assert "CRUSH weight 0" in accepted(calamari, "post", reweight, {"weight": 0})
         stays_unclean(calamari)
         unasked(calamari, "post", reweight, {"weight": weight["crush_weight"]})
         becomes_clean(calamari)
         aside = {"to": {"type": "root", "name": "aside"}}
-        assert "node2 is outside of default" in warned(calamari, "post", move, aside)
+        assert "node2 is outside of default" in accepted(calamari, "post", move, aside)
         stays_unclean(calamari)
         unasked(calamari, "post", move, {"to": {"type": "root", "name": "default"}})
     finally:
@@ -144,7 +143,7 @@ def test_a_host_without_weight_or_in_another_root_is_warned_of(calamari):
         calamari.ceph("osd", "crush", "rm", "aside")
 
 
-def test_a_class_a_size_and_the_steps_of_a_rule_are_warned_of(calamari, pool_name):
+def test_a_class_a_size_and_the_steps_of_a_rule_are_refused(calamari, pool_name):
     command = calamari.cluster.command
     usual = calamari.admin.get(calamari.cluster_path("osd/1")).json()["device_class"]
     rule = {"name": pool_name, "root": "default", "failure_domain": "host", "device_class": usual}
@@ -154,19 +153,19 @@ def test_a_class_a_size_and_the_steps_of_a_rule_are_warned_of(calamari, pool_nam
         unasked(calamari, "post", "pool", new | {"pg_autoscale_mode": "off"})
         becomes_clean(calamari)
         pool = f"pool/{command('osd pool get', pool=pool_name, var='size')['pool_id']}"
-        said = warned(calamari, "patch", "osd/1", {"device_class": "other"})
+        said = accepted(calamari, "patch", "osd/1", {"device_class": "other"})
         assert "node2 has no OSD of that class" in said
         stays_unclean(calamari)
         unasked(calamari, "patch", pool, {"size": 2})
         becomes_clean(calamari)
-        assert "needs 3 hosts" in warned(calamari, "patch", pool, {"size": 3})
+        assert "needs 3 hosts" in accepted(calamari, "patch", pool, {"size": 3})
         stays_unclean(calamari)
         unasked(calamari, "patch", "osd/1", {"device_class": usual})
         becomes_clean(calamari)
         by_rack = {"op": "chooseleaf_firstn", "num": 0, "type": "rack"}
         steps = [{"op": "take", "item_name": "default"}, by_rack, {"op": "emit"}]
         path = f"crush_rule/{command('osd crush rule dump', name=pool_name)['rule_id']}"
-        assert "I/O could stop" in warned(calamari, "patch", path, {"steps": steps})
+        assert "I/O could stop" in accepted(calamari, "patch", path, {"steps": steps})
         assert command("osd map", pool=pool_name, object="a")["up"] == []
     finally:
         calamari.ceph("osd", "crush", "rm-device-class", "1")
@@ -186,7 +185,7 @@ def test_the_creation_of_a_pool_that_cannot_become_active_ends_and_says_why(
     unasked(calamari, "post", "erasure_profile", profile)
     try:
         new = {"name": pool_name, "pg_num": 4, "type": "erasure", "erasure_code_profile": pool_name}
-        said = warned(calamari, "post", "pool", new)
+        said = accepted(calamari, "post", "pool", new)
         assert "CRUSH would place 3 of 6 shards, and min_size is 5" in said
         assert f"cannot become active, because the rule {pool_name} needs 6 hosts" in said
         stays_unclean(calamari)
@@ -214,13 +213,13 @@ def test_a_terminal_asks_about_several_osds_before_it_changes_any(calamari, neig
     mistyped = Terminal(*program("osd", "out", str(neighbour), "55"))
     assert mistyped.finish() != 0
     assert all(osd["in"] for osd in calamari.cluster.command("osd dump")["osds"])
-    accepted = Terminal(*program("osd", "out", str(neighbour), "1"))
-    accepted.until("Accept this risk?")
-    assert accepted.finish("y") == 0
+    agreed = Terminal(*program("osd", "out", str(neighbour), "1"))
+    agreed.until("Accept this risk?")
+    assert agreed.finish("y") == 0
     calamari.ceph("osd", "in", str(neighbour), "1")
 
 
-def test_a_terminal_shows_the_impact_and_asks_and_a_script_goes_on(calamari, neighbour, program):  # noqa: F811
+def test_a_terminal_shows_the_impact_and_asks_and_a_script_is_refused(calamari, neighbour, program):  # noqa: F811
     harmless = Terminal(*program("osd", "out", str(neighbour)))
     assert harmless.finish() == 0
     assert "PGs move, with about" in harmless.text
@@ -229,4 +228,4 @@ def test_a_terminal_shows_the_impact_and_asks_and_a_script_goes_on(calamari, nei
     assert asked.finish("n") != 0
     assert "No PG moves" not in asked.text
     done = script(*program("osd", "out", "1"))
-    assert (done.returncode, "could never be clean" in done.stderr) == (0, True)
+    assert (done.returncode, "add --accept-risk never_clean" in done.stderr) == (1, True)

@@ -1,4 +1,4 @@
-"""Deleting a pool needs `force` if it damages something outside of the pool."""
+"""Deleting a pool is refused if it damages something, and needs a confirmation if it has objects."""
 
 from __future__ import annotations
 
@@ -36,9 +36,15 @@ def refusal(reply):
     assert (reply.status_code, problem.get("code"), problem.get("field")) == (
         409,
         "in_use",
-        "force",
+        "accept_risks",
     )
     return problem["detail"]
+
+
+def removal(api, url, **more):
+    """Send `remove` with the sentence that the pool needs now."""
+    sentence = api.get(f"{url}/deletion").json()["confirm"]
+    return api.post(f"{url}/command/remove", {"confirm": sentence, **more})
 
 
 def clone(images, parent, child):
@@ -47,14 +53,15 @@ def clone(images, parent, child):
 
 
 @pytest.mark.smoke
+@pytest.mark.refuses("pool delete", "pool remove")
 def test_a_clone_in_another_pool_and_an_open_image_keep_a_pool(calamari, images, pool_name):
     api, url = calamari.admin, made_by_ceph(calamari, pool_name)
     number, base, child = int(url.rpartition("/")[2]), f"{pool_name}/base", f"{images.pool}/vm"
     images.rbd("create", "--size=4M", base)
     assert not images.get("used_by/pool", str(number))["in_use"]  # which is now in the cache
     clone(images, base, child)
-    assert f"image {child}" in refusal(api.delete(url))
-    assert child in refusal(api.post(f"{url}/command/remove", {}))
+    assert api.delete(url).json()["code"] == "confirmation_required"
+    assert f"image {child}" in refusal(api.post(f"{url}/command/remove", {}))
     found = api.get(f"{url}/deletion").json()["dependents"]
     assert [(it["id"], it["relation"], it["damaged"]) for it in found] == [
         (child, "clone", True),
@@ -62,12 +69,16 @@ def test_a_clone_in_another_pool_and_an_open_image_keep_a_pool(calamari, images,
     ]
     images.rbd("rm", child)
     with type(images)(calamari, images.ceph, pool_name).opened("base"):
-        assert f"({base})" in refusal(api.delete(url))
-    carried_out(calamari, api.delete(url))
+        assert f"({base})" in refusal(removal(api, url))
+    assert api.post(f"{url}/command/remove", {}).json()["code"] == "confirmation_required"
+    # The statistics may catch up with the pool's size between the two calls
+    carried_out(
+        calamari, calamari.wait_for(lambda: (it := removal(api, url)).status_code == 202 and it)
+    )
     assert pool_name not in ceph_pools(calamari)
 
 
-def test_a_data_pool_is_kept_by_every_entry_point_until_forced(
+def test_a_data_pool_is_kept_by_every_entry_point_until_that_is_accepted(
     calamari, images, erasure, pool_name
 ):
     api, url = calamari.admin, made_by_ceph(calamari, pool_name, None, **erasure)
@@ -76,11 +87,11 @@ def test_a_data_pool_is_kept_by_every_entry_point_until_forced(
     split = images.create("split", f"--data-pool={pool_name}")
     clone(images, split, f"{split}-child")
     images.rbd("trash", "mv", f"{split}-child")
-    assert f"image {split}, image {split}-child" in refusal(api.delete(url))
+    assert f"image {split}, image {split}-child" in refusal(api.post(f"{url}/command/remove", {}))
     assert (
         "in_use" in api.request("DELETE", calamari.cluster_path("pool"), [{"id": int(number)}]).text
     )
-    for words in ((), ("--force",), ("--confirm", pool_name)):
+    for words in ((), ("--accept-risk", "in_use"), ("--confirm", pool_name)):
         done = calamari.server.ctl("pool", "remove", pool_name, *words, check=False)
         assert done.returncode
         assert split in done.stdout, done
@@ -105,14 +116,29 @@ def test_images_are_found_in_a_pool_without_an_application(calamari, images, poo
     url = made_by_ceph(calamari, pool_name, None)
     images.rbd("create", "--size=4M", f"{pool_name}/base")
     clone(images, f"{pool_name}/base", f"{images.pool}/untagged")
-    assert "untagged" in refusal(calamari.admin.delete(url))
+    assert "untagged" in refusal(calamari.admin.post(f"{url}/command/remove", {}))
 
 
-def test_a_pool_whose_images_cannot_be_read_needs_force(calamari, pool_name):
+def test_a_pool_whose_images_cannot_be_read_is_kept_until_that_is_accepted(calamari, pool_name):
     ceph, url = calamari.cluster, made_by_ceph(calamari, pool_name)
     ceph.command("osd pause")
     try:
-        assert "not known" in refusal(calamari.admin.delete(url))
-        carried_out(calamari, calamari.admin.post(f"{url}/command/remove", {"force": True}))
+        assert "not known" in refusal(calamari.admin.post(f"{url}/command/remove", {}))
+        carried_out(calamari, removal(calamari.admin, url, accept_risks=["cannot_check"]))
     finally:
         ceph.command("osd unpause")
+
+
+def test_the_pool_of_a_stopped_vm_is_kept(calamari, images, pool_name):
+    url = made_by_ceph(calamari, pool_name)
+    images.rbd("create", "--size=4M", f"{pool_name}/vm-200-disk-0")
+    reply = removal(calamari.admin, url)
+    assert "Proxmox VM 200" in refusal(reply)
+    assert [risk["code"] for risk in reply.json()["risks"]] == ["owned"]
+
+
+def test_an_object_that_the_statistics_do_not_show_yet_needs_the_confirmation(calamari, pool_name):
+    url = made_by_ceph(calamari, pool_name, "test")
+    calamari.wait_for(lambda: calamari.admin.get(f"{url}/deletion").json()["confirm"] is None, 60)
+    calamari.cluster.tool("rados", "-p", pool_name, "put", "precious", __file__)
+    assert calamari.admin.delete(url).json()["code"] == "confirmation_required"

@@ -101,7 +101,9 @@ class Monitor:
         self.unusable_replies = UnusableReplies()
         self.view = ClusterView(fsid, name, self, servers, self)
         self.view.why_stale = lambda kind: "There is no contact" if self.is_lost else None
-        self.view.manager_contact = SimpleNamespace(doubt=None, stats_delay=stats_delay_at(5))
+        self.view.manager_contact = SimpleNamespace(
+            doubt=None, standbys=None, lacks_reports=False, stats_delay=stats_delay_at(5)
+        )
         self.log = SimpleNamespace(generation=0)
         self.slowness = 0.0
         """The share of answers that arrive a tick late."""
@@ -162,6 +164,7 @@ class Monitor:
             "balancer status": lambda: {"active": self.ceph.is_balancer_on},
             "osd ok-to-stop": dict,  # it always agrees
             "config dump": list,
+            "pg dump": lambda: {"pool_stats": []},
             COPIES: lambda: self.ceph.mirror.survey(self.fsid),
             READ_MANY: lambda: [[0, self.ceph.mirror.clients] for _ in given["images"]],
         }[prefix]()

@@ -33,15 +33,15 @@ def rack(site):
 def test_it_is_refused_until_its_risk_is_accepted(rack, method, path, body):
     with pytest.raises(Conflict, match="'Reservation of n1' by ada") as refusal:
         rack.call(method, path, **body)
-    (risk,) = refusal.value.risks
-    assert risk.code == "pgs_inactive"
-    assert rack.call(method, path, **body, accept_risks=risk.accept)["request_id"]
+    assert "pgs_inactive" in [risk.code for risk in refusal.value.risks]
+    entries = [entry for risk in refusal.value.risks for entry in risk.accept]
+    assert rack.call(method, path, **body, accept_risks=entries)["request_id"]
 
 
 def test_harmless_changes_pass(rack):
     rack.call("POST", "pool", **NEW_POOL)
     rack.call("PATCH", "osd/4", **{"in": False})
-    rack.call("PATCH", "pool/1", min_size=1)
+    rack.call("PATCH", "pool/1", min_size=1, accept_risks=["finding:min_size_too_low"])
     rack.wait(60)
     assert rack.safe_hosts() == ["n1", "n2"]
 

@@ -104,6 +104,16 @@ def test_repeated_raises_stop_at_the_limit_and_a_cancel_restores_the_first_value
     assert (space.full, site.work()) == (0.95, [])
 
 
+@pytest.mark.refuses("raised_ratio delete")
+def test_it_is_not_restored_early_while_that_would_block_writes_again(site, space):
+    raise_ratio(site)
+    with pytest.raises(Conflict, match="add to accept_risks: io_blocked"):
+        site.call("DELETE", "raised_ratio/full")
+    site.call("DELETE", "raised_ratio/full", accept_risks=["io_blocked"])
+    site.wait(10)
+    assert space.full == 0.95
+
+
 def test_the_first_value_is_restored_although_a_second_raise_has_failed(site, space):
     raise_ratio(site)
     fill(site, space, 0.962)

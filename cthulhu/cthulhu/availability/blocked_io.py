@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
-from calamari_api.risks import CANNOT_CHECK, IO_BLOCKED, PGS_INACTIVE, Risk
+from calamari_api.risks import CANNOT_CHECK, IN_USE, IO_BLOCKED, PGS_INACTIVE, Risk
 from calamari_client import sizes
 
 from ..cluster.osd_map import Pool
 from ..cluster.pg_reports import why_figures_are_missing
 from ..cluster.space import QuotaUsage, read_quota_usage
 from ..errors import NotReady, listed
+from ..rados.configuration.harmful import OFF
 from .change import Change
+
+RECLAIM, RECLAIMING = "auth_allow_insecure_global_id_reclaim", "AUTH_INSECURE_GLOBAL_ID_RECLAIM"
 
 
 def pause(change: Change) -> Iterator[Risk]:
@@ -55,6 +59,15 @@ def osds_kept_down(change: Change) -> Iterator[Risk]:
         names = [f"osd.{osd}" for osd in kept]
         detail = f"With the flag noup, {listed(names, 5)} would stay down. {verdict.reason}"
         yield Risk.of(CANNOT_CHECK if verdict.is_unknown else PGS_INACTIVE, detail, names)
+
+
+def old_clients(change: Change) -> Iterator[Risk]:
+    """Yield the risk of forbidding the insecure reclaim of global ids while clients rely on it."""
+    for given in change.arguments_of("config set"):
+        is_forbidden = given["name"] == RECLAIM and re.fullmatch(OFF, given["value"])
+        if is_forbidden and (check := change.view.health.checks.get(RECLAIMING)):
+            clients = listed([line.message for line in check.detail], 3)
+            yield Risk.of(IN_USE, f"Old clients could not log in again: {clients}", [RECLAIM])
 
 
 def _has_tighter_quota(old: Pool, new: Pool) -> bool:

@@ -247,12 +247,13 @@ def _steps_of(osd_map: OsdMap, profile: Arguments, size: int) -> list[dict[str, 
     domain = profile.get("crush-failure-domain", "host")
     each = _number(profile, "crush-osds-per-failure-domain")
     if each <= 1:
-        return [take, {"op": "chooseleaf_indep", "num": 0, "type": domain}]
+        return [take, {"op": "chooseleaf_indep", "num": 0, "type": domain}, {"op": "emit"}]
     domains = _number(profile, "crush-num-failure-domains") or ceil(size / each)
     return [
         take,
         {"op": "choosemsr", "num": domains, "type": domain},
         {"op": "choosemsr", "num": each, "type": "osd"},
+        {"op": "emit"},
     ]
 
 

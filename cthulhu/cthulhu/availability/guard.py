@@ -44,6 +44,7 @@ class ChangeGuard:
             blocked_io.quotas,
             blocked_io.min_size_before_replicas,
             blocked_io.osds_kept_down,
+            blocked_io.old_clients,
         ]
         """Manager adds those of the features above, such as the checkup."""
 

@@ -7,6 +7,8 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from calamari_api.risks import NEVER_CLEAN, Risk
 
+from ..cluster.crush import Crush
+from ..cluster.osd_map import OsdMap, Pool
 from ..errors import listed
 from ..unclean.shortage import Places, Shortage, falls_below_min_size, lacks_more
 from ..unclean.unmet_rule import cause_of
@@ -14,6 +16,7 @@ from .change import Change
 from .effects import effects_of, relevant
 
 MOST_POOLS = 5
+TRIES, DEFAULT_TRIES = "choose_total_tries", 50
 
 
 class Foresight:
@@ -29,6 +32,11 @@ class Foresight:
         self._shortages = [*_shortages_in(self._after)]
         if self._shortages:
             self._old = {each.pool.id: each for each in _shortages_in(change.places_before)}
+            # A new pool that only shares the old trouble of others makes nothing worse
+            alike = {_kind_of(each): each for each in self._old.values() if not each.blocks_io}
+            for new in self._shortages:
+                if new.pool.id not in change.before.pool_by_id and _kind_of(new) in alike:
+                    self._old[new.pool.id] = alike[_kind_of(new)]
 
     def risks(self) -> list[Risk]:
         """Return what the commands cause or make worse."""
@@ -82,18 +90,46 @@ class Foresight:
 
 def shortages(change: Change) -> list[Risk]:
     """Return the risks of `Foresight`, as a rule of the guard."""
-    return Foresight(change).risks()
+    return [*Foresight(change).risks(), *_risks_without_emit(change)]
+
+
+def risks_of_tries(crush: Crush, tries: int | None) -> list[Risk]:
+    """Return the risk of letting CRUSH give up sooner than now, and than by default."""
+    if tries is None or tries >= min(DEFAULT_TRIES, int(crush.tunables.get(TRIES, DEFAULT_TRIES))):
+        return []
+    detail = f"With {TRIES} {tries}, CRUSH can give up before it has found all OSDs of a PG"
+    return [Risk.of(NEVER_CLEAN, detail, [TRIES])]
+
+
+def _risks_without_emit(change: Change) -> Iterator[Risk]:
+    """Yield a risk for each pool that gets a rule which chooses OSDs, and never returns them."""
+    for pool in change.after.pools if change.edits_map else ():
+        old = change.before.pool_by_id.get(pool.id)
+        if _lacks_emit(change.after, pool) and not (old and _lacks_emit(change.before, old)):
+            detail = f"I/O would stop on pool {pool.name}: its rule does not end with the step emit"
+            yield Risk.of(NEVER_CLEAN, detail, [f"pool {pool.name} below min_size"])
+
+
+def _lacks_emit(osd_map: OsdMap, pool: Pool) -> bool:
+    rule = osd_map.rule_by_id.get(pool.rule_id)
+    operations = [str(step.get("op")) for step in rule.steps] if rule else []
+    placing = [it for it in operations if it.startswith(("take", "choose", "emit"))]
+    return bool(placing) and placing[-1] != "emit"
 
 
 def _shortages_in(places: Places) -> Iterator[Shortage]:
     return filter(None, map(places.shortage_of, places.osd_map.pools))
 
 
+def _kind_of(shortage: Shortage) -> tuple[str, int, int]:
+    return shortage.rule_name, shortage.pool.size, shortage.pool.min_size
+
+
 def _grouped(shortages: Iterable[Shortage]) -> list[list[Shortage]]:
     """Group the pools that one sentence describes."""
     groups: dict[object, list[Shortage]] = defaultdict(list)
     for each in shortages:
-        groups[each.rule_name, each.pool.size, each.pool.min_size].append(each)
+        groups[_kind_of(each)].append(each)
     return [*groups.values()]
 
 

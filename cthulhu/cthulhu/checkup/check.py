@@ -121,7 +121,7 @@ class Check:
         return self._outcome(state, gaps, [*rows.values()])
 
     def found(self, facts: Facts) -> list[Found]:
-        """Return all that it finds, without the limit of `run`. It never raises either."""
+        """Return all that it finds, without the limit of `run`. Its own failure counts as a finding."""
         given = [facts.get(kind, LACKING) for kind in self.needs]
         pairs = zip(given, self.needs.values(), strict=True)
         if any(is_required and isinstance(fact, Unknown) for fact, is_required in pairs):
@@ -131,7 +131,9 @@ class Check:
             return [*filter(_is_found, islice(self.function(*arguments), MAX_COMPARED))]
         except Exception:
             log.exception("The check %s failed", self.name)
-            return []
+            return [
+                Found(f"The check {self.name} fails, so it is not known what it would find", "")
+            ]
 
     def _outcome(self, state: str, gaps: list[Unknown], findings: list[FindingRow]) -> Outcome:
         note = ". ".join(dict.fromkeys(gap.reason for gap in gaps)) or None

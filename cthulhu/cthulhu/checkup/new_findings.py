@@ -21,6 +21,7 @@ class _Flaw(NamedTuple):
     """One object of a finding."""
 
     check: Check
+    about: str
     object: str
     rank: int
     """The position of its severity in SEVERITIES, so 0 is the worst."""
@@ -39,6 +40,11 @@ def risks_of(change: Change, checks: Sequence[Check], known: Facts) -> Iterator[
         return
     present = _flaws([*{flaw.check: None for flaw in coming.values()}], {**known, **before})
     worse = [it for key, it in coming.items() if key not in present or it.rank < present[key].rank]
+    if change.edits_map:
+        # A new pool that only joins an old finding of others makes nothing worse
+        new = {f"pool-{it}" for it in change.after.pool_by_id.keys() - change.before.pool_by_id}
+        old = {(flaw.check, flaw.about) for flaw in present.values()}
+        worse = [it for it in worse if it.object not in new or (it.check, it.about) not in old]
     if not worse:
         return
     remaining = _flaws(checks, {**known, **after})
@@ -46,7 +52,7 @@ def risks_of(change: Change, checks: Sequence[Check], known: Facts) -> Iterator[
     excused = _pools_that_get_io_back(change)
     by_check: dict[Check, dict[str, None]] = {}
     for flaw in worse:
-        replaces = any(old.object == flaw.object and old.rank <= flaw.rank for old in mended)
+        replaces = any(gone.object == flaw.object and gone.rank <= flaw.rank for gone in mended)
         if not replaces and flaw.object not in excused:
             by_check.setdefault(flaw.check, {})[flaw.evidence] = None
     for check, evidence in by_check.items():
@@ -61,7 +67,9 @@ def _flaws(checks: Sequence[Check], facts: Facts) -> dict[tuple[str, str], _Flaw
         for found in check.found(facts):
             severity = found.severity or check.severity
             for name in _objects_of(check, found) if severity != INFO else ():
-                flaw = _Flaw(check, name, SEVERITIES.index(severity), str(found.evidence))
+                flaw = _Flaw(
+                    check, found.about, name, SEVERITIES.index(severity), str(found.evidence)
+                )
                 flaws[check.name, name] = flaw
     return flaws
 

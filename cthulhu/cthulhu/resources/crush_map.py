@@ -6,7 +6,10 @@ from typing import Any
 
 from calamari_api.inputs import UNSET
 from calamari_api.resources.crush_map import CrushMapText
+from calamari_api.risks import Risk
+from cthulhu.availability.never_clean import TRIES, risks_of_tries
 from cthulhu.cluster import crush_text
+from cthulhu.cluster.crush import Crush
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import Conflict, Invalid, NotReady
@@ -36,7 +39,12 @@ class CrushMapRequestFactory(RequestFactory):
             headline=f"Replacing CRUSH map in {self.view.name}",
             commands=[("calamari crush text", {"text": text, "prior_version": version})],
             expect=[CrushTextIs(checked.digest)],
+            risks=self._risks_of(checked.crush) if checked.crush else [],
         )
+
+    def _risks_of(self, crush: Crush) -> list[Risk]:
+        tries = crush.tunables.get(TRIES)
+        return risks_of_tries(self.view.osd_map.crush, tries if isinstance(tries, int) else None)
 
     def _check_rules_in_use(self, rules: set[int]) -> None:
         for pool in self.view.osd_map.pools:

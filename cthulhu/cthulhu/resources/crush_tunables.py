@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from calamari_api.inputs import UNSET
 from calamari_api.resources.crush_tunables import UNKNOWN, CrushTunablesRow, CrushTunablesUpdate
+from cthulhu.availability.never_clean import TRIES, risks_of_tries
 from cthulhu.cluster import replies
 from cthulhu.cluster.sync_objects import SyncType
 from cthulhu.cluster.view import ClusterView
@@ -19,6 +20,8 @@ _PROFILE_MARKERS: dict[str, dict[str, int | str]] = {
     "legacy": {"legacy_tunables": 1},
 }
 """Profiles that the map reports under another name, and the values that identify them."""
+_TRIES = {"legacy": 19, "argonaut": 19}
+"""The profiles with fewer tries than the default."""
 VALUES = CrushTunablesRow.__struct_fields__[4:]
 
 
@@ -56,6 +59,9 @@ class CrushTunablesRequestFactory(RequestFactory):
             headline=f"Setting CRUSH tunables in {self.view.name}",
             commands=[command],
             expect=[CrushTunablesAre(expected)] if expected else [],
+            risks=risks_of_tries(
+                self.view.osd_map.crush, _TRIES.get(profile or "", values.get(TRIES))
+            ),
         )
 
 

@@ -16,7 +16,7 @@ from ...cluster.command_output import typed
 from ...cluster.manager_contact import Doubt
 from ...cluster.reply_types import Descriptive
 from ...cluster.view import ClusterView
-from ...errors import CommandRefused
+from ...errors import ClusterUnavailable, CommandRefused, NoReply
 
 MGR = ["mgr"]
 
@@ -87,6 +87,8 @@ def risk_of_destroying(view: ClusterView, osd_id: int) -> Risk | None:
         verdict = _consent(view)
     except CommandRefused as refused:
         verdict = _refusal(refused)
+    except (ClusterUnavailable, NoReply) as error:
+        verdict = Verdict.unknown(error.detail)
     if verdict.is_ok:
         return None
     code = CANNOT_CHECK if verdict.is_unknown else NOT_SAFE_TO_DESTROY
