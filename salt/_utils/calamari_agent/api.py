@@ -281,7 +281,10 @@ def command_line(
     conf = ceph_conf.resolve(settings, cluster_name or confs[0].name)
     who = ceph_conf.credentials(settings, conf)
     tools = mon_client.tools_of(settings, conf)
-    return tools.command([name, *who.args(conf), *map(str, args)])
+    try:
+        return tools.command([name, *who.args(conf), *map(str, args)])
+    except CommandError as error:
+        raise AgentError(problem("no_landlock", error.message, ""), error.code) from None
 
 
 def renew_minion(settings: Settings) -> bool:

@@ -89,7 +89,12 @@ def limitations(home: Path) -> Iterator[str]:
             "connect to a cluster that was created with Ceph 19.2.6, 20.2.4 or later. Calamari's "
             "archive can: docs/serve.md"
         )
-    if reason := _why_unconfined(home):
+    if not confine.may_open_data():
+        yield (
+            "Images of connected clusters cannot be copied, flattened, shrunk, rolled back or "
+            "compared, because this kernel or container does not offer Landlock: docs/security.md"
+        )
+    elif reason := _why_unconfined(home):
         yield f"Ceph's programs can read this server's secrets, because {reason}: docs/security.md"
 
 

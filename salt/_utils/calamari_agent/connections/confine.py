@@ -3,7 +3,7 @@
 A cluster's data can name a local file: `rbd` opens the source of an image that is being migrated.
 On the server, that could be secret.key or another cluster's keyring. The kernel's Landlock denies
 it, and needs no privileges. `python -I -S confine.py DIRECTORY PROGRAM ARGUMENT...` imports
-nothing of the agent.
+nothing of the agent. Without Landlock, the agent reads and writes no image's data on the server.
 """
 
 from __future__ import annotations
@@ -23,6 +23,22 @@ PARTS_OF_A_PREFIX = ("bin", "lib", "lib64", "libexec")
 """The prefix as a whole stays closed: ~/.local, for example, also holds the server's data."""
 MORE_READABLE = "CALAMARI_CEPH_READABLE"
 """This variable names further paths, like PATH. With the value `/`, nothing is confined."""
+DATA_WORDS = {
+    *("copy", "cp", "export", "export-diff", "import", "import-diff", "merge-diff", "migration"),
+    *("flatten", "sparsify", "rollback", "revert", "--allow-shrink", "bench", "bench-write"),
+    *("encryption", "persistent-cache", "device", "nbd", "map"),
+}
+"""With one of these words, `rbd` reads or writes an image's data."""
+NO_LANDLOCK = (
+    "Calamari does not open the data of images on this server. Its kernel or container offers no "
+    "Landlock, so a crafted image could read the server's secrets. Use Linux 5.13 or later with "
+    f"Landlock, or agents. If you trust all who can write to the pools, set {MORE_READABLE}=/"
+)
+
+
+def may_open_data() -> bool:
+    """Return whether programs can be confined, or the operator has chosen to do without."""
+    return os.environ.get(MORE_READABLE) == "/" or kernel_has_landlock()
 
 
 def command(directory: os.PathLike[str], argv: list[str]) -> list[str]:

@@ -7,6 +7,7 @@ uses the programs and librados in its monitor's container: `enter` runs a progra
 
 from __future__ import annotations
 
+import errno
 import inspect
 import os
 import sys
@@ -18,6 +19,7 @@ from types import ModuleType
 from .. import admin_socket
 from ..connections import confine
 from ..protocol.connections import CLIENT_PYTHON
+from ..protocol.problems import CommandError
 
 Argv = Sequence["str | Path"]
 CLIENTS = ("ceph", "rados", "radosgw-admin", "rbd")
@@ -49,6 +51,11 @@ class Tools:
             return "python3"
         return os.environ.get(CLIENT_PYTHON) or of_host
 
+    def require_may_open_data(self) -> None:
+        """Raise CommandError if an image's data could lead librbd to the server's own files."""
+        if self.connection and not confine.may_open_data():
+            raise CommandError(errno.ENOTSUP, confine.NO_LANDLOCK)
+
     def script(self, source: Path, *files: Path, parts: Sequence[ModuleType] = ()) -> list[str]:
         """Return the command line that runs a Python file as one of Ceph's clients.
 
@@ -64,8 +71,10 @@ class Tools:
 
     def command(self, args: Argv, writes: Path | None = None) -> list[str]:
         """The command line that runs `args`. Each Path among them is a file of the host, of which a
-        container gets a copy; only `writes` is brought back."""
+        container gets a copy; only `writes` is brought back. Raises as `require_may_open_data`."""
         plain = [str(word) for word in args]
+        if plain[0] == "rbd" and not confine.DATA_WORDS.isdisjoint(plain):
+            self.require_may_open_data()
         if self.connection and plain[0] in CLIENTS:
             return confine.command(self.connection, plain)
         if self.pid is None:

@@ -155,6 +155,7 @@ def flatten(client: MonClient, arguments: Arguments) -> None:
     and so loses their data (Ceph's bug 68998). A flatten that is killed leaves such marks. The
     image's lock owner may do the work, and its release is unknown: so the map is always checked,
     and a wrong one is disabled meanwhile. `object_map`: the image had one when it was planned."""
+    client.tools.require_may_open_data()
     image = arguments["image"]
     with _exclusive(client, image["id"]):
         row = _readable(client, arguments)
@@ -236,6 +237,7 @@ def _remove_temporary(client: MonClient, target: Arguments, name: str) -> None:
 
 def rollback(client: MonClient, arguments: Arguments) -> None:
     """Nothing in an image shows that a rollback has stopped half-way, so its metadata does."""
+    client.tools.require_may_open_data()  # before the image is marked
     image, token = arguments["image"], arguments["token"]
     named = [*rbd.place_args(image["pool"], image["namespace"]), f"--image={image['name']}"]
     with _exclusive(client, image["id"]):
