@@ -144,7 +144,7 @@ class Manager(Core):
         self.stops = Stops(store, self.hosts, requests)
         self.modules = Modules(config, store, eventer, self.orchestrator)
         self.declared = Registry(store, eventer, self.orchestrator)
-        self.rbd_schedules = Schedules(store, eventer, requests, self.cluster)
+        self.rbd_schedules = Schedules(store, eventer, requests, self.guard, self.cluster)
         self.movements = Movements(
             config,
             store,

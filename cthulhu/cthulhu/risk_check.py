@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from calamari_api.risks import Override, Risk
+from calamari_api.risks import IN_USE, Override, Risk
 from calamari_client.risks import advised
 
-from .errors import CalamariError, Conflict
+from .errors import CalamariError, Conflict, InUse
 
 
 class RiskCheck:
@@ -29,6 +29,8 @@ class RiskCheck:
             return
         risks = [risk for risk, _, _ in self._remaining]
         _, error, field = self._remaining[0]
+        if error is Conflict and risks[0].code == IN_USE:
+            error = InUse
         details = ". ".join(risk.detail.removesuffix(".") for risk in risks)
         codes = ", ".join(advised((risk.code, risk.accept) for risk in risks))
         advice = f"To proceed anyway, add to accept_risks: {codes}"

@@ -284,7 +284,7 @@ CASES = [
     Case(OWNED, "rbd_image", "update", "plain", {"size": 5 * GIB, "accept_risks": ["in_use"]}),
     Case(OWNED, "rbd_image", "update", "plain", {"features": ["layering"]}),
     Case(HARMLESS, "rbd_image", "update", "plain", {"qos": {"iops_limit": 500}}),
-    Case(HARMLESS, "rbd_image", "update", "plain", {"metadata": {"team": "shop"}, "force": True}),
+    Case(HARMLESS, "rbd_image", "update", "plain", {"metadata": {"team": "shop"}}),
     Case(OWNED, "rbd_image", "delete", "plain"),
     Case(OWNED, "rbd_image", "remove", "plain", {"keep_days": 1}),
     Case(OWNED, "rbd_image", "flatten", "clone"),
@@ -322,8 +322,7 @@ def cases(outcome):
 
 
 def dry_run(images, call):
-    strict = {"Prefer": "handling=strict"}
-    return images.calamari.admin.post("preview/commands", {"changes": [call]}, headers=strict)
+    return images.calamari.admin.post("preview/commands", {"changes": [call]})
 
 
 def risks_in(reply):

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import contextmanager
-
 import pytest
 import rados
 
@@ -13,26 +11,14 @@ from .lists import uid
 
 pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20")]
 
-STRICT = {"Prefer": "handling=strict"}
-
 
 def risks_of(images, method, resource, identifier=None, command="", **body):
-    """Return the details of the risks with which a person is refused. Nothing is changed."""
+    """Return the details of the risks with which the call is refused. Nothing is changed."""
     path = images.path(resource, identifier, f"/command/{command}" if command else "")
     change = {"method": method, "path": path, "body": body}
-    reply = images.calamari.admin.post("preview/commands", {"changes": [change]}, headers=STRICT)
+    reply = images.calamari.admin.post("preview/commands", {"changes": [change]})
     assert reply.status_code in (200, 409), reply
     return [f"{risk['code']}: {risk['detail']}" for risk in reply.json().get("risks", ())]
-
-
-@contextmanager
-def protected(calamari):
-    path = calamari.cluster_path("").rstrip("/")
-    assert calamari.admin.patch(path, {"protects_owned": True}).json()["protects_owned"]
-    try:
-        yield
-    finally:
-        calamari.admin.patch(path, {"protects_owned": False})
 
 
 def set_omap(images, name, values):
@@ -42,35 +28,18 @@ def set_omap(images, name, values):
 
 
 @pytest.mark.smoke
-def test_people_are_asked_and_scripts_are_warned_until_the_cluster_is_protected(images):
+def test_a_script_is_refused_until_it_accepts_the_risk(images):
     spec = images.create(f"volume-{uid(images.pool, 1)}")
-    admin, path = images.calamari.admin, images.path("rbd_image", spec)
-    (risk,) = admin.patch(path, {"size": 32 * MIB}, headers=STRICT).json()["risks"]
+    (risk,) = images.patch("rbd_image", spec, size=32 * MIB).json()["risks"]
     assert f"openstack volume set --size GIB {uid(images.pool, 1)}" in risk["detail"]
-
-    reply = images.patch("rbd_image", spec, size=32 * MIB)
-    assert reply.json()["warnings"] == [risk["detail"]]
-    images.done(reply)
-    with protected(images.calamari):
-        assert images.patch("rbd_image", spec, size=48 * MIB).status_code == 409
-        assert (
-            images.command("rbd_image", spec, "remove", accept_risks=risk["accept"]).status_code
-            == 409
-        )
-        reply = images.patch("rbd_image", spec, size=48 * MIB, accept_risks=risk["accept"])
-        assert [*reply.json()] == ["request_id"]
-        images.done(reply)
+    accepted = {"accept_risks": risk["accept"]}
+    removal = images.command("rbd_image", spec, "remove", skip_trash=True, **accepted)
+    assert (removal.status_code, images.get("rbd_image", spec)["size"]) == (409, 16 * MIB)
+    images.done(images.patch("rbd_image", spec, size=32 * MIB, **accepted))
     used_by = images.get("used_by/rbd_image", spec)
     assert [it["name"] for it in used_by["dependents"]] == [
         f"the Cinder volume {uid(images.pool, 1)}"
     ]
-
-
-def test_the_protection_outlasts_a_restart(images):
-    spec = images.create("vm-300-disk-0")
-    with protected(images.calamari):
-        images.calamari.restart("cthulhu", 9)
-        images.calamari.wait_for(lambda: images.delete("rbd_image", spec).status_code == 409, 60, 1)
 
 
 def test_only_the_unsafe_changes_of_an_owned_image_have_the_risk(images):

@@ -11,10 +11,13 @@ from datetime import UTC, datetime, timedelta
 import gevent
 
 from calamari_agent.protocol.problems import CommandError
-from calamari_agent.protocol.rbd import COPIES, TRY
+from calamari_agent.protocol.rbd import COPIES, TRY, WATCHERS
 from calamari_agent.rbd import commands, program
 from calamari_agent.rbd.scheduled import attempt
+from calamari_ctl import stored_work
+from cthulhu.resource import Caller
 from cthulhu.resources import rbd_schedule
+from cthulhu.rpc_server.cluster_calls import ClusterCalls
 from cthulhu.storage.rbd import schedule_input, schedule_runs, schedules
 from tests.fixtures.service.rpc_calls import Service
 from tests.fixtures.service.world import FSID, osd_map
@@ -33,6 +36,9 @@ class Scheduled:
         """Verbs of `rbd snap`, each with the name of an image."""
         self.unread, self.is_silent, self.cannot_list = [], False, False
         self.before_change = lambda: None
+        self.watchers = {}
+        """The addresses of the clients, by the image's id."""
+        self.room, self.mirroring = 1 << 40, "disabled"
         for module in (schedule_input, schedule_runs, schedules, rbd_schedule):
             monkeypatch.setattr(module, "now", lambda: self.time)
         monkeypatch.setattr(schedule_runs, "POLL", 0.001)
@@ -70,6 +76,10 @@ class Scheduled:
         self._boot()
         self.manager.requests.resume()
 
+    def restore(self):
+        """Do what `calamari-ctl restore` does with a backup of the present database."""
+        stored_work._pause(self.manager, stored_work.Unfinished())
+
     def add(self, name, namespace="", **more):
         row = {"pool": 1, "namespace": namespace, "id": f"id{next(self.ids):05}", "name": name}
         row |= {"features": ["layering"], "snapshots": [], "trash": None, "error": None} | more
@@ -90,6 +100,14 @@ class Scheduled:
 
     def patch(self, **body):
         return json.loads(self.service.write("PATCH", self.path, FSID, **body).body)
+
+    def call(self, method, resource, identifier=None, command="", *, dry_run=False, **body):
+        """Send a change that becomes a request."""
+        rest = [identifier, "command", command] if command else [identifier] if identifier else []
+        for cluster in self.manager.clusters():
+            cluster.view.changes += 1
+        caller, backend = Caller("admin", dry_run=dry_run), self.manager.resources[resource]
+        return ClusterCalls(self.manager).write(backend, FSID, method, rest, body, caller)
 
     def row(self):
         return self.service.get(self.path, FSID)
@@ -128,8 +146,8 @@ class Scheduled:
             if changes:
                 self.before_change()
             results = [
-                attempt(None, given) if changes else self._state(None, given)
-                for _, given in arguments[2]
+                attempt(None, given) if changes else self._query(name, given)
+                for name, given in arguments[2]
             ]
             if changes and self.is_silent:
                 return
@@ -145,7 +163,7 @@ class Scheduled:
             "token": "t",
             "since": None,
             "namespaces": [
-                {"pool": pool, "name": name, "mirroring": "disabled"}
+                {"pool": pool, "name": name, "mirroring": self.mirroring}
                 for pool in self.pools
                 for name in ("", "ns")
             ],
@@ -154,12 +172,25 @@ class Scheduled:
             "unread": self.unread,
         }
 
+    def _query(self, name, given):
+        if name == WATCHERS:
+            return [
+                {"address": it, "client": "client.7"} for it in self.watchers.get(given["id"], ())
+            ]
+        if name == "df":
+            stats = {"stored": 0, "objects": 0, "bytes_used": 0, "max_avail": self.room}
+            totals = dict.fromkeys(
+                ("total_bytes", "total_avail_bytes", "total_used_bytes", "total_used_raw_bytes"), 0
+            )
+            return {"stats": totals, "pools": [{"id": 1, "name": "rbd", "stats": stats}]}
+        return self._state(None, given) if "id" in given else None
+
     def _state(self, _, wanted):
         if wanted["id"]:
             return self.images.get(wanted["id"])
         place = wanted["namespace"], wanted["name"]
         found = (it for it in self.images.values() if (it["namespace"], it["name"]) == place)
-        return next(found, None)
+        return next((it for it in found if not it["trash"]), None)
 
     def _rbd(self, _, words, *__):
         given = dict(word[2:].split("=", 1) for word in words[2:])

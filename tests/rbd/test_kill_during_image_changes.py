@@ -173,6 +173,6 @@ def test_a_rollback_that_is_stopped_half_way_is_marked_until_one_finishes(calama
     os.kill(pid, signal.SIGKILL)
     calamari.wait_for(lambda: images.shown(spec)["unfinished"] == "rollback", 10)
     assert images.post("rbd_image", pool=images.pool, name="x", copy_of=spec).status_code == 409
-    images.done(images.command("rbd_snapshot", f"{spec}@s", "rollback", force=True))
+    images.done(images.command("rbd_snapshot", f"{spec}@s", "rollback", accept_risks=["in_use"]))
     assert images.get("rbd_image", spec)["unfinished"] is None
     assert images.read("halved", 1, 32 * MIB - 1) == b"a"

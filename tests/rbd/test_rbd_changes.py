@@ -12,6 +12,8 @@ from tests.fixtures.images import MIB, refused
 
 pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.rotating("ceph18")]
 
+IN_USE = {"accept_risks": ["in_use"]}
+
 
 def test_an_image_is_created_changed_and_renamed(images):
     pool = images.pool
@@ -83,14 +85,14 @@ def test_deleting_goes_through_the_trash(images):
     assert images.read("back", 4) == b"data"
     images.rbd("rm", f"{images.pool}/child")
     images.done(images.command("rbd_image", f"{images.pool}/back", "remove", keep_days=3))
-    assert refused(images.delete("rbd_trash", spec)) == (409, "force")
+    assert refused(images.delete("rbd_trash", spec)) == (409, "accept_risks")
     assert refused(images.command("rbd_trash", spec, "purge", force=True)) == (409, "snapshots")
     images.done(images.command("rbd_trash", spec, "purge", force=True, snapshots=True))
     assert images.rbd("trash", "ls", images.pool) == ""
     assert images.rows("rbd_trash") == {}
 
 
-def test_an_image_in_use_is_not_shrunk_rolled_back_or_deleted_without_force(images):
+def test_an_image_in_use_is_not_shrunk_renamed_rolled_back_or_deleted_unasked(images):
     spec = images.create("busy")
     images.rbd("snap", "create", f"{spec}@s")
     assert refused(images.patch("rbd_image", spec, size=MIB)) == (409, "allow_shrink")
@@ -99,14 +101,37 @@ def test_an_image_in_use_is_not_shrunk_rolled_back_or_deleted_without_force(imag
         assert (client["user"], client["watching"]) == ("client.admin", True)
         for reply in (
             images.patch("rbd_image", spec, size=MIB, allow_shrink=True),
+            images.patch("rbd_image", spec, name="other"),
             images.command("rbd_snapshot", f"{spec}@s", "rollback"),
             images.delete("rbd_image", spec),
             images.command("rbd_image", spec, "blocklist", address=client["address"]),
         ):
-            assert (*refused(reply), reply.json()["code"]) == (409, "force", "in_use")
+            assert (*refused(reply), reply.json()["code"]) == (409, "accept_risks", "in_use")
             assert client["address"] in reply.json()["detail"]
-        images.done(images.patch("rbd_image", spec, size=MIB, force=True))
-    assert images.get("rbd_image", spec)["size"] == MIB
+        images.done(images.patch("rbd_image", spec, size=MIB, allow_shrink=True, **IN_USE))
+        images.done(images.patch("rbd_image", spec, name="renamed", **IN_USE))
+        path = images.path("rbd_image", f"{images.pool}/renamed")
+        assert images.calamari.admin.get(path).json()["size"] == MIB
+        images.done(images.calamari.admin.request("DELETE", path, IN_USE))
+    assert "renamed" in images.rbd("trash", "ls", images.pool)
+
+
+def test_a_copy_that_would_reach_the_quota_of_its_pool_is_refused(images):
+    spec = images.create("heavy")
+    images.write("heavy", b"x" * 12 * MIB)
+    calamari, body = images.calamari, {"pool": images.pool, "name": "second", "copy_of": spec}
+    change = {"changes": [{"method": "POST", "path": images.path("rbd_image"), "body": body}]}
+    assert calamari.admin.post("preview/commands", change).status_code == 200
+    calamari.ceph("osd", "pool", "set-quota", images.pool, "max_bytes", str(20 * MIB))
+    try:
+        calamari.wait_for(
+            lambda: calamari.admin.post("preview/commands", change).status_code == 409, 60, 2
+        )
+        (risk,) = images.post("rbd_image", **body).json()["risks"]
+    finally:
+        calamari.ceph("osd", "pool", "set-quota", images.pool, "max_bytes", "0")
+    assert risk["code"] == "io_blocked"
+    images.rbd("rm", spec)
 
 
 def test_a_blocklisted_client_can_no_longer_write_and_has_lost_its_lock(images):
@@ -119,7 +144,7 @@ def test_a_blocklisted_client_can_no_longer_write_and_has_lost_its_lock(images):
             "address",
         )
         images.done(
-            images.command("rbd_image", spec, "blocklist", address=client["address"], force=True)
+            images.command("rbd_image", spec, "blocklist", address=client["address"], **IN_USE)
         )
         assert client["address"] in images.calamari.ceph("osd", "blocklist", "ls")
         assert not images.get("rbd_image", spec)["locked"]

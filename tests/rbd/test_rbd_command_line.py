@@ -95,7 +95,9 @@ def test_a_schedule_is_created_changed_and_removed(images, ctl):
     words = "schedule", "create", "--image", spec, "--keep=7", "--start=02:00", "--paused"
     assert "--every: " in ctl(*words, "--every=1m", status=1)
     identifier = ctl(*words, "--every=1d").split()[1]
-    assert "add --allow-deletion" in ctl("schedule", "update", identifier, "--keep=1", status=1)
+    assert "add --accept-risk data_lost" in ctl(
+        "schedule", "update", identifier, "--keep=1", status=1
+    )
     ctl("schedule", "update", identifier, "--keep=1", "--allow-deletion")
     assert "T02:00:00Z" in ctl("schedule", "resume", identifier)
     ctl("schedule", "pause", identifier)

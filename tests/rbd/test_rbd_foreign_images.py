@@ -59,7 +59,7 @@ def test_a_clone_with_its_own_key_is_not_flattened_shrunk_or_copied(images, tmp_
         restricted(images, each, "encrypted_clone")
         for reply in (
             images.command("rbd_image", each, "flatten"),
-            images.patch("rbd_image", each, size=17 * MIB, force=True),
+            images.patch("rbd_image", each, size=17 * MIB, allow_shrink=True),
             images.post("rbd_image", pool=images.pool, name="copy", copy_of=each),
         ):
             assert "passphrases" in reason(reply)
@@ -94,7 +94,7 @@ def test_a_member_of_a_group_shows_it_and_is_not_deleted(images, load_agent):
     images.rbd("group", "snap", "create", f"{group}@both")
     shown = restricted(images, spec, "group")["group"]
     assert (shown["pool"], shown["name"]) == (images.pool, "database")
-    assert "group database" in reason(images.command("rbd_image", spec, "remove", force=True))
+    assert "group database" in reason(images.command("rbd_image", spec, "remove"))
     listed = images.calamari.server.ctl("rbd", "list", "--cluster", images.calamari.fsid)
     assert "in group database" in listed.stdout
     agent = Agent(images, load_agent())

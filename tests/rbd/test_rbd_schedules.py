@@ -38,7 +38,7 @@ def test_a_schedule_prunes_only_its_own_and_goes_on_after_a_failing_image(images
         images.rbd("snap", "limit", "set", full, "--limit=1")
         start = (datetime.now(UTC) + timedelta(seconds=4)).isoformat()
         sooner = images.patch("rbd_schedule", identifier, start=start)
-        assert refused(sooner) == (409, "allow_deletion")
+        assert refused(sooner) == (409, "accept_risks")
         with images.opened("good") as client:
             client.write(b"data", 0)
             reply = images.patch("rbd_schedule", identifier, start=start, allow_deletion=True)

@@ -253,12 +253,14 @@ def test_a_forgotten_cluster_keeps_its_schedules(it):
     assert (times(image), it.events()) == (["31T0200"], [])
 
 
+@pytest.mark.refuses("rbd_schedule update")
 def test_whatever_deletes_snapshots_earlier_must_be_allowed(it):
     it.create(pool="rbd", keep=5, start="2030-01-01T00:30:00Z")
     for change in ({"keep": 4}, {"interval": 3599}, {"start": "2030-01-31T01:01:00Z"}):
         with pytest.raises(Conflict) as refusal:
             it.patch(**change)
-        assert refusal.value.field == "allow_deletion"
+        assert ([risk.code for risk in refusal.value.risks], it.row()["keep"]) == (["data_lost"], 5)
+    assert it.patch(keep=4, accept_risks=["data_lost"])["keep"] == 4
     assert it.patch(keep=6, interval=3600, start="2030-01-01T00:45:00Z")["keep"] == 6
     assert it.patch(keep=1, interval=300, allow_deletion=True)["keep"] == 1
 

@@ -20,7 +20,7 @@ from cthulhu.cluster.unusable_replies import UnusableReplies
 from cthulhu.cluster.view import ClusterView
 from cthulhu.errors import ClusterUnavailable
 from cthulhu.movement import messages
-from cthulhu.persistence import movements, orchestrator, requests, work
+from cthulhu.persistence import movements, orchestrator, rbd_schedules, requests, work
 from tests.fixtures.orchestrator.model import FSID
 from tests.fixtures.service.world import as_mon_map, mon_map
 
@@ -52,6 +52,8 @@ class MemoryStore:
                 self._put("movement", given[0], given[-2])
             case movements.load:
                 return self._all("movement")[::-1], {}
+            case rbd_schedules.load:
+                return []
             case _:
                 return self._of_journal(function, *given)
         return None

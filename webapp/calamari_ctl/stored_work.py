@@ -86,7 +86,7 @@ def pause_after_restore(config: Config, replaced: Unfinished) -> None:
 def _pause(manager: Manager, replaced: Unfinished) -> None:
     from cthulhu.maintenance.reservation import Reservation
     from cthulhu.orchestrator.steps import upgrade_cephfs
-    from cthulhu.persistence import requests
+    from cthulhu.persistence import rbd_schedules, requests
     from cthulhu.persistence.orchestrator import DesiredHost
     from cthulhu.rados.holds.hold import Hold
 
@@ -101,6 +101,9 @@ def _pause(manager: Manager, replaced: Unfinished) -> None:
     # An outdated desired state would deploy and remove daemons
     fsids = {*restored.lines, *replaced.lines, *manager.orchestrator.desired.fsids()}
     fsids |= {request.fsid for request in manager.store.run(requests.unfinished) if request.fsid}
+    # An outdated `keep` would delete snapshots
+    schedules = manager.store.run(rbd_schedules.load)
+    fsids |= {schedule.fsid for schedule in schedules}
     for fsid in sorted(fsids):
         manager.work.pauses.pause(fsid, "", after_restore=True)
         # Whoever has a grant goes on using it, whatever the backup says
@@ -114,6 +117,11 @@ def _pause(manager: Manager, replaced: Unfinished) -> None:
         lines = restored.lines.get(fsid, {})
         for line in lines.values():
             print(f"  In the backup: {line}")
+        for schedule in (each for each in schedules if each.fsid == fsid):
+            name = f"Snapshot schedule {schedule.id} of pool {schedule.pool}"
+            print(
+                f"  In the backup: {name} keeps {schedule.keep}. It deletes none until you resume"
+            )
         present = {work.id for work in manager.work.of(fsid)}
         for identifier, line in replaced.lines.get(fsid, {}).items():
             if identifier not in present:

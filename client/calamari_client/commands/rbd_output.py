@@ -63,15 +63,17 @@ IMAGES = fields(
     owner=_owner,
     notes=_notes,
 )
-TRASH = fields(id=_id) | fields(
-    *("name", "size", "deleted_at", "expires_at", "source", "clones"),
-    used="used_bytes",
-    purge_error="purge_error",
-)
-SNAPSHOTS = fields(id=_id) | fields("size", "created_at", "kind", "protected", "clones")
-NAMESPACES = fields(id=_id) | fields(
-    "images", "size", "used_bytes", "trash_images", "mirroring", problem=problem_of
-)
+ID = fields(id=_id)
+TRASH = {
+    **ID,
+    **fields("name", "size", "deleted_at", "expires_at", "source", "clones"),
+    **fields(used="used_bytes", purge_error="purge_error"),
+}
+SNAPSHOTS = {**ID, **fields("size", "created_at", "kind", "protected", "clones")}
+NAMESPACES = {
+    **ID,
+    **fields("images", "size", "used_bytes", "trash_images", "mirroring", problem=problem_of),
+}
 SCHEDULES = fields(
     "id",
     images=_covered,

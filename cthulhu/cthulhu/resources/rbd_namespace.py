@@ -15,7 +15,6 @@ from cthulhu.requests.factory import RequestFactory
 from cthulhu.requests.plan import Plan
 from cthulhu.resource import Query
 from cthulhu.resources.shared.rbd import RbdResource
-from cthulhu.risk_check import require_accepted
 from cthulhu.storage.rbd import cache, validation
 from cthulhu.storage.rbd.inventory import RbdInventory
 from cthulhu.storage.rbd.kinds import ImageChange
@@ -40,12 +39,13 @@ class RbdNamespaceRequestFactory(RequestFactory):
         default = self._row(Spec(spec.pool))
         if spec.namespace and mode != "disabled" and default and default.mirroring == "disabled":
             raise Conflict(f"Enable mirroring of pool {spec.pool} first", field="mirroring")
-        if mode == "disabled" and row.mirroring != "image":
-            detail = f"The other cluster would delete all mirrored images of {spec}"
-            require_accepted(change.override, [Risk.of(DELETES_COPY, detail, [spec])])
         verb, more = ("disable", []) if mode == "disabled" else ("enable", [mode])
         headline = f"Setting the mirroring of {spec} to {mode}"
-        return self._plan(headline, spec, f"mirror pool {verb}", 0, *more)
+        plan = self._plan(headline, spec, f"mirror pool {verb}", 0, *more)
+        if mode == "disabled" and row.mirroring != "image":
+            detail = f"The other cluster would delete all mirrored images of {spec}"
+            plan.risks = [Risk.of(DELETES_COPY, detail, [spec])]
+        return plan
 
     def delete(self, identifier: str) -> Plan | None:
         spec, row = self._find(identifier)

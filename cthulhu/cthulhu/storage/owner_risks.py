@@ -35,7 +35,6 @@ class Unsafe(StrEnum):
 
 
 _OF_CLAIMS = {
-    Unsafe.GROW: "kubectl --namespace {namespace} edit pvc {name}",
     Unsafe.QUOTA: "kubectl --namespace {namespace} edit pvc {name}",
     Unsafe.REMOVE: "kubectl --namespace {namespace} delete pvc {name}",
     Unsafe.SNAPSHOT: "kubectl --namespace {namespace} create -f VOLUMESNAPSHOT.yaml",
@@ -49,11 +48,9 @@ _COMMANDS = {
         (Unsafe.REMOVE, Unsafe.CHANGE_SNAPSHOT), _DELETE_SNAPSHOT
     ),
     ("kubernetes", "persistent_volume"): {
-        Unsafe.GROW: "kubectl --namespace NAMESPACE edit pvc CLAIM",
         Unsafe.REMOVE: "kubectl --namespace NAMESPACE delete pvc CLAIM",
     },
     ("proxmox", "vm"): {
-        Unsafe.GROW: "qm disk resize {name} DISK SIZE",
         Unsafe.RENAME: "qm disk move {name} DISK --target-vmid VM",
         Unsafe.REMOVE: "qm disk unlink {name} --idlist DISK",
         Unsafe.CHANGE_SNAPSHOT: "qm delsnapshot {name} NAME",

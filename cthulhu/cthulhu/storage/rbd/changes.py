@@ -20,13 +20,13 @@ from calamari_api.risks import DELETES_COPY, IN_USE, UNMAPPABLE, Override, Risk
 
 from ...errors import Conflict, InUse, Invalid
 from ...requests.plan import Command, Plan
-from ...risk_check import RiskCheck, require_accepted
+from ...risk_check import require_accepted
 from ..owner_risks import Unsafe
-from . import cache, validation
+from . import cache, room, validation
 from .creation import require_free
 from .inventory import QOS
 from .kinds import ImageChange
-from .owners import is_owners_metadata, owner_of
+from .owners import is_harmed_by_growth, is_owners_metadata, owner_of
 from .reports import DEFAULT_DEFERMENT, Image
 from .snapshots import require_no_clones
 from .targets import FULL, Target, WithoutMirror
@@ -42,52 +42,63 @@ _NOT_FOR_KERNELS = {
 def update(target: Target, change: RbdImageUpdate) -> Plan | None:
     """The name is changed last: the other commands find the image by it."""
     change = _differences(target.image, change)
-    image, commands = target.image, list(_metadata(target, change))
-    is_long = shrinks = False
-    check = RiskCheck(change.override)
+    commands = list(_metadata(target, change))
     unsafe = [Unsafe.METADATA] if commands and any(map(is_owners_metadata, change.metadata)) else []
-    if change.features is not UNSET:
-        commands += (changed := list(_features(target, change.features)))
-        if "journaling" not in change.features and (risk := _risk_without_journal(target)):
-            check.add(risk)
-        is_long = bool(changed)
-        unsafe += [Unsafe.FEATURES] if changed else []
+    risks: list[Risk] = []
+    is_long = False
+    if change.features is not UNSET and (changed := list(_features(target, change.features))):
+        commands += changed
+        unsafe.append(Unsafe.FEATURES)
+        risks += _risks_without_journal(target, change.features)
+        risks += risks_for_kernel(target, change.features)
+        is_long = True
     if (size := change.size) is not UNSET:
         if not MIN_SIZE <= size <= MAX_SIZE:
             raise Invalid("Must be a number of bytes from 512 to 1 PiB", field="size")
-        shrinks = size < (image.size or 0)
-        unsafe.append(Unsafe.SHRINK if shrinks else Unsafe.GROW)
-        if shrinks:
-            target.require("shrink", "size")
-        if shrinks and not change.allow_shrink:
-            lost = f"{target.spec} has {image.size} bytes; the data beyond {size} would be lost"
-            raise Conflict(f"{lost}. Set allow_shrink", field="allow_shrink")
-        words = f"--size={size}B", *(["--allow-shrink"] if shrinks else [])
-        checks: dict[str, Any] = (
-            {"unused": check.override, "operation": "shrink"} if shrinks else {}
-        )
-        commands.append(target.command("resize", *words, effect={"size": size}, **checks))
+        if size < (target.image.size or 0):
+            command, uses = _shrinking(target, size, change)
+            commands.append(command)
+            unsafe.append(Unsafe.SHRINK)
+            risks = [*uses, *risks]
+            is_long = True
+        else:
+            commands.append(target.command("resize", f"--size={size}B", effect={"size": size}))
+            unsafe += [Unsafe.GROW] if is_harmed_by_growth(target.image) else []
     if change.name is not UNSET:
-        name = validation.name(change.name)
-        validation.pool_of_new_name(target.pool.name, "name")
-        require_free(target.view, target.spec._replace(name=name))
-        place = place_args(target.pool.name, image.namespace, "dest-")
-        _, arguments = target.command("rename", *place, f"--dest={name}", effect={"name": name})
-        commands.append((RENAME, arguments))
+        command, uses = _renaming(target, change.name, change.override)
+        commands.append(command)
         unsafe.append(Unsafe.RENAME)
-    if shrinks:
-        target.require_unused(check)
-    check.require_accepted()
+        risks = risks if any(risk.code == IN_USE for risk in risks) else [*uses, *risks]
     if not commands:
         return None
     names = [
         name for name in ("name", "size", "features", "qos", "metadata") if name in change.given()
     ]
     headline = f"Changing {', '.join(names)} of image {target.spec}"
-    plan = target.plan(headline, commands, unsafe=unsafe, is_long=is_long or shrinks)
-    if change.features is not UNSET:
-        plan.risks += risks_for_kernel(target, change.features)
-    return plan
+    return target.plan(headline, commands, unsafe=unsafe, risks=risks, is_long=is_long)
+
+
+def _shrinking(target: Target, size: int, change: RbdImageUpdate) -> tuple[Command, list[Risk]]:
+    target.require("shrink", "size")
+    if not change.allow_shrink:
+        lost = f"{target.spec} has {target.image.size} bytes; the data beyond {size} would be lost"
+        raise Conflict(f"{lost}. Set allow_shrink", field="allow_shrink")
+    uses, unused = target.judge_use(change.override)
+    words = f"--size={size}B", "--allow-shrink"
+    effect = {"size": size}
+    return target.command("resize", *words, effect=effect, unused=unused, operation="shrink"), uses
+
+
+def _renaming(target: Target, name: str, override: Override) -> tuple[Command, list[Risk]]:
+    validation.name(name)
+    validation.pool_of_new_name(target.pool.name, "name")
+    require_free(target.view, target.spec._replace(name=name))
+    target = WithoutMirror.of(target)  # rbd-mirror follows a rename
+    uses, unused = target.judge_use(override)
+    words = *place_args(target.pool.name, target.image.namespace, "dest-"), f"--dest={name}"
+    _, arguments = target.command("rename", *words, effect={"name": name}, unused=unused)
+    effect = "Such a client could not open it again by its present name"
+    return (RENAME, arguments), [replace(use, detail=f"{use.detail}. {effect}") for use in uses]
 
 
 def risks_for_kernel(target: Target, features: Collection[str]) -> list[Risk]:
@@ -158,20 +169,20 @@ def _features(target: Target, given: list[str]) -> Iterator[Command]:
         yield target.command("object-map rebuild")
 
 
-def _risk_without_journal(target: Target) -> Risk | None:
+def _risks_without_journal(target: Target, features: Collection[str]) -> list[Risk]:
     """In a pool of the mode `pool`, Ceph disables mirroring together with the journal."""
-    if not ((mirroring := target.image.mirroring) and mirroring.mode == "journal"):
-        return None
+    mirroring = target.image.mirroring
+    if "journaling" in features or not (mirroring and mirroring.mode == "journal"):
+        return []
     detail = (
         f"{target.spec} is mirrored by its journal. Without the feature journaling, the other "
         "cluster deletes its copy"
     )
-    return Risk.of(DELETES_COPY, detail, [target.spec])
+    return [Risk.of(DELETES_COPY, detail, [target.spec])]
 
 
 def remove(target: Target, arguments: RbdImageRemove, *further: Risk) -> Plan:
     """Moves the image to the trash. `further` risks are listed together with its use."""
-    check, days = RiskCheck(arguments.override), arguments.keep_days
     target.require("remove")
     if arguments.skip_trash:
         _require_deletable(target)
@@ -181,20 +192,22 @@ def remove(target: Target, arguments: RbdImageRemove, *further: Risk) -> Plan:
             "are there, delete snapshots, make room, or delete this image for good with `skip_trash`",
             field="pool",
         )
-    for risk in further:
-        check.add(risk)
-    target.require_unused(check)
+    uses, unused = target.judge_use(arguments.override)
     if arguments.skip_trash:
-        return _deletion(target, check.override)
+        return _deletion(target, unused, [*further, *uses])
     # `rbd` passes this to `date`. A span depends on neither the host's zone nor its clock
-    seconds = DEFAULT_DEFERMENT if days is UNSET else days * 86400
+    seconds = DEFAULT_DEFERMENT if arguments.keep_days is UNSET else arguments.keep_days * 86400
     expiry = [f"--expires-at={seconds} seconds"] if seconds else []
     command = target.command(
-        "trash move", *expiry, effect={"trash": {}}, unused=check.override, operation="remove"
+        "trash move", *expiry, effect={"trash": {}}, unused=unused, operation="remove"
     )
-    headline = f"Moving image {target.spec} to the trash"
     return target.plan(
-        headline, [command], unsafe=[Unsafe.REMOVE], frees_space=True, operation="remove"
+        f"Moving image {target.spec} to the trash",
+        [command],
+        unsafe=[Unsafe.REMOVE],
+        risks=[*further, *uses],
+        frees_space=True,
+        operation="remove",
     )
 
 
@@ -210,14 +223,13 @@ def _require_deletable(target: Target) -> None:
         raise Conflict(f"{target.spec} has snapshots. Delete them first")
 
 
-def _deletion(target: Target, override: Override) -> Plan:
-    command = target.command(
-        "remove", effect={}, present=False, unused=override, operation="remove"
-    )
+def _deletion(target: Target, unused: Override, risks: list[Risk]) -> Plan:
+    command = target.command("remove", effect={}, present=False, unused=unused, operation="remove")
     return target.plan(
         f"Deleting image {target.spec} for good",
         [command],
         unsafe=[Unsafe.REMOVE, Unsafe.PURGE],
+        risks=risks,
         is_long=True,
         frees_space=True,
         operation="remove",
@@ -233,7 +245,10 @@ def flatten(target: Target) -> Plan | None:
     command = FLATTEN, {**arguments, "object_map": "object-map" in target.image.features}
     headline = f"Flattening image {target.spec}"
     unsafe = [Unsafe.FLATTEN] if _owner_tracks_parent(target) else []
-    return target.plan(headline, [command], unsafe=unsafe, is_long=True, operation="flatten")
+    plan = target.plan(headline, [command], unsafe=unsafe, is_long=True, operation="flatten")
+    inherited = room.bytes_of(target) - (target.image.used or 0)
+    plan.risks += room.risks_of_writing(target.view, target.pool_of_data, inherited)
+    return plan
 
 
 def _owner_tracks_parent(target: Target) -> bool:

@@ -16,7 +16,7 @@ from ...errors import Conflict, Invalid, NotFound
 from ...requests.plan import Plan
 from ...requests.query_expectations import AnswerHas
 from ..owner_risks import Unsafe
-from . import cache, validation
+from . import cache, room, validation
 from .kinds import ImageChange, LongImageChange
 from .specs import Spec, parse_image, parse_snapshot
 from .targets import Target, look_up, pool_named, reference, require_writable
@@ -51,6 +51,10 @@ def plan_creation(view: ClusterView, new: RbdImageCreate) -> Plan:
         if data_pool and stays and new.data_pool is UNSET:  # `rbd copy` would drop it
             require_writable(view, data_pool, "data_pool")
             options.append(f"--data-pool={data_pool.name}")
+        else:
+            data_pool = view.osd_map.pool_by_name.get(new.data_pool or "", pool)
+        if new.copy_of:
+            risks += room.risks_of_writing(view, data_pool, room.bytes_of(source))
         words = [*arguments["args"], *place_args(pool.name, spec.namespace, "dest-")]
     _require_namespace(view, pool, spec)
     require_free(view, spec)

@@ -31,6 +31,8 @@ _OWN_SNAPSHOTS = {
 }
 _OWN_METADATA = "csi.", "rbd.csi.", ".rbd."
 _DELETE_ONLY_OWN_SNAPSHOTS = "kubernetes", "cinder", "nova", "glance"
+_RESIZE_FROM_ACTUAL_SIZE = "kubernetes", "proxmox"
+"""They read the image's size before a resize, and never shrink it."""
 _REPLICATING = {"kubernetes": "ceph-csi", "cinder": "Cinder"}
 
 
@@ -66,6 +68,12 @@ def blocked_by_snapshots(image: Image) -> str | None:
     """The name of its platform, if that cannot delete an image with somebody else's snapshots."""
     owner = owner_of(image)
     return PLATFORMS[owner.kind] if owner and owner.kind in _DELETE_ONLY_OWN_SNAPSHOTS else None
+
+
+def is_harmed_by_growth(image: Image) -> bool:
+    """Return whether its platform relies on the size that it has recorded."""
+    owner = owner_of(image)
+    return owner is not None and owner.kind not in _RESIZE_FROM_ACTUAL_SIZE
 
 
 def owner_of_snapshot(image: Image, snapshot: Snapshot) -> RbdOwner | None:

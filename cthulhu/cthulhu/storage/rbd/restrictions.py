@@ -32,7 +32,7 @@ def restrictions_of(
     image: Image, pools: Container[int], images: Mapping[str, Image]
 ) -> Iterator[RbdRestriction]:
     """The worst first. `pools` are all that exist; its ancestors are looked up in `images`."""
-    lineage = _lineage(image, images)
+    lineage = lineage_of(image, images)
     if image.error:
         yield RbdRestriction(UNREADABLE, image.error, (*_USES, "remove"))
     if lost := _lost_pool(lineage, pools):
@@ -67,8 +67,8 @@ def why_owned(image: Image) -> str | None:
     return None
 
 
-def _lineage(image: Image, images: Mapping[str, Image]) -> list[Image]:
-    """The image, and those whose data it inherits, the nearest first."""
+def lineage_of(image: Image, images: Mapping[str, Image]) -> list[Image]:
+    """Return the image, and those whose data it inherits, the nearest first."""
     found = [image]
     while found[-1].is_clone and len(found) <= MAX_ANCESTORS:
         if (parent := images.get(found[-1].parent_key or "")) is None:

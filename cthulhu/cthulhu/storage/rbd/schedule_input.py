@@ -19,6 +19,7 @@ from ...errors import Invalid, NotFound
 from ...persistence.rbd_schedules import Schedule
 from ...risk_check import require_accepted
 from . import cache, schedule_owners
+from .restrictions import why_owned
 from .specs import parse_image
 from .targets import Target, pool_named
 
@@ -75,12 +76,15 @@ def _time(text: str) -> datetime:
 
 def _place(view: ClusterView, new: RbdScheduleCreate) -> dict[str, Any]:
     namespace = new.namespace
+    more: dict[str, Any]
     if new.image:
         target = Target.find(view, parse_image(new.image, "image"), field="image")
         _ = target.args  # refuses one that `rbd` cannot address
-        schedule_owners.require_allowed(target.image, new.keep, bool(new.include_owned))
+        schedule_owners.require_allowed(target, new)
         pool, namespace = target.pool, target.image.namespace
         more = {"image_id": target.image.id, "image_name": target.image.name}
+        if why_owned(target.image):  # the caller has accepted that, and the runs rely on it
+            more["include_owned"] = True
     else:
         pool, more = pool_named(view, new.pool or "", "pool"), {}
         if namespace not in (None, ""):

@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+from calamari_api.resources.rbd_schedule import RbdScheduleCreate
+
 from ...errors import Conflict
 from ...persistence.rbd_schedules import Schedule
+from ...risk_check import require_accepted
+from ..owner_risks import Unsafe
 from .inventory import RbdInventory
 from .owners import owner_of
 from .reports import Image
 from .restrictions import why_owned
 from .schedule_plans import covers
+from .targets import Target
 
 MAX_FOR_CSI = 400
 """By default Ceph CSI neither snapshots nor clones a volume that has over 450, its own included."""
@@ -23,11 +28,12 @@ def has_too_many(image: Image, count: int) -> bool:
     return owner is not None and owner.kind == "kubernetes"
 
 
-def require_allowed(image: Image, keep: int, include_owned: bool) -> None:
-    """For a new schedule of this one image. Raises Conflict."""
-    if (why := why_owned(image)) and not include_owned:
-        raise Conflict(why, field="include_owned")
-    if has_too_many(image, keep):
+def require_allowed(target: Target, new: RbdScheduleCreate) -> None:
+    """Check a new schedule of this one image. Raises Conflict."""
+    if why_owned(target.image) and not new.include_owned:
+        risks = target.risks_for_owner([Unsafe.SNAPSHOT])
+        require_accepted(new.override, risks, field="include_owned")
+    if has_too_many(target.image, new.keep):
         raise Conflict(TOO_MANY, field="keep")
 
 

@@ -11,6 +11,7 @@ from gevent.lock import Semaphore
 
 from calamari_api.resources.rbd_schedule import RbdScheduleProblem
 
+from ...availability.guard import ChangeGuard
 from ...base.clock import now
 from ...cluster.monitor import ClusterMonitor
 from ...errors import Conflict, NotFound
@@ -19,7 +20,7 @@ from ...requests.caller import Caller
 from ...requests.collection import RequestCollection
 from ...requests.plan import Command
 from ...requests.user_request import State, UserRequest
-from . import cache, schedule_owners, schedule_plans
+from . import cache, schedule_owners, schedule_plans, snapshots
 from .owners import blocked_by_snapshots
 from .targets import Target
 
@@ -30,6 +31,10 @@ REQUEST_LIMIT = timedelta(hours=1)
 """A request whose host is gone never ends by itself."""
 POLL = 0.5
 STALE = "The list of images is stale: no snapshot was deleted, and images may have been missed"
+RESTORED = (
+    "Its old snapshots are kept, because a backup was restored. Check `keep`, and then run "
+    "`calamari work resume`"
+)
 
 
 class ScheduleRun:
@@ -43,11 +48,13 @@ class ScheduleRun:
         schedule: Schedule,
         cluster_of: Callable[[str], ClusterMonitor],
         requests: RequestCollection,
+        guard: ChangeGuard,
         turns: Semaphore,
     ) -> None:
         self._schedule = schedule
         self._cluster_of = cluster_of
         self._requests = requests
+        self._guard = guard
         self._turns = turns
         self._run = Run(now())
         self._slot = schedule.last_slot(self._run.began)
@@ -110,16 +117,31 @@ class ScheduleRun:
     def _commands_for(self, target: Target, found: cache.Listed) -> list[Command]:
         schedule, image = self._schedule, target.image
         if image.trash:
-            return schedule_plans.commands_in_trash(schedule, self._slot, target, found)
+            deletions = schedule_plans.commands_in_trash(schedule, self._slot, target, found)
+            return self._allowed_now(target, deletions)
         if why := schedule_plans.why_skipped(schedule, image, found.inventory):
             self._note(str(target.spec), why, failed=self._needs_each)
             return []
         commands = schedule_plans.commands_for(schedule, self._slot, target, found)
+        commands = self._allowed_now(target, commands)
         growth = sum(1 if arguments["present"] else -1 for _, arguments in commands)
         if schedule_owners.has_too_many(image, len(image.snapshots) + growth):
             self._note(str(target.spec), schedule_owners.TOO_MANY)
             return [] if growth > 0 else commands
+        # The risk of one image is no reason to hold back the request for the others
+        if growth > 0 and (risks := snapshots.risks_of_one_more(target)):
+            self._note(str(target.spec), risks[0].detail)
+            return []
         return commands
+
+    def _allowed_now(self, target: Target, commands: list[Command]) -> list[Command]:
+        """Leave out the deletions while `keep` may be the outdated one of a restored backup."""
+        if not self._guard.work.pauses.is_restored(self._schedule.fsid):
+            return commands
+        creations = [command for command in commands if command[1]["present"]]
+        if len(creations) < len(commands):
+            self._note(str(target.spec), RESTORED, failed=False)
+        return creations
 
     def _covered(self, found: cache.Listed) -> deque[str]:
         schedule, inventory = self._schedule, found.inventory
@@ -139,7 +161,8 @@ class ScheduleRun:
 
     def _execute(self, commands: list[Command]) -> None:
         plan = schedule_plans.plan_of(self._schedule, commands)
-        self._requests.submit(self._schedule.fsid, plan, Caller(user="calamari"))
+        with self._guard.admitting(self._cluster_of(self._schedule.fsid).view, plan):
+            self._requests.submit(self._schedule.fsid, plan, Caller(user="calamari"))
         (request,) = self._under_way()
         self._await(request)
         self.has_warned |= request.state is State.FAILED

@@ -14,6 +14,7 @@ from gevent.lock import Semaphore
 
 from calamari_api.resources.rbd_schedule import RbdScheduleCreate, RbdScheduleUpdate
 
+from ...availability.guard import ChangeGuard
 from ...base.clock import now
 from ...base.hooks import Hooks
 from ...cluster.monitor import ClusterMonitor
@@ -48,11 +49,13 @@ class Schedules:
         store: Store,
         eventer: Eventer,
         requests: RequestCollection,
+        guard: ChangeGuard,
         cluster_of: Callable[[str], ClusterMonitor],
     ) -> None:
         self._store = store
         self._eventer = eventer
         self._requests = requests
+        self._guard = guard
         self._cluster_of = cluster_of
         self._schedules: dict[str, Schedule] = {}
         self._busy: set[str] = set()
@@ -125,7 +128,8 @@ class Schedules:
                     gevent.spawn(self._run, schedule)
 
     def _run(self, schedule: Schedule) -> None:
-        run = ScheduleRun(schedule, self._cluster_of, self._requests, self._turns[schedule.fsid])
+        turns = self._turns[schedule.fsid]
+        run = ScheduleRun(schedule, self._cluster_of, self._requests, self._guard, turns)
         error, stays_due = None, False
         try:
             self._announce(schedule)

@@ -7,16 +7,18 @@ from uuid import uuid4
 from calamari_agent.protocol import rbd as agent
 from calamari_api.inputs import UNSET
 from calamari_api.resources.rbd_snapshot import RbdSnapshotUpdate
-from calamari_api.risks import Override
+from calamari_api.risks import UNMAPPABLE, Override, Risk
 
 from ...errors import Conflict, listed
 from ...requests.plan import Command, Plan
-from ...risk_check import RiskCheck
 from ..owner_risks import Unsafe
 from . import cache, validation
 from .owners import blocked_by_snapshots, owner_of_snapshot
 from .reports import Snapshot
 from .targets import Target
+
+MOST_FOR_KERNELS = 510
+"""Linux refuses an image with more snapshots (`RBD_MAX_SNAP_COUNT`)."""
 
 
 def create_command(target: Target, name: str) -> Command:
@@ -40,10 +42,22 @@ def create(target: Target, name: str) -> Plan:
     spec = target.spec._replace(snapshot=name)
     headline = f"Creating snapshot {spec}"
     unsafe = [Unsafe.SNAPSHOT] if blocked_by_snapshots(target.image) else []
-    plan = target.plan(headline, [create_command(target, name)], unsafe=unsafe)
+    risks = risks_of_one_more(target)
+    plan = target.plan(headline, [create_command(target, name)], unsafe=unsafe, risks=risks)
     plan.about = ["rbd_snapshot", str(spec)]
     plan.asks = []  # a listed snapshot may be unfinished, so the agent looks again after a crash
     return plan
+
+
+def risks_of_one_more(target: Target) -> list[Risk]:
+    """Return the risk of the first snapshot that is too many. Later ones make nothing worse."""
+    if len(target.image.snapshots) != MOST_FOR_KERNELS:
+        return []
+    detail = (
+        f"{target.spec} has {MOST_FOR_KERNELS} snapshots. With one more, the kernel's client could "
+        "no longer map it"
+    )
+    return [Risk.of(UNMAPPABLE, detail, [target.spec])]
 
 
 def update(target: Target, snapshot: Snapshot, change: RbdSnapshotUpdate) -> Plan | None:
@@ -78,12 +92,12 @@ def remove(target: Target, snapshot: Snapshot) -> Plan:
 def rollback(target: Target, snapshot: Snapshot, override: Override) -> Plan:
     if target.image.mirroring and target.image.mirroring.primary is False:
         raise Conflict(f"{target.spec} is not the primary, so it cannot be written")
-    target.require_unused(RiskCheck(override))
-    _, arguments = target.command("snap rollback", snapshot=snapshot, unused=override)
+    uses, unused = target.judge_use(override)
+    _, arguments = target.command("snap rollback", snapshot=snapshot, unused=unused)
     headline = f"Rolling image {target.spec} back to snapshot {snapshot.name}"
     # The agent's command tells by its token whether it is done, and removes its mark even then
     commands = [(agent.ROLLBACK, {**arguments, "token": uuid4().hex})]
-    return target.plan(headline, commands, unsafe=[Unsafe.ROLLBACK], is_long=True)
+    return target.plan(headline, commands, unsafe=[Unsafe.ROLLBACK], risks=uses, is_long=True)
 
 
 def require_no_clones(target: Target, snapshot: Snapshot | None, field: str | None = None) -> None:

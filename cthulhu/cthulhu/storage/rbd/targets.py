@@ -114,6 +114,10 @@ class Target:
         return Spec(self.pool.name, self.image.namespace, self.image.name)
 
     @property
+    def pool_of_data(self) -> Pool:
+        return self.view.osd_map.pool_by_id.get(self.image.data_pool or -1, self.pool)
+
+    @property
     def reference(self) -> dict[str, Any]:
         in_trash = self.image.trash is not None
         return {**reference(self.pool, self.spec, self.image.id), "in_trash": in_trash}
@@ -165,6 +169,15 @@ class Target:
         """What a risk `in_use` is about."""
         return f"{self.spec} by {address}"
 
+    def judge_use(self, override: Override) -> tuple[list[Risk], Override]:
+        """Return the risk `in_use` for the plan, and `unused` for its command.
+
+        The plan is only submitted if that risk is accepted, so the agent tolerates these clients.
+        """
+        if override.accepts_kind(IN_USE) or not (risk := self.risk_of_use()):
+            return [], override
+        return [risk], Override(accepted=(*override.accepted, *risk.accept))
+
     def require_unused(self, check: RiskCheck) -> None:
         """Ends the check, with the image's clients as its last risk."""
         if not check.override.accepts_kind(IN_USE) and (risk := self.risk_of_use()):
@@ -215,6 +228,7 @@ class Target:
         commands: Sequence[Command],
         *,
         unsafe: Iterable[Unsafe],
+        risks: Iterable[Risk] = (),
         is_long: bool = False,
         frees_space: bool = False,
         operation: str = "change",
@@ -239,7 +253,7 @@ class Target:
             commands=list(commands),
             asks=[*asks] if len(effects) == len(commands) else [],
             note={"images": [image.id, *([image.parent.id] if image.parent else [])]},
-            risks=self.risks_for_owner(unsafe),
+            risks=[*risks, *self.risks_for_owner(unsafe)],
         )
 
     @property

@@ -10,7 +10,6 @@ from calamari_api.risks import NOTHING_ACCEPTED, STILL_KEPT, Risk
 from ...base.clock import from_epoch
 from ...errors import Conflict, InUse
 from ...requests.plan import Plan
-from ...risk_check import require_accepted
 from ..owner_risks import Unsafe
 from . import snapshots, validation
 from .creation import require_free
@@ -36,10 +35,10 @@ def purge(target: Target, arguments: RbdPurge) -> Plan:
     """Everything that could prevent it is checked before the first snapshot is deleted."""
     trash = _entry(target)
     target.require("purge")
+    risks = []
     if is_early := trash.kept_until > time.time():
         until = f"{from_epoch(trash.expires):%Y-%m-%d %H:%M} UTC"
-        risk = Risk.of(STILL_KEPT, f"{target.spec} must be kept until {until}", [target.spec])
-        require_accepted(arguments.override, [risk])
+        risks = [Risk.of(STILL_KEPT, f"{target.spec} must be kept until {until}", [target.spec])]
     snapshots.require_no_clones(target, None)
     own = [each for each in target.image.snapshots if each.kind == "user"]
     if own and not arguments.snapshots:
@@ -62,7 +61,9 @@ def purge(target: Target, arguments: RbdPurge) -> Plan:
     unused = NOTHING_ACCEPTED if is_whole else None
     commands.append(target.command("trash remove", *words, effect={}, present=False, unused=unused))
     headline = f"Purging image {target.spec} from the trash"
-    return target.plan(headline, commands, unsafe=[Unsafe.PURGE], is_long=True, frees_space=True)
+    return target.plan(
+        headline, commands, unsafe=[Unsafe.PURGE], risks=risks, is_long=True, frees_space=True
+    )
 
 
 def _entry(target: Target) -> Trash:
