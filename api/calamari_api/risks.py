@@ -129,7 +129,7 @@ MIRRORED_CLONE = _code(
 )
 DAMAGED_COPY = _code(
     "damaged_copy",
-    "A comparison of checksums has shown that the mirrored copy differs from the primary image.",
+    "The mirrored copy differs from the primary image, or would differ after the change.",
 )
 LEFT_BEHIND = _code(
     "left_behind",
