@@ -77,6 +77,8 @@ class Config:
     incident_retention_days: Annotated[float, Key("cthulhu", "90")]
     health_retention_days: Annotated[float, Key("cthulhu", "365")]
     plugin_path: Annotated[tuple[Path, ...], Key("cthulhu")]
+    s3_plain_http: Annotated[bool, Key("cthulhu", "false")]
+    """The agent's setting of that name, for connected clusters."""
     gateway_socket: Annotated[
         Path, Key("salt_gateway", "{run_dir}/salt-gateway.sock", name="socket")
     ]

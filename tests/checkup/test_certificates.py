@@ -38,6 +38,8 @@ def expiring(path, end):
     key = ec.generate_private_key(ec.SECP256R1())
     name = x509.Name.from_rfc4514_string("CN=s3.example.com")
     builder = x509.CertificateBuilder(name, name, key.public_key(), 1)
+    names = x509.SubjectAlternativeName([x509.DNSName("s3.example.com")])
+    builder = builder.add_extension(names, critical=False)
     signed = builder.not_valid_before(end - timedelta(365)).not_valid_after(end).sign(key, SHA256())
     private = key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
     path.write_bytes(signed.public_bytes(Encoding.PEM) + private)

@@ -108,6 +108,7 @@ class ServersMinion:
             "calamari": {
                 "connections": str(self._config.connections_dir),
                 "metrics": self._metrics(),
+                "s3_plain_http": self._config.s3_plain_http,
             },
         }
 

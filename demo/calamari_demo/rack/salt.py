@@ -35,6 +35,7 @@ class RackSalt(SaltMaster):
         agent = {
             "manage": manage,
             "devices": ["/dev/loop*"],
+            "s3_plain_http": True,  # the rack's network does not leave this machine
             "restart_command": list(RESTART_MINION),
         }
         settings = minion_settings(ETC_SALT, host, self.address, self.publish_port, agent)

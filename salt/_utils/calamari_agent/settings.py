@@ -47,6 +47,8 @@ class Settings:
     """Paths or globs of the disks that it may use. None: all."""
     log_root: Path = Path("/var/log")
     kernel_log: Path = Path("/dev/kmsg")
+    s3_plain_http: bool = False
+    """Whether S3 secrets may come unencrypted from a gateway on another host."""
     pki_dir: Path = Path("/etc/salt/pki/minion")
     containers: bool = True
     """Whether the ceph.conf files of cephadm and Rook count; never for code that writes them."""
@@ -86,6 +88,7 @@ class Settings:
             devices=None if devices is None else tuple(_listed(devices)),
             log_root=Path(section.get("log_root") or "/var/log"),
             kernel_log=Path(section.get("kernel_log") or "/dev/kmsg"),
+            s3_plain_http=section.get("s3_plain_http") is True,
             master=_listed(opts.get("master") or "")[0],
             pki_dir=Path(opts.get("pki_dir") or "/etc/salt/pki/minion"),
             connections=Path(connections) if connections else None,

@@ -12,7 +12,7 @@ from typing import Any
 from ..mon_client import MonClient
 from ..protocol.problems import CommandError
 from ..protocol.s3_protection import AGENT
-from . import own_user, signed
+from . import own_user, signed, trust
 from .endpoints import Endpoint, endpoints
 from .signed import Key, NoAnswer, Refused
 from .sites import Site
@@ -31,7 +31,7 @@ class Admin:
         self.client = client
         saved = key, last = own_user.remembered(client)
         self.endpoints = sorted(endpoints(client), key=lambda it: (not it.tls, it.url != last))
-        self.endpoint, accepted = _first_answering(self.endpoints, key or _NO_KEY)
+        self.endpoint, accepted = _first_answering(client, self.endpoints, key or _NO_KEY)
         if key is None or not accepted:
             key = _working_key(client, self.endpoint)
         self._key = key
@@ -116,7 +116,10 @@ class Admin:
 def is_in_use(client: MonClient) -> bool:
     """Whether the agent's RGW user exists. Changes nothing."""
     key = own_user.remembered(client)[0] or _NO_KEY
-    endpoint, is_accepted = _first_answering(endpoints(client), key)
+    try:
+        endpoint, is_accepted = _first_answering(client, endpoints(client), key)
+    except trust.Untrusted:
+        endpoint, is_accepted = answering(client), False
     return is_accepted or own_user.exists(client, endpoint)
 
 
@@ -139,16 +142,19 @@ def _working_key(client: MonClient, endpoint: Endpoint) -> Key:
         keys = own_user.stored_keys(client, endpoint)
         failure = own_user.PoolFull(error.pool, f"Calamari cannot set up its S3 user {AGENT}")
     for key in keys:
-        if _first_answering([endpoint], key)[1]:
+        if _first_answering(client, [endpoint], key)[1]:
             return key
     raise failure
 
 
-def _first_answering(candidates: Sequence[Endpoint], key: Key) -> tuple[Endpoint, bool]:
+def _first_answering(
+    client: MonClient, candidates: Sequence[Endpoint], key: Key
+) -> tuple[Endpoint, bool]:
     """Also says whether it accepts the key. The service map keeps a dead gateway for a minute."""
-    silent = []
-    for endpoint in candidates:
+    silent, untrusted = [], []
+    for candidate in candidates:
         try:
+            endpoint = trust.trusted(client, candidate)
             signed.call(endpoint, key, "GET", "/admin/user", {"uid": AGENT}, PROBE_LIMIT)
             return endpoint, True
         except Refused as error:
@@ -157,4 +163,7 @@ def _first_answering(candidates: Sequence[Endpoint], key: Key) -> tuple[Endpoint
             silent.append(f"{endpoint.url}/admin gives {error.name}")
         except NoAnswer as error:
             silent.append(error.message)
-    raise CommandError(errno.EHOSTDOWN, f"No S3 gateway can be used: {'; '.join(silent[:3])}")
+        except trust.Untrusted as error:
+            untrusted.append(error.message)
+    message = f"No S3 gateway can be used: {'; '.join([*untrusted[:1], *silent[:3]])}"
+    raise trust.Untrusted(message) if untrusted else CommandError(errno.EHOSTDOWN, message)

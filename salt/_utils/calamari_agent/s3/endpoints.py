@@ -31,6 +31,8 @@ class Endpoint:
     zone: tuple[str, ...]
     """Names of realm, zone group and zone."""
     realm_id: str = ""
+    fingerprint: str = ""
+    """Of the certificate that it must present; `trust.trusted` sets it."""
 
     @property
     def authority(self) -> str:

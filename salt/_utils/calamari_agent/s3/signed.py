@@ -77,17 +77,28 @@ def call(
 
 
 def tls_context() -> ssl.SSLContext:
-    """It verifies nothing: the certificate is for a public name, and Ceph reports only the address."""
+    """Return a context that verifies nothing, for callers that compare the fingerprint."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     return context
+
+
+def fingerprint_of(connection: ssl.SSLSocket) -> str:
+    return hashlib.sha256(connection.getpeercert(binary_form=True) or b"").hexdigest()
 
 
 def _connection(endpoint: Endpoint, limit: float) -> http.client.HTTPConnection:
     if not endpoint.tls:
         return http.client.HTTPConnection(endpoint.host, endpoint.port, timeout=limit)
     context = tls_context()
-    return http.client.HTTPSConnection(endpoint.host, endpoint.port, timeout=limit, context=context)
+    secure = http.client.HTTPSConnection(
+        endpoint.host, endpoint.port, timeout=limit, context=context
+    )
+    secure.connect()
+    if endpoint.fingerprint not in ("", fingerprint_of(secure.sock)):
+        secure.close()
+        raise ssl.SSLError("its certificate is not the pinned one")
+    return secure
 
 
 def _signed(
