@@ -4,18 +4,23 @@ from __future__ import annotations
 
 import os
 import subprocess
+import sys
 from pathlib import Path
 from typing import Any
 
 import pytest
 import rados
 
+from calamari_agent.protocol.cephx import KEY_TYPES
+from calamari_agent.protocol.conf_files import key_type
 from calamari_api.resources.cephx_user import TEMPLATES, CephxUserCreate
 from calamari_demo.ceph_bootstrap import AGENT, AGENT_CAPS
 from cthulhu.storage.cephx.templates import plain_caps
+from tests.agent.test_agent_objects import no_containers
 from tests.fixtures.agent import LoadAgent
 from tests.fixtures.cephx import connected, user_in_ceph, words_of
 from tests.fixtures.changes import carried_out, wait_until_it_knows_enough
+from tests.fixtures.refusals import risk_codes
 from tests.fixtures.release import ceph_release
 from tests.fixtures.secret_search import SecretSearch
 from tests.fixtures.stack import Calamari
@@ -26,6 +31,9 @@ pytestmark = [
     pytest.mark.rotating("ceph18"),
     pytest.mark.timeout(400),
 ]
+
+
+IN_USE = {"accept_risks": ["in_use", "cannot_check"]}
 
 
 def path_of(calamari: Calamari, name: str, command: str = "") -> str:
@@ -44,11 +52,21 @@ def refusal(reply: Any) -> tuple[int, str]:
 
 
 @pytest.mark.smoke
+@pytest.mark.refuses(
+    "cephx_user create",
+    "cephx_user update",
+    "cephx_user delete",
+    "cephx_user remove",
+    "cephx_user rotate",
+)
 def test_a_user_is_created_used_changed_rotated_and_deleted_and_no_key_is_stored(
     calamari: Calamari, cephx_user: str, secret_search: SecretSearch, tmp_path: Path
 ) -> None:
     admin, name, path = calamari.admin, cephx_user, path_of(calamari, cephx_user)
     wait_until_it_knows_enough(calamari)
+    mighty = {"name": name, "caps": {"mon": "allow *"}}
+    assert risk_codes(admin.post(calamari.cluster_path("cephx_user"), mighty)) == {"wider_access"}
+    assert user_in_ceph(calamari.cluster, name) is None
     body = {"name": name, "template": "rbd", "pool": "rbd"}
     carried_out(calamari, admin.post(calamari.cluster_path("cephx_user"), body))
     first = key_of(calamari, name, secret_search)
@@ -60,21 +78,27 @@ def test_a_user_is_created_used_changed_rotated_and_deleted_and_no_key_is_stored
         with client.open_ioctx("rbd") as pool:
             pool.write_full(name, b"x")
             pool.remove_object(name)
-        refused = admin.delete(path)
-        assert refusal(refused) == (409, "in_use")
+        before, refused = user_in_ceph(calamari.cluster, name), admin.delete(path)
+        assert risk_codes(refused) == {"in_use"}
+        assert risk_codes(admin.post(path_of(calamari, name, "remove"), {})) == {"in_use"}
         assert client.get_addrs() in refused.json()["detail"]
         rotating = admin.post(path_of(calamari, name, "rotate"), {"immediately": True})
-        assert refusal(rotating) == (409, "in_use")
+        assert risk_codes(rotating) == {"in_use"}
         # Quotes and comment characters must survive the keyring of a rotation on Ceph 16.
         osd = 'profile rbd-read-only pool=rbd; allow r pool="a #b"'
         change = {"caps": {"osd": osd, "mgr": ""}, "previous_caps": {"mon": "allow r"}}
         assert refusal(admin.patch(path, change)) == (409, "caps_changed")
-        carried_out(calamari, admin.patch(path, {"caps": change["caps"]}))
+        assert risk_codes(admin.patch(path, {"caps": {"osd": ""}})) == {"in_use"}
+        change = {"caps": change["caps"]}
+        assert risk_codes(admin.patch(path, change)) == {"in_use", "wider_access"}
+        assert user_in_ceph(calamari.cluster, name) == before
+        accepting = {"accept_risks": ["in_use", "wider_access"]}
+        carried_out(calamari, admin.patch(path, change | accepting))
         row = admin.get(path).json()
         assert row["caps"] == {"mon": "profile rbd", "osd": osd}
         assert [session["address"] for session in row["sessions"]] == [client.get_addrs()]
 
-    body = {"immediately": True, "force": True}
+    body = {"immediately": True} | IN_USE
     carried_out(calamari, admin.post(path_of(calamari, name, "rotate"), body))
     second = key_of(calamari, name, secret_search)["key"]
     assert second != first["key"]
@@ -92,12 +116,13 @@ def test_a_user_is_created_used_changed_rotated_and_deleted_and_no_key_is_stored
 
     shown = admin.post(calamari.cluster_path("cli"), {"command": f"auth get {name}"}).json()
     assert (shown.keys(), f"key = {second}" in shown["out"]) == ({"out", "err", "status"}, True)
-    carried_out(calamari, admin.post(path_of(calamari, name, "remove"), {"force": True}))
+    carried_out(calamari, admin.post(path_of(calamari, name, "remove"), IN_USE))
     assert user_in_ceph(calamari.cluster, name) is None
     audited = [row for row in admin.get("audit?limit=20").json()["results"] if name in str(row)]
     assert sum(row["path"].endswith("/cephx_key") for row in audited) == 2
 
 
+@pytest.mark.refuses("cephx_user commit_key")
 def test_a_pending_key_leaves_the_old_one_valid(
     calamari: Calamari, cephx_user: str, secret_search: SecretSearch
 ) -> None:
@@ -117,9 +142,57 @@ def test_a_pending_key_leaves_the_old_one_valid(
     new = key_of(calamari, name, secret_search)["key"]
     with connected(ceph.conf, name, key=old):
         reply = admin.post(path_of(calamari, name, "commit_key"), {})
-        assert refusal(reply) == (409, "in_use")
-    carried_out(calamari, admin.post(path_of(calamari, name, "commit_key"), {"force": True}))
+        assert risk_codes(reply) == {"in_use"}
+        assert (user_in_ceph(ceph, name) or {})["key"] == old
+    carried_out(calamari, admin.post(path_of(calamari, name, "commit_key"), IN_USE))
     assert user_in_ceph(ceph, name) == {"entity": name, "key": new, "caps": {"mon": "allow r"}}
+
+
+def test_keys_have_the_type_that_their_clients_can_read_whatever_the_cluster_prefers(
+    calamari: Calamari, cephx_user: str, load_agent: LoadAgent, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    ceph, admin, name = calamari.cluster, calamari.admin, cephx_user
+    if "auth_allowed_ciphers" not in ceph.command("mon dump"):
+        pytest.skip("This Ceph has only one type of key")
+
+    def held(member: str = "key") -> str:
+        return KEY_TYPES[key_type((user_in_ceph(ceph, name) or {})[member])]
+
+    def rotate(**body: Any) -> None:
+        carried_out(calamari, admin.post(path_of(calamari, name, "rotate"), body))
+
+    def create() -> None:
+        body = {"name": name, "template": "proxmox", "pool": "rbd"}
+        carried_out(calamari, admin.post(calamari.cluster_path("cephx_user"), body))
+
+    ceph.command("mon set", name="auth_preferred_cipher", value="aes256k")
+    try:
+        wait_until_it_knows_enough(calamari)
+        create()
+        assert held() == admin.get(path_of(calamari, name)).json()["key_type"] == "aes"
+        rotate()
+        assert held("pending_key") == "aes"
+        rotate(immediately=True)
+        assert held() == "aes"
+
+        agent = load_agent()
+        monkeypatch.setattr(sys.modules["calamari_agent.mon_client"], "HAS_RADOS", False)
+        no_containers(monkeypatch)
+        listing = agent.rados_commands(ceph.fsid, "ceph", [["calamari cephx ls", {"entity": name}]])
+        (user,) = listing["results"][0]["users"]
+        command = ["calamari cephx rotate", user | {"immediately": False}]
+        assert agent.rados_commands(ceph.fsid, "ceph", [command])["error_status"] == ""
+        assert held("pending_key") == "aes"
+
+        rotate(immediately=True, key_type="aes256k")
+        assert held() == admin.get(path_of(calamari, name)).json()["key_type"] == "aes256k"
+        carried_out(calamari, admin.delete(path_of(calamari, name)))
+        ceph.command("config set", who="mon", name="mon_auth_allow_insecure_key", value="false")
+        create()
+        assert held() == "aes256k"
+    finally:
+        ceph.command("config rm", who="mon", name="mon_auth_allow_insecure_key")
+        ceph.command("mon set", name="auth_preferred_cipher", value="aes")
 
 
 def test_an_agent_without_the_cap_gives_the_command_that_adds_it(
@@ -180,7 +253,8 @@ def test_calamari_ctl_manages_a_user(
 
     name, directory = cephx_user, tmp_path / "client"
     ctl("create", name, "--template", "read_only")
-    assert "- mgr allow r\n+ osd allow r\n" in ctl("caps", name, "--mgr", "", "--osd", "allow r")
+    changed = ctl("caps", name, "--mgr", "", "--osd", "allow r", "--accept-risk=wider_access")
+    assert "- mgr allow r\n+ osd allow r\n" in changed
     ctl("rotate", name, "--immediately")
     ctl("key", name, "--directory", str(directory))
     keyring = directory / f"ceph.{name}.keyring"
@@ -195,5 +269,5 @@ def test_calamari_ctl_manages_a_user(
         calamari, calamari.admin.post(calamari.cluster_path("async_command"), body)
     )
     assert "key = (hidden)" in calamari.admin.get(f"request/{request['id']}/output").json()["text"]
-    ctl("remove", name, "--force")
+    ctl("remove", name, "--accept-risk=in_use")
     assert user_in_ceph(calamari.cluster, name) is None

@@ -9,6 +9,7 @@ import pytest
 
 from calamari_agent import cephx as agent
 from calamari_api.resources import used_by
+from calamari_api.resources.cephx_user import TEMPLATES
 from calamari_demo.keyring import new_secret
 from cthulhu.base.redaction import redacted
 from cthulhu.cluster import dependents
@@ -28,6 +29,7 @@ class View:
 
     fsid = name = conf_name = "ceph"
     connection = None
+    types = ("aes",)
     osd_map = SimpleNamespace(pools=[SimpleNamespace(name=name) for name in ("rbd", "a b", "a,b")])
     mon_map = SimpleNamespace(mons=[SimpleNamespace(name=name) for name in "ab"])
     servers = SimpleNamespace(fqdn_of_service=lambda *key: key[-1], minion_of=lambda fqdn: fqdn)
@@ -44,7 +46,9 @@ class View:
 
     def ask(self, commands, timeout, resume):
         users = [USER, USER | {"entity": "client.own"}]
-        return [{"users": users, "own": ["client.own"], "pending_keys": False}]
+        return [
+            {"users": users, "own": ["client.own"], "pending_keys": False, "key_types": self.types}
+        ]
 
     def call(self, *arguments, minion_id, **options):
         if minion_id not in self.sessions:
@@ -54,6 +58,10 @@ class View:
 
 def factory_of(view):
     return Checked("cephx_user", CephxUserRequestFactory(view))
+
+
+def codes(plan):
+    return {risk.code for risk in plan.risks}
 
 
 def refusal(change, *arguments):
@@ -120,19 +128,23 @@ def test_a_user_gets_the_caps_that_were_asked_for(body, service, cap):
 @pytest.mark.parametrize(
     "answering", [{"a": []}, {"a": [], "b": [{"entity": "client.a", "address": "10.0.0.5:0/1"}]}]
 )
-def test_a_user_that_is_or_may_be_in_use_is_deleted_or_rotated_only_with_force(answering):
-    factory = factory_of(View(**answering))
-    assert refusal(factory.delete, "client.a") == ("in_use", "force")
-    assert refusal(factory.apply, "client.a", "rotate", {"immediately": True})[0] == "in_use"
-    assert factory.apply("client.a", "remove", {"force": True})
-    assert factory_of(View(a=[], b=[])).delete("client.a")
+def test_locking_out_a_user_that_is_or_may_be_in_use_is_a_risk(answering):
+    def plans(view):
+        factory = factory_of(view)
+        yield factory.delete("client.a")
+        yield factory.apply("client.a", "rotate", {"immediately": True})
+        yield factory.update("client.a", {"caps": {"mon": "allow r fsname=fs"}})
+
+    expected = {"in_use" if "b" in answering else "cannot_check"}
+    assert [codes(plan) for plan in plans(View(**answering))] == [expected] * 3
+    assert not any(plan.risks for plan in plans(View(a=[], b=[])))
 
 
 @pytest.mark.parametrize("registered", [{}, {"cephx_user": []}])
 def test_a_guard_refuses_while_no_finder_is_registered(monkeypatch, registered):
     monkeypatch.setattr(dependents, "FINDERS", registered)
     view = View(a=[], b=[])
-    assert refusal(factory_of(view).delete, "client.a") == ("in_use", "force")
+    assert codes(factory_of(view).delete("client.a")) == {"cannot_check"}
     assert dependents.damaged(view, "filesystem", "fs").names() is None
 
 
@@ -151,7 +163,7 @@ def test_the_users_of_addresses_leave_out_a_host_that_does_not_answer():
 
 def test_a_rotation_causes_no_outage_unless_that_was_asked_for():
     rotate = factory_of(View(a=[], b=[])).apply
-    assert refusal(rotate, "client.a", "rotate", {"force": True}) == ("conflict", "immediately")
+    assert refusal(rotate, "client.a", "rotate", {}) == ("conflict", "immediately")
 
 
 def test_the_removal_of_a_cap_is_not_taken_for_done_while_the_cap_is_there():
@@ -187,7 +199,9 @@ def test_rooks_own_users_are_protected(name):
 def test_a_plan_names_what_the_user_gains_and_a_pool_that_does_not_exist():
     cap = 'profile rbd pool=rdb, allow r pool="a,b"'
     plan = factory_of(View()).update("client.a", {"caps": {"osd": cap}})
-    assert [each.message for each in plan.opens] == [f"client.a gains osd '{cap}'"]
+    (risk,) = plan.risks
+    assert risk.detail == f"client.a gains osd '{cap}'"
+    assert "wider_access:client.a osd profile rbd pool=rdb" in risk.accept
     assert [each.message for each in plan.warnings] == ["There is no pool rdb"]
 
 
@@ -208,3 +222,70 @@ def test_only_wider_caps_are_marked(wide, narrow):
 
     assert opens(narrow, wide)
     assert not opens(wide, narrow)
+
+
+@pytest.mark.parametrize("template", TEMPLATES)
+def test_only_the_template_that_may_command_the_manager_is_a_risk(template):
+    values = {"fs": "fs", "path": "/a", "subvolume_group": "csi"}
+    for fields in (TEMPLATES[template][:1], TEMPLATES[template]):
+        body = {name: values.get(name, "rbd") for name in fields} | {"template": template}
+        plan = factory_of(View()).create({"name": "client.b"} | body)
+        expected = [["wider_access:client.b mgr allow rw"]] * (template == "kubernetes_cephfs")
+        assert [risk.accept for risk in plan.risks] == expected
+
+
+@pytest.mark.parametrize(
+    ("service", "limited", "unlimited"),
+    [
+        ("mon", "allow r fsname=a", "allow *"),
+        ("mon", "allow r network 10.0.0.0/8", "allow rx"),
+        ("mon", "allow profile rbd", "profile bootstrap-osd"),
+        ("mon", "profile rbd", "profile rbd-mirror"),
+        ("mon", 'allow command "osd blocklist"', 'allow command "auth get"'),
+        ("mon", "allow service osd r", "allow service config-key r"),
+        ("mgr", "profile rbd pool=a", "profile rbd"),
+        ("osd", "allow * pool = all", "allow r"),
+        ("osd", "allow rw namespace=a", "allow rw namespace=*"),
+        ("osd", "allow rw pool a", "allow rw pool=a, allow r"),
+        ("osd", "allow rw tag cephfs data=allies", "allow rw tag cephfs data=all"),
+        ("osd", "allow rw tag cephfs *=a", "allow rwx tag rgw *=*"),
+        ("osd", "allow class-read object_prefix rbd_children", "allow r object_prefix rbd_data"),
+        ("mds", "allow r, allow rw path=/a", "allow rw path=/"),
+        ("mds", "allow rwps fsname=a", "allow * fsname=a"),
+        ("mds", "allow r", "allow"),
+    ],
+)
+def test_a_new_key_is_a_risk_only_beyond_what_it_names(service, limited, unlimited):
+    def create(cap):
+        return factory_of(View()).create({"name": "client.b", "caps": {service: cap}})
+
+    assert (codes(create(limited)), codes(create(unlimited))) == (set(), {"wider_access"})
+
+
+@pytest.mark.parametrize(
+    ("allowed", "body", "chosen", "is_remarked"),
+    [
+        (["aes", "aes256k"], {"template": "proxmox", "pool": "rbd"}, "aes", False),
+        (["aes", "aes256k"], {"template": "cephfs", "fs": "fs"}, "aes", False),
+        (["aes", "aes256k"], {"template": "read_only"}, None, False),
+        (
+            ["aes", "aes256k"],
+            {"template": "cephfs", "fs": "fs", "key_type": "aes256k"},
+            "aes256k",
+            True,
+        ),
+        (["aes256k"], {"template": "cephfs", "fs": "fs"}, None, True),
+    ],
+)
+def test_a_template_gets_a_key_that_kernels_can_read(allowed, body, chosen, is_remarked):
+    view = View()
+    view.types = allowed
+    plan = factory_of(view).create({"name": "client.b"} | body)
+    assert (plan.commands[0][1].get("key_type"), bool(plan.warnings)) == (chosen, is_remarked)
+
+
+@pytest.mark.parametrize(("allowed", "code"), [(["aes256k"], "conflict"), (None, "agent_failed")])
+def test_a_rotation_that_cannot_keep_the_type_is_refused(allowed, code):
+    view = View(a=[], b=[])
+    view.types = allowed
+    assert refusal(factory_of(view).apply, "client.a", "rotate", {"immediately": True})[0] == code

@@ -8,6 +8,7 @@ from tests.fixtures.one_field import changes_only
 
 pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20")]
 
+WIDER = {"accept_risks": ["wider_access"]}
 CAPS = {
     "mon": 'allow r network 127.0.0.0/8, allow command "osd blocklist"',
     "mgr": "allow r",
@@ -23,13 +24,13 @@ def test_each_entry_point_changes_one_cap_alone(calamari, cephx_user, declared):
     calamari.cluster.command("auth add", entity=cephx_user, caps=words_of(CAPS))
     path = calamari.cluster_path(f"cephx_user/{cephx_user}")
     with one_cap():
-        carried_out(calamari, calamari.admin.patch(path, {"caps": {"mgr": "allow rw"}}))
+        carried_out(calamari, calamari.admin.patch(path, {"caps": {"mgr": "allow rw"}} | WIDER))
     with one_cap():
         calamari.server.ctl("cephx", "caps", cephx_user, "--mgr", "allow r")
     caps = calamari.admin.get(path).json()["caps"]
     assert calamari.admin.patch(path, {"caps": caps}).status_code == 304
     storage = {"cephx_users": [{"name": cephx_user, "caps": caps | {"mgr": "allow rw"}}]}
-    assert "opens_access" in declared.plan(storage)["plan"][0]["risks"]
+    assert "wider_access" in declared.plan(storage)["plan"][0]["risks"]
     with one_cap():
         declared.apply(storage)
 
@@ -40,7 +41,7 @@ def test_ceph_csi_can_take_the_lock_of_an_encrypted_volume(calamari, cephfs, cep
     calamari.wait_for(
         lambda: cephfs in calamari.admin.get(calamari.cluster_path("filesystem")).text
     )
-    carried_out(calamari, calamari.admin.post(path, body | {"fs": cephfs}))
+    carried_out(calamari, calamari.admin.post(path, body | {"fs": cephfs} | WIDER))
     (pool,) = [each["metadata_pool"] for each in ceph.command("fs ls") if each["name"] == cephfs]
     key = user_in_ceph(ceph, cephx_user)["key"]
     with connected(ceph.conf, cephx_user, key=key) as client, client.open_ioctx(pool) as objects:

@@ -17,6 +17,9 @@ from tests.fixtures.stack import Calamari
 
 pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20"), pytest.mark.timeout(900)]
 
+UNASKED = {"accept_risks": ["cannot_check"]}
+"""An agent that was killed cannot tell its monitor's sessions."""
+
 
 def replaced_keys(calamari: Calamari) -> int:
     """How often the monitors have replaced anybody's key."""
@@ -46,15 +49,15 @@ def test_each_change_is_made_once(
         return user
 
     created = survives(admin.post(users, {"name": cephx_user, "template": "read_only"}))
-    changed = survives(admin.patch(path, {"caps": {"mgr": ""}}))
+    changed = survives(admin.patch(path, {"caps": {"mgr": ""}} | UNASKED))
     assert changed == {**created, "caps": {"mon": "allow r"}}
     before = replaced_keys(calamari)
-    rotated = survives(admin.post(f"{path}/command/rotate", {"immediately": True, "force": True}))
+    rotated = survives(admin.post(f"{path}/command/rotate", {"immediately": True} | UNASKED))
     assert rotated["key"] != created["key"]
     assert calamari.wait_for(lambda: replaced_keys(calamari) - before) == 1
     if ceph_release() >= 18:
         assert survives(admin.post(f"{path}/command/rotate", {}))["key"] == rotated["key"]
         assert survives(admin.post(f"{path}/command/discard_key")) == rotated
         pending = survives(admin.post(f"{path}/command/rotate", {}))["pending_key"]
-        assert survives(admin.post(f"{path}/command/commit_key", {"force": True}))["key"] == pending
-    assert survives(admin.post(f"{path}/command/remove", {"force": True})) is None
+        assert survives(admin.post(f"{path}/command/commit_key", UNASKED))["key"] == pending
+    assert survives(admin.post(f"{path}/command/remove", UNASKED)) is None

@@ -28,6 +28,7 @@ TEMPLATES = {
 }
 """The fields of each template. The first is required."""
 TEMPLATE_FIELDS = sorted({field for fields in TEMPLATES.values() for field in fields})
+KeyType = Annotated[str, one_of("aes", "aes256k")]
 Caps = dict[str, Annotated[str, BLANK, EXACT]]
 Value = Annotated[Id, EXACT]
 
@@ -61,6 +62,8 @@ class CephxUserRow(msgspec.Struct):
     """Whether a client is connected as this user; null: a monitor did not answer"""
     sessions: list[CephxSession]
     """Its sessions with the monitors that have answered"""
+    key_type: KeyType | None = None
+    """Kernels before Linux 7.0 and older Ceph clients can read only aes; null: not known"""
 
 
 class CephxUserCreate(AcceptsRisks):
@@ -86,6 +89,9 @@ class CephxUserCreate(AcceptsRisks):
     """Limit the user to this directory of the file system"""
     subvolume_group: Value = ""
     """The subvolume group for the template kubernetes_cephfs. The default is csi"""
+    key_type: KeyType | Unset = UNSET
+    """The type of the key. The templates for RBD and CephFS get aes, which every kernel can read,
+    if the cluster allows it. Otherwise the default is the type that the cluster prefers"""
 
     def check(self) -> None:
         super().check()
@@ -111,6 +117,8 @@ class CephxUserUpdate(AcceptsRisks):
 class CephxRotate(AcceptsRisks):
     immediately: bool = False
     """Replace the key at once, instead of creating a pending key. The old key stops working"""
+    key_type: KeyType | Unset = UNSET
+    """The type of the new key. The default is that of the old key"""
 
 
 RESOURCE = Resource(

@@ -93,6 +93,7 @@ SUBJECTS = (
             user="id",
             sessions=lambda row: "not known" if row["in_use"] is None else len(row["sessions"]),
             protected="protected", key_created=_key_created,
+            key_type=lambda row: row.get("key_type"),
             caps=lambda row: " ".join(f"{name} {cap!r}" for name, cap in row["caps"].items()))),
         command("show", "get"),
         command("sessions", "get", help="Show who is connected as a user", run=sessions),

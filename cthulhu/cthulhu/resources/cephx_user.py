@@ -35,6 +35,7 @@ class CephxUserResource(FetchedResource):
                 supports_pending_key=cached.value.pending_keys,
                 in_use=user.entity in by_user or (None if found.silent else False),
                 sessions=by_user.get(user.entity, []),
+                key_type=user.key_type,
             )
             for user in sorted(cached.value.users, key=lambda user: user.entity)
         ]

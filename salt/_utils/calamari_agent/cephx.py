@@ -16,15 +16,15 @@ import re
 import struct
 import time
 from collections.abc import Callable, Mapping
-from typing import Any
+from typing import Any, NamedTuple
 
 from . import cap_fixes
 from .common_replies import read_user, user_with_keys
 from .managing.host import deploy_user_of
-from .mon_client import MonClient, Reply, connect
+from .mon_client import MonClient, ProgramClient, RadosClient, Reply, connect
 from .own_commands import Arguments
-from .protocol import sealing
-from .protocol.cephx import SERVICES, protection_of, words_of
+from .protocol import conf_files, sealing
+from .protocol.cephx import KEY_TYPES, OLD_KEY_TYPE, SERVICES, protection_of, words_of
 from .protocol.maps import compact
 from .protocol.problems import AgentError, CommandError
 from .reply_shapes import Descriptive, Omissible, read
@@ -38,6 +38,18 @@ _USER = {
     "key": Descriptive(str),
     "pending_key": Omissible(str),
 }
+
+
+class _Monitors(NamedTuple):
+    """Which keys the monitors can create."""
+
+    has_pending_keys: bool
+    key_types: list[str]
+    preferred: str
+
+    def choosing(self, key_type: str | None) -> dict[str, str]:
+        """Return the argument for a key of this type. Monitors with only one type refuse any."""
+        return {"key_type": key_type} if key_type and key_type != self.preferred else {}
 
 
 def created(key: str | None) -> str | None:
@@ -55,12 +67,17 @@ def without_keys(user: Mapping[str, Any]) -> User:
         "caps": {**dict.fromkeys(SERVICES, ""), **user.get("caps", {})},
         "key_created": created(user.get("key")),
         "pending_created": created(user.get("pending_key")),
+        "key_type": _type_of(user.get("key")),
     }
+
+
+def _type_of(key: str | None) -> str | None:
+    return KEY_TYPES.get(conf_files.key_type(key)) if key else None
 
 
 def _list(client: MonClient, arguments: Arguments) -> Any:
     """All users, or only `entity`. Unlike `auth ls`, `auth export` shows pending keys."""
-    users = read(client.json, "auth export", [_USER])
+    users, monitors = read(client.json, "auth export", [_USER]), _monitors(client)
     return {
         "users": [
             without_keys(user)
@@ -68,13 +85,22 @@ def _list(client: MonClient, arguments: Arguments) -> Any:
             if arguments.get("entity") in (None, user["entity"])
         ],
         "own": [client.settings.client_name, client.credentials.client],
-        "pending_keys": _has_pending_keys(client),
+        "pending_keys": monitors.has_pending_keys,
+        "key_types": monitors.key_types,
     }
 
 
 def _add(client: MonClient, arguments: Arguments) -> None:
     """Ceph accepts this for an existing user if the caps are the same, and keeps its key."""
-    client.bytes("auth add", entity=arguments["entity"], caps=words_of(arguments["caps"]))
+    user = {"entity": arguments["entity"], "caps": words_of(arguments["caps"])}
+    chosen = _monitors(client).choosing(arguments.get("key_type"))
+    try:
+        client.bytes("auth add", **user, **chosen)
+    except CommandError as error:
+        # `mon_auth_allow_insecure_key` can forbid new keys of a type that is still allowed
+        if not (chosen and arguments.get("or_preferred") and "insecure" in error.message):
+            raise
+        client.bytes("auth add", **user)
 
 
 def _set_caps(client: MonClient, arguments: Arguments) -> None:
@@ -108,14 +134,36 @@ def _rotate(client: MonClient, arguments: Arguments) -> None:
     user = _get(client, entity)
     if user["key_created"] != arguments["key_created"]:
         return
+    monitors, key_type = _monitors(client), arguments.get("key_type") or user["key_type"]
     if not arguments["immediately"]:
-        client.bytes("auth get-or-create-pending", entity=entity)
-    elif _has_pending_keys(client):
+        _create_pending_key(client, entity, key_type, monitors)
+    elif monitors.has_pending_keys:
         # An earlier pending key may have been handed out.
-        for prefix in ("auth clear-pending", "auth get-or-create-pending", "auth commit-pending"):
-            client.bytes(prefix, entity=entity)
+        client.bytes("auth clear-pending", entity=entity)
+        _create_pending_key(client, entity, key_type, monitors)
+        client.bytes("auth commit-pending", entity=entity)
     else:
         _import_new_key(client, user)
+
+
+def _create_pending_key(
+    client: MonClient, entity: str, key_type: str | None, monitors: _Monitors
+) -> None:
+    """Raises CommandError, and leaves no pending key, if it would be of another type."""
+    chosen = monitors.choosing(key_type)
+    with contextlib.ExitStack() as stack:
+        sender = client
+        if chosen and isinstance(client, ProgramClient):
+            # The monitors read `key_type` but do not declare it, so the `ceph` program refuses it
+            sender = RadosClient(client.settings, client.conf)
+            sender.credentials = client.credentials
+            stack.enter_context(sender)
+        sender.bytes("auth get-or-create-pending", entity=entity, **chosen)
+    made = _type_of(read_user(client, "auth get", _USER, entity=entity).get("pending_key"))
+    if key_type and made not in (None, key_type):
+        client.bytes("auth clear-pending", entity=entity)
+        message = f"The monitors create no pending key of the type {key_type} for {entity}"
+        raise CommandError(errno.EINVAL, message)
 
 
 def _import_new_key(client: MonClient, user: User) -> None:
@@ -169,9 +217,18 @@ def _get(client: MonClient, entity: str) -> User:
     return without_keys(read_user(client, "auth get", _USER, entity=entity))
 
 
-def _has_pending_keys(client: MonClient) -> bool:
-    monmap = read(client.json, "mon dump", {"min_mon_release": Descriptive(int)})
-    return bool(monmap.get("min_mon_release", 0) >= PENDING_KEYS_SINCE)
+def _monitors(client: MonClient) -> _Monitors:
+    shape = {
+        "min_mon_release": Descriptive(int),
+        "auth_allowed_ciphers": Omissible([{"name": str}]),
+        "auth_preferred_cipher": Omissible({"name": str}),
+    }
+    monmap = read(client.json, "mon dump", shape)
+    return _Monitors(
+        monmap.get("min_mon_release", 0) >= PENDING_KEYS_SINCE,
+        [each["name"] for each in monmap.get("auth_allowed_ciphers", ())] or [OLD_KEY_TYPE],
+        monmap.get("auth_preferred_cipher", {}).get("name", OLD_KEY_TYPE),
+    )
 
 
 def _changed_meanwhile(what: str) -> CommandError:

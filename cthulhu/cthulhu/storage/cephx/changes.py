@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from calamari_agent.protocol.cephx import words_of
+from calamari_agent.protocol.cephx import OLD_KEY_TYPE, words_of
 from calamari_api.inputs import UNSET
 from calamari_api.resources import cephx_user as api
 from calamari_api.resources.cephx_user import (
@@ -17,13 +17,15 @@ from calamari_api.resources.preview import Warned
 from calamari_api.risks import Risk
 
 from ...cluster import dependents
-from ...errors import Conflict, Invalid
+from ...errors import AgentFailed, Conflict, Invalid
 from ...requests.factory import RequestFactory
 from ...requests.plan import Opening, Plan, risks_of
 from ...requests.query_expectations import AnswerHas
 from . import caps, reach, templates, users
 from .protection import protection_of, require_unprotected
-from .users import User
+from .users import User, Users
+
+NEW_KERNELS = "Kernels before Linux 7.0 cannot read a key of the type aes256k"
 
 
 class CapsChanged(Conflict):
@@ -43,15 +45,26 @@ class CephxUserRequestFactory(RequestFactory):
             raise Invalid(f"The name {name} is reserved for Ceph or Calamari", field="name")
         given = templates.plain_caps(new, self.view) if new.caps is UNSET else new.caps
         wanted = caps.merged({}, given)
-        if users.current(self.view).find(name):
+        known = users.current(self.view)
+        if known.find(name):
             raise Conflict(f"{name} already exists", field="name")
+        arguments: dict[str, Any] = {"caps": wanted}
+        words, for_kernels = ["add", name, *words_of(wanted)], bool(new.pool or new.fs)
+        if new.key_type is not UNSET:
+            arguments["key_type"] = _allowed(known, new.key_type)
+        elif for_kernels and OLD_KEY_TYPE in (known.key_types or ()):
+            arguments |= {"key_type": OLD_KEY_TYPE, "or_preferred": True}
+        if "key_type" in arguments and known.key_types != [OLD_KEY_TYPE]:
+            words.append(f"--key-type={arguments['key_type']}")
         plan = _plan(
             f"Creating the cephx user {name}",
-            ("add", name, {"caps": wanted}),
-            ["add", name, *words_of(wanted)],
+            ("add", name, arguments),
+            words,
             [_has(name, caps=wanted)],
             about=["cephx_user", name],
         )
+        if for_kernels and known.key_types and arguments.get("key_type") != OLD_KEY_TYPE:
+            plan.warnings.append(Warned("key_type", NEW_KERNELS))
         return self._with_risks(plan, name, {}, wanted)
 
     @staticmethod
@@ -74,7 +87,7 @@ class CephxUserRequestFactory(RequestFactory):
     ) -> Plan:
         plan.risks += risks_of(self.openings(held, {"name": name, "caps": wanted}))
         missing = caps.pools_in(wanted["osd"]) - {pool.name for pool in self.view.osd_map.pools}
-        plan.warnings = [Warned("caps.osd", f"There is no pool {it}") for it in sorted(missing)]
+        plan.warnings += [Warned("caps.osd", f"There is no pool {it}") for it in sorted(missing)]
         return plan
 
     def update(self, name: str, change: CephxUserUpdate) -> Plan | None:
@@ -145,7 +158,9 @@ class CephxUserRequestFactory(RequestFactory):
     def rotate(self, name: str, arguments: CephxRotate) -> Plan | None:
         user = self._changeable(name)
         old = {"key_created": user.key_created}
-        command = ("rotate", name, {**old, "immediately": arguments.immediately})
+        key_type = _allowed(users.recent(self.view).value, arguments.key_type or user.key_type)
+        how = {"immediately": arguments.immediately, "key_type": key_type}
+        command = ("rotate", name, {**old, **how})
         if arguments.immediately:
             # No single command does this on all releases.
             proof = [_has(name), _has(name, False, **old)]
@@ -178,6 +193,22 @@ class CephxUserRequestFactory(RequestFactory):
 
     def _risks_to_clients(self, name: str, what: str = "") -> list[Risk]:
         return dependents.risks_of_deleting(self.view, "cephx_user", name, what or name)
+
+
+def _allowed(known: Users, key_type: str | None) -> str | None:
+    """Return the type if a new key can have it. Raises Conflict, or AgentFailed."""
+    if known.key_types is None:
+        raise AgentFailed(
+            "The agent cannot choose the type of a key, because it is older than this server "
+            "(saltutil.sync_all updates it)"
+        )
+    if key_type and key_type not in known.key_types:
+        raise Conflict(
+            f"This cluster allows no key of the type {key_type}: set key_type to "
+            f"{' or '.join(known.key_types)} if the user's clients can read that",
+            field="key_type",
+        )
+    return key_type
 
 
 def _plan(

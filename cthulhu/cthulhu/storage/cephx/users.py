@@ -26,12 +26,15 @@ class User(msgspec.Struct):
     key_created: str | None
     """Epoch seconds. It identifies the key."""
     pending_created: str | None
+    key_type: str | None = None
 
 
 class Users(msgspec.Struct):
     users: list[User]
     own: list[str]
     pending_keys: bool
+    key_types: list[str] | None = None
+    """Those that the monitors allow. None: an older agent, which cannot choose a type."""
 
     def find(self, name: str) -> User | None:
         return next((user for user in self.users if user.entity == name), None)

@@ -7,6 +7,9 @@ from collections.abc import Container, Mapping
 from typing import Literal
 
 SERVICES = ("mon", "mgr", "osd", "mds")
+OLD_KEY_TYPE = "aes"
+KEY_TYPES = {1: OLD_KEY_TYPE, 2: "aes256k"}
+"""By the number at the beginning of a key."""
 
 Protection = Literal["admin", "bootstrap", "calamari", "daemon"]
 

@@ -15,7 +15,7 @@ from typing import Any
 from .. import cephx
 from ..mon_client import MonClient
 from ..own_commands import Arguments
-from ..protocol.cephx import protection_of
+from ..protocol.cephx import OLD_KEY_TYPE, protection_of
 from ..protocol.cephx_hiding import hidden
 from ..protocol.problems import CommandError
 from ..protocol.subvolumes import SubvolumeId
@@ -70,7 +70,22 @@ def authorize(
         if not _PLAIN.fullmatch(text):
             message = f"Ceph would write {text!r} into a cap without quotes, changing its meaning"
             raise CommandError(errno.EINVAL, message)
-    _grant(client, place, arguments["user"], arguments["access"])
+    user = arguments["user"]
+    is_new = user not in authorized(client, place, {})
+    _grant(client, place, user, arguments["access"])
+    if is_new:
+        _give_key_for_kernels(client, user)
+
+
+def _give_key_for_kernels(client: MonClient, user: str) -> None:
+    """Replace a key that nobody has yet. The manager creates it with the type that the cluster
+    prefers. That stays if the agent may not manage keys, or the cluster forbids the old type."""
+    code, out, _ = cephx.COMMANDS["calamari cephx ls"](client, {"entity": user})
+    known = {"users": []} if code else json.loads(out)
+    for found in known["users"]:
+        if found["key_type"] != OLD_KEY_TYPE and OLD_KEY_TYPE in known["key_types"]:
+            rotation = {**found, "immediately": True, "key_type": OLD_KEY_TYPE}
+            cephx.COMMANDS["calamari cephx rotate"](client, rotation)
 
 
 def _grant(client: MonClient, place: SubvolumeId, user: str, level: str) -> None:
