@@ -35,7 +35,7 @@ OBJECTS = {
     "subvolume_snapshot": {"subvolume": "shared/_nogroup/home", "name": "first"},
     "s3_user": {"name": "ann"},
     "bucket": {"name": "photos", "owner": "ann"},
-    "nfs_export": {"pseudo_path": "/files", "filesystem": "shared"},
+    "nfs_export": {"pseudo_path": "/files", "filesystem": "shared", "clients": ["192.0.2.0/24"]},
 }
 
 

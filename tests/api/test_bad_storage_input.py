@@ -23,7 +23,7 @@ VALID: dict[str, dict[str, Any]] = {
     "filesystem": {"name": "shared"},
     "fs_schedule": {"filesystem": "shared", "path": "/", "every": 1, "unit": "days"},
     "subvolume": {"filesystem": "shared", "name": "web"},
-    "nfs_export": {"pseudo_path": "/web", "filesystem": "shared"},
+    "nfs_export": {"pseudo_path": "/web", "filesystem": "shared", "clients": ["192.0.2.0/24"]},
     "s3_user": {"name": "anna"},
     "bucket": {"name": "photos", "owner": "anna"},
 }

@@ -155,7 +155,8 @@ def test_the_mount_command_of_an_export_names_its_gateway(cluster: Cluster) -> N
     (gateway,) = row["gateways"]
     assert (gateway["host"], gateway["address"], gateway["port"]) == ("ceph1", address, 2049)
     assert gateway["checked"]
-    cluster.ctl("nfs", "create", "/app", "--subvolume", "shared/_nogroup/exported")
+    source = "--subvolume", "shared/_nogroup/exported"
+    cluster.ctl("nfs", "create", "/app", *source, "--clients", address)
     assert cluster.get("nfs_export/share/1")["mount"] == (
         f"mount -t nfs -o nfsvers=4.1 {address}:/app /mnt"
     )

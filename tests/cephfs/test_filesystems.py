@@ -20,6 +20,7 @@ from tests.fixtures.cephfs import (
     wait_until_served,
 )
 from tests.fixtures.changes import carried_out, ceph_pools, create_pool
+from tests.fixtures.refusals import risk_codes
 from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
 
@@ -55,6 +56,7 @@ def refusal(reply: Any) -> tuple[int, str, str | None]:
     return reply.status_code, reply.json().get("code"), reply.json().get("field")
 
 
+@pytest.mark.refuses("filesystem delete")
 def test_a_file_system_is_listed_changed_and_kept_while_its_content_is_unknown(
     calamari: Calamari, shared: str
 ) -> None:
@@ -181,6 +183,7 @@ def test_directories_show_sizes_and_a_quota_stops_a_client(
                     calamari.cluster_path(f"fs_directory/{shared}/{wrong}")
                 )
                 assert missing.status_code == 404, missing
+            assert risk_codes(calamari.admin.patch(path, {"quota_bytes": 4096})) == {"io_blocked"}
             request = calamari.admin.patch(path, {"quota_files": 3}).json()["request_id"]
             assert "allow rwp" in calamari.wait_for_request(request)["error_message"]
         with agent_with_mds_cap(ceph):
@@ -248,6 +251,22 @@ def test_a_second_rank_and_standby_replay_use_the_standby(calamari: Calamari, sh
     becomes(("active", True))
     carried_out(calamari, calamari.admin.patch(path, {"standby_replay": False}))
     becomes(("active", False))
+
+
+@pytest.mark.refuses("filesystem create", "filesystem update")
+def test_a_standby_that_is_wanted_is_not_taken_away(calamari: Calamari, shared: str) -> None:
+    ceph, path = calamari.cluster, calamari.cluster_path(f"filesystem/{shared}")
+    calamari.wait_for(lambda: len(ceph.command("fs dump")["standbys"]) == 1, 60, 0.5)
+    calamari.ceph("fs", "set", shared, "standby_count_wanted", "1")
+    try:
+        for reply in (create(calamari, "second"), calamari.admin.patch(path, {"max_mds": 2})):
+            assert risk_codes(reply) == {"no_mds"}
+        held = filesystems_in_ceph(ceph)
+        assert (list(held), held[shared]["mdsmap"]["max_mds"]) == ([shared], 1)
+        call = {"method": "PATCH", "path": path, "body": {"standby_replay": True}}
+        assert calamari.admin.post("preview/commands", {"changes": [call]}).status_code == 200
+    finally:
+        calamari.ceph("fs", "set", shared, "standby_count_wanted", "0")
 
 
 def test_the_command_line_does_the_same(calamari: Calamari, shared: str) -> None:

@@ -18,6 +18,7 @@ from tests.fixtures.cephfs import (
     wait_until_served,
 )
 from tests.fixtures.changes import carried_out
+from tests.fixtures.refusals import risk_codes
 from tests.fixtures.release import ceph_release
 from tests.fixtures.stack import Calamari
 
@@ -81,12 +82,18 @@ def test_the_first_schedule_enables_the_module_and_months_are_months(
     assert calamari.admin.delete(url(calamari, path)).status_code == 404
 
 
+@pytest.mark.refuses("fs_schedule update")
 def test_keeping_less_needs_to_be_allowed(calamari: Calamari, mount: Path) -> None:
     (mount / "kept").mkdir()
     carried_out(calamari, create(calamari, path="/kept", keep_daily=7), 200)
     admin, path = calamari.admin, url(calamari, "/kept")
+    # Without a snapshot, there is nothing to lose
+    carried_out(calamari, admin.patch(path, {"keep_daily": 5}))
+    carried_out(calamari, admin.patch(path, {"keep_daily": 7}))
+    (mount / "kept/.snap/scheduled-2020-01-01-00_00_00_UTC").mkdir()
     for change in ({"keep_daily": 6}, {"keep_daily": 0}, {"every": 6, "unit": "hours"}):
-        assert refusal(admin.patch(path, change)) == (409, "allow_deletion")
+        assert risk_codes(admin.patch(path, change)) == {"data_lost"}
+    assert in_ceph(calamari, "/kept")[0]["retention"] == {"d": 7}
     assert refusal(admin.patch(path, {"keep_weekly": 93})) == (400, "keep_weekly")
     carried_out(calamari, admin.patch(path, {"keep_daily": 8, "keep_weekly": 4, "every": 2}))
     carried_out(calamari, admin.patch(path, {"active": False}))
@@ -95,6 +102,7 @@ def test_keeping_less_needs_to_be_allowed(calamari: Calamari, mount: Path) -> No
     assert (held["schedule"], held["retention"], held["active"]) == ("2d", {"w": 4}, False)
 
 
+@pytest.mark.refuses("fs_schedule create")
 def test_snapshots_are_made_and_only_scheduled_ones_are_deleted(
     calamari: Calamari, mount: Path
 ) -> None:
@@ -103,9 +111,10 @@ def test_snapshots_are_made_and_only_scheduled_ones_are_deleted(
     for name in (old, "mine"):
         (snapshots / name).mkdir()
     assert refusal(create(calamari, path="/run", keep_last=1)) == (409, "path")
-    carried_out(calamari, create(calamari, path="/run"), 200)
+    assert risk_codes(create(calamari, path="/run")) == {"data_lost"}
+    carried_out(calamari, create(calamari, path="/run", accept_risks=["data_lost"]), 200)
     path = url(calamari, "/run")
-    assert refusal(calamari.admin.patch(path, {"keep_last": 1})) == (409, "allow_deletion")
+    assert risk_codes(calamari.admin.patch(path, {"keep_last": 1})) == {"data_lost"}
     soon = (datetime.now(UTC) + timedelta(seconds=30)).isoformat()
     change = {"keep_last": 1, "start": soon, "allow_deletion": True}
     carried_out(calamari, calamari.admin.patch(path, change))

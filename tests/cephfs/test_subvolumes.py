@@ -7,14 +7,18 @@ import os
 import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote
+from uuid import uuid4
 
 import pytest
 
+from tests.fixtures.cephfs import agent_with_mds_cap
 from tests.fixtures.cephx import agent_managing_users, user_in_ceph
 from tests.fixtures.changes import accepted
+from tests.fixtures.refusals import refused_until_accepted, risk_codes
 from tests.fixtures.secret_search import SecretSearch
 from tests.fixtures.stack import Calamari
 from tests.fixtures.subvolumes import MIB, Subvolumes, refusal
@@ -63,6 +67,7 @@ def test_a_subvolume_is_created_resized_shared_and_deleted(it: Subvolumes) -> No
 
 
 @pytest.mark.usefixtures("reading_caps")
+@pytest.mark.refuses("subvolume update", "subvolume remove")
 def test_a_client_mounts_it_and_hits_the_quota_and_its_data_needs_a_confirmation(
     it: Subvolumes, secret_search: SecretSearch, tmp_path: Path
 ) -> None:
@@ -90,7 +95,8 @@ def test_a_client_mounts_it_and_hits_the_quota_and_its_data_needs_a_confirmation
             fill(top / "big")
     wait_for(lambda: it.get(it.id)["used_bytes"] >= 6 * MIB, 60, 1)
     small = {"quota_bytes": MIB}
-    assert refusal(it.api.patch(it.url(it.id), small)) == (409, "quota_below_used", "quota_bytes")
+    assert risk_codes(it.api.patch(it.url(it.id), small)) == {"io_blocked"}
+    assert it.ceph("info")["bytes_quota"] == 8 * MIB
     it.done(it.api.patch(it.url(it.id), small | {"allow_below_used": True}))
     it.done(it.api.patch(it.url(it.id), {"quota_bytes": None}))
     assert it.ceph("info")["bytes_quota"] == "infinite"
@@ -111,6 +117,82 @@ def test_a_client_mounts_it_and_hits_the_quota_and_its_data_needs_a_confirmation
     assert f"{it.id} and 1 snapshot with " in confirm
     it.done(it.command("remove", confirm=confirm))
     assert it.name not in it.names()
+
+
+@pytest.mark.usefixtures("reading_caps")
+def test_a_mounted_client_is_cut_off_or_left_only_on_purpose(
+    it: Subvolumes, tmp_path: Path
+) -> None:
+    it.done(it.create())
+    it.done(it.command("authorize", user=it.user))
+    with it.mounted(tmp_path) as top:
+        (top / "first").touch()
+        assert risk_codes(it.command("authorize", user=it.user, access="r")) == {"in_use"}
+        refused = it.command("deauthorize", user=it.user)
+        assert refusal(refused) == (409, "conflict", "evict")
+        assert str(top) in refused.json()["detail"]
+        assert it.get(it.id, "access") == [{"user": it.user, "access": "rw"}]
+        it.calamari.server.ctl("subvolume", "deauthorize", it.id, it.user, "--no-evict")
+        assert user_in_ceph(it.calamari.cluster, it.user) is None
+        (top / "second").touch()
+
+
+@pytest.mark.refuses(
+    "subvolume cancel_clone",
+    "subvolume_snapshot create",
+    "subvolume_snapshot delete",
+    "subvolume_snapshot remove",
+    "fs_directory update",
+    "filesystem remove",
+)
+def test_no_call_changes_a_volume_of_kubernetes_unasked(it: Subvolumes) -> None:
+    ceph, uuid = it.calamari.cluster, str(uuid4())
+    it.name, copy = f"csi-vol-{uuid}", f"csi-vol-{uuid4()}"
+    it.id, taken = f"{it.filesystem}/_nogroup/{it.name}", f"csi-snap-{uuid}"
+    it.ceph("create", size=8 * MIB)
+    it.ceph("snapshot create", snap_name=taken)
+    before, snapshot = it.ceph("info"), it.url(it.id, taken, resource="subvolume_snapshot")
+    directory = it.url(f"{it.filesystem}{before['path']}", resource="fs_directory")
+    system, quota = it.url(it.filesystem, resource="filesystem"), {"quota_bytes": 16 * MIB}
+    with agent_with_mds_cap(ceph):
+        for reply in (
+            it.api.patch(it.url(it.id), quota),
+            it.api.patch(directory, quota),
+            it.snapshot("mine"),
+            it.api.delete(snapshot),
+            it.api.post(f"{snapshot}/command/remove", {}),
+            it.command("remove", confirm=it.get(it.id, "deletion")["confirm"]),
+        ):
+            assert risk_codes(reply) == {"owned"}
+        confirm = it.api.get(f"{system}/deletion").json()["confirm"]
+        reply = it.api.post(f"{system}/command/remove", {"confirm": confirm, "keep_pools": True})
+        assert risk_codes(reply) == {"owned"}
+    assert (it.ceph("info"), it.ceph("snapshot ls")) == (before, [{"name": taken}])
+
+    delay = {"who": "mgr", "name": "mgr/volumes/snapshot_clone_delay"}
+    ceph.command("config set", **delay, value="15")
+    try:
+        it.calamari.wait_for(lambda: "snapshot_clone_delay" in it.calamari.ceph("config", "dump"))
+        it.ceph("snapshot clone", snap_name=taken, target_sub_name=copy)
+        copy = f"{it.filesystem}/_nogroup/{copy}"
+        assert risk_codes(it.command("cancel_clone", copy)) == {"owned"}
+    finally:
+        ceph.command("config rm", **delay)
+    it.calamari.wait_for(lambda: it.get(copy)["state"] == "complete", 90, 1)
+
+
+@pytest.mark.usefixtures("reading_caps")
+def test_its_user_gets_a_key_that_kernels_can_read(it: Subvolumes) -> None:
+    ceph = it.calamari.cluster
+    if "auth_allowed_ciphers" not in ceph.command("mon dump"):
+        pytest.skip("This Ceph has only one type of key")
+    it.done(it.create())
+    ceph.command("mon set", name="auth_preferred_cipher", value="aes256k")
+    try:
+        it.done(it.command("authorize", user=it.user))
+    finally:
+        ceph.command("mon set", name="auth_preferred_cipher", value="aes")
+    assert it.api.get(it.url(it.user, resource="cephx_user")).json()["key_type"] == "aes"
 
 
 def test_a_pending_clone_keeps_its_snapshot_until_it_is_canceled(it: Subvolumes) -> None:
@@ -147,6 +229,7 @@ def test_a_pending_clone_keeps_its_snapshot_until_it_is_canceled(it: Subvolumes)
 
 
 @pytest.mark.parametrize("may_read_caps", [False, True])
+@pytest.mark.refuses("subvolume authorize")
 def test_only_its_own_users_are_changed(
     it: Subvolumes, request: pytest.FixtureRequest, may_read_caps: bool
 ) -> None:
@@ -175,7 +258,8 @@ def test_only_its_own_users_are_changed(
     assert ceph.command("auth export") == before
 
     key = (user_in_ceph(ceph, it.user) or {})["key"]
-    it.done(it.command("authorize", user=it.user))
+    authorize = partial(it.command, "authorize", user=it.user)
+    it.done(refused_until_accepted(authorize, lambda: user_in_ceph(ceph, it.user), "wider_access"))
     assert {"user": it.user, "access": "rw"} in it.get(it.id, "access")
     assert (user_in_ceph(ceph, it.user) or {})["key"] == key
     it.done(it.command("deauthorize", user=it.user))
@@ -220,7 +304,8 @@ def test_groups_hold_subvolumes_and_the_list_tells_their_owners(it: Subvolumes) 
     assert len(it.api.get(f"{it.url()}?search=SHOP/db&measure=true").json()) == 1
     assert it.api.get(f"{groups}/{group}").json()["subvolumes"] == 2
     for name in (uuid, f"csi-vol-{uuid}"):
-        it.done(it.api.delete(it.url(group, name)))
+        assert risk_codes(it.api.delete(it.url(group, name))) == {"owned"}
+        it.done(it.api.request("DELETE", it.url(group, name), {"accept_risks": ["owned"]}))
     it.done(it.api.delete(f"{groups}/{group}"))
     assert it.api.get(f"{groups}/{group}").status_code == 404
 

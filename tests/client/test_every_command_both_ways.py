@@ -156,10 +156,10 @@ cephx sessions client.a
 cephx create client.a --template rbd --pool p --namespace n --data-pool d --vms-pool v --images-pool i --fs f --path / --subvolume-group g
 cephx create client.a --mon r --mgr r --osd r --mds r
 cephx caps client.a/b --mon '' --osd r
-cephx rotate client.a --immediately --force
-cephx commit-key client.a --force
+cephx rotate client.a --immediately --key-type aes --accept-risk in_use
+cephx commit-key client.a --accept-risk in_use
 cephx discard-key client.a
-cephx remove client.a --force
+cephx remove client.a --accept-risk in_use
 cephx key client.a
 cluster status
 health

@@ -33,7 +33,10 @@ IN_A_SPEC = {
     "cephx_user": ("cephx_users", {"name": "client.a", "template": "read_only"}),
     "s3_user": ("s3_users", {"name": "a"}),
     "bucket": ("buckets", {"name": "abc", "owner": "a"}),
-    "nfs_export": ("nfs_exports", {"nfs_cluster": "a", "pseudo_path": "/a", "filesystem": "a"}),
+    "nfs_export": (
+        "nfs_exports",
+        {"nfs_cluster": "a", "pseudo_path": "/a", "filesystem": "a", "clients": ["192.0.2.0/24"]},
+    ),
 }
 
 

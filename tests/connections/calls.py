@@ -178,7 +178,10 @@ class Arguments:
             case "login" | "token", "POST":
                 return world.login()
             case "nfs_export", "POST":  # an export of `/` would use every subvolume
-                return {"pseudo_path": f"/{name}", "subvolume": world.subvolume}
+                source = {"pseudo_path": f"/{name}", "subvolume": world.subvolume}
+                return source | {"clients": body["clients"]}
+            case "nfs_export", "DELETE":
+                return {"accept_risks": ["in_use"]}
             case "osd", "destroy" | "purge":
                 return {"force": True}
             case "osd_removal", "POST":

@@ -366,7 +366,12 @@ class Furnished:
 
     def new_nfs_export(self) -> Any:
         pseudo_path = f"/{self.name()}"
-        self._carry_out("nfs_export", pseudo_path=pseudo_path, subvolume=self.subvolume)
+        self._carry_out(
+            "nfs_export",
+            pseudo_path=pseudo_path,
+            subvolume=self.subvolume,
+            clients=["192.0.2.0/24"],
+        )
         return self._listed(f"nfs_export?pseudo_path={pseudo_path}")
 
     # S3

@@ -24,6 +24,8 @@ CUSTOM = {
         {"addresses": ["198.51.100.9"], "access_type": "none", "squash": None},
     ],
 }
+ACCESS_RISKS = ["wider_access", "in_use"]
+ACCEPTING = [f"--accept-risk={code}" for code in ACCESS_RISKS]
 
 
 class ForeignExport:

@@ -8,10 +8,9 @@ from types import SimpleNamespace
 import msgspec
 import pytest
 
-from calamari_api.resources.nfs_export import NfsExportUpdate
 from calamari_demo import processes
 from calamari_demo.ceph_bootstrap import MGR_MODULES
-from cthulhu.storage.nfs import changes, inventory
+from cthulhu.storage.nfs import inventory
 from cthulhu.storage.nfs.rows import export_rows
 from tests.fixtures import nfs
 from tests.fixtures.cephx import user_in_ceph
@@ -19,9 +18,10 @@ from tests.fixtures.changes import accepted, carried_out
 from tests.fixtures.declared import PATH
 from tests.fixtures.manager import switch_module
 from tests.fixtures.one_field import changes_only
+from tests.fixtures.refusals import risk_codes
 from tests.fixtures.release import ceph_release
 
-from .foreign_exports import CUSTOM, NAMED, ONE_RULE, OPEN, ForeignExport
+from .foreign_exports import ACCEPTING, ACCESS_RISKS, CUSTOM, NAMED, ONE_RULE, OPEN, ForeignExport
 
 pytestmark = [
     pytest.mark.slow,
@@ -84,13 +84,6 @@ def writable(row):
     return {name: row[name] for name in ("read_only", "squash", "clients")}
 
 
-def dry_run(export, **body):
-    call = {"method": "PATCH", "path": export.path, "body": body}
-    reply = export.calamari.admin.post("preview/commands", {"changes": [call]})
-    assert reply.status_code == 200, reply.text
-    return reply.json()
-
-
 def test_rules_and_kerberos_are_shown_as_they_are(calamari):
     row = ForeignExport(calamari, "/shown").row()
     assert row["rules"] == [
@@ -142,13 +135,13 @@ def test_a_change_of_one_field_changes_nothing_else(calamari, way, declared):
         export = ForeignExport(calamari, f"/{way}-{shape}")
         with changes_only(export.dump, place):
             if way == "rest":
-                carried_out(calamari, export.patch(**{field: value}))
+                carried_out(calamari, export.patch(**{field: value}, accept_risks=ACCESS_RISKS))
             elif way == "spec":
                 declared.apply(spec_of(export.pseudo, **writable(export.row()) | {field: value}))
             else:
                 text = ",".join(value) if field == "clients" else value
                 option = "--read-only" if field == "read_only" else f"--{field}={text}"
-                calamari.server.ctl("nfs", "update", export.row()["id"], option)
+                calamari.server.ctl("nfs", "update", export.row()["id"], option, *ACCEPTING)
         assert export.row()[field] == value
 
 
@@ -157,7 +150,7 @@ def test_the_export_of_a_bucket_keeps_its_other_fields_too(calamari, radosgw):
     fsal = {"name": "RGW", "user_id": "exporter"}
     export = ForeignExport(calamari, "/buckets").apply(CUSTOM, fsal=fsal)
     with changes_only(export.dump, "clients.0.access_type"):
-        carried_out(calamari, export.patch(read_only=True))
+        carried_out(calamari, export.patch(read_only=True, accept_risks=["in_use"]))
 
 
 def test_an_export_that_admits_nobody_is_opened_only_on_purpose(calamari):
@@ -166,23 +159,23 @@ def test_an_export_that_admits_nobody_is_opened_only_on_purpose(calamari):
     with changes_only(export.dump):
         for body in ({"squash": "root"}, {"clients": ["192.0.2.1"]}, {"custom_rules": False}):
             assert export.patch(**body).status_code == 409
-    (opening,) = dry_run(export, **writable(export.row()), custom_rules=False)["opens"]
-    assert (opening["field"], opening["to"]) == ("clients", "everybody")
+    (risk,) = export.patch(**writable(export.row()), custom_rules=False).json()["risks"]
+    assert risk["accept"] == ["wider_access:export share:/nobody to everybody ro squash all"]
     words = ("--replace-rules", "--clients=all", "--squash=all", "--read-only")
-    calamari.server.ctl("nfs", "update", export.row()["id"], *words)
+    calamari.server.ctl("nfs", "update", export.row()["id"], *words, *ACCEPTING)
     assert (export.row()["custom_rules"], export.row()["public"]) == (False, True)
 
 
 def test_a_spec_closes_an_export_that_has_custom_rules(calamari, declared):
     export = ForeignExport(calamari, "/drifted").apply(CUSTOM, sectype=None)
     fields = {"clients": ["192.0.2.0/24"], "read_only": False, "squash": "none"}
-    assert "opens" not in dry_run(export, **fields)
+    assert risk_codes(export.patch(**fields)) == {"in_use"}
     (step,) = declared.plan(spec_of("/drifted", **fields))["plan"]
-    assert step["risks"] == ["interrupts_service"]
+    assert step["risks"] == ["in_use"]
     declared.apply(spec_of("/drifted", **fields))
     assert [rule["access"] for rule in export.row()["rules"]] == ["rw", "none"]
     (step,) = declared.plan(spec_of("/drifted", clients=[]))["plan"]
-    assert (step["risks"], step["opens_to"]) == (["opens_access"], ["everybody"])
+    assert (step["risks"], step["opens_to"]) == (["wider_access"], ["everybody"])
 
 
 def test_rules_that_changed_after_the_plan_are_not_replaced(calamari, load_agent):
@@ -203,19 +196,22 @@ def test_an_export_from_before_an_upgrade_is_narrowed_and_deleted(calamari):
     if is_upgraded:
         argv = ["ceph", "-c", calamari.cluster.conf, "nfs", "export", "apply", "share", "-i", "-"]
         assert processes.run(argv, stdin=json.dumps(export.dump()), check=False).returncode
-        refused = calamari.wait_for_request(accepted(calamari.admin.delete(export.path)))
+        refused = calamari.wait_for_request(
+            accepted(calamari.admin.request("DELETE", export.path, {"accept_risks": ["in_use"]}))
+        )
         assert "from before Ceph 19: /old" in refused["error_message"]
-    assert ("restarts the gateways" in str(dry_run(export, read_only=True))) == is_upgraded
     demanded = ("fsal.cmount_path", "fsal.user_id") if is_upgraded else ()
     with changes_only(export.dump, "access_type", *demanded):
-        carried_out(calamari, export.patch(read_only=True))
+        carried_out(calamari, export.patch(read_only=True, accept_risks=["in_use"]))
     user = user_in_ceph(calamari.cluster, f"client.{export.dump()['fsal']['user_id']}")
     assert user["caps"]["mds"] == "allow rw path=/volumes"
-    carried_out(calamari, calamari.admin.delete(export.path))
+    carried_out(
+        calamari, calamari.admin.request("DELETE", export.path, {"accept_risks": ["in_use"]})
+    )
 
 
 @pytest.mark.parametrize("mode", [None, "keepalive_only", "enable_haproxy_protocol"])
-def test_an_ingress_that_hides_clients_is_a_warning(calamari, load_agent, monkeypatch, mode):
+def test_an_ingress_that_hides_clients_is_recognized(calamari, load_agent, mode):
     """Ceph's test_orchestrator stands for cephadm, and no HAProxy runs. The server asks for
     services only where cephadm has deployed daemons, so this gives it the agent's answer."""
     if mode and ceph_release() < 18:
@@ -241,12 +237,8 @@ def test_an_ingress_that_hides_clients_is_a_warning(calamari, load_agent, monkey
     finally:
         calamari.ceph("orch", "set", "backend", "")
     known = msgspec.convert(answer, inventory.NfsInventory)
-    monkeypatch.setattr(inventory, "current", lambda view: known)
     view = SimpleNamespace(endpoints=lambda kind: [], release=None)
     (row,) = (it for it in export_rows(view, known) if it.pseudo_path == "/rest-open")
     assert "192.0.2.100:" in row.mount
     assert row.behind_proxy == (not mode)
-    plan = changes.NfsExportRequestFactory(view).update(
-        row.id, NfsExportUpdate(clients=["192.0.2.0/24"])
-    )
-    assert [each.message for each in plan.warnings] == ([] if mode else [changes.BEHIND_PROXY])
+    assert known.is_behind_proxy("share") == (not mode)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from functools import partial
 from typing import Any
 
 import pytest
@@ -15,6 +16,7 @@ from tests.fixtures import nfs
 from tests.fixtures.agent import LoadAgent
 from tests.fixtures.cephx import words_of
 from tests.fixtures.changes import accepted, carried_out
+from tests.fixtures.refusals import refused_until_accepted, risk_codes
 from tests.fixtures.release import ceph_release
 from tests.fixtures.secret_search import SecretSearch
 from tests.fixtures.stack import Calamari
@@ -24,6 +26,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20"), pytest
 
 OTHERS = ["192.0.2.0/24", "198.51.100.7", "2001:db8::/64", "2001:db8:1::5"]
 PATIENCE = 120
+ANY_ACCESS = {"accept_risks": ["wider_access", "in_use"]}
 
 
 @pytest.fixture(scope="module")
@@ -42,7 +45,7 @@ def server(calamari: Calamari, cluster: None) -> Iterator[nfs.Ganesha]:
 def _no_exports_left(calamari: Calamari, cluster: None) -> Iterator[None]:
     yield
     for row in rows(calamari):
-        carried_out(calamari, calamari.admin.delete(path_of(calamari, row)))
+        carried_out(calamari, calamari.admin.request("DELETE", path_of(calamari, row), ANY_ACCESS))
 
 
 def rows(calamari: Calamari) -> Any:
@@ -57,7 +60,7 @@ def path_of(calamari: Calamari, row: Any) -> str:
 
 def post(calamari: Calamari, pseudo_path: str, **body: Any) -> Any:
     path = calamari.cluster_path("nfs_export")
-    return calamari.admin.post(path, {"pseudo_path": pseudo_path, **body})
+    return calamari.admin.post(path, {"pseudo_path": pseudo_path, "clients": ["127.0.0.1"], **body})
 
 
 def create(calamari: Calamari, pseudo_path: str, **body: Any) -> Any:
@@ -66,7 +69,7 @@ def create(calamari: Calamari, pseudo_path: str, **body: Any) -> Any:
 
 
 def change(calamari: Calamari, row: Any, **body: Any) -> None:
-    carried_out(calamari, calamari.admin.patch(path_of(calamari, row), body))
+    carried_out(calamari, calamari.admin.patch(path_of(calamari, row), body | ANY_ACCESS))
     assert calamari.admin.get(path_of(calamari, row)).json().items() >= body.items()
 
 
@@ -84,7 +87,10 @@ def until_read(calamari: Calamari, server: nfs.Ganesha, path: str, text: str | N
 def test_only_the_named_clients_get_the_access_that_is_set(
     calamari: Calamari, server: nfs.Ganesha
 ) -> None:
-    row = create(calamari, "/files", filesystem="shared", clients=[*OTHERS, "127.0.0.1/32"])
+    clients = [*OTHERS, "127.0.0.1/32"]
+    row = create(
+        calamari, "/files", filesystem="shared", clients=clients, squash="none", **ANY_ACCESS
+    )
     assert (row["clients"], row["path"]) == ([*OTHERS, "127.0.0.1"], "/")
     assert row["mount"] == "mount -t nfs -o nfsvers=4.1 GATEWAY:/files /mnt"
     if ceph_release() >= 20:
@@ -104,14 +110,51 @@ def test_only_the_named_clients_get_the_access_that_is_set(
     assert not server.write("/files/b", "x")
     assert calamari.admin.patch(path_of(calamari, row), {"squash": "root"}).status_code == 304
 
-    carried_out(calamari, calamari.admin.delete(path_of(calamari, row)))
+    carried_out(calamari, calamari.admin.request("DELETE", path_of(calamari, row), ANY_ACCESS))
     calamari.wait_for(lambda: not server.lists("/files"))
 
 
+@pytest.mark.refuses("nfs_export create", "nfs_export update", "nfs_export delete")
+def test_an_export_is_opened_or_closed_only_on_purpose(
+    calamari: Calamari, server: nfs.Ganesha
+) -> None:
+    admin, source = calamari.admin, {"pseudo_path": "/safe", "filesystem": "shared"}
+    assert list(admin.post(calamari.cluster_path("nfs_export"), source).json()["errors"]) == [
+        "clients"
+    ]
+    for body in ({"clients": ["*"]}, {"squash": "none"}):
+        assert risk_codes(post(calamari, **source, **body)) == {"wider_access"}
+    assert rows(calamari) == []
+    row = create(calamari, **source)
+    path = path_of(calamari, row)
+    assert (row["squash"], row["public"]) == ("root", False)
+    if ceph_release() < 20:  # this machine's Ganesha lacks cmount_path
+        calamari.wait_for(lambda: server.lists("/safe"), PATIENCE, interval=1)
+        assert not server.write("/safe/by-root", "x")
+
+    def dump() -> Any:
+        return calamari.ceph("nfs", "export", "info", "share", "/safe")
+
+    def send(call: Any, code: str, **body: Any) -> None:
+        reply = refused_until_accepted(lambda **it: call(path, it), dump, code, **body)
+        carried_out(calamari, reply)
+
+    send(admin.patch, "in_use", read_only=True)
+    send(admin.patch, "wider_access", clients=["*"])
+    assert (admin.get(path).json()["clients"], admin.get(path).json()["public"]) == ([], True)
+    assert admin.patch(path, {"clients": ["*"]}).status_code == 304
+    send(partial(admin.request, "DELETE"), "in_use")
+    assert rows(calamari) == []
+
+
+@pytest.mark.refuses("s3_user remove_key", "s3_user remove_subuser")
 def test_a_bucket_is_served_and_the_secret_of_its_owner_is_stored_nowhere(
     calamari: Calamari, server: nfs.Ganesha, radosgw: Gateway, secret_search: SecretSearch
 ) -> None:
-    user = json.loads(radosgw.admin("user", "create", "--uid=anna", "--display-name=Anna"))
+    radosgw.admin("user", "create", "--uid=anna", "--display-name=Anna")
+    # Ceph gives an export the first key, and this one sorts before all that it generates
+    subuser = "--uid=anna", "--subuser=nfs", "--access=full", "--key-type=s3", "--access-key=0"
+    user = json.loads(radosgw.admin("subuser", "create", *subuser, "--gen-secret"))
     key = user["keys"][0]
     secret_search.add(key["secret_key"], "anna")
     client = s3_client(radosgw.url, key["access_key"], key["secret_key"])
@@ -122,6 +165,11 @@ def test_a_bucket_is_served_and_the_secret_of_its_owner_is_stored_nowhere(
     row = create(calamari, "/photos", bucket="photos", read_only=True)
     assert (row["bucket"], row["s3_user"], row["path"]) == ("photos", "anna", None)
     assert key["secret_key"] not in str(row)
+    removals = {"remove_key": {"access_key": "0"}, "remove_subuser": {"subuser": "nfs"}}
+    for verb, body in removals.items():
+        reply = calamari.admin.post(calamari.cluster_path(f"s3_user/anna/command/{verb}"), body)
+        assert risk_codes(reply) == {"in_use"}
+    assert json.loads(radosgw.admin("user", "info", "--uid=anna"))["keys"] == user["keys"]
     if serves := ceph_release() == 16:  # this machine's librgw
         until_read(calamari, server, "/photos/a", "picture")
     change(calamari, row, clients=OTHERS)
@@ -129,6 +177,7 @@ def test_a_bucket_is_served_and_the_secret_of_its_owner_is_stored_nowhere(
         until_read(calamari, server, "/photos/a", None)
 
 
+@pytest.mark.refuses("subvolume delete")
 def test_an_exported_subvolume_is_not_deleted_without_a_confirmation(calamari: Calamari) -> None:
     body = {"filesystem": "shared", "name": "projects"}
     carried_out(calamari, calamari.admin.post(calamari.cluster_path("subvolume"), body))
@@ -140,8 +189,21 @@ def test_an_exported_subvolume_is_not_deleted_without_a_confirmation(calamari: C
     assert refused.json()["code"] == "confirmation_required"
     assert "NFS export /projects of share" in refused.json()["detail"]
     assert "/projects" in calamari.server.ctl("nfs", "list").stdout
-    calamari.server.ctl("nfs", "update", row["id"], "--clients", "10.0.0.0/8", "--read-only")
+    accepting = "--accept-risk=wider_access", "--accept-risk=in_use"
+    calamari.server.ctl(
+        "nfs", "update", row["id"], "--clients", "10.0.0.0/8", "--read-only", *accepting
+    )
     assert [(it["clients"], it["read_only"]) for it in rows(calamari)] == [(["10.0.0.0/8"], True)]
+
+
+@pytest.mark.refuses("subvolume_group delete", "subvolume_group remove")
+def test_an_exported_group_is_not_deleted(calamari: Calamari) -> None:
+    calamari.ceph("fs", "subvolumegroup", "create", "shared", "team")
+    create(calamari, "/team", filesystem="shared", path="/volumes/team")
+    path = calamari.cluster_path("subvolume_group/shared/team")
+    for reply in (calamari.admin.delete(path), calamari.admin.post(f"{path}/command/remove", {})):
+        assert risk_codes(reply) == {"in_use"}
+    assert "team" in calamari.ceph("fs", "subvolumegroup", "ls", "shared")
 
 
 def test_bad_input_is_refused_with_its_field(calamari: Calamari) -> None:
@@ -154,9 +216,8 @@ def test_bad_input_is_refused_with_its_field(calamari: Calamari) -> None:
         "nfs_cluster": ["none"],
         "bucket": ["photos"],
         "squash": ["some"],
-        "clients": [
-            [it] for it in ("*", "a;b", "10.0.0.5/24", "0.0.0.0/0", "fe80::1%a", "::2/127")
-        ],
+        "clients": [[], ["*", "10.0.0.1"]]
+        + [[it] for it in ("a;b", "10.0.0.5/24", "0.0.0.0/0", "fe80::1%a", "::2/127")],
     }
     for field, values in bad.items():
         for value in values:

@@ -21,6 +21,7 @@ pytestmark = [
 ]
 
 PORT = 2050
+CLOSING = {"clients": ["192.0.2.1"], "accept_risks": ["in_use", "clients_disconnected"]}
 SERVICES = [
     {"service_type": "mds", "service_id": "home"},
     {"service_type": "rgw", "service_id": "web"},
@@ -59,7 +60,8 @@ def lab(new_path: NewPath) -> Iterator[Deployed]:
 
 def export(lab: Deployed, pseudo_path: str, **body: Any) -> tuple[str, str]:
     """The export's path in the API, and libnfs' URL of the file `a` by its mount command."""
-    body["pseudo_path"] = pseudo_path
+    body |= {"pseudo_path": pseudo_path, "clients": ["*"], "squash": "none"}
+    body["accept_risks"] = ["wider_access"]
     lab.wait_for_request(lab.admin.post(lab.path("nfs_export"), body))
     (row,) = lab.get(f"nfs_export?pseudo_path={pseudo_path}")
     *_, options, source, _ = shlex.split(row["mount"])
@@ -79,7 +81,7 @@ def test_a_directory_is_served_without_an_orchestrator(lab: Deployed) -> None:
     path, url = export(lab, "/files", filesystem="home")
     lab.until(lambda: succeeds(lab, "nfs-cp", "/etc/hostname", url))
     assert succeeds(lab, "nfs-cat", url)
-    lab.wait_for_request(lab.admin.patch(path, {"clients": ["192.0.2.1"]}))
+    lab.wait_for_request(lab.admin.patch(path, CLOSING))
     lab.until(lambda: not succeeds(lab, "nfs-cat", url))
 
 
@@ -93,6 +95,6 @@ def test_a_bucket_is_served_with_calamari_as_the_orchestrator(lab: Deployed) -> 
     path, url = export(lab, "/photos", bucket="photos")
     lab.until(lambda: succeeds(lab, "nfs-cp", "/etc/hostname", url))
     assert succeeds(lab, "nfs-cat", url)
-    lab.wait_for_request(lab.admin.patch(path, {"clients": ["192.0.2.1"]}))
+    lab.wait_for_request(lab.admin.patch(path, CLOSING))
     lab.until(lambda: not succeeds(lab, "nfs-cat", url))
     lab.until(lambda: succeeds(lab, "nfs-ls", url.replace("/photos/a", "/")))

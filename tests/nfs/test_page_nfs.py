@@ -30,7 +30,8 @@ class TestWithAnNfsCluster:
     @classmethod
     def _exported(cls, calamari: Calamari, cephfs: str) -> Iterator[None]:
         with nfs_cluster(calamari):
-            body = {"pseudo_path": "/public", "filesystem": cephfs}
+            body = {"pseudo_path": "/public", "filesystem": cephfs, "clients": ["*"]}
+            body["accept_risks"] = ["wider_access"]
             reply = calamari.admin.post(calamari.cluster_path("nfs_export"), body)
             carried_out(
                 calamari, reply, 120
@@ -116,7 +117,8 @@ class TestWithAnNfsCluster:
 
     def test_the_plan_of_a_spec_marks_an_open_export(self, ui: Ui, calamari: Calamari) -> None:
         export = {"nfs_cluster": "share", "pseudo_path": "/new", "filesystem": "shared"}
-        document = {"external": True, "fsid": calamari.fsid, "storage": {"nfs_exports": [export]}}
+        storage = {"nfs_exports": [export | {"clients": ["*"]}]}
+        document = {"external": True, "fsid": calamari.fsid, "storage": storage}
         ui.open("/declared")
         ui.button("Declare a cluster").click(timeout=PATIENCE)
         ui.field("Name").fill("open")

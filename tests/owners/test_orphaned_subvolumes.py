@@ -44,7 +44,7 @@ def test_a_subvolume_with_a_snapshot_an_export_or_an_earmark_is_no_orphan(calama
         subvolumes.ceph("snapshot create", name_of(key), snap_name=f"csi-snap-{uid(key)}")
     subvolumes.ceph("rm", name_of("retained"), retain_snapshots=True)
     ids = {key: f"{subvolumes.filesystem}/_nogroup/{name_of(key)}" for key in unlisted}
-    export = {"pseudo_path": "/files", "subvolume": ids["exported"]}
+    export = {"pseudo_path": "/files", "subvolume": ids["exported"], "clients": ["192.0.2.0/24"]}
     carried_out(calamari, calamari.admin.post(calamari.cluster_path("nfs_export"), export), 150)
     expected = {"backed up": "Velero", "retained": "Velero", "exported": "NFS export /files"}
     if ceph_release() >= 20:

@@ -37,7 +37,14 @@ DECLARED = {
     "buckets": [
         {"name": "photos", "owner": "anna", "versioning": True, "lifecycle": EXPIRY, "quota": "20M"}
     ],
-    "nfs_exports": [{"nfs_cluster": NFS_CLUSTER, "pseudo_path": "/design", "subvolume": SUBVOLUME}],
+    "nfs_exports": [
+        {
+            "nfs_cluster": NFS_CLUSTER,
+            "pseudo_path": "/design",
+            "subvolume": SUBVOLUME,
+            "clients": ["192.0.2.0/24"],
+        }
+    ],
 }
 CHANGES: tuple[tuple[str, str, Any], ...] = (
     ("POST", "rbd_namespace", {"pool": "rbd", "name": "team"}),
@@ -47,7 +54,7 @@ CHANGES: tuple[tuple[str, str, Any], ...] = (
     ("POST", "subvolume_snapshot", {"subvolume": SUBVOLUME, "name": "monday"}),
     ("PATCH", "fs_directory/shared/volumes", {"quota_files": 1000}),
     ("POST", "fs_schedule", {"subvolume": SUBVOLUME, "every": 1, "unit": "days", "keep_daily": 7}),
-    ("PATCH", f"nfs_export/{NFS_CLUSTER}/1", {"read_only": True}),
+    ("PATCH", f"nfs_export/{NFS_CLUSTER}/1", {"read_only": True, "accept_risks": ["in_use"]}),
     ("POST", "s3_user/anna/command/add_subuser", {"subuser": "camera", "access": "write"}),
 )
 SCHEDULES = (

@@ -10,7 +10,7 @@ import pytest
 from calamari_api.resources.bucket import BucketRetention, BucketRow
 from calamari_api.resources.s3_user import S3AccessKey, S3Subuser, S3UserRow
 from cthulhu.cluster import dependents
-from cthulhu.errors import InUse, Invalid
+from cthulhu.errors import Invalid
 from cthulhu.requests.factory import input_of
 from cthulhu.storage.s3 import buckets, users
 from cthulhu.storage.s3.bucket_changes import BucketRequestFactory
@@ -33,6 +33,7 @@ def bucket(monkeypatch: pytest.MonkeyPatch) -> Checked:
         policy='{"Statement": [{}]}',
     )
     monkeypatch.setattr(buckets, "inventory", lambda view: SimpleNamespace(get=lambda _: row))
+    monkeypatch.setattr(users, "inventory", lambda view: SimpleNamespace(find=lambda _: None))
     return Checked("bucket", BucketRequestFactory(NO_VIEW))
 
 
@@ -81,13 +82,11 @@ def test_null_removes_only_that_setting_of_a_bucket(bucket: Checked, field, verb
 @pytest.mark.parametrize(
     ("command", "body"), [("remove_key", {"access_key": "K"}), ("remove_subuser", {"subuser": "s"})]
 )
-def test_no_key_is_deleted_if_nobody_has_registered_who_may_use_it(
+def test_deleting_a_key_is_a_risk_if_nobody_has_registered_who_may_use_it(
     monkeypatch: pytest.MonkeyPatch, command, body
 ) -> None:
     row = S3UserRow("ann", "ann", "", keys=[S3AccessKey("K", "s")], subusers=[S3Subuser("s", "")])
     monkeypatch.setattr(users, "inventory", lambda view: SimpleNamespace(get=lambda _: row))
     monkeypatch.setattr(dependents, "FINDERS", {})
     factory = Checked("s3_user", S3UserRequestFactory(NO_VIEW))
-    with pytest.raises(InUse):
-        factory.apply("ann", command, body)
-    assert factory.apply("ann", command, body | {"force": True}).commands[0][1]["access_keys"]
+    assert [risk.code for risk in factory.apply("ann", command, body).risks] == ["cannot_check"]

@@ -54,6 +54,7 @@ def policy(effect: str, principal: str, name: str) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize(("tenant", "uid"), [("", "Zoë 'a'"), ("acme", "bob")])
+@pytest.mark.refuses("bucket update", "bucket remove")
 def test_a_bucket_is_created_changed_given_away_and_purged(s3: S3, tenant: str, uid: str) -> None:
     owner, name = (f"{tenant}${uid}", f"{tenant}/b.1") if tenant else (uid, "b.1")
     for each in (owner, f"{owner}2"):
@@ -66,10 +67,11 @@ def test_a_bucket_is_created_changed_given_away_and_purged(s3: S3, tenant: str, 
         client.put_object(Bucket="b.1", Key=key, Body=b"abc")
     assert error_of(client.put_object, Bucket="b.1", Key="c", Body=b"x") == "QuotaExceeded"
 
-    s3.change(BUCKET, name, quota_objects=0, quota_bytes=10**6 + 1, lifecycle={"Rules": RULES})
+    s3.change(BUCKET, name, quota_objects=0, quota_bytes=10**6 + 1)
+    s3.change_despite(BUCKET, name, "data_lost", lifecycle={"Rules": RULES})
     assert len(client.get_bucket_lifecycle_configuration(Bucket="b.1")["Rules"]) == len(RULES)
     assert s3.patch(BUCKET, name, lifecycle=s3.row(BUCKET, name)["lifecycle"]).status_code == 304
-    s3.change(BUCKET, name, owner=f"{owner}2", versioning=True)
+    s3.change_despite(BUCKET, name, "wider_access", "in_use", owner=f"{owner}2", versioning=True)
     assert heir.get_bucket_versioning(Bucket="b.1")["Status"] == "Enabled"
     s3.change(BUCKET, name, versioning=False)
     back = s3.patch(BUCKET, name, owner=owner)
@@ -100,11 +102,14 @@ def test_a_policy_is_checked_applied_and_removed_even_if_it_locks_the_owner_out(
     guest.list_objects(Bucket="policy")
     for bad in ("{not json", "[1]", {"Version": "2012-10-17"}):
         assert refusal(s3.patch(BUCKET, "policy", policy=bad)) == (400, "invalid", "policy")
-    request = accepted(s3.patch(BUCKET, "policy", policy={"Statement": [{"Effect": "Maybe"}]}))
+    odd = {"Statement": [{"Effect": "Maybe"}]}
+    request = accepted(s3.patch(BUCKET, "policy", policy=odd, accept_risks=["in_use"]))
     assert "Check the policy" in s3.calamari.wait_for_request(request)["error_message"]
-    s3.change(BUCKET, "policy", policy=json.dumps(policy("Deny", "host", "policy")))
+    s3.change_despite(
+        BUCKET, "policy", "in_use", policy=json.dumps(policy("Deny", "host", "policy"))
+    )
     assert error_of(host.list_objects, Bucket="policy") == "AccessDenied"
-    s3.change(BUCKET, "policy", policy=None)
+    s3.change_despite(BUCKET, "policy", "wider_access", policy=None)
     host.list_objects(Bucket="policy")
     assert error_of(guest.list_objects, Bucket="policy") == "AccessDenied"
 
@@ -116,7 +121,7 @@ def test_the_owner_needs_no_key_and_a_suspended_one_keeps_its_buckets_manageable
     s3.create(BUCKET, "keyless", owner="keyless")
     for change, word in (
         ({"display_name": "K"}, "max_buckets"),
-        ({"suspended": True}, "suspended"),
+        ({"suspended": True, "accept_risks": ["in_use"]}, "suspended"),
     ):
         s3.change("s3_user", "keyless", **change)
         refused = s3.api.post(s3.path(BUCKET), {"name": "second", "owner": "keyless"})
@@ -169,6 +174,7 @@ def test_the_agent_deletes_neither_a_successor_nor_objects_that_came_later(
 
 
 @pytest.mark.parametrize("name", ["marker", "upload", "nothing"])
+@pytest.mark.refuses("bucket delete")
 def test_a_delete_marker_an_upload_or_an_empty_object_needs_a_confirmation(
     s3: S3, name: str
 ) -> None:

@@ -13,8 +13,9 @@ import pytest
 from calamari_demo.storage import Gateway
 from tests.fixtures.declared import DeclaredStorage
 from tests.fixtures.one_field import changes_only
+from tests.fixtures.refusals import risk_codes
 from tests.fixtures.release import ceph_release
-from tests.fixtures.s3 import S3, foreign_user, refusal, restrictions
+from tests.fixtures.s3 import S3, error_of, foreign_user, refusal, restrictions
 
 pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18", "ceph20"), pytest.mark.timeout(600)]
 
@@ -121,7 +122,7 @@ def test_one_field_of_a_user_changes_alone(s3: S3, declared: DeclaredStorage) ->
         declared.apply({"s3_users": [entry | {"max_buckets": 18}]})
     for field, value in (("email", "ann@example.com"), ("suspended", True), ("suspended", False)):
         with only(field):
-            s3.change("s3_user", "ann", **{field: value})
+            s3.change("s3_user", "ann", **{field: value}, accept_risks=["wider_access"])
     with only("keys", "subusers"):
         s3.ctl("subuser", "add", "ann", "app")
     if own["rate_limit"]:
@@ -141,12 +142,13 @@ def test_one_field_of_a_bucket_changes_alone(
     with only("quota.max_size", "quota.max_size_kb"):
         s3.change("bucket", "full", **own | {"quota_bytes": 2**31})
     with only("iam-policy"):
+        accepting = "--accept-risk=wider_access", "--accept-risk=in_use"
         (tmp_path / "policy").write_text(POLICY.replace("Get", "Put"), encoding="utf-8-sig")
-        s3.ctl("bucket", "update", "full", f"--policy={tmp_path}/policy")
+        s3.ctl("bucket", "update", "full", f"--policy={tmp_path}/policy", *accepting)
     with only("lock"):
         s3.change("bucket", "full", retention={"mode": "governance", "days": 2})
     entry = shown(s3, "bucket", "full", "name", *fields)
-    assert "deletes" not in str(declared.plan({"buckets": [entry]}))
+    assert "data_lost" not in str(declared.plan({"buckets": [entry]}))
     with only("lc"):
         declared.apply({"buckets": [entry | {"lifecycle": {"Rules": [*RULES, RULE]}}]})
 
@@ -164,15 +166,13 @@ def test_the_endpoint_has_the_cors_rules_that_an_s3_client_has_set(s3: S3, ann: 
     assert s3.api.get(s3.path("bucket", "none", "endpoint")).status_code == 404
 
 
-def test_a_new_owner_resets_only_the_acl_and_the_preview_says_so(s3: S3, ann: Any) -> None:
+def test_a_new_owner_resets_only_the_acl_and_the_refusal_says_so(s3: S3, ann: Any) -> None:
     only = partial(changes_only, full_bucket(s3, ann, "given", lock=False))
     with only("flags"):
         s3.change("bucket", "given", versioning=True)
-    preview = s3.preview("bucket", "given", owner="guest")
-    assert [each["to"] for each in preview["opens"]] == ["guest"]
-    assert "resets the bucket's ACL" in preview["warnings"][0]["message"]
+    assert "resets its ACL" in s3.patch("bucket", "given", owner="guest").json()["detail"]
     with only("owner", "acl"):
-        s3.change("bucket", "given", owner="guest")
+        s3.change_despite("bucket", "given", "wider_access", "in_use", owner="guest")
 
 
 def test_a_rule_that_calamari_cannot_check_stays_when_another_is_added(
@@ -194,18 +194,19 @@ def test_a_rule_that_calamari_cannot_check_stays_when_another_is_added(
             declared.apply({"buckets": [entry | {"lifecycle": {"Rules": rules}}]})
 
 
-def test_a_transition_needs_a_storage_class_and_a_past_date_is_warned_of(s3: S3) -> None:
+def test_a_transition_needs_a_storage_class_and_a_past_date_is_refused(s3: S3) -> None:
     s3.create("bucket", "cold", owner="guest", lifecycle={"Rules": RULES})
     frozen = RULE | {"Transitions": [{"Days": 9, "StorageClass": "GLACIER"}]}
     reply = s3.patch("bucket", "cold", lifecycle={"Rules": [frozen]})
     assert refusal(reply) == (400, "invalid", "lifecycle")
     assert "GLACIER, only COLD, STANDARD" in reply.json()["detail"]
     past = {"Status": "Enabled", "Expiration": {"Date": "2020-01-01T00:00:00Z"}}
-    (warning,) = s3.preview("bucket", "cold", lifecycle={"Rules": [past]})["warnings"]
-    assert "expires everything now" in warning["message"]
+    reply = s3.patch("bucket", "cold", lifecycle={"Rules": [past]})
+    assert risk_codes(reply) == {"data_lost"}
+    assert "deletes all objects now" in reply.json()["detail"]
 
 
-def test_previews_warn_of_a_dropped_limit_and_of_a_quota_below_the_usage(s3: S3, ann: Any) -> None:
+def test_a_dropped_limit_is_told_and_a_quota_below_the_usage_refused(s3: S3, ann: Any) -> None:
     prepared = {"bucket_quota_bytes": 2**30, "bucket_quota_objects": 50}
     assert s3.row("s3_user", "ann")["disabled_limits"] == prepared
     (warning,) = s3.preview("s3_user", "ann", bucket_quota_objects=900)["warnings"]
@@ -214,8 +215,13 @@ def test_previews_warn_of_a_dropped_limit_and_of_a_quota_below_the_usage(s3: S3,
     ann.create_bucket(Bucket="used")
     ann.put_object(Bucket="used", Key="a", Body=bytes(2048))
     for target in (("bucket", "used"), ("s3_user", "ann")):
-        assert "holds 2 KiB" in s3.preview(*target, quota_bytes=500)["warnings"][0]["message"]
-        assert not s3.preview(*target, quota_bytes=5000)["warnings"]
+        assert risk_codes(s3.patch(*target, quota_bytes=3000)) == {"io_blocked"}
+        assert s3.preview(*target, quota_bytes=50000)["commands"]
+    refused = s3.patch("s3_user", "ann", bucket_quota_objects=1)
+    assert refused.json()["risks"][0]["accept"] == ["io_blocked:bucket used quota_objects 1"]
+    # The gateway is the judge: it counts whole blocks, so 2 KiB do not fit into 3,000 bytes
+    s3.change_despite("bucket", "used", "io_blocked", quota_bytes=3000)
+    assert error_of(ann.put_object, Bucket="used", Key="b", Body=b"x") == "QuotaExceeded"
 
 
 def test_a_bucket_without_an_index_is_shown_and_never_taken_for_empty(s3: S3) -> None:
@@ -225,7 +231,7 @@ def test_a_bucket_without_an_index_is_shown_and_never_taken_for_empty(s3: S3) ->
     row = s3.row("bucket", "blind")
     assert (row["objects"], restrictions(row)) == (None, ["indexless"])
     assert s3.row("s3_user", "blind")["buckets"] == 1
-    s3.change("bucket", "blind", quota_objects=5)
+    s3.change_despite("bucket", "blind", "cannot_check", quota_objects=5)
     assert refusal(s3.patch("bucket", "blind", owner="ann")) == (409, "restricted", "owner")
     assert refusal(s3.api.delete(s3.path("bucket", "blind")))[:2] == (409, "restricted")
 

@@ -69,6 +69,50 @@ def test_only_those_who_gain_access_are_named(old, new, gainers) -> None:
     assert [each.to for each in found] == gainers
 
 
+@pytest.mark.parametrize(
+    ("statement", "is_risk"),
+    [
+        (FOR_ANN, False),
+        (OPEN | OFFICE, False),
+        (DENY, False),
+        (OPEN, True),
+        (ALL_BUT_ANN, True),
+        (OPEN | NO_TLS, True),
+        (OPEN | {"Condition": {"IpAddress": {"aws:SourceIp": ["10.0.0.0/8", "::/0"]}}}, True),
+        (OPEN | {"Condition": {"NotIpAddress": {"aws:SourceIp": "10.0.0.0/8"}}}, True),
+    ],
+)
+def test_a_new_bucket_may_admit_named_users_and_networks(statement, is_risk) -> None:
+    given = {"name": "site", "owner": "ann", "policy": text([statement])}
+    assert bool(BucketRequestFactory.openings({}, given)) == is_risk
+
+
+def test_accepting_one_grant_accepts_no_other() -> None:
+    def entries(name, statement):
+        given = {"name": name, "owner": "acme$ann", "policy": text([statement])}
+        return BucketRequestFactory.openings({}, given)[0].risk.accept
+
+    assert entries("site", OPEN) == entries("acme/site", OPEN | {"Sid": "other"})
+    assert entries("site", OPEN) != entries("site", OPEN | {"Action": "s3:*"})
+    assert entries("site", OPEN) != entries("other", OPEN)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "is_risk"),
+    [
+        ([], [DENY | NO_TLS], True),
+        ([FOR_ANN], [], True),
+        ([OPEN], [OPEN | OFFICE], True),
+        ([DENY], [DENY_ONE], False),
+        ([FOR_ANN], [OPEN], False),
+        ([], [FOR_ANN], False),
+    ],
+)
+def test_a_new_denial_or_a_lost_grant_locks_clients_out(old, new, is_risk) -> None:
+    row = BucketRow("site", "site", "", policy=text(old))
+    assert bool(policy_changes.risks_to_clients(row, text(new))) == is_risk
+
+
 def test_the_end_of_a_suspension_widens_access() -> None:
     assert S3UserRequestFactory.openings({"id": "ann", "suspended": True}, {"suspended": False})
     assert not S3UserRequestFactory.openings({}, {"suspended": False})

@@ -11,6 +11,7 @@ import pytest
 
 from calamari_demo.storage import Gateway
 from tests.fixtures.declared import DeclaredStorage
+from tests.fixtures.refusals import risk_codes
 from tests.fixtures.s3 import S3, foreign_user, refusal
 
 pytestmark = [
@@ -85,10 +86,12 @@ def test_a_mistyped_resource_and_a_blocked_policy_are_refused_at_once(s3: S3, an
     assert refusal(reply) == (409, "public_access_blocked", "policy")
 
 
+@pytest.mark.refuses("bucket create")
 def test_previews_and_plans_mark_a_new_public_bucket(s3: S3, declared: DeclaredStorage) -> None:
     closed = {"name": "new", "owner": "ann"}
     public = closed | {"policy": policy("new")}
-    assert s3.preview("bucket", **closed)["opens"] == []
-    assert [each["to"] for each in s3.preview("bucket", **public)["opens"]] == ["everybody"]
-    assert "opens_access" not in str(declared.plan({"buckets": [closed]}))
-    assert "opens_access" in str(declared.plan({"buckets": [public]}))
+    assert s3.preview("bucket", **closed)["commands"]
+    assert risk_codes(s3.api.post(s3.path("bucket"), public)) == {"wider_access"}
+    assert "new" not in json.loads(s3.gateway.admin("bucket", "list"))
+    assert "wider_access" not in str(declared.plan({"buckets": [closed]}))
+    assert "wider_access" in str(declared.plan({"buckets": [public]}))

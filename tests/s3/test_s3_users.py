@@ -32,6 +32,7 @@ def run(agent: Any, s3: S3, words: str, **arguments: Any) -> Any:
 
 
 @pytest.mark.parametrize("uid", ["plain", "-Zoë 'a' \"b\" +&%2F?#", "acme$bob"])
+@pytest.mark.refuses("s3_user update", "s3_user delete")
 def test_a_user_is_created_changed_suspended_and_deleted(s3: S3, uid: str) -> None:
     s3.create(USER, uid, display_name='Ann & "Ü"', email="Ann@example.com", max_buckets=3)
     (row,) = (each for each in s3.row(USER) if each["id"] == uid)
@@ -42,11 +43,13 @@ def test_a_user_is_created_changed_suspended_and_deleted(s3: S3, uid: str) -> No
     client.create_bucket(Bucket="mine")
     assert refusal(s3.api.delete(s3.path(USER, uid)))[:2] == (409, "in_use")
 
-    s3.change(USER, uid, suspended=True, display_name="Ann", email="", max_buckets=0)
+    s3.change_despite(
+        USER, uid, "in_use", suspended=True, display_name="Ann", email="", max_buckets=0
+    )
     assert error_of(client.list_buckets) == "UserSuspended"
     s3.change(USER, uid, max_buckets=1000)
     assert s3.row(USER, uid)["suspended"]
-    s3.change(USER, uid, suspended=False)
+    s3.change_despite(USER, uid, "wider_access", suspended=False)
     assert s3.in_ceph(uid)["keys"] == keys
     client.delete_bucket(Bucket="mine")
     s3.done(s3.api.delete(s3.path(USER, uid)))

@@ -132,13 +132,13 @@ def test_an_export_that_was_narrowed_or_has_a_reused_id_is_not_opened(
 ) -> None:
     api, identifier = calamari.admin, export(calamari, "/payroll", share)
     path, wide = calamari.cluster_path(f"nfs_export/{identifier}"), {"clients": ["192.0.0.0/8"]}
-    old = seen(calamari, path)
-    carried_out(calamari, api.patch(path, {"read_only": True}))
+    old, in_use = seen(calamari, path), {"accept_risks": ["in_use"]}
+    carried_out(calamari, api.patch(path, {"read_only": True} | in_use))
     assert api.patch(path, wide, old).status_code == 412
-    carried_out(calamari, api.delete(path))
+    carried_out(calamari, api.request("DELETE", path, in_use))
     assert export(calamari, "/hr", share) == identifier
     assert api.patch(path, wide, old).status_code == 412
-    carried_out(calamari, api.delete(path, seen(calamari, path)))
+    carried_out(calamari, api.request("DELETE", path, in_use, headers=seen(calamari, path)))
 
 
 def test_a_deny_that_was_added_meanwhile_stays(calamari: Calamari, s3: S3) -> None:

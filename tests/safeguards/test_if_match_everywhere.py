@@ -99,7 +99,8 @@ def ids(
         daily = {"every": 1, "unit": "days", "keep_last": 3}
         images.done(images.post("fs_schedule", filesystem=cephfs, path="/dir", **daily), 180)
         exported = export(calamari, "/tagged", cephfs)
-        stack.callback(images.delete, "nfs_export", exported)
+        path = calamari.cluster_path(f"nfs_export/{exported}")
+        stack.callback(calamari.admin.request, "DELETE", path, {"accept_risks": ["in_use"]})
         named = ("bucket", "device_class", "erasure_profile", "s3_user")
         listed = ("cache_tier", "rbd_trash", "snapshot", "subvolume", "subvolume_snapshot")
         pool = calamari.wait_for(lambda: pool_named(calamari, "base"))["id"]

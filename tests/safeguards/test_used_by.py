@@ -11,6 +11,7 @@ from tests.fixtures import load, nfs
 from tests.fixtures.cephfs import wait_until_served
 from tests.fixtures.cephx import agent_managing_users, words_of
 from tests.fixtures.changes import carried_out, pool_named
+from tests.fixtures.refusals import risk_codes
 from tests.fixtures.storage import fuse_mount
 from tests.fixtures.subvolumes import Subvolumes
 
@@ -34,7 +35,7 @@ def volumes(calamari, cephfs):
 
 
 def export(calamari, pseudo_path, **source):
-    body = {"pseudo_path": pseudo_path, **source}
+    body = {"pseudo_path": pseudo_path, "clients": ["192.0.2.0/24"], **source}
     carried_out(calamari, calamari.admin.post(calamari.cluster_path("nfs_export"), body), 150)
     return f"{pseudo_path} of {nfs.CLUSTER}"
 
@@ -59,7 +60,7 @@ def remove(calamari, path, **body):
 
 
 def refusal(reply):
-    assert (reply.status_code, reply.json().get("code")) == (409, "in_use"), reply.text
+    assert "in_use" in {reply.json().get("code"), *risk_codes(reply)}, reply.text
     return reply.json()["detail"]
 
 
@@ -76,13 +77,13 @@ def test_an_export_is_named_by_all_that_it_needs(calamari, volumes):
     assert (found["dependents"], found["hidden"], found["in_use"]) == ([], ["nfs_export"], True)
 
 
-def test_an_exported_group_needs_force(calamari):
+def test_an_exported_group_needs_in_use(calamari):
     calamari.ceph("fs", "subvolumegroup", "create", "shared", "team")
     name = export(calamari, "/team", filesystem="shared", path="/volumes/team")
     group = "subvolume_group/shared/team"
     assert users(calamari, group) == [name]
     assert name in refusal(calamari.admin.delete(calamari.cluster_path(group)))
-    calamari.server.ctl("subvolume", "group", "remove", "shared/team", "--force")
+    calamari.server.ctl("subvolume", "group", "remove", "shared/team", "--accept-risk=in_use")
     assert calamari.admin.get(calamari.cluster_path(f"used_by/{group}")).status_code == 404
 
 
@@ -112,14 +113,14 @@ def test_revoking_access_names_the_clients_and_can_evict_them(calamari, volumes,
         calamari.wait_for(lambda: calamari.admin.get(mounts).json(), 30)
         (client,) = users(calamari, f"subvolume/{volumes.id}")
         assert len(users(calamari, f"cephx_user/{user}")) == 1
-        revoked = carried_out(calamari, volumes.command("deauthorize", user=user))
+        revoked = carried_out(calamari, volumes.command("deauthorize", user=user, evict=False))
         assert f"still mounted by {client}" in revoked["headline"]
         volumes.done(volumes.command("authorize", user=user))
         calamari.server.ctl("subvolume", "deauthorize", volumes.id, user, "--evict")
         calamari.wait_for(lambda: calamari.admin.get(mounts).json() == [], 60)
 
 
-def test_the_key_of_an_exported_bucket_and_its_pools_need_force(calamari, radosgw, s3):
+def test_the_key_of_an_exported_bucket_and_its_pools_are_in_use(calamari, radosgw, s3):
     client = load.s3_user(radosgw, "ann")
     client.create_bucket(Bucket="photos")
     client.put_object(Bucket="photos", Key="a", Body=b"picture")
@@ -134,7 +135,7 @@ def test_the_key_of_an_exported_bucket_and_its_pools_need_force(calamari, radosg
 
     assert name in refusal(s3.command("s3_user", "ann", "remove_key", access_key=key))
     s3.done(s3.command("s3_user", "ann", "remove_key", access_key=spare))
-    s3.done(s3.command("s3_user", "ann", "remove_key", access_key=key, force=True))
+    s3.done(s3.command("s3_user", "ann", "remove_key", access_key=key, accept_risks=["in_use"]))
 
 
 def test_a_mistyped_id_is_not_reported_as_unused(calamari):

@@ -176,9 +176,9 @@ class BucketCreate(BucketUpdate, kw_only=True):
     later"""
 
 
-class BucketAbortUploads(AcceptsRisks):
+class BucketAbortUploads(Input):
     older_than: Annotated[Seconds, between(0, 10 * 365 * 86400)] = IDLE_SECONDS
-    """Abort only uploads that have got no part for this long. Less than a day is the risk `in_use`"""
+    """Abort only uploads that have got no part for this long. With 0, uploads in progress fail"""
 
 
 RESOURCE = Resource(
@@ -210,6 +210,8 @@ RESOURCE = Resource(
             DELETE,
             WITH_KEY,
             BucketAbortUploads,
+            harmless="It touches no finished object, and only those uploads of the bucket that "
+            "have been idle for as long as the call says.",
         ),
     },
 )

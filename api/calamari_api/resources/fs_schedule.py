@@ -18,7 +18,7 @@ from calamari_api.inputs import (
     at_most,
     between,
 )
-from calamari_api.risks import AcceptedRisks, AcceptsRisks
+from calamari_api.risks import AcceptsRisks
 from calamari_api.scopes import Scope
 
 AT_LIMIT, LIMIT_AHEAD, OVERDUE = "snapshot_limit", "limit_ahead", "overdue"
@@ -155,8 +155,6 @@ class FsScheduleUpdate(FsScheduleSettings):
     allow_deletion: Annotated[bool, DELETES_DATA] = False
     """Allow a change that keeps fewer snapshots or makes them more often. Both make Ceph delete old
     snapshots earlier, so this needs the permission to delete"""
-    accept_risks: Annotated[AcceptedRisks, DELETES_DATA] = []
-    """Proceed despite `data_lost`, as with `allow_deletion`. It needs the same permission"""
 
 
 RESOURCE = Resource(

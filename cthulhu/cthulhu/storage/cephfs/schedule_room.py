@@ -14,6 +14,7 @@ from pathlib import PurePosixPath
 import gevent
 import msgspec
 
+from calamari_agent.protocol.cephfs import retention_in
 from calamari_api.resources.fs_schedule import AT_LIMIT, LIMIT_AHEAD, FsScheduleProblem
 
 from ...cluster.agent_commands import ask
@@ -21,7 +22,6 @@ from ...cluster.command_output import typed
 from ...cluster.maps import FileSystem
 from ...cluster.view import ClusterView
 from ...errors import CalamariError, listed
-from .schedule_units import retention_in
 
 log = logging.getLogger(__name__)
 

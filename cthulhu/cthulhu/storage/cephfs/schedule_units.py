@@ -5,10 +5,10 @@ Ceph has swapped two letters without converting stored schedules: `M` was minute
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from calamari_agent.protocol.cephfs import letter_of_months
 from calamari_api.resources.fs_schedule import DAY, UNIT_SECONDS
 
 _KEPT = {
@@ -28,10 +28,6 @@ def spec_of(every: int, unit: str) -> str:
     return f"{every}{unit[0]}"
 
 
-def retention_in(spec: str) -> dict[str, int]:
-    return {letter: int(count) for count, letter in re.findall(r"(\d+)([A-Za-z])", spec)}
-
-
 @dataclass(frozen=True)
 class Letters:
     minutes: str
@@ -40,9 +36,8 @@ class Letters:
     @classmethod
     def of(cls, version: str) -> Letters:
         """For the active manager's version, such as `18.2.7`."""
-        number = tuple(int(part) for part in re.findall(r"\d+", version)[:3])
-        swapped = number >= (18, 2, 4) or (17, 2, 8) <= number < (18,)
-        return cls("m", "M") if swapped else cls("M", "m")
+        months = letter_of_months(version)
+        return cls(months.swapcase(), months)
 
     def interval(self, spec: str) -> tuple[int, str]:
         every, letter = int(spec[:-1]), spec[-1]

@@ -7,6 +7,7 @@ from datetime import datetime, timedelta
 
 import msgspec
 
+from calamari_agent.protocol.cephfs import retention_in
 from calamari_api.resources.fs_schedule import (
     AT_LIMIT,
     LIMIT_AHEAD,
@@ -25,7 +26,7 @@ from ...cluster.view import ClusterView
 from ...errors import NotFound
 from . import paths
 from .schedule_room import Room
-from .schedule_units import Letters, retention_in
+from .schedule_units import Letters
 
 LIST = "calamari cephfs schedule ls"
 MAX_AGE = 10.0

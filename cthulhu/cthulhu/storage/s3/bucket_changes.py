@@ -134,11 +134,7 @@ class BucketRequestFactory(RequestFactory):
         target = {"bucket": identifier, "instance": row.instance}
         abort = command("bucket abort-uploads", line, **target, idle_before=idle_before)
         headline = f"Aborting unfinished uploads of the bucket {identifier}"
-        made = _plan(headline, identifier, [abort], row.owner)
-        if arguments.older_than < api.IDLE_SECONDS:
-            detail = f"Uploads to {identifier} that are still in progress may fail"
-            made.risks.append(Risk.of(IN_USE, detail, [f"bucket {identifier} by its uploads"]))
-        return made
+        return _plan(headline, identifier, [abort], row.owner)
 
     def _with_documents(self, row: BucketRow, given: BucketUpdate) -> BucketUpdate:
         """Checks the policy and the lifecycle, and leaves out each that the bucket has already."""
