@@ -10,6 +10,8 @@ from rest_framework.exceptions import ParseError
 from rest_framework.parsers import BaseParser
 from rest_framework.renderers import JSONRenderer
 
+from cthulhu.base.nesting import TOO_DEEP, is_too_deep
+
 
 class StrictJSONParser(BaseParser):
     """Strict RFC 8259: UTF-8 only, no NaN, and deep nesting is an error, not a crash."""
@@ -27,9 +29,12 @@ class StrictJSONParser(BaseParser):
         if not body.strip():
             return {}
         try:
-            return msgspec.json.decode(body)
+            value = msgspec.json.decode(body)
         except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
             raise ParseError(f"JSON parse error - {error}") from error
+        if is_too_deep(value):
+            raise ParseError(f"JSON parse error - {TOO_DEEP}")
+        return value
 
 
 class CalamariJSONRenderer(JSONRenderer):

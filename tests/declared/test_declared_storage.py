@@ -64,8 +64,10 @@ def keys(calamari, radosgw):
 
 def test_everything_is_created_once_although_cthulhu_is_killed(calamari, radosgw, declared):
     chance = random.Random(1)
-    assert len(declared.plan(STORAGE)["plan"]) == 7
-    assert declared.put(STORAGE).status_code == 201
+    plan = declared.plan(STORAGE)
+    assert len(plan["plan"]) == 7
+    assert "accept_risks: wider_access" in declared.put(STORAGE).json()["detail"]
+    assert declared.put(STORAGE, plan_id=plan["plan_id"]).status_code == 201
     for _ in range(3):
         time.sleep(chance.uniform(1, 4))
         calamari.kill("cthulhu")
@@ -76,6 +78,7 @@ def test_everything_is_created_once_although_cthulhu_is_killed(calamari, radosgw
     assert (bucket["versioning"], json.loads(bucket["policy"])) == (True, POLICY)
     (export,) = get(calamari, "nfs_export")
     assert (export["subvolume"], export["clients"]) == ("shared/teams/design", ["10.0.0.1"])
+    assert export["squash"] == "root"
     assert len(keys(calamari, radosgw)[0]) == 1
     assert declared.plan(STORAGE)["plan"] == []
     assert declared.put(STORAGE).status_code == 304
@@ -92,9 +95,9 @@ def test_changes_keep_the_keys_and_leaving_out_deletes_nothing(calamari, radosgw
     }
     assert {step["storage"]: step["risks"] for step in declared.plan(changed)["plan"]} == {
         "subvolume shared/teams/design": [],
-        f"access of {USER} to shared/teams/design": ["interrupts_service"],
-        "bucket lab/photos": ["deletes_data"],
-        "NFS export share:/design": ["interrupts_service"],
+        f"access of {USER} to shared/teams/design": [],
+        "bucket lab/photos": [],
+        "NFS export share:/design": ["in_use"],
     }
     declared.apply(changed)
     assert get(calamari, "subvolume/shared/teams/design/access") == [{"user": USER, "access": "r"}]

@@ -52,7 +52,7 @@ def test_steps_that_were_accepted_and_are_still_to_come_need_no_second_acceptanc
 @pytest.mark.parametrize(
     ("more", "words"),
     [
-        ({"config": {"global": {"osd_pool_default_size": 9}}}, "9 replicas need as many hosts"),
+        ({"config": {"global": {"osd_pool_default_size": 9}}}, "their 9 replicas needs a host"),
         ({"storage": {"pools": [{"name": "vms", "size": 9}]}}, "pool vms could never be clean"),
         ({"hosts": ["n1", "n2"], "storage": {"pools": [{"name": "vms"}]}}, "3 replicas need"),
         ({"storage": {"pools": [{"name": "vms", "size": 3}]}}, ""),

@@ -60,7 +60,7 @@ def test_a_terminal_is_asked_before_both_accidents(deployed: Deployed, tmp_path:
     file.write_text(CUT_OFF)
     for line, answer in ((f"CTL apply -f {file}", "n\n"), (f"cat {file} | CTL apply -f -", "\x04")):
         status, printed = on_terminal(deployed, line, answer)
-        assert (status, "This plan interrupts a service (2 steps)" in printed) == (1, True), printed
+        assert (status, "Risk no_gateway: Remove rgw.web" in printed) == (1, True), printed
     file.write_text(tutorial()[0].replace("name: lab", "name: lba"))
     status, printed = on_terminal(deployed, f"CTL apply -f {file}", "\n")
     assert (status, "The cluster lab is already on n1, n2, n3, n4" in printed) == (1, True), printed

@@ -34,7 +34,7 @@ def commands_of(heading, page="docs/tutorial.md"):
 def test_clients_use_block_file_and_object_storage_with_what_calamari_hands_out(new_path, tmp_path):
     with own_rack(new_path("own")) as managed:
         rack, began = managed.rack, time.monotonic()
-        managed.server.ctl("apply", "-f", str(LAB))
+        managed.server.ctl("apply", "-f", str(LAB), "--accept-risk", "formats_disks")
         lab = Deployed(managed)
         lab.wait_until(lambda: lab.declared()["state"] == "Ready", lab.declared, 600)
         ready = time.monotonic() - began

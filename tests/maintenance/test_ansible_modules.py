@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from tests.fixtures.playbooks import Ansible, environment_for
@@ -60,3 +62,26 @@ def test_a_cluster_spec_is_planned_and_stored_once(calamari, reader, writer):
         assert [writer.module("cluster_spec", options) for _ in range(2)] == [1, 0]
     finally:
         calamari.admin.post("cluster_spec/played/release")
+
+
+def test_a_spec_with_a_risk_needs_its_code_and_drift_is_applied(
+    calamari, writer, pool_name, declared
+):
+    def size():
+        return calamari.cluster.command("osd pool get", pool=pool_name, var="size")["size"]
+
+    pool = {"name": pool_name, "application": "demo", "pg_num": 1, "size": 3}
+    declared.apply({"pools": [pool]})
+    options = {"name": "stored", "spec": declared.body({"pools": [pool | {"size": 2}]})["document"]}
+    writer.module("cluster_spec", options, fails=True)
+    assert "add to the task's accept_risks" in writer.output
+    assert (declared.row()["version"], size()) == (1, 3)
+    options["accept_risks"] = re.findall(
+        r'\\"(.*?)\\"', writer.output.partition("task's accept_risks")[2].partition("]")[0]
+    )
+    for _ in range(2):
+        assert writer.module("cluster_spec", options) == 1
+        declared.wait_until_ready()
+        assert size() == 2
+        calamari.cluster.command("osd pool set", pool=pool_name, var="size", val="3")
+        calamari.wait_for(lambda: declared.plan(options["spec"]["storage"])["plan"], 30)

@@ -21,7 +21,6 @@ from ..orchestrator.engine import Engine
 from ..orchestrator.steps import settings
 from ..orchestrator.steps.settings import KEY
 from ..rados.configuration.database import stored_options
-from .risks import risks_of_options
 
 log = logging.getLogger(__name__)
 
@@ -103,7 +102,7 @@ class ConfigDrift:
         command = (
             ("config rm", given) if value is None else ("config set", given | {"value": value})
         )
-        return risks_of_options(self._engine.guard, view, [command])
+        return self._engine.guard.judge(self._engine.guard.change(view, [command]))
 
     def _differs(self, option: str, mark: str, value: str | None) -> bool:
         now = mark + digest_of(value)

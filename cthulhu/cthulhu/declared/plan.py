@@ -10,7 +10,7 @@ from hashlib import sha256
 import msgspec
 
 from calamari_api.resources.cluster_spec import Application, CallerRights, PlannedRow
-from calamari_api.risks import SECOND_CLUSTER, Risk
+from calamari_api.risks import SECOND_CLUSTER, Override, Risk
 
 from ..errors import CalamariError, Conflict, listed
 from ..orchestrator.pending_changes import pending_changes
@@ -66,9 +66,9 @@ class SpecPlan:
         parts = [self.source, self.steps, self.removes, entries_for(self.risks)]
         return sha256(msgspec.json.encode(parts)).hexdigest()[:16]
 
-    def admit(self, given: Application) -> dict[str, list[str]]:
-        """Return what is accepted for each step of the storage, by its key. Raises PlanChanged,
-        Conflict with the risks, and as `check_rights`."""
+    def admit(self, given: Application) -> Override:
+        """Return what the call accepts, with the risks of the plan. Raises PlanChanged, Conflict with
+        the risks, and as `check_rights`."""
         self.check_rights(given)
         if not given.plan_id:
             require_accepted(given.override, self.risks)
@@ -78,7 +78,7 @@ class SpecPlan:
                 " applied: review the new plan",
                 field="plan_id",
             )
-        return self.storage.accepted(given.override)
+        return Override(accepted=(*given.accept_risks, *entries_for(self.risks)))
 
     def check_rights(self, rights: CallerRights | Application) -> None:
         """Raises MayNotDeclare, MayNotDelete."""
@@ -106,10 +106,10 @@ def plan_of(
     dropped_hosts: Set[str],
     names: Mapping[str, str],
     storage: StoragePlan,
-    queried: Sequence[Risk],
+    judged: Sequence[Risk],
 ) -> SpecPlan:
     """`target` is the snapshot with the spec applied; `names` has those of clusters, by fsid.
-    `queried` are the risks of options and of an upgrade, for which the cluster has been asked."""
+    `judged` are the risks that the orchestrator's checks have found."""
     steps = pending_changes(target)
     is_begun = bootstrap.is_due(snapshot)
     if bootstrap.is_due(target) and (others := list(_other_clusters(target, names))):
@@ -119,7 +119,7 @@ def plan_of(
             " existing one, use its name"
         )
     of_replicas, storage = with_coming_osds(target, steps, document, storage)
-    risks = [*added_risks(snapshot, steps), *of_replicas, *queried]
+    risks = [*added_risks(snapshot, steps), *of_replicas, *judged]
     removes = list(_removed(snapshot, target, dropped_hosts))
     return SpecPlan(source, storage, steps, risks, removes, list(_notes(target)))
 

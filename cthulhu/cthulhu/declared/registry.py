@@ -14,16 +14,15 @@ from gevent.lock import RLock
 
 from calamari_api.resources.cluster_spec import Application
 from calamari_api.resources.host import HostUpdate
-from calamari_api.resources.orchestrator import StartUpgrade
 from calamari_api.resources.work import Kind
-from calamari_api.risks import Risk
 
 from ..base.clock import now
 from ..base.hooks import Hooks
+from ..cluster.view import ClusterView
 from ..errors import CalamariError, ClusterUnavailable, Conflict, Invalid, NotFound
 from ..events.eventer import Eventer, Severity
 from ..mgr import installing
-from ..orchestrator.actions import clusters, hosts, options, upgrades
+from ..orchestrator.actions import clusters, hosts, options, outcome
 from ..orchestrator.actions.services import with_secrets
 from ..orchestrator.engine import Engine
 from ..orchestrator.share import Share
@@ -39,19 +38,24 @@ from ..requests.caller import Caller
 from ..requests.user_request import UserRequest
 from ..work.claims import Work
 from ..work.register import Source
-from . import kept, limits, validation
+from . import by_hand, kept, limits, validation
 from .controller import SpecController
 from .desired_state import APPLIED
 from .document import Document
 from .fields import require
 from .plan import PlanChanged, SpecPlan, plan_of
-from .risks import risks_of_options, with_raised_risks
+from .risks import Judgement, judged
 from .storage import controller as storage
+from .storage import present_values
+from .storage.entry import EXPORT
+from .storage.kinds import KINDS
 from .storage.plan import StoragePlan, plan_storage
 
 log = logging.getLogger(__name__)
 
 KEPT_VERSIONS = 100
+RETRY_SECONDS = 10.0
+ANNOTATIONS = APPLIED, storage.ANNOTATION, kept.ANNOTATION, present_values.ANNOTATION
 NETWORKS = ("public_network", "cluster_network")
 """The options that `networks` sets; only a monitor could check addresses."""
 
@@ -65,8 +69,7 @@ class Draft:
     notes: list[str]
     """Of the validation."""
     storage: StoragePlan
-    queried: list[Risk]
-    """As for `plan_of`."""
+    judgement: Judgement
 
 
 class Registry:
@@ -91,6 +94,7 @@ class Registry:
         ]
         self.engine.requests.on_end.append(self._on_end)
         hooks.on_cluster_added.append(lambda _: self.name_clusters())
+        self.engine.before_change.append(self._before_change)
         self.engine.on_drop.append(self.release)
         self.engine.before_pass.append(self._before_pass)
         self.engine.after_pass.append(self._after_pass)
@@ -110,6 +114,34 @@ class Registry:
     def start(self) -> None:
         for controller in self._controllers.values():
             controller.storage.start()
+            if present_values.ANNOTATION in self.engine.cluster(controller.row.fsid).annotations:
+                gevent.spawn(self._write_in_exports, controller.row.fsid)
+
+    def _write_in_exports(self, fsid: str) -> None:
+        """Wait until the cluster tells its exports, and then correct the spec's versions."""
+        while True:
+            try:
+                exports = KINDS[EXPORT].read(self.engine.cluster_of(fsid).view, ())
+                break
+            except CalamariError:
+                if self.of(fsid) is None:
+                    return
+                gevent.sleep(RETRY_SECONDS)
+        with self._writing:
+            former, assumed = self.of(fsid), self.engine.cluster(fsid).annotations
+            if former is None or present_values.ANNOTATION not in assumed:
+                return
+            rows = self._versions[former.row.name]
+            changed = present_values.corrected(rows, assumed[present_values.ANNOTATION], exports)
+            by_version = {row.version: row for row in changed}
+            self._store.run(table.save_all, list(by_version.values()))
+            rows[:] = [by_version.get(row.version, row) for row in rows]
+            self.engine.annotate(fsid, present_values.ANNOTATION, None)
+            if rows[-1] is not former.row:
+                former.storage.stop()
+                controller = SpecController(rows[-1], self.engine, self._eventer, self.fsids)
+                self._controllers[former.row.name] = controller
+                controller.storage.start()
 
     def _storage_work(self, fsid: str) -> list[Work]:
         return controller.storage.work() if (controller := self.of(fsid)) else []
@@ -187,37 +219,26 @@ class Registry:
         self._check_free(row)
         controller = SpecController(row, self.engine, self._eventer, self.fsids)
         controller.config.take(present.config.found if present else ())
-        notes, queried = list[str](), list[Risk]()
+        notes, judgement = list[str](), Judgement()
         if not top.external:
             snapshot = self._snapshot(row)
             notes = self._validate(snapshot, controller, caller)
-            queried = self._queried_risks(snapshot, controller.drafted_snapshot(snapshot))
+            target = controller.drafted_snapshot(snapshot)
+            dropped = self._dropped_hosts(snapshot, controller)
+            judgement = judged(self.engine, snapshot, target, dropped)
         source = f"{name} {version} {source or json.dumps(asked, default=str)}"
         view = self.engine.cluster_of(fsid).view if self._is_known(fsid) else None
         before = present.document.storage if present else {}
         planned = plan_storage(self.engine.guard, view, controller.document.storage, before)
         if present and _is_same(present.row, row):
             planned.leave_out_accepted(present.storage.accepted)
-        plan = self._plan(controller, source, planned, queried)
-        return Draft(controller, plan, notes, planned, queried)
+        plan = self._plan(controller, source, planned, judgement)
+        return Draft(controller, plan, notes, planned, judgement)
 
-    def _queried_risks(self, snapshot: ClusterSnapshot, target: ClusterSnapshot) -> list[Risk]:
-        """Return the risks of a draft's upgrade and options. Raises as `upgrades.checked`."""
-        risks: list[Risk] = []
-        if (upgrade := target.cluster.upgrade) and upgrade != snapshot.cluster.upgrade:
-
-            def check(accepted: list[str]) -> None:
-                given = StartUpgrade(upgrade["version"], accept_risks=accepted)
-                upgrades.checked(self.engine, target, given, "ceph_version")
-
-            risks += with_raised_risks(check)[1]
-        if self._is_known(snapshot.fsid):
-            taken = [step.plan.commands for step in settings.missing(snapshot)]
-            new = [it.plan.commands for it in settings.missing(target)]
-            commands = [command for each in new if each not in taken for command in each]
-            view = self.engine.cluster_of(snapshot.fsid).view
-            risks += risks_of_options(self.engine.guard, view, commands)
-        return risks
+    def _dropped_hosts(self, snapshot: ClusterSnapshot, controller: SpecController) -> set[str]:
+        former = self._controllers.get(controller.row.name)
+        before = former.document.hostnames if former else snapshot.cluster.policy.get("hosts", {})
+        return set(before) - controller.document.hostnames
 
     def _is_known(self, fsid: str) -> bool:
         return any(cluster.fsid == fsid for cluster in self.engine.monitors.all())
@@ -237,17 +258,16 @@ class Registry:
         return snapshot
 
     def _plan(
-        self, controller: SpecController, source: str, planned: StoragePlan, queried: list[Risk]
+        self, controller: SpecController, source: str, planned: StoragePlan, judgement: Judgement
     ) -> SpecPlan:
         row, document = controller.row, controller.document
         if document.cluster.external:
             return SpecPlan(source, planned)
-        snapshot, former = self._snapshot(row), self._controllers.get(row.name)
-        before = former.document.hostnames if former else snapshot.cluster.policy.get("hosts", {})
-        dropped = set(before) - document.hostnames
+        snapshot = self._snapshot(row)
+        dropped = self._dropped_hosts(snapshot, controller)
         names = {fsid: name for name, fsid in self.fsids().items()}
         target = controller.drafted_snapshot(snapshot)
-        return plan_of(source, snapshot, target, document, dropped, names, planned, queried)
+        return plan_of(source, snapshot, target, document, dropped, names, planned, judgement.risks)
 
     def _check_free(self, row: Declaration, overtaken: type[Conflict] = Conflict) -> None:
         for name, fsid in self.fsids().items():
@@ -302,14 +322,17 @@ class Registry:
         with self._writing:
             self._check_free(row, PlanChanged if given.plan_id else Conflict)
             # Again, because the draft has waited for hosts, and this call for the lock
-            plan = self._plan(controller, draft.plan.source, draft.storage, draft.queried)
-            accepted = plan.admit(given)
+            plan = self._plan(controller, draft.plan.source, draft.storage, draft.judgement)
+            override = plan.admit(given)
+            accepted = plan.storage.accepted(override)
             row.plan = msgspec.to_builtins(plan.steps)
             former = self._controllers.get(row.name)
             if former and _is_same(former.row, row):
                 former.config.take(controller.config.found)
                 # In this order, because `reapply` waits until the annotations are stored
-                return former.storage.apply(plan.steps, accepted) | former.reapply()
+                changes = former.storage.apply(plan.steps, accepted) | former.reapply()
+                outcome.keep(self.engine, row.fsid, draft.judgement.later, override)
+                return changes
             self.engine.desired.save_cluster(self.engine.cluster(row.fsid))
             store.run(table.save, row)
             versions = self._versions.setdefault(row.name, [])
@@ -322,6 +345,7 @@ class Registry:
             if len(versions) > KEPT_VERSIONS:
                 store.later(table.drop, versions.pop(0))
             controller.write()
+            outcome.keep(self.engine, row.fsid, draft.judgement.later, override)
         message = f"{row.changed_by} has declared version {row.version} of {row.name}"
         self._eventer.emit(Severity.INFO, message, fsid=row.fsid)
         self.engine.notify(row.fsid)
@@ -339,7 +363,7 @@ class Registry:
                 for who, given in cluster.policy.get("config", {}).items():
                     for option in given:
                         cluster.annotate(f"{settings.KEY}{who} {option}", None)
-                for annotation in (APPLIED, storage.ANNOTATION, kept.ANNOTATION):
+                for annotation in ANNOTATIONS:
                     cluster.annotate(annotation, None)
                 cluster.policy = Policy()
                 self.engine.desired.save_cluster(cluster)
@@ -348,6 +372,15 @@ class Registry:
 
     def of(self, fsid: str) -> SpecController | None:
         return next((each for each in self._controllers.values() if each.row.fsid == fsid), None)
+
+    def _before_change(self, target: ClusterSnapshot) -> None:
+        if (controller := self.of(target.fsid)) and controller.repairs:
+            by_hand.check_rows(self.engine, controller, target)
+
+    def check_call(self, view: ClusterView, call: by_hand.Call) -> None:
+        """Raise Conflict if the cluster's spec would undo a call that has become this plan."""
+        if (controller := self.of(view.fsid)) and controller.repairs:
+            by_hand.check_call(self.engine, controller, view, call)
 
     def _on_end(self, request: UserRequest) -> None:
         if controller := self.of(request.record.fsid or ""):

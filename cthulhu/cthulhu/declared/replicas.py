@@ -6,12 +6,13 @@ whose OSDs are in the same plan.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from calamari_api.resources.cluster_spec import PlannedRow
 from calamari_api.risks import FORMATS_DISKS, NEVER_CLEAN, Risk
 
+from ..orchestrator import removal_risks
 from ..orchestrator.snapshot import ClusterSnapshot
 from ..orchestrator.steps import bootstrap, failure_domain
 from ..unclean.words import counted
@@ -19,7 +20,6 @@ from .document import Document
 from .storage.entry import POOL
 from .storage.plan import StoragePlan
 
-DEFAULT_SIZE = "osd_pool_default_size"
 CEPHS_SIZE = 3
 
 
@@ -33,13 +33,14 @@ def with_coming_osds(
     places = _count(target, coming, domain) if coming and domain else 0
     if not (domain and places):
         return [], storage
-    default = _default_size(document.config)
+    option = failure_domain.option(document.config, "osd_pool_default_size")
+    default = int(option) if option.isdecimal() else CEPHS_SIZE
     risks = dict(storage.risks)
     for key in (step.storage for step in storage.steps):
         entry = document.storage[key]
         if entry.kind != POOL:
             continue
-        size, own = entry.settings.get("size") or default or CEPHS_SIZE, risks.get(key, [])
+        size, own = entry.settings.get("size") or default, risks.get(key, [])
         is_ordinary = entry.settings.keys().isdisjoint(("crush_rule", "erasure_code_profile"))
         is_ordinary &= entry.settings.get("type") != "erasure"
         if not is_ordinary or size <= places:  # CRUSH judges it when the OSDs exist
@@ -48,26 +49,18 @@ def with_coming_osds(
             min_size = entry.settings.get("min_size") or size - size // 2
             about = [key, *[f"{key} below min_size"] * (places < min_size)]
             risks[key] = [*own, _risk(key, size, places, domain, about)]
-    of_default = []
-    if is_new and default > places:
-        pools = f"pools with the {DEFAULT_SIZE}"
-        of_default.append(_risk(pools, default, places, domain, [DEFAULT_SIZE]))
+    hosts = len({*_hosts_of_osds(target), *(step.host for step in coming)})
+    of_default = removal_risks.of_new_cluster(document.config, hosts) if is_new else []
     return of_default, replace(storage, risks=risks)
 
 
-def _risk(pools: str, size: int, places: int, domain: str, about: list[str]) -> Risk:
+def _risk(pool: str, size: int, places: int, domain: str, about: list[str]) -> Risk:
     noun = "OSD" if domain == failure_domain.OSD else domain
     detail = (
-        f"The PGs of {pools} could never be clean: {size} replicas need as many {noun}s,"
+        f"The PGs of {pool} could never be clean: {size} replicas need as many {noun}s,"
         f" and the spec gives the cluster's data {counted(places, noun)}"
     )
     return Risk.of(NEVER_CLEAN, detail, about)
-
-
-def _default_size(config: Mapping[str, Mapping[str, str]]) -> int:
-    """Return 0 if the spec does not set it."""
-    values = (config.get(section, {}).get(DEFAULT_SIZE, "") for section in ("mon", "global"))
-    return next((int(value) for value in values if value.isdecimal()), 0)
 
 
 def _count(target: ClusterSnapshot, coming: Sequence[PlannedRow], domain: str) -> int:

@@ -3,19 +3,24 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence, Set
+from dataclasses import dataclass, field, replace
 from typing import TypeVar
 
 from calamari_api.resources.cluster_spec import PlannedRow
+from calamari_api.resources.orchestrator import StartUpgrade
 from calamari_api.risks import Risk
 from calamari_client.risks import advised
 
-from ..availability.guard import ChangeGuard
-from ..cluster.view import ClusterView
 from ..errors import CalamariError, listed
+from ..orchestrator import acceptances
+from ..orchestrator.actions import outcome, upgrades
+from ..orchestrator.engine import Engine
 from ..orchestrator.pending_changes import pending_changes
 from ..orchestrator.snapshot import ClusterSnapshot
-from ..requests.plan import Command
+from ..orchestrator.steps import bootstrap
+from ..orchestrator.steps.host_removal import of_keyring
+from ..orchestrator.steps.step import UPGRADE
 
 T = TypeVar("T")
 MAX_NAMED = 10
@@ -69,11 +74,37 @@ def _subject(step: PlannedRow) -> str:
     return " on ".join(filter(None, (step.service, step.host))) or "the default rule"
 
 
-def risks_of_options(
-    guard: ChangeGuard, view: ClusterView, commands: Sequence[Command]
-) -> list[Risk]:
-    """Return the risks of setting and unsetting options. It may query the cluster."""
-    return guard.judge(guard.change(view, commands)) if commands else []
+@dataclass(frozen=True)
+class Judgement:
+    """What the orchestrator's own checks find in a draft. They may query the cluster."""
+
+    risks: Sequence[Risk] = ()
+    later: Mapping[str, Sequence[Risk]] = field(default_factory=dict)
+    """Those that the reconciler's steps need accepted, by their subject in `acceptances`."""
+
+
+def judged(
+    engine: Engine, snapshot: ClusterSnapshot, target: ClusterSnapshot, dropped_hosts: Set[str]
+) -> Judgement:
+    """`target` is the snapshot with the draft applied. Raises as `upgrades.checked`."""
+    if bootstrap.is_due(target):
+        return Judgement()
+    risks, later = outcome.risks_of(engine, target, [applied.name for applied in target.services])
+    if upgrade := target.cluster.upgrade:
+        later[UPGRADE] = upgrades.risks_of_restarts(engine, target, upgrade)
+    if upgrade and upgrade != snapshot.cluster.upgrade:
+
+        def check(accepted: list[str]) -> None:
+            given = StartUpgrade(upgrade["version"], accept_risks=accepted)
+            upgrades.checked(engine, target, given, "ceph_version")
+
+        risks += with_raised_risks(check)[1] + later[UPGRADE]
+    staying = {name: host for name, host in target.hosts.items() if name not in dropped_hosts}
+    for name in sorted(dropped_hosts & target.hosts.keys()):
+        of_host = of_keyring(replace(target, hosts=staying), target.hosts[name])
+        later[acceptances.of_host(name)] = of_host
+        risks += of_host
+    return Judgement(risks, later)
 
 
 def why_waiting(risks: Sequence[Risk]) -> str:

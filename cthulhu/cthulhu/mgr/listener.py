@@ -5,6 +5,7 @@ from __future__ import annotations
 import errno
 import logging
 from collections.abc import Callable
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -12,6 +13,7 @@ import msgspec
 from gevent import socket, ssl
 from gevent.pywsgi import WSGIServer
 
+from ..base.nesting import TOO_DEEP, is_too_deep
 from ..orchestrator.calamari.base import translate_errors
 from ..orchestrator.interface import OrchestratorError
 
@@ -73,7 +75,7 @@ class Listener(WSGIServer):
         if len(body) > MAX_BODY:
             return {"error": f"The body exceeds {MAX_BODY >> 20} MiB", "errno": -errno.E2BIG}
         try:
-            given = msgspec.json.decode(body, type=dict[str, Any])
+            given = _arguments(body)
             return {"result": translate_errors(lambda: self._answer(fsid, name, given))}
         except OrchestratorError as error:
             return {"error": str(error), "errno": error.errno}
@@ -82,3 +84,12 @@ class Listener(WSGIServer):
         except Exception:  # the caller gets a message, the log gets the traceback
             log.exception("%s of %s failed", name, fsid)
             return {"error": "Internal error in Calamari; see cthulhu's log", "errno": -errno.EIO}
+
+
+def _arguments(body: bytes) -> dict[str, Any]:
+    """Raises DecodeError."""
+    with suppress(RecursionError):
+        given = msgspec.json.decode(body, type=dict[str, Any])
+        if not is_too_deep(given):
+            return given
+    raise msgspec.DecodeError(TOO_DEEP)

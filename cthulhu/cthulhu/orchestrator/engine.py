@@ -73,6 +73,8 @@ class Engine:
         self.admission = self._gate.admission
         self.before_pass = Listeners[[str]]()
         self.after_pass = Listeners[[str]]()
+        self.before_change = Listeners[[ClusterSnapshot]]()
+        """With the hosts and services as a caller wants them. It raises to refuse the call."""
         self.on_drop = Listeners[[str]]()
         """Before a cluster's desired state is dropped for good. May block."""
         self._store = store

@@ -24,8 +24,6 @@ from .snapshot import ClusterSnapshot
 
 CVE = "CVE-2026-54330"
 OPTION = advisories.MULTISITE_OPTION
-UNKNOWN_REALM = f"{MULTISITE}:unknown"
-"""Cluster specs and `ceph orch` cannot accept a risk, so only a realm that is seen refuses them."""
 
 
 class _Metadata(msgspec.Struct):

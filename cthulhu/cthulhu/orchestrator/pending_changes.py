@@ -12,14 +12,12 @@ from calamari_api.resources.cluster_spec import PlannedRow
 from calamari_api.risks import (
     CLIENTS_DISCONNECTED,
     DATA_LOST,
-    FEW_MONITORS,
     FORMATS_DISKS,
     NEVER_CLEAN,
     NO_GATEWAY,
     NO_MDS,
     NO_MIRRORING,
     NO_MONITORING,
-    NO_QUORUM,
     REDUNDANCY_LOST,
 )
 
@@ -27,7 +25,7 @@ from ..aliases import BOOTSTRAP_HOST, HEADLINES
 from ..persistence.orchestrator import Declaration, Upgrade
 from .drives import Device
 from .preview import preview, restarts
-from .removal_risks import of_drain, of_monitors
+from .removal_risks import of_drain
 from .reports import DaemonReport
 from .scheduler import schedule
 from .snapshot import AppliedSpec, ClusterSnapshot
@@ -176,12 +174,8 @@ def _taken(snapshot: ClusterSnapshot, new_osds: list[PlannedRow]) -> ClusterSnap
     return replace(snapshot, hosts=hosts) if new_osds else snapshot
 
 
-def _of_restart(kind: str, count: int) -> tuple[str, list[str]]:
-    """Return its effect and risks, in a service of `count` daemons."""
-    if kind == "mon" and count < 3:
-        return "The cluster is unavailable until it is back", [NO_QUORUM]
-    if kind == "mds" and count < 2:
-        return "CephFS stops until it is back", [NO_MDS]
+def _of_restart(kind: str) -> tuple[str, list[str]]:
+    """Return its effect and risks. `actions.outcome` adds those of a daemon without a standby."""
     return RESTARTS.get(kind, RECONNECT), [CLIENTS_DISCONNECTED] if kind in GATEWAYS else []
 
 
@@ -190,12 +184,8 @@ def _of_removal(kind: str, before: int, after: int) -> tuple[str, list[str]]:
     if not after:
         code = WITHOUT_DAEMONS.get(kind)
         return "The service stops; its data is kept", [code] if code else []
-    effect, risks = RESTARTS.get(kind, RECONNECT), []
-    if kind in GATEWAYS:
-        risks.append(CLIENTS_DISCONNECTED)
-    if kind == "mon" and of_monitors(before, after):
-        risks.append(FEW_MONITORS)
-    elif after < before and kind in ("mon", "mgr", *WITHOUT_DAEMONS):
+    effect, risks = _of_restart(kind)
+    if after < before and kind in ("mon", "mgr", *WITHOUT_DAEMONS):
         risks.append(REDUNDANCY_LOST)
     if after < before:
         effect += f", and the service is left with {after} of {before} daemons"
@@ -220,7 +210,7 @@ def _daemons(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[Planne
         yield interrupt(f"Remove {each.daemon} from {each.host}", each.host, *goes)
     for each in restarts(applied.spec, schedule(snapshot, applied.spec)):
         headline = f"Restart {each.daemon} with its new options"
-        yield interrupt(headline, each.host, *_of_restart(kind, len(there)))
+        yield interrupt(headline, each.host, *_of_restart(kind))
 
 
 def _osds(snapshot: ClusterSnapshot, applied: AppliedSpec) -> Iterator[PlannedRow]:
@@ -339,9 +329,10 @@ def of_upgrade(snapshot: ClusterSnapshot, desired: Upgrade) -> Iterator[PlannedR
 
 
 def _restart(snapshot: ClusterSnapshot, host: str, daemon: DaemonReport, how: str) -> PlannedRow:
-    """Return a step of an upgrade. Its risks are those of the whole (`upgrades.checked`)."""
-    peers = snapshot.mons if daemon.type == "mon" else snapshot.daemons(daemon.service)
-    effect, _ = _of_restart(daemon.type, len(peers))
+    """Return a step of an upgrade. Its risks are those of the whole (`actions.upgrades`)."""
+    effect = RESTARTS.get(daemon.type, RECONNECT)
+    if daemon.type == "mon" and len(snapshot.mons) < 3:
+        effect = "The cluster is unavailable until it is back"
     return PlannedRow(f"Restart {daemon.name} {how}", "interrupts", effect, host=host)
 
 

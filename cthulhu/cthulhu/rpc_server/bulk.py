@@ -11,6 +11,7 @@ from typing import Any
 
 import msgspec
 
+from ..base.nesting import TOO_DEEP, is_too_deep
 from ..base.yielding import Yielder
 from ..errors import Invalid
 from ..resource import Caller
@@ -31,6 +32,8 @@ def parse_bulk(body: bytes) -> BulkCall:
         raise Invalid(f"The body is not a bulk call: {error}") from error
     if b"\\u0000" in body:
         raise Invalid("Strings must not contain the character NUL")
+    if any(map(is_too_deep, call.objects)):
+        raise Invalid(f"The body cannot be read. {TOO_DEEP}")
     if len(call.objects) > MAX_BULK:
         raise Invalid(f"At most {MAX_BULK} objects can be given at once")
     seen: set[str] = set()

@@ -25,6 +25,7 @@ from ..cluster.monitor import ClusterMonitor
 from ..cluster.query_cache import Cached
 from ..cluster.sync_objects import SyncType
 from ..cluster.view import ClusterView
+from ..declared import by_hand
 from ..errors import CalamariError, DatabaseUnavailable, MethodNotAllowed, NotFound, StateUnknown
 from ..listing.encoding import encode, etag_of
 from ..listing.parameters import parse
@@ -300,6 +301,8 @@ class ClusterCalls:
         check(plan)
         if plan is None:
             return Answer.of(dry_run_of(None)) if caller.dry_run else Answer(304)
+        call = by_hand.Call(resource.name, method, rest, attributes, plan, caller.dry_run)
+        self._manager.declared.check_call(cluster.view, call)
         override = accepted_by(resource.name, method, "".join(rest[2:]), attributes)
         plan.about = plan.about or [resource.name, *rest[:1]]
         if resource.takes_json:

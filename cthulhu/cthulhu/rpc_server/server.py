@@ -20,6 +20,7 @@ from gevent.pywsgi import WSGIHandler, WSGIServer
 
 from .. import __version__, wire
 from ..base.clock import iso, now
+from ..base.nesting import TOO_DEEP, is_too_deep
 from ..config import Config
 from ..errors import GatewayError, GatewayUnavailable, Invalid, NotFound, TooLarge
 from ..manager import Manager
@@ -199,6 +200,8 @@ def _attributes(body: bytes) -> dict[str, Any]:
         raise Invalid(f"The body is not JSON: {error}") from error
     if not isinstance(value, dict):
         raise Invalid("The body must be a JSON object")
+    if is_too_deep(value):
+        raise Invalid(f"The body cannot be read. {TOO_DEEP}")
     return value
 
 

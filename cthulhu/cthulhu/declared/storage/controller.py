@@ -118,6 +118,8 @@ class StorageController:
             self.apply(stored_plan(self._row), accepted or {})
         else:
             self._take_steps(stored_plan(self._row))
+            for request in self._engine.requests.under_way(self._row.fsid):
+                self._spend_acceptance(request.plan)  # a crash may have come first
         gevent.spawn(self._run)
 
     def apply(self, plan: Sequence[PlannedRow], accepted: Mapping[str, list[str]]) -> bool:
@@ -367,12 +369,10 @@ class StorageController:
                     message = f"{self._row.name}: {shorten(difference.drift(), 500)}; repairing it"
                     self._eventer.emit(Severity.INFO, message, fsid=self._row.fsid)
                 elif key not in self._held:  # otherwise the held settings need a further request
-                    # Stored before the request, so that no crash lets the acceptance outlast it
                     plan.note[ACCEPTED] = [self._row.version, accepted]
-                    self._progress.accepted.pop(key, None)
-                    self._save()
                 self._risky.pop(key, None)
                 self._engine.requests.submit(view.fsid, plan, Caller(user=self._row.changed_by))
+            self._spend_acceptance(plan)
         except Conflict as error:
             if {risk.code for risk in error.risks} <= self._transient_codes():
                 self._risky.pop(key, None)
@@ -380,6 +380,11 @@ class StorageController:
                 self._waits[key] = f"{key}: {why}"
             else:
                 self._wait_for_a_person(difference, distinct(error.risks))
+
+    def _spend_acceptance(self, plan: Plan) -> None:
+        if plan.note.get(ACCEPTED, [None])[0] == self._row.version and not self._stopped:
+            self._progress.accepted.pop(plan.note[NOTE], None)
+            self._save()
 
     def _transient_codes(self) -> set[str]:
         steps = pending_changes(self._engine.snapshot(self._row.fsid))

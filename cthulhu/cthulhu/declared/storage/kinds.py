@@ -55,6 +55,8 @@ class StorageKind:
     """Settings that are chosen at creation."""
     disruptive: ClassVar[Collection[str]] = ()
     """Settings whose change can lock clients out."""
+    composite: ClassVar[Collection[str]] = ()
+    """Settings that a call gives in another form than that in which they are compared."""
     admits: ClassVar[bool] = False
     """Creating one gives access to clients that exist already."""
     together: ClassVar[Collection[str]] = ()
@@ -251,7 +253,7 @@ class Access(InFilesystem):
 
 class CephxUsers(StorageKind):
     name, resource, factory = names.CEPHX_USER, "cephx_user", CephxUserRequestFactory
-    disruptive = ("caps",)
+    disruptive = composite = ("caps",)
 
     def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
         known = cephx_users.current(view).users
@@ -287,6 +289,7 @@ class Buckets(InGateway):
     name, resource, factory = names.BUCKET, "bucket", BucketRequestFactory
     fixed = ("object_lock",)
     disruptive = ("owner", "policy")
+    composite = ("policy", "lifecycle")
 
     def read(self, view: ClusterView, ids: Collection[str]) -> Reading:
         return {row.id: row.error or _found(row) for row in buckets.inventory(view).measured(ids)}

@@ -54,7 +54,7 @@ class StoragePlan:
         ]
 
     def accepted(self, override: Override) -> dict[str, list[str]]:
-        """Return for each step its own risks, and whatever the call has accepted beyond the plan."""
+        """Return for each step its own risks, and the accepted ones that no other step has."""
         planned = {entry for risks in self.risks.values() for entry in entries_for(risks)}
         beyond = set(override.accepted) - {entry for entry in planned if ":" in entry}
         return {key: sorted({*entries_for(own), *beyond}) for key, own in self.risks.items()}

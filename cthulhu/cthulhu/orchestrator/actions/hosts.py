@@ -269,6 +269,8 @@ def risks_of_stopping(
 
 def take_out(engine: Engine, host: DesiredHost, override: Override, is_dead: bool = False) -> None:
     """Remove the host for a caller. Raises as `remove`, and Conflict for risks not accepted."""
+    for target in outcome.with_host(engine, dataclasses.replace(host, deleting=True)):
+        engine.before_change(target)
     _require_empty(engine, host, is_dead)
     snapshots = [engine.snapshot(fsid) for fsid in host.clusters]
     keyrings = {it.fsid: of_keyring(it, it.hosts[host.name]) for it in snapshots}

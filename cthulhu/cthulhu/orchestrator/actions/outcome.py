@@ -50,23 +50,28 @@ def accepted(
     """
     risks, later = list(more), {}
     for target in targets:
-        before = engine.snapshot(target.fsid)
-        later[target.fsid] = outages(engine, target)
-        earlier = outages(engine, before) if later[target.fsid] else {}
-        risks += _of_monitors(before, target)
-        risks += [
-            risk
-            for service, found in later[target.fsid].items()
-            for risk in found
-            if risk not in earlier.get(service, ())
-        ]
-        risks += _of_new_hosts(before, target, named)
-        risks += _of_locations(engine, before, target)
-        risks += _of_options(engine, before, target)
+        engine.before_change(target)
+        found, later[target.fsid] = risks_of(engine, target, named)
+        risks += found
     require_accepted(override, risks)
     yield
     for fsid, by_service in later.items():
         keep(engine, fsid, by_service, override)
+
+
+def risks_of(
+    engine: Engine, target: ClusterSnapshot, named: Container[str]
+) -> tuple[list[Risk], dict[str, list[Risk]]]:
+    """Return the risks that a change adds to one cluster, and its `outages` for `keep`."""
+    before, later = engine.snapshot(target.fsid), outages(engine, target)
+    earlier = outages(engine, before) if later else {}
+    risks = _of_monitors(before, target)
+    for service, found in later.items():
+        risks += [risk for risk in found if risk not in earlier.get(service, ())]
+    risks += _of_new_hosts(before, target, named)
+    risks += _of_locations(engine, before, target)
+    risks += _of_options(engine, before, target)
+    return risks, later
 
 
 def keep(
@@ -162,10 +167,13 @@ def _taken_disks(snapshot: ClusterSnapshot, group: DriveGroupSpec, host: HostSta
 
 def _of_locations(engine: Engine, before: ClusterSnapshot, target: ClusterSnapshot) -> list[Risk]:
     former = {name: host.desired.location for name, host in before.hosts.items()}
+    # A cluster spec also asks again for the location that a host has already
+    asked = target.cluster.annotations.keys() - before.cluster.annotations.keys()
     moved = [
         host
         for name, host in target.hosts.items()
-        if host.desired.location and host.desired.location != former.get(name)
+        if host.desired.location
+        if host.desired.location != former.get(name) or locations.KEY + name in asked
     ]
     if target.current and target.osd_map:
         return _judged(engine, target, locations.plans(target, moved))

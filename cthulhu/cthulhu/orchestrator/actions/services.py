@@ -204,10 +204,17 @@ def remove(engine: Engine, fsid: str, name: str, caller: Caller, override: Overr
     if name in ALWAYS:
         raise Conflict(f"A cluster needs the service {name}: change its placement instead")
     service = applied.service
+    _check_change(engine, replace(applied, service=replace(service, deleting=True)))
     if not service.deleting and not isinstance(applied.spec, DriveGroupSpec):
         require_accepted(override, risks_of_removal(engine, fsid, name))
     service.deleting, service.changed_at, service.changed_by = True, now(), caller.user
     return engine.desired.save_service(service)
+
+
+def _check_change(engine: Engine, changed: AppliedSpec) -> None:
+    snapshot = engine.snapshot(changed.service.fsid)
+    after = [changed if each.name == changed.name else each for each in snapshot.services]
+    engine.before_change(replace(snapshot, services=after))
 
 
 def risks_of_removal(engine: Engine, fsid: str, name: str) -> list[Risk]:
@@ -235,8 +242,12 @@ def set_unmanaged(
     ]
     if name and not found:
         raise NotFound.of("service", name)
-    for it in found:
-        store(engine, fsid, msgspec.structs.replace(it.spec, unmanaged=value), caller)
+    specs = [msgspec.structs.replace(it.spec, unmanaged=value) for it in found]
+    for spec in specs:
+        if row := changed(engine, fsid, spec, caller):
+            _check_change(engine, AppliedSpec(row, spec))
+    for spec in specs:
+        store(engine, fsid, spec, caller)
     return [it.name for it in found]
 
 

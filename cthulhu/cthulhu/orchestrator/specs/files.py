@@ -9,6 +9,7 @@ from typing import Any
 
 import yaml
 
+from ...base.nesting import MAX_DEPTH, TOO_DEEP, is_too_deep
 from .errors import SpecInvalid
 from .hosts import HostSpec
 from .record import named
@@ -19,8 +20,6 @@ MAX_LENGTH = 256 * 1024
 """Characters: reading more would keep everybody else waiting. 500 hosts need a tenth of it."""
 MAX_NODES = 100_000
 """Values in a document, counted again wherever a YAML alias repeats them."""
-MAX_DEPTH = 50
-"""Collections inside of each other. libyaml recurses over them, and many thousands end the process."""
 _NOT_A_NUMBER = re.compile(r"0\d+|[\d_]+(:\d+)+(\.\d*)?")
 """YAML 1.1 reads the mode `0660` as 432, and the range `10:40` as 640."""
 _NEEDS_QUOTES = re.compile(r":\s+([*\[%@]|\S*:(\s|[,}]|$))")
@@ -114,7 +113,10 @@ def _documents(text: str) -> Iterator[tuple[yaml.Node, Any]]:
         _check_depth(text)
         while loader.check_node() and (node := loader.get_node()):
             _check_tree(node)
-            yield node, loader.construct_document(node)
+            document = loader.construct_document(node)
+            if is_too_deep(document):  # aliases add to the depth of the text
+                raise _unreadable(TOO_DEEP)
+            yield node, document
     except yaml.MarkedYAMLError as error:
         mark = error.problem_mark or error.context_mark
         number = mark.line if mark else 0

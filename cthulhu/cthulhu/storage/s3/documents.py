@@ -9,6 +9,7 @@ import msgspec
 
 from calamari_agent.protocol.s3_policies import without_comments
 
+from ...base.nesting import TOO_DEEP, is_too_deep
 from ...errors import Invalid
 
 MAX_TEXT = 20 * 1024
@@ -194,4 +195,6 @@ def _document(given: object, field: str) -> dict[str, Any] | None:
         return None
     if not isinstance(given, dict):
         raise Invalid(f"The {field} must be a JSON object", field=field)
+    if is_too_deep(given):
+        raise Invalid(f"The {field} cannot be read. {TOO_DEEP}", field=field)
     return given or None
