@@ -80,7 +80,7 @@ def test_a_directory_gets_a_quota_and_a_schedule_and_its_client_is_evicted(
         target = "shared:/home/ann & bob"
         ui.menu(target, "Edit")
         ui.field("Daily snapshots to keep").fill("3")
-        ui.confirm_into("Save", "Allow older snapshots to be deleted?")
+        ui.accept_risks("older ones may be deleted")
         ui.confirm("Save")
         expect(ui.row(target)).to_contain_text("3 daily", timeout=PATIENCE)
 

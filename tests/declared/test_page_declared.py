@@ -52,6 +52,17 @@ def test_a_cluster_is_adopted_with_an_empty_plan_and_no_restart(ui: Ui, calamari
     assert calamari.cluster.pids() == pids
 
 
+def test_a_name_that_is_declared_is_not_planned_again(ui: Ui, calamari: Calamari) -> None:
+    document = {"external": True, "fsid": calamari.fsid}
+    assert calamari.admin.put("cluster_spec/old", {"document": document}).status_code == 201
+    ui.open("/declared")
+    expect(ui.row("old")).to_be_visible(timeout=PATIENCE)
+    ui.button("Declare a cluster").click()
+    ui.field("Name").fill("old")
+    expect(ui.dialog).to_contain_text("It exists already")
+    expect(ui.dialog.get_by_test_id("checks")).to_have_count(0)
+
+
 def test_existing_storage_is_declared_on_request(ui: Ui) -> None:
     ui.open("/declared")
     ui.button("Adopt a cluster").click()

@@ -44,9 +44,11 @@ class TestWithAnNfsCluster:
         ui.button("Create export").click(timeout=PATIENCE)
         ui.field("NFS path").fill("/files")
         ui.field("File system").fill("shared")
-        expect(ui.dialog.get_by_text("Everybody who can reach a gateway")).to_be_visible(
-            timeout=PATIENCE
-        )
+        expect(ui.field("Squashing")).to_have_value("root")
+        ui.dialog.get_by_role("button", name="Create", exact=True).click()
+        expect(ui.dialog.get_by_text("This field is required")).to_be_visible()
+        ui.field("Clients").fill("*")
+        ui.accept_risks("Everybody who can reach a gateway")
         ui.field("Clients").fill("10.0.0.5/24")
         ui.dialog.get_by_role("button", name="Create", exact=True).click()
         expect(ui.field("Clients")).to_have_attribute("aria-invalid", "true", timeout=PATIENCE)
@@ -59,13 +61,15 @@ class TestWithAnNfsCluster:
         ui.page.keyboard.press("Escape")
 
         ui.menu("/files", "Edit access")
-        ui.field("Squashing").select_option("root")
+        ui.field("Squashing").select_option("none")
+        ui.accept_risks("root")
         ui.confirm("Save")
         ui.done("Change the export /files")
         (rule,) = json.loads(calamari.ceph("nfs", "export", "info", "share", "/files"))["clients"]
-        assert (rule["addresses"], rule["squash"]) == (["10.0.0.0/24", "10.0.1.5"], "root")
+        assert (rule["addresses"], rule["squash"]) == (["10.0.0.0/24", "10.0.1.5"], "none")
 
         ui.menu("/files", "Delete")
+        ui.accept_risks("may have mounted the export")
         ui.confirm("Delete")
         expect(ui.row("/files")).to_be_hidden(timeout=PATIENCE)
 

@@ -60,7 +60,8 @@ def test_a_bulk_action_skips_an_owned_image(ui: Ui, images: Images) -> None:
     owned, free = made(images, "vm-200-bulk"), made(images, "free-bulk")
     ui.open("images?find=-bulk")
     ui.select(owned, free).get_by_role("button", name="Move to the trash").click()
-    shows(ui.item(owned), "It belongs to the Proxmox VM 200")
+    shows(ui.item(owned), "belongs to the Proxmox VM 200")
+    shows(ui.item(owned), "Skipped")
     shows(ui.item(free), "No client has the image open")
 
 

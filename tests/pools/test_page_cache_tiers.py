@@ -26,12 +26,16 @@ def test_a_cache_tier_is_added_changed_and_removed_in_the_order_that_loses_nothi
     card = ui.card("Cache tier")
     card.get_by_role("button", name="Add a cache tier").click(timeout=PATIENCE)
     ui.field("Cache pool").select_option(cache_name)
+    ui.dialog.get_by_role("button", name="Add a cache tier").click()
+    limit = ui.field("Target max bytes")
+    expect(limit).to_have_attribute("aria-invalid", "true", timeout=PATIENCE)
+    limit.fill("1 GiB")
     expect(ui.dialog).to_contain_text(
         f"ceph osd tier set-overlay {pool_name} {cache_name}", timeout=PATIENCE
     )
     ui.confirm("Add a cache tier")
     expect(card).to_contain_text("writeback: the cache serves reads and writes", timeout=DONE)
-    expect(card).to_contain_text("the cache never evicts")
+    expect(card).to_contain_text("1 GiB", timeout=DONE)
     assert violations(ui.page) == []
 
     card.get_by_role("button", name="Edit mode and limits").click()

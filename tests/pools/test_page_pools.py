@@ -47,6 +47,7 @@ def test_a_pool_is_created_changed_and_deleted(ui: Ui, calamari: Calamari, pool_
     save = ui.dialog.get_by_role("button", name="Save")
     expect(save).to_be_disabled()
     ui.field("Replicas (size)").fill("2")
+    assert "would keep 2 of its 3 replicas" in ui.accept_all_risks()
     # Only what was changed is sent.
     expect(ui.dialog).to_contain_text(f"ceph osd pool set {pool_name} size 2", timeout=PATIENCE)
     expect(ui.dialog).not_to_contain_text("compression_mode")
@@ -80,30 +81,6 @@ def test_a_quota_is_set_and_taken_away(ui: Ui, calamari: Calamari, pool_name: st
         ui.done(f"set the quota of {pool_name}")
         assert quota() == wanted
         ui.page.reload()
-
-
-def test_a_pool_that_holds_data_is_deleted_only_after_its_name_was_typed(
-    ui: Ui, calamari: Calamari, pool_name: str
-) -> None:
-    calamari.ceph("osd", "pool", "create", pool_name, "8")
-    ui.open("pools")
-    expect(ui.row(pool_name)).to_be_visible(timeout=PATIENCE)
-    # That the manager's statistics count an object takes longer than a test should wait.
-    body = ui.page.request.get(f"/api/v2/cluster/{calamari.fsid}/df").json()
-    pool = calamari.cluster.command("osd pool ls", detail="detail")
-    number = next(one["pool_id"] for one in pool if one["pool_name"] == pool_name)
-    stats = {"objects": 7, "stored": 5_000_000, "percent_used": 0.1, "max_avail": 1}
-    body["pools"] = [{"id": number, "name": pool_name, "stats": stats}]
-    ui.page.route("**/df", lambda route: route.fulfill(json=body))
-    ui.menu(pool_name, "Delete")
-    dialog = ui.dialog
-    expect(dialog).to_contain_text("The pool holds 7 objects (4.77 MiB).", timeout=PATIENCE)
-    expect(dialog.get_by_role("region", name="Safer alternatives")).to_be_visible()
-    confirm = dialog.get_by_role("button", name="Delete the pool and its data")
-    expect(confirm).to_be_disabled()
-    dialog.get_by_label(f"Type {pool_name} to confirm").fill(pool_name)
-    ui.confirm("Delete the pool and its data")
-    expect(ui.row(pool_name)).to_have_count(0, timeout=DONE)
 
 
 def test_a_pool_has_a_page_of_its_own_with_its_snapshots(

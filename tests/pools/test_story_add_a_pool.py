@@ -92,7 +92,7 @@ def test_a_pool_is_made_watched_changed_and_deleted(
     expect(checks).to_contain_text("The pool holds 1 object", timeout=DONE)
     delete = ui.dialog.get_by_role("button", name="Delete the pool and its data")
     expect(delete).to_be_disabled()
-    ui.dialog.get_by_label(f"Type {pool_name} to confirm").fill(pool_name)
+    assert pool_name in ui.type_the_phrase()
     ui.confirm("Delete the pool and its data")
     expect(ui.page.get_by_role("heading", name="Pools", level=1)).to_be_visible(timeout=PATIENCE)
     expect(ui.row(pool_name)).to_have_count(0, timeout=DONE)

@@ -124,13 +124,13 @@ def test_saving_a_policy_keeps_a_deny_that_was_added_meanwhile(ui: Ui, s3: S3) -
     allow = {"Effect": "Allow", **rule, "Resource": "arn:aws:s3:::site/a/*"}
     deny = {"Effect": "Deny", **rule, "Resource": "arn:aws:s3:::site/a/private"}
     s3.create("s3_user", "web")
-    s3.create("bucket", "site", owner="web", policy=policy(allow))
+    s3.create("bucket", "site", owner="web", policy=policy(allow), accept_risks=["wider_access"])
     colleague = s3.client("web")
     ui.open("buckets/site")
     ui.button("Edit policy").click(timeout=DONE)
     expect(button(ui, "Save")).to_be_disabled()
     ui.field("Policy").fill(policy(allow).replace("/a/", "/b/"))
-    expect(ui.dialog.get_by_test_id("warnings")).to_contain_text("to everybody", timeout=DONE)
+    assert "everybody" in ui.accept_all_risks().lower()
     States.judge(ui.page, "public")
     colleague.put_bucket_policy(Bucket="site", Policy=policy(allow, deny))
     refused(ui, "Save", '"Effect": "Deny"', "Open this dialog again")
@@ -151,7 +151,7 @@ class TestExports:
         ui.open("nfs")
         open_dialog(ui, path, "Edit access")
         expect(button(ui, "Save")).to_be_disabled()
-        ui.field("Squashing").select_option("root")
+        ui.field("Squashing").select_option("all")
         return self.info(calamari, path)
 
     def info(self, calamari: Calamari, path: str) -> Any:
@@ -180,10 +180,10 @@ class TestExports:
         ui.page.keyboard.press("Escape")
         expect(ui.row("/team")).to_contain_text("10.88.0.7", timeout=PATIENCE)
         ui.menu("/team", "Edit access")
-        ui.field("Squashing").select_option("root")
+        ui.field("Squashing").select_option("all")
         with ui.page.expect_request(lambda call: call.method == "PATCH") as sent:
             ui.confirm("Save")
-        assert sent.value.post_data_json == {"squash": "root"}
+        assert sent.value.post_data_json == {"squash": "all"}
         ui.done("Change the export /team")
         (rule,) = self.info(calamari, "/team")["clients"]
-        assert rule == {"addresses": ["10.88.0.7"], "access_type": "ro", "squash": "root"}
+        assert rule == {"addresses": ["10.88.0.7"], "access_type": "ro", "squash": "all"}

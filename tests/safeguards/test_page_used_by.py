@@ -38,11 +38,11 @@ def test_a_subvolume_leads_to_its_nfs_export(ui, calamari, cephfs):
     with nfs.nfs_cluster(calamari), Subvolumes.of(calamari, cephfs) as it:
         it.ceph("create")
         it.done(it.command("authorize", user=it.user))
-        body = {"pseudo_path": "/projects", "subvolume": it.id}
+        body = {"pseudo_path": "/projects", "subvolume": it.id, "clients": ["192.0.2.7"]}
         carried_out(calamari, it.api.post(calamari.cluster_path("nfs_export"), body), 150)
         ui.open(f"subvolumes/{it.id}")
         ui.menu(it.user, "Revoke")
-        ui.dialog.get_by_role("switch", name="Also evict its clients").check()
+        ui.field("Clients that have mounted it").select_option(label="Evict them")
         ui.confirm("Revoke")
         ui.done(f"Revoke the access of {it.user}")
         ui.card("Used by").get_by_role("link", name="/projects of share").click(timeout=PATIENCE)

@@ -37,12 +37,6 @@ def filled(
         yield
 
 
-def type_the_sentence(ui: Ui, name: str) -> None:
-    label = ui.item(name).get_by_text(re.compile("^Type .* to confirm$"))
-    sentence = label.inner_text(timeout=DONE).removeprefix("Type ").removesuffix(" to confirm")
-    ui.item(name).get_by_role("textbox").fill(sentence)
-
-
 def send(ui: Ui, button: str) -> None:
     ui.dialog.get_by_role("button", name=button, exact=True).click(timeout=DONE)
 
@@ -125,7 +119,7 @@ def test_a_bulk_deletion_needs_the_sentence_of_each_bucket_with_objects(
     ui.open("buckets")
     bulk = ui.select("empty", "changed", "website", "nightly-backups")
     bulk.get_by_role("button", name="Delete").click()
-    type_the_sentence(ui, "website")
+    ui.type_the_phrase(ui.item("website"))
     ui.item("nightly-backups").get_by_role("textbox").fill("nightly-backups", timeout=DONE)
     expect(ui.dialog).to_contain_text("This applies to 3 of 4", timeout=DONE)
     assert violations(ui.page) == []
@@ -184,7 +178,7 @@ def test_subvolumes_are_deleted_together(ui: Ui, calamari: Calamari) -> None:
     create(calamari, "subvolume_snapshot", subvolume=names[1], name="kept")
     ui.open("subvolumes")
     ui.select(*names).get_by_role("button", name="Delete").click()
-    type_the_sentence(ui, names[1])
+    ui.type_the_phrase(ui.item(names[1]))
     send(ui, "Delete")
     for name in names:
         expect(ui.item(name)).to_contain_text("Done", timeout=DONE)
@@ -197,7 +191,7 @@ def test_a_key_that_an_export_uses_is_deleted_when_that_risk_is_accepted(
 ) -> None:
     create(calamari, "s3_user", name="exported")
     create(calamari, "bucket", name="exported", owner="exported")
-    create(calamari, "nfs_export", pseudo_path="/bucket", bucket="exported")
+    create(calamari, "nfs_export", pseudo_path="/bucket", bucket="exported", clients=["192.0.2.7"])
     (key,) = json.loads(radosgw.admin("user", "info", "--uid=exported"))["keys"]
     ui.open("s3users/exported")
     ui.menu(key["access_key"], "Delete")
@@ -213,6 +207,8 @@ def test_exports_and_users_are_changed_together_and_refusals_are_reported(
 ) -> None:
     ui.open("nfs")
     ui.select("/home", "/scratch").get_by_role("button", name="Delete").click()
+    for export in ("share:/home", "share:/scratch"):
+        ui.item(export).get_by_label("may have mounted").check(timeout=DONE)
     send(ui, "Delete")
     ui.done("Delete 2 exports")
     assert "/home" not in calamari.ceph("nfs", "export", "ls", "share")
@@ -226,6 +222,7 @@ def test_exports_and_users_are_changed_together_and_refusals_are_reported(
     expect(ui.item("backup")).to_contain_text(re.compile("Refused.*bucket"))
     ui.open("s3users")
     ui.select("backup").get_by_role("button", name="Suspend").click()
+    ui.item("backup").get_by_label("No client could use the buckets").check(timeout=DONE)
     send(ui, "Suspend")
     expect(ui.item("backup")).to_contain_text("Done", timeout=DONE)
     assert json.loads(radosgw.admin("user", "info", "--uid=backup"))["suspended"]

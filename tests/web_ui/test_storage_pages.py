@@ -28,8 +28,6 @@ from tests.fixtures.ui.browser import PATIENCE, cut_off
 from tests.fixtures.ui.kit import DONE, Ui
 from tests.s3.test_page_s3 import client_of_dialog
 
-from .test_lists import type_the_sentence
-
 pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph18"), pytest.mark.timeout(400)]
 
 MIB = 2**20
@@ -89,7 +87,7 @@ def test_a_new_s3_user_uploads_to_a_new_bucket(ui: Ui) -> None:
     bulk = ui.select("photos")
     assert cut_off(ui.page) == []
     bulk.get_by_role("button", name="Delete").click()
-    type_the_sentence(ui, "photos")
+    ui.type_the_phrase(ui.item("photos"))
     ui.dialog.get_by_role("button", name="Delete").click()
     expect(ui.item("photos")).to_contain_text("Done", timeout=DONE)
     assert client.list_buckets()["Buckets"] == []

@@ -105,10 +105,7 @@ def test_an_accepted_risk_breaks_the_grant(ui: Ui, calamari: Calamari, granted_h
     ui.open("pools")
     ui.menu(POOL, "Edit")
     ui.field("Minimum replicas for I/O (min_size)").fill("3")
-    ui.button("Save").click()
-    expect(ui.dialog).to_contain_text("With min_size equal to size", timeout=PATIENCE)
-    ui.button("Save").click()
-    ui.accept_risks(POOL)
+    assert "must be able to go down" in ui.accept_all_risks()
     try:
         ui.confirm("Save")
         ui.open("/work")
@@ -129,12 +126,9 @@ def test_a_risk_is_accepted_for_several_osds(ui: Ui, calamari: Calamari) -> None
     ui.open("osds")
     ui.select("osd.0", "osd.2").get_by_role("button", name="Mark out").click()
     expect(ui.dialog.get_by_test_id("checks")).to_contain_text("could stop I/O", timeout=DONE)
-    for risk in ui.risks.all():  # one host is left, so the pools' rules cannot be met
-        risk.check()
+    assert "must be able to go down" in ui.accept_all_risks()
     ui.type_if_demanded("2 OSDs")
     try:
-        ui.dialog.get_by_role("button", name="Mark out").click()
-        ui.accept_risks("must be able to go down")
         ui.confirm("Mark out")
         ui.done("mark 2 OSDs out")
     finally:

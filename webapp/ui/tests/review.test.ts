@@ -14,12 +14,13 @@ const step = (headline: string, ...risks: Planned["risks"]) =>
   ({ headline, risks, impact: "none", effect: "" }) as Planned;
 
 describe("the plan of a cluster spec", () => {
-  it("begins with the steps that have a risk, which make the dialog ask", () => {
-    const plan = [step("Deploy mgr on n2"), step("Create an OSD on n1:/dev/sdb", "formats_disk")];
-    expect(
-      draftChecks({ plan, removes: ["host n3"], notes: ["Not checked: a"] }, t()).map(({ tone, text }) => [tone, text]),
-    ).toEqual([
-      ["err", "Formats a disk: Create an OSD on n1:/dev/sdb"],
+  it("begins with the steps that have a risk, and has the risks to accept", () => {
+    const plan = [step("Deploy mgr on n2"), step("Create an OSD on n1:/dev/sdb", "formats_disks")];
+    const risks = [{ code: "formats_disks", detail: "sdb", accept: ["formats_disks:sdb"], manual: null }];
+    const checks = draftChecks({ plan, removes: ["host n3"], notes: ["Not checked: a"], risks }, t());
+    expect(checks.flatMap((check) => check.risks ?? [])).toEqual(risks);
+    expect(checks.map(({ tone, text }) => [tone, text])).toEqual([
+      ["warn", "Formats a disk: Create an OSD on n1:/dev/sdb"],
       ["warn", "Removes: host n3"],
       ["warn", "Not checked: a"],
       ["ok", "Deploy mgr on n2"],

@@ -21,6 +21,8 @@ export function FormBody({ form, seen, lock }: { form: Form; seen: Seen; lock?: 
   const { t } = useTranslation();
   const [values, setValues] = useState(form.initial);
   const [faults, setFaults] = useState<Record<string, Fault>>({});
+  /** The server's errors at a field hold only while it has the value that was sent. */
+  const [sent, setSent] = useState(form.initial);
   const results = useChecks(form.checks);
   const fields = form.fields.filter((field) => !field.when || field.when(values));
   const { parsed: all, faults: found } = useMemo(() => readForm(form.fields, values), [form, values]);
@@ -40,6 +42,7 @@ export function FormBody({ form, seen, lock }: { form: Form; seen: Seen; lock?: 
   function submit(event: FormEvent<HTMLFormElement>) {
     event.preventDefault();
     setFaults(found);
+    setSent(values);
     // A half-typed date has no value, and would pass for an empty field.
     const dates = event.currentTarget.querySelectorAll<HTMLInputElement>("[type=datetime-local]");
     if (![...dates].every((date) => date.reportValidity())) return;
@@ -64,6 +67,7 @@ export function FormBody({ form, seen, lock }: { form: Form; seen: Seen; lock?: 
   function message(name: string): string | undefined {
     const fault = found[name] === "taken" ? "taken" : faults[name];
     if (fault) return t(`field.${fault}`);
+    if (values[name] !== sent[name]) return undefined;
     const errors = (!isDemand(send.error) && send.error?.errors) || {};
     const here = Object.entries(errors).filter(([key]) => key === name || key.startsWith(`${name}.`));
     return here.flatMap(([, messages]) => messages).join(" ") || undefined;

@@ -65,8 +65,8 @@ export function SheetEnd(props: Props) {
     if (isUnchanged) return t("obstacle.unchanged");
     if (pending) return t("obstacle.checking");
     if (accepted.length < risks.length) return t("obstacle.risks", { count: risks.length - accepted.length });
-    if (demanded && typed !== wanted) return t(typed ? "obstacle.mistyped" : "obstacle.untyped");
     if (acceptance.pending) return t("obstacle.checking");
+    if (demanded && typed !== wanted) return t(typed ? "obstacle.mistyped" : "obstacle.untyped");
     return null;
   }
 

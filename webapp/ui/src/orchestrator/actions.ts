@@ -90,7 +90,7 @@ export function switchLight(fsid: string, disk: string, on: boolean, light: "ide
   return action("post", "/api/v2/cluster/{fsid}/disk/{id}/light", { params: { fsid, id: disk }, body: { light, on } });
 }
 
-/** `id`: the service to update; without it, the spec names a new or existing service. */
+/** `id`: the service to update; without it, the spec names a new service. */
 export function applyService(fsid: string, spec: Spec, id?: string): Action {
   const refresh = changed(fsid, "service");
   const body = { spec };

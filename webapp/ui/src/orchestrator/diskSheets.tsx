@@ -11,9 +11,10 @@ import { offers } from "./useOrchestrated";
 /** An OSD can be created on it now. */
 export const isFree = ({ available, kept_empty: kept }: DiskRow) => available && !kept;
 
-/** It holds only remains of removed OSDs. Nothing else is ever zapped. */
+/** It holds only remains of removed OSDs, or data without a signature. Nothing else is ever zapped. */
 export const isZappable = ({ holds }: DiskRow) =>
-  holds.length > 0 && holds.every(({ kind, in_map: inMap }) => kind === "osd_group" || inMap === false);
+  holds.length > 0 &&
+  holds.every(({ kind, in_map: inMap }) => kind === "osd_group" || kind === "data" || inMap === false);
 
 /** What the server calls each action. */
 const COMMANDS: Record<string, string> = {
@@ -91,7 +92,7 @@ export function useDiskSheets(fsid: string) {
       openSheet({
         actions: [zapDisk(fsid, disk)],
         title: t("disk.wipe.title", { disk: disk.path, host: disk.host }),
-        text: t("disk.wipe.text"),
+        text: t(disk.holds.some(({ kind }) => kind === "data") ? "disk.wipe.dataText" : "disk.wipe.text"),
         facts: [
           ...facts([disk]),
           { label: t("disk.column.serial"), value: disk.device_id },

@@ -3,6 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import type { TFunction } from "i18next";
 import { useMemo } from "react";
 import { useTranslation } from "react-i18next";
+import type { Action } from "@/api/action";
 import { osdAction } from "@/api/actions";
 import { safeToDestroy } from "@/api/checks";
 import { impactOf } from "@/api/impact";
@@ -90,7 +91,7 @@ export function useManagedHostSheets(fsid: string) {
       });
     };
 
-    const edit = (host: HostRow, returnTo: Focus = null) => {
+    const edit = (host: HostRow, server: ServerRow, returnTo: Focus = null) => {
       const labels = labelsOf(host);
       const own = host.labels.filter((label) => !labels.includes(label));
       openForm({
@@ -108,6 +109,7 @@ export function useManagedHostSheets(fsid: string) {
         changesOnly: true,
         action: ({ labels: wanted, ...rest }) =>
           editHost(fsid, host, { ...rest, ...(wanted ? { labels: [...(wanted as string[]), ...own] } : {}) }),
+        dryRun: isForeign(host) ? undefined : async ([change]) => moveChecks(change!, osdsOf(server, fsid), t),
         headline: () => t("host.edit.headline", { host: host.name }),
         returnTo,
       });
@@ -175,7 +177,7 @@ export function useManagedHostSheets(fsid: string) {
           key: "labels",
           label: t(isForeign(host) ? "foreign.editHost" : "host.edit.action"),
           icon: "edit",
-          run: (from) => edit(host, from),
+          run: (from) => edit(host, server, from),
         });
         actions.push({
           key: "activate",
@@ -259,6 +261,15 @@ function hostFields(t: T): FormField[] {
     },
     { name: "addr", label: t("host.addr"), help: t("host.addrHelp"), advanced: true },
   ];
+}
+
+/** Says which OSDs a new location takes along. The server's dry run has the risks of that. */
+function moveChecks({ body }: Action, osds: number[], t: T): Check[] {
+  const { location = {} } = body as { location?: object };
+  if (Object.keys(location).length === 0 || osds.length === 0)
+    return [{ key: "location", tone: "ok", text: t("host.edit.stays") }];
+  const detail = osds.map((id) => `osd.${id}`).join(", ");
+  return [{ key: "location", tone: "warn", text: t("host.edit.moves"), detail }];
 }
 
 /** Where its daemons move, and how much data moves. cephadm has no plan to show, so its host must be able to stop. */

@@ -15,13 +15,20 @@ interface PlanQuery {
   without?: string[];
 }
 
-/** A dry run of these service specs; without any, of the existing services. */
-export async function dryRun(fsid: string, query: PlanQuery, signal: AbortSignal): Promise<Check[]> {
+/** A dry run of these service specs; without any, of the existing services. The specs must not replace one that is `taken`. */
+export async function dryRun(
+  fsid: string,
+  query: PlanQuery,
+  signal: AbortSignal,
+  taken?: ReadonlySet<string>,
+): Promise<Check[]> {
   const [{ data }] = await Promise.all([
     api.POST("/api/v2/cluster/{fsid}/service_plan", { params: { path: { fsid } }, body: query, signal }),
     i18next.loadNamespaces("orchestrator"),
   ]);
-  return planChecks(data!);
+  const { service } = data!.find((plan) => taken?.has(plan.service)) ?? {};
+  if (!service) return planChecks(data!);
+  return [{ key: "exists", tone: "err", text: i18next.getFixedT(null, "orchestrator")("service.exists", { service }) }];
 }
 
 /** Plans as checks: the daemons to deploy and remove, and the OSDs to create. */

@@ -34,8 +34,13 @@ export function serviceSheets(
 ) {
   const headlineOf = (service: string) => t("service.headline", { service });
   /** The daemons to deploy and remove, updated whenever the spec changes. */
-  const preview = (actions: readonly Action[], signal: AbortSignal) =>
-    dryRun(fsid, { specs: actions.map(({ body }) => (body as { spec: Spec }).spec) }, signal);
+  const preview = (isNew: boolean) => (actions: readonly Action[], signal: AbortSignal) =>
+    dryRun(
+      fsid,
+      { specs: actions.map(({ body }) => (body as { spec: Spec }).spec) },
+      signal,
+      isNew ? choices.taken : undefined,
+    );
 
   const form = (service: ServiceRow | undefined, returnTo: Focus) => {
     const fixed = service && {
@@ -51,7 +56,7 @@ export function serviceSheets(
       edits: service !== undefined,
       action: (parsed) => applyService(fsid, specOf({ ...parsed, ...fixed }), service?.id),
       headline: (parsed) => headlineOf(service?.id ?? nameOf(specOf(parsed))),
-      dryRun: preview,
+      dryRun: preview(!service),
       desiredState: true,
       returnTo,
     });
@@ -67,7 +72,7 @@ export function serviceSheets(
       edits: service !== undefined,
       action: ({ spec }) => applyService(fsid, String(spec), service?.id),
       headline: () => headlineOf(service?.id ?? t("service.some")),
-      dryRun: preview,
+      dryRun: preview(!service),
       desiredState: true,
       returnTo,
     });

@@ -34,13 +34,14 @@ export class Review {
   }
 }
 
-/** The risks come first: a plan can have hundreds of steps. A red check makes the dialog ask. */
-export function draftChecks({ plan, removes, notes }: Pick<Draft, "plan" | "removes" | "notes">, t: T): Check[] {
+/** The steps with risks come first: a plan can have hundreds of steps. The dialog asks for each of the plan's risks. */
+export function draftChecks(draft: Pick<Draft, "plan" | "removes" | "notes" | "risks">, t: T): Check[] {
+  const { plan, removes, notes } = draft;
   const risky = plan.filter(({ risks }) => risks.length > 0);
   const others = plan.filter(({ risks }) => risks.length === 0);
   const checks: Omit<Check, "key">[] = [
     ...risky.map((step) => ({
-      tone: "err" as const,
+      tone: "warn" as const,
       text: t("plan.risky", { risks: risksOf(step, t), headline: step.headline }),
       detail: step.effect,
     })),
@@ -55,11 +56,30 @@ export function draftChecks({ plan, removes, notes }: Pick<Draft, "plan" | "remo
     })),
   ];
   if (checks.length === 0) checks.push({ tone: "ok", text: t("plan.empty") });
-  return checks.map((check, at) => ({ key: String(at), ...check }));
+  return checks.map((check, at) => ({ key: String(at), ...check, risks: at === 0 ? draft.risks : undefined }));
 }
 
+/** The words for the codes that steps usually have. Any other code is shown as it is. */
+const WORDS = {
+  no_gateway: "interrupts_service",
+  no_mds: "interrupts_service",
+  clients_disconnected: "interrupts_service",
+  io_blocked: "interrupts_service",
+  pgs_inactive: "interrupts_service",
+  in_use: "locks_out",
+  redundancy_lost: "reduces_redundancy",
+  never_clean: "reduces_redundancy",
+  few_monitors: "reduces_redundancy",
+  formats_disks: "formats_disk",
+  second_cluster: "second_cluster",
+  wider_access: "opens_access",
+  data_lost: "deletes_data",
+} as const;
+
 export function risksOf({ risks, opens_to: to }: Planned, t: T): string {
-  return risks
-    .map((risk) => t(risk === "opens_access" && to.includes("everybody") ? "risk.opens_to_everybody" : `risk.${risk}`))
-    .join(" · ");
+  const words = risks.map((code) => {
+    if (code === "wider_access" && to.includes("everybody")) return t("risk.opens_to_everybody");
+    return Object.hasOwn(WORDS, code) ? t(`risk.${WORDS[code as keyof typeof WORDS]}`) : code;
+  });
+  return [...new Set(words)].join(" · ");
 }

@@ -38,10 +38,8 @@ export function edit(row: Declared | undefined, t: T, returnTo: Focus, taken: re
     },
     headline: () => t("edit.headline", { name: id }),
     dryRun: ([first], signal) => {
-      const { document } = first!.body as { document: string };
-      return review.show(
-        api.POST("/api/v2/cluster_spec/{id}/plan", { params: { path: { id } }, body: { document }, signal }),
-      );
+      const body = first!.body as { document: string; version: number };
+      return review.show(api.POST("/api/v2/cluster_spec/{id}/plan", { params: { path: { id } }, body, signal }));
     },
     typed: row?.id ?? "create",
     desiredState: true,
