@@ -62,7 +62,7 @@ class TestWithAnNfsCluster:
 
         ui.menu("/files", "Edit access")
         ui.field("Squashing").select_option("none")
-        ui.accept_risks("root")
+        assert "root" in ui.accept_all_risks()
         ui.confirm("Save")
         ui.done("Change the export /files")
         (rule,) = json.loads(calamari.ceph("nfs", "export", "info", "share", "/files"))["clients"]
@@ -81,11 +81,12 @@ class TestWithAnNfsCluster:
         ui.menu("/named", "Edit access")
         expect(ui.button("Save")).to_be_disabled(timeout=PATIENCE)
         ui.field("Squashing").select_option("root")
+        ui.accept_all_risks()
         with changes_only(export.dump, "clients.0.squash"):
             with ui.page.expect_request(lambda it: it.method == "PATCH") as sent:
                 ui.confirm("Save")
             ui.done("Change the export /named")
-        assert sent.value.post_data_json == {"squash": "root"}
+        assert set(sent.value.post_data_json or {}) == {"squash", "accept_risks"}
 
     def test_custom_rules_are_shown_and_replaced_only_on_purpose(
         self, ui: Ui, calamari: Calamari
@@ -105,6 +106,7 @@ class TestWithAnNfsCluster:
         )
         expect(ui.button("Save")).to_be_disabled()
         ui.field("Access").select_option(label="Read-only")
+        ui.accept_risks("may have mounted")
         with changes_only(export.dump, "clients.0.access_type"):
             ui.confirm("Save")
             ui.done("Change the export /custom")
@@ -114,6 +116,7 @@ class TestWithAnNfsCluster:
         ui.button("Save").click(timeout=PATIENCE)  # no clients does not mean everybody here
         expect(ui.field("Clients")).to_have_attribute("aria-invalid", "true")
         ui.field("Clients").fill("192.0.2.7")
+        ui.accept_all_risks()
         ui.confirm("Save")
         calamari.wait_for(lambda: not export.row()["custom_rules"], 60)
         narrowest = {"clients": ["192.0.2.7"], "access": "ro", "squash": "all"}
@@ -128,6 +131,7 @@ class TestWithAnNfsCluster:
         ui.field("Name").fill("open")
         ui.field("Cluster spec").fill(json.dumps(document))
         expect(ui.dialog).to_contain_text("Opens data to everybody", timeout=PATIENCE)
+        expect(ui.risks).to_have_count(1)
         expect(ui.dialog.get_by_label("Type create to confirm")).to_be_visible()
 
     def test_the_page_is_accessible_in_every_state(self, states: States) -> None:

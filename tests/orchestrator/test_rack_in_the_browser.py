@@ -34,11 +34,26 @@ def test_a_service_is_previewed_added_and_removed(ui: Ui, deployed: Deployed) ->
     ui.confirm("Add a service")
     expect(ui.row("crash")).to_contain_text("1 of 1", timeout=LONG)
     assert violations(ui.page) == []
+    ui.button("Add from YAML").click()
+    ui.field("Service spec").fill("service_type: crash\nplacement: {host_pattern: '*3'}")
+    expect(ui.dialog).to_contain_text("crash exists already. Edit it", timeout=PATIENCE)
+    ui.button("Cancel").click()
     ui.menu("crash", "Remove")
     ui.dialog.get_by_label("Type crash to confirm").fill("crash")
     ui.confirm("Remove")
     expect(ui.row("crash")).to_have_count(0, timeout=LONG)
     assert not deployed.daemons("crash")
+
+
+def test_a_new_location_shows_its_osds_and_its_risk(ui: Ui, deployed: Deployed, tmp_path) -> None:
+    ui.open("hosts")
+    ui.menu(deployed.hosts["n4"].fqdn, "Edit labels and location")
+    ui.field("Location").fill("root=ssd")
+    (disk,) = deployed.get("disk?host=n4")
+    expect(ui.dialog.get_by_test_id("checks")).to_contain_text(f"osd.{disk['osd']}", timeout=LONG)
+    expect(ui.risks.first).to_be_visible(timeout=PATIENCE)
+    ui.page.screenshot(path=tmp_path / "dialog.png")
+    expect(ui.button("Save")).to_be_disabled()
 
 
 def test_a_stopped_osd_says_who_stopped_it(ui: Ui, deployed: Deployed) -> None:
@@ -123,9 +138,7 @@ def test_a_disk_is_replaced_without_a_shell(ui: Ui, deployed: Deployed, can_drai
     if not can_drain:
         ui.button("Skip draining").click(timeout=LONG)
         ui.dialog.get_by_label(f"Type osd.{old['osd']} to confirm").fill(f"osd.{old['osd']}")
-        expect(ui.risks.first).to_be_visible(timeout=PATIENCE)
-        for risk in ui.risks.all():
-            risk.check()
+        ui.accept_all_risks()
         ui.confirm("Skip draining")
     expect(ui.page.get_by_text("Pull the old disk out of n4")).to_be_visible(timeout=LONG)
     expect(ui.page.get_by_text("waits for a new disk in n4 (for ")).to_be_visible(timeout=PATIENCE)
@@ -147,6 +160,7 @@ def test_a_plan_with_risks_is_confirmed_and_applied_as_shown(ui: Ui, deployed: D
     expect(ui.dialog).to_contain_text("Interrupts a service: Remove rgw.web", timeout=PATIENCE)
     expect(ui.button("Apply")).to_be_disabled()
     assert violations(ui.page) == []
+    assert "rgw.web" in ui.accept_all_risks()
     ui.dialog.get_by_label("Type lab to confirm").fill("lab")
     # Meanwhile somebody applies a service, which adds a step to the plan
     crash = {"service_type": "crash", "placement": {"hosts": ["n2"]}}
@@ -158,6 +172,7 @@ def test_a_plan_with_risks_is_confirmed_and_applied_as_shown(ui: Ui, deployed: D
     expect(ui.dialog).to_contain_text("nothing was applied", timeout=PATIENCE)
     expect(ui.dialog).to_contain_text("Deploy crash on n2", timeout=PATIENCE)
     assert deployed.declared()["version"] == before["version"]
+    ui.accept_all_risks()
     ui.confirm("Apply")
     expect(ui.card("Plan")).to_contain_text("Interrupts a service", timeout=PATIENCE)
     assert deployed.admin.delete(deployed.path("service/crash")).status_code == 204

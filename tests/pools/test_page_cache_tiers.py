@@ -17,6 +17,7 @@ __all__ = ["cache_name"]
 pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
 
 
+@pytest.mark.usefixtures("cephx_user")  # the gate reads the caps that name the pool
 def test_a_cache_tier_is_added_changed_and_removed_in_the_order_that_loses_nothing(
     ui: Ui, calamari: Calamari, pool_name: str, cache_name: str
 ) -> None:

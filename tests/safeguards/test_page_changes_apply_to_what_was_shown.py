@@ -152,6 +152,7 @@ class TestExports:
         open_dialog(ui, path, "Edit access")
         expect(button(ui, "Save")).to_be_disabled()
         ui.field("Squashing").select_option("all")
+        ui.accept_risks("may have mounted")
         return self.info(calamari, path)
 
     def info(self, calamari: Calamari, path: str) -> Any:
@@ -181,9 +182,10 @@ class TestExports:
         expect(ui.row("/team")).to_contain_text("10.88.0.7", timeout=PATIENCE)
         ui.menu("/team", "Edit access")
         ui.field("Squashing").select_option("all")
+        ui.accept_risks("may have mounted")
         with ui.page.expect_request(lambda call: call.method == "PATCH") as sent:
             ui.confirm("Save")
-        assert sent.value.post_data_json == {"squash": "all"}
+        assert set(sent.value.post_data_json or {}) == {"squash", "accept_risks"}
         ui.done("Change the export /team")
         (rule,) = self.info(calamari, "/team")["clients"]
         assert rule == {"addresses": ["10.88.0.7"], "access_type": "ro", "squash": "all"}
