@@ -123,6 +123,8 @@ class History:
         reply = self.api.post(path, body)
         risks = reply.json().get("risks", []) if reply.status_code == 409 else []
         codes = {risk["code"] for risk in risks}
+        if "data_lost" in codes:  # no write may be lost for good
+            accepts = False
         if risks and (self.chance.random() < 0.5 if accepts is None else accepts):
             entries = [entry for risk in risks for entry in risk["accept"]]
             reply = self.api.post(path, body | {"accept_risks": entries})

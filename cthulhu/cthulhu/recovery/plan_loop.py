@@ -281,6 +281,7 @@ class PlanLoop:
             return MAX_PAUSE_SECONDS
         reading = self.clusters.read(failover_to=operation.fsid)
         _follow_renames(operation, reading)
+        outdated_images.note(reading)  # a repeated failover takes its direction from them
         if operation.ended_at is None:
             self._advance(operation, reading)
         if operation.ended_at:
@@ -350,7 +351,7 @@ class PlanLoop:
         if has_progress:
             self._changed_at = time.monotonic()
         # Whoever sees the operation's end must not get the images' state from before it
-        is_newest = self.readiness is None or self.readiness.reading.at <= reading.at
+        is_newest = self.readiness is not None and self.readiness.reading.at <= reading.at
         if is_newest and (has_progress or operation.ended_at):
             self._assess(reading)
         self.save(operation)

@@ -316,9 +316,8 @@ def _add_last_known_of_manager(survey: Survey, state: Known) -> None:
         )
     for at, new in enumerate(survey.images):
         old = (state.copies or {}).get(new.key)
-        # A schedule that was missing may exist by now, and a failover must not wait to add it
-        if old and old.is_scheduled and new.primary:
-            survey.images[at] = replace(new, interval=old.interval, is_scheduled=True)
+        if old and old.primary and new.primary:
+            survey.images[at] = replace(new, interval=old.interval, is_scheduled=old.is_scheduled)
 
 
 def _with_history(old: Copy, new: Copy) -> Copy:

@@ -160,11 +160,14 @@ class Sites:
 
     @classmethod
     def read(cls, view: ClusterView, pools: Sequence[str], expects_loss: bool) -> Sites:
-        """Read all of them. With `expects_loss`, it is urgent, and the others get less time."""
-        own = gevent.spawn(Site.read, view, pools, mirror_copies.TIMEOUT, False, expects_loss)
+        """Read all of them. With `expects_loss`, the other clusters get less time to answer.
+
+        The reading is urgent, because comparing two sides needs no manager.
+        """
+        own = gevent.spawn(Site.read, view, pools, mirror_copies.TIMEOUT, False, True)
         timeout = PEER_TIMEOUT_SECONDS if expects_loss else mirror_copies.TIMEOUT
         others = read_together(
-            dict.fromkeys(neighbours_of(view), timeout), pools, False, expects_loss
+            dict.fromkeys(neighbours_of(view), timeout), pools, with_others=False, is_urgent=True
         )
         return cls(own.get(), others)
 

@@ -16,6 +16,7 @@ from calamari_api.resources.rbd_image import (
 )
 from calamari_api.risks import (
     DAMAGED_COPY,
+    DATA_LOST,
     DELETES_COPY,
     MIRRORED_CLONE,
     NOT_PRIMARY,
@@ -153,10 +154,13 @@ def promote(target: Target, arguments: RbdPromote) -> Plan | None:
         return _finish_promotion(target) if pair.own.is_read_only else None
     if not is_whole(pair.own) and pair.own.mode == "snapshot":
         raise Conflict(f"{target.spec} cannot be promoted: it has no complete copy")
-    # The flag would stay, and delete the image after its next demotion
-    if pair.own.resync_requested and not arguments.force:
-        raise Conflict(f"A resync is replacing {target.spec}: wait for the new copy", field="force")
     risks = mirror_gate.risks_of_promotion(target.view, pair)
+    if pair.own.resync_requested:
+        detail = (
+            f"A resync is replacing {target.spec}: wait for the new copy. Its request would stay, "
+            "and rbd-mirror would delete the image after its next demotion"
+        )
+        risks.append(Risk.of(DATA_LOST, detail, [target.spec]))
     loses_writes = any(risk.code == WRITES_LOST for risk in risks)
     effect = {"mirroring": {"primary": True}}
     orderly = target.command("mirror image promote", effect=effect)

@@ -30,7 +30,7 @@ def read(client: MonClient, arguments: Arguments) -> list[Any]:
     """Return `[errno, result]` for each of the `images`."""
     if arguments["action"] not in image_worker.READ_ONLY:
         raise CommandError(errno.EINVAL, f"{arguments['action']} is no action that only reads")
-    if arguments["action"] == "checksums":
+    if arguments["action"] in image_worker.COMPARISONS:
         client.tools.require_may_open_data()
     return _run(client, arguments, READ_LIMIT_SECONDS)
 
