@@ -87,7 +87,7 @@ def start_server(container):
 
 def deploy(server):
     """Create the cluster with one pool, and return its fsid."""
-    server.ctl("apply", "-f", "-", stdin=DOCUMENT)
+    server.ctl("apply", "-f", "-", "--accept-risk", "formats_disks", stdin=DOCUMENT)
     wait_for(lambda: server.get("cluster_spec/lab")["state"] == "Ready", 1200)
     fsid = server.get("cluster_spec/lab")["fsid"]
     server.create_pool(fsid, "data")

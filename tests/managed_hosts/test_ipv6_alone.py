@@ -39,7 +39,7 @@ def test_a_document_becomes_a_cluster_whose_managers_reach_the_server(new_path: 
         )
         server = Server(host)
         server.add_own_host()
-        server.ctl("apply", "-f", "-", stdin=DOCUMENT)
+        server.ctl("apply", "-f", "-", "--accept-risk", "formats_disks", stdin=DOCUMENT)
 
         def not_ready() -> str | None:
             declared = server.get("cluster_spec/lab")

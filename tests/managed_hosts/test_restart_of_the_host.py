@@ -78,7 +78,7 @@ def test_a_document_becomes_a_cluster_that_survives_a_restart_of_the_host(server
         f"/dev/{node.name}" for node in host.path("/dev").rglob("*") if is_disk(node)
     ] == host.disks
 
-    server.ctl("apply", "-f", "-", stdin=DOCUMENT)
+    server.ctl("apply", "-f", "-", "--accept-risk", "formats_disks", stdin=DOCUMENT)
     host.wait_for(lambda: not_ready(server))
     fsid = server.get("cluster_spec/lab")["fsid"]
     server.create_pool(fsid, "data")
