@@ -9,6 +9,7 @@ import pytest
 from gevent.event import Event
 
 from cthulhu.errors import CommandNotValid, Conflict, NotFound
+from tests.fixtures.declared import accepting
 from tests.fixtures.orchestrator.model import FSID
 from tests.fixtures.service.fake_hosts import wait_for
 
@@ -126,7 +127,7 @@ def test_the_rest_of_a_draining_host_stays_though_one_osd_has_gone(there, write)
 def test_a_host_that_its_spec_lists_again_keeps_its_osd(there, write, slow_out):
     def declare(*hosts):
         document = {"fsid": FSID, "hosts": hosts, "mon": {"count": 1}, "mgr": {"count": 1}}
-        there.service.write("PUT", "cluster_spec/lab", document=json.dumps(document))
+        there.service.write("PUT", "cluster_spec/lab", **accepting(json.dumps(document)))
 
     sent, arrives, heard = slow_out
     declare("n1", "n2", "n3")

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 import pytest
 
 from tests.fixtures.ceph import NewPath
+from tests.fixtures.declared import accepting
 from tests.fixtures.deployed import Deployed
 from tests.fixtures.rack import own_rack
 
@@ -36,9 +37,7 @@ def cluster(new_path: NewPath) -> Iterator[Deployed]:
         }
         # It is refused until the hosts have reported their new addresses
         managed.wait_for(
-            lambda: (
-                managed.admin.put("cluster_spec/six", {"document": document}).status_code == 201
-            ),
+            lambda: managed.admin.put("cluster_spec/six", accepting(document)).status_code == 201,
             120,
         )
         made = Deployed(managed, "six")

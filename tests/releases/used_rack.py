@@ -94,7 +94,9 @@ class UsedRack:
         done(self.admin.post("user", susan))
         self.hosts["n1"].add_disk()
         wait("all disks are known", lambda: len(self.admin.get("disk").json()) == 4)
-        self.fsid = done(self.admin.put("cluster_spec/lab", {"document": DOCUMENT}))["fsid"]
+        plan = done(self.admin.post("cluster_spec/lab/plan", {"document": DOCUMENT}))
+        reviewed = {"document": DOCUMENT, "plan_id": plan["plan_id"]}
+        self.fsid = done(self.admin.put("cluster_spec/lab", reviewed))["fsid"]
         self.facts["fsid"] = self.fsid
         self._wait_until_ready()
         done(self.admin.put("cluster_spec/lab", {"document": DOCUMENT | ADDED}))

@@ -83,7 +83,8 @@ def declare(used: UsedServer) -> None:
     nfs_cluster = used.path(f"nfs_cluster/{NFS_CLUSTER}")
     wait("the NFS cluster is known", lambda: admin.get(nfs_cluster).status_code == 200)
     document = {"external": True, "fsid": used.fsid, "drift": "report", "storage": DECLARED}
-    done(admin.put(path, {"document": document}))
+    plan = done(admin.post(f"{path}/plan", {"document": document}))
+    done(admin.put(path, {"document": document, "plan_id": plan["plan_id"]}))
 
     def is_ready() -> bool:
         conditions = admin.get(path).json()["conditions"]
