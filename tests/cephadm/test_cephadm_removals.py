@@ -70,7 +70,7 @@ def test_the_drain_of_one_of_three_hosts_is_refused(cluster: Cluster) -> None:
 
 
 def test_five_monitors_on_three_hosts_are_fine(cluster: Cluster) -> None:
-    cluster.finish(cluster.change("post", "service", spec=monitors(5)))
+    cluster.finish(cluster.change("put", "service/mon", spec=monitors(5)))
     row = cluster.get("service/mon")
     assert (row["running"], row["size"], row["status"]) == (3, 5, "ok")
 
@@ -121,7 +121,7 @@ def test_a_request_ends_when_its_spec_is_replaced(cluster: Cluster) -> None:
                 row["status"].startswith("Waiting for cephadm to start") or row["completed_at"]
             ),
         )
-        cluster.finish(cluster.change("post", "service", spec=spec | {"unmanaged": True}))
+        cluster.finish(cluster.change("put", "service/nfs.a", spec=spec | {"unmanaged": True}))
         assert "the spec of nfs.a has been replaced" in cluster.ended(request)["status"]
     finally:
         cluster.finish(cluster.change("post", "/host/ceph3/exit_maintenance"))

@@ -113,7 +113,9 @@ def test_an_exported_spec_keeps_its_certificate(cluster):
     assert orch(cluster, "ls rgw")[0]["status"]["created"] == before["status"]["created"]
     ctl(cluster, "host", "label", "ceph1", "s3")
     cluster.finish(
-        cluster.change("post", "service", spec=row["spec"] | {"placement": {"label": "s3"}})
+        cluster.change(
+            "put", f"service/{row['id']}", spec=row["spec"] | {"placement": {"label": "s3"}}
+        )
     )
     (after,) = orch(cluster, "ls rgw")
     assert (after["spec"], after["placement"]) == (before["spec"], {"label": "s3"})

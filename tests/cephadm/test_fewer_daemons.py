@@ -33,7 +33,9 @@ def three(cephadm):
 def lower(cephadm, *removed):
     cephadm.plan = {"add": [], "remove": list(removed)}
     accepted = ["few_monitors", "io_blocked"]
-    return cephadm.send("POST", "service", spec=monitors(3 - len(removed)), accept_risks=accepted)
+    return cephadm.send(
+        "PUT", "service/mon", spec=monitors(3 - len(removed)), accept_risks=accepted
+    )
 
 
 def test_a_count_is_met_when_no_host_is_left(three):
@@ -47,11 +49,11 @@ def test_a_count_is_met_when_no_host_is_left(three):
 def test_two_monitors_are_a_risk(three):
     three.plan = {"add": [], "remove": ["mon.ceph3"]}
     both = ["few_monitors:2", "io_blocked:monitors"]
-    assert risks(three, "POST", "service", spec=monitors(2)) == both
+    assert risks(three, "PUT", "service/mon", spec=monitors(2)) == both
     assert refused(three, "host/ceph3", "drain") == ["few_monitors", "io_blocked"]
     assert risks(three, "PATCH", "host/ceph3", labels=["_no_schedule"]) == both
     assert three.sent == []
-    three.send("POST", "service", spec=monitors(2), accept_risks=both)
+    three.send("PUT", "service/mon", spec=monitors(2), accept_risks=both)
 
 
 def test_a_monitor_that_moves_is_a_risk_only_where_cephadm_restarts_osds_for_it(three):
@@ -79,7 +81,7 @@ def test_a_request_ends_when_its_spec_is_replaced(three):
     three.changed()
     assert three.get("service/mon")["commands"] == ["replace"]
     three.plan = {"add": [], "remove": []}
-    done(three, "POST", "service", spec=monitors(3))
+    done(three, "PUT", "service/mon", spec=monitors(3))
     row = three.ended(request)
     assert "the spec of mon has been replaced" in row.status
     assert not row.error

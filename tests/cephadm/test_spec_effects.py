@@ -62,24 +62,26 @@ def test_an_unknown_host_is_a_risk(cephadm):
 
 def test_a_changed_network_is_a_risk_without_a_dry_run(cephadm, nfs):
     spec = NFS | {"networks": ["192.0.2.0/24"]}
-    accepted = risks(cephadm, "POST", "service", spec=spec)
+    accepted = risks(cephadm, "PUT", "service/nfs.a", spec=spec)
     assert accepted == ["cannot_check:nfs.a.networks"]
-    row = done(cephadm, "POST", "service", spec=spec, accept_risks=accepted)
+    row = done(cephadm, "PUT", "service/nfs.a", spec=spec, accept_risks=accepted)
     assert "may still replace or remove the daemons of nfs.a" in row.status
-    done(cephadm, "POST", "service", spec=spec | {"placement": {"host_pattern": "*"}})
+    done(cephadm, "PUT", "service/nfs.a", spec=spec | {"placement": {"host_pattern": "*"}})
 
 
 @pytest.mark.parametrize("placement", [{"count": 1}, {}])
 def test_a_lower_count_is_refused_if_cephadm_may_keep_a_failed_daemon(cephadm, nfs, placement):
     cephadm.set_running("nfs.a.0", False)
     spec = NFS | {"placement": placement}
-    assert "no_gateway:nfs.a" in risks(cephadm, "POST", "service", spec=spec)
+    assert "no_gateway:nfs.a" in risks(cephadm, "PUT", "service/nfs.a", spec=spec)
     assert "no daemon would serve nfs.a" in plan_of(cephadm, spec)["notes"][0]
 
 
 @pytest.mark.parametrize("removed", ["nfs.a.0", "nfs.a.1"])
 def test_a_lower_count_is_awaited(cephadm, nfs, removed):
-    request = cephadm.send("POST", "service", spec=NFS | {"placement": {"count": 1}})["request_id"]
+    request = cephadm.send("PUT", "service/nfs.a", spec=NFS | {"placement": {"count": 1}})[
+        "request_id"
+    ]
     cephadm.reaches(request, "remove 1 of nfs.a")
     assert "no daemon would serve" in cephadm.get("daemon/nfs.a.0/ok_to_stop")["reason"]
     cephadm.unlist(removed)
@@ -97,9 +99,9 @@ def test_an_id_that_cephadm_discards_does_not_make_a_new_service(cephadm):
     stored = {"service_type": "mgmt-gateway", "spec": {"ssl_key": PEM}}
     done(cephadm, "POST", "service", spec=stored)
     with_id = stored | {"service_id": "gateway"}
-    found = risks(cephadm, "POST", "service", spec=with_id | {"spec": {}})
+    found = risks(cephadm, "PUT", "service/mgmt-gateway", spec=with_id | {"spec": {}})
     assert found == ["drops_secret:mgmt-gateway.ssl_key"]
-    assert cephadm.send("POST", "service", spec=with_id) is None
+    assert cephadm.send("PUT", "service/mgmt-gateway", spec=with_id) is None
 
 
 def test_an_id_that_the_dry_run_of_an_unknown_type_discards_is_refused(cephadm):

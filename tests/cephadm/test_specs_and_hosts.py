@@ -45,6 +45,12 @@ def shown(cephadm):
     return cephadm.get("service/rgw.s3")
 
 
+def test_a_new_service_does_not_replace_one_of_its_name(cephadm, shown):
+    with pytest.raises(Conflict, match="exists already"):
+        cephadm.send("POST", "service", spec=GATEWAY | {"placement": {"count": 2}})
+    assert len(cephadm.specs) == 1
+
+
 def test_an_edit_keeps_the_secrets_that_were_hidden(cephadm, shown):
     assert "first-secret" not in str(shown)
     assert cephadm.send("PUT", "service/rgw.s3", spec=shown["text"]) is None
@@ -56,12 +62,12 @@ def test_an_edit_keeps_the_secrets_that_were_hidden(cephadm, shown):
 def test_a_secret_is_never_dropped_unasked_or_given_to_another_entry(cephadm, shown):
     spec = shown["spec"]
     del spec["spec"]["rgw_frontend_ssl_certificate"]
-    assert risks(cephadm, "POST", "service", spec=spec) == [
+    assert risks(cephadm, "PUT", "service/rgw.s3", spec=spec) == [
         "drops_secret:rgw.s3.rgw_frontend_ssl_certificate"
     ]
     spec["spec"]["users"].reverse()
     with pytest.raises(Invalid, match=r"spec\.users has \(hidden\)"):
-        cephadm.send("POST", "service", spec=spec)
+        cephadm.send("PUT", "service/rgw.s3", spec=spec)
 
 
 def test_an_error_of_cephadm_does_not_repeat_a_secret(cephadm, shown):

@@ -168,6 +168,9 @@ def test_a_partition_and_a_logical_volume_become_an_osd_and_stay_afterwards(agen
     host.run(
         f"vgremove -qy fast; wipefs -qa $(realpath {host.disk(DATA)})2 {host.disk(DATA)} {host.disk(FAST)}"
     )
+    for disk in map(host.disk, (DATA, FAST)):
+        assert agent.refused("create_osd", **osd(disk)) == "disk_has_data"
+        agent.call("zap", path=disk, identity=agent.disk(disk)["identity"], release=True)
 
 
 def test_two_paths_to_one_disk_are_used_only_as_a_multipath_disk(agent):

@@ -5,7 +5,8 @@ from __future__ import annotations
 import gevent
 import pytest
 
-from calamari_api.risks import FORCED, NOTHING_ACCEPTED, Override
+from calamari_api.resources.daemon import Interruption
+from calamari_api.risks import NO_QUORUM, NOTHING_ACCEPTED, Override
 from cthulhu.errors import Conflict
 from cthulhu.orchestrator import host_runner
 from cthulhu.orchestrator.actions import daemons
@@ -32,7 +33,9 @@ def three(there: FakeHosts) -> FakeHosts:
 
 
 def act(there: FakeHosts, verb: str, name: str, force: bool = False) -> str:
-    return daemons.act(there.manager.orchestrator, FSID, name, verb, ADMIN, Override(force))
+    return daemons.act(
+        there.manager.orchestrator, FSID, name, verb, ADMIN, Interruption(force=force).override
+    )
 
 
 def ended(there: FakeHosts, request: str):
@@ -70,7 +73,7 @@ def test_of_calls_at_once_only_one_takes_a_monitor(three):
 def test_each_command_that_ends_the_only_manager_needs_force(there, verb):
     with pytest.raises(Conflict, match="no manager") as refusal:
         act(there, verb, "mgr.n1")
-    assert refusal.value.field == "force"
+    assert refusal.value.field == "accept_risks"
     assert not ended(there, act(there, verb, "mgr.n1", force=True)).error
 
 
@@ -112,12 +115,12 @@ def test_a_request_that_had_to_wait_is_checked_again(three, monkeypatch):
     assert three.model.hosts["n2"].daemons["mon.b"].state == "running"
 
 
-def test_maintenance_holds_back_a_stop_that_has_become_unsafe_until_it_is_forced(three):
+def test_maintenance_holds_back_a_stop_that_has_become_unsafe_until_it_is_accepted(three):
     engine = three.manager.orchestrator
     with engine.reconciler(FSID).passing:
         engine.maintenance_mode.enter(engine.hosts.get("n2"), NOTHING_ACCEPTED, ADMIN)
         three.model.silent_mons.add("c")
     wait_for(lambda: any("lose quorum" in wait.why for wait in engine.reconciler(FSID).waits))
     assert three.model.hosts["n2"].daemons["mon.b"].state == "running"
-    engine.maintenance_mode.enter(engine.hosts.get("n2"), FORCED, ADMIN)
+    engine.maintenance_mode.enter(engine.hosts.get("n2"), Override(accepted=(NO_QUORUM,)), ADMIN)
     wait_for(lambda: three.model.hosts["n2"].daemons["mon.b"].state == "stopped")

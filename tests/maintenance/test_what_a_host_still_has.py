@@ -39,7 +39,7 @@ def test_no_drain_begins_while_the_osds_are_not_known(there: FakeHosts) -> None:
 
 def test_a_host_in_maintenance_names_its_daemons_until_they_have_stopped(there: FakeHosts) -> None:
     there.service.write("PATCH", f"orchestrator/{FSID}", paused=True)
-    there.service.write("POST", "host/n2/command/enter_maintenance", force=True)
+    there.service.write("POST", "host/n2/command/enter_maintenance")
     row = there.service.get("host/n2")
     assert (row["status"], row["still_running"]) == ("maintenance", ["osd.0"])
     assert "Do not switch it off yet" in row["why"]

@@ -119,7 +119,9 @@ def test_ceph_orch_is_named_for_any_type_of_daemon(there: FakeHosts) -> None:
 
 
 def test_maintenance_names_who_began_it(there: FakeHosts) -> None:
-    there.service.write("POST", "host/n1/command/enter_maintenance", force=True)
+    there.service.write(
+        "POST", "host/n1/command/enter_maintenance", accept_risks=["no_quorum", "no_manager"]
+    )
     wait_for(lambda: len(stops(there)) == 2)
     assert set(stops(there)) == {("admin", "maintenance")}
     there.service.write("POST", "host/n1/command/exit_maintenance")

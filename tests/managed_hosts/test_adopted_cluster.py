@@ -1,6 +1,6 @@
 """A cluster that was deployed by hand, in the units of Ceph's packages, on a managed host.
 
-Each test builds on the last. The cluster has one host, so its maintenance has to be forced.
+Each test builds on the last. The cluster has one host, so its maintenance has to accept an outage.
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ from collections.abc import Iterator
 
 import pytest
 
+from cthulhu.orchestrator.refusal import OF_LIVE_STATE
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.systemd.guest import guest
 from tests.fixtures.systemd.server import Server
@@ -108,7 +109,9 @@ def test_maintenance_is_refused_while_a_daemon_runs_outside_of_any_unit(server: 
 def test_maintenance_stops_its_daemons_also_over_a_reboot(server: Server) -> None:
     host = server.guest
     assert "would lose quorum" in server.admin.post("host/ceph1/enter_maintenance").text
-    server.ctl("host", "enter-maintenance", "ceph1", "--force")
+    server.ctl(
+        "host", "enter-maintenance", "ceph1", *(f"--accept-risk={code}" for code in OF_LIVE_STATE)
+    )
     until_daemons_are(server, mon="stopped", mgr="stopped", osd="stopped")
     host.shut_down()
     host.boot()
@@ -141,7 +144,9 @@ def test_a_noout_of_the_operator_outlasts_a_maintenance(server: Server) -> None:
     host.wait_for(
         lambda: None if server.get(f"cluster/{FSID}/flag/noout.host.ceph1") else "no flag"
     )
-    server.ctl("host", "enter-maintenance", "ceph1", "--force")
+    server.ctl(
+        "host", "enter-maintenance", "ceph1", *(f"--accept-risk={code}" for code in OF_LIVE_STATE)
+    )
     until_daemons_are(server, mon="stopped", mgr="stopped", osd="stopped")
     server.ctl("host", "exit-maintenance", "ceph1")
     until_daemons_are(server, mon="running", mgr="running", osd="running")

@@ -204,7 +204,12 @@ def test_a_disk_is_used_only_when_nothing_is_on_it(n1: RackHost) -> None:
     n1.run("mkfs.ext4", "-q", disk)
     assert refused(n1, "create_osd", **osd) == "disk_has_data"
     assert refused(n1, "zap", path=disk) == "disk_has_data"
+    (identity,) = (it["identity"] for it in ask(n1, "report")["disks"] if it["path"] == disk)
+    release = {"path": disk, "identity": identity, "release": True}
+    assert refused(n1, "zap", **release) == "disk_has_data"
     n1.run("wipefs", "--all", disk)
+    assert refused(n1, "create_osd", **osd) == refused(n1, "zap", path=disk) == "disk_has_data"
+    call(n1, "zap", **release)
     assert refused(n1, "create_osd", **osd, id=0) == "id_taken"
     assert len(ceph(n1, "osd", "ls")) == 1
     assert call(n1, "create_osd", **osd) == call(n1, "create_osd", **osd) == {"id": 1}

@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from calamari_demo import processes
+from cthulhu.orchestrator.refusal import OF_LIVE_STATE
 from tests.fixtures.guests.guest import Guest
 from tests.fixtures.guests.machine import wait_for
 from tests.fixtures.guests.network import Network
@@ -134,7 +135,9 @@ def test_logrotate_rotates_the_logs_and_the_daemons_write_to_the_new_ones(host, 
 
 def test_daemons_stay_stopped_over_a_reboot_in_maintenance_and_start_after_it(server, host, fsid):
     epoch = osd_map(host)["epoch"]
-    server.ctl("host", "enter-maintenance", "ceph1", "--force")
+    server.ctl(
+        "host", "enter-maintenance", "ceph1", *(f"--accept-risk={code}" for code in OF_LIVE_STATE)
+    )
     wait_for(lambda: not daemons(host))
 
     host.reboot([2, 1])

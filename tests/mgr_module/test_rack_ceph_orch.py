@@ -80,6 +80,8 @@ def test_a_service_follows_a_label_and_is_removed(orch: Deployed) -> None:
         ("orch daemon rm mds.none", "not found"),
         ("orch daemon redeploy mon.a some/image", "image"),
         ("orch osd rm 99 --replace", "no osd.99"),
+        ("orch rm rgw.web --force", "--accept-risk no_gateway"),
+        ("orch restart rgw.web", "--accept-risk no_gateway"),
         ("orch stop mon", "would stop the cluster"),
     ],
 )
@@ -183,7 +185,9 @@ def test_new_options_reach_the_daemons_that_run(orch: Deployed) -> None:
     (name,) = orch.daemons("rgw")
     more = "spec: {rgw_frontend_port: 8080}\nconfig: {rgw_thread_pool_size: 33}\n"
     for text, port, threads in ((gateway + more, 8080, "33"), (gateway, 80, "512")):
-        orch.says("orch apply -i -", text)
+        assert "--accept-risk no_gateway" in orch.refuses("orch apply -i -", text)
+        accepted = "--accept-risk", "no_gateway", "--cluster", orch.fsid
+        orch.managed.server.ctl("service", "apply", "-f", "-", *accepted, stdin=text)
         orch.until(lambda port=port: orch.daemon(name)["ports"] == [port] and not orch.missing())
         assert f":{port} " in orch.hosts[orch.daemon(name)["host"]].run("ss", "-ltn").stdout
         assert orch.says(f"config get client.{name} rgw_thread_pool_size").strip() == threads

@@ -168,6 +168,13 @@ def test_what_makes_no_sense_is_refused_at_once(there: FakeHosts) -> None:
     assert missing == {"apply_cephadm_exporter"}
 
 
+def start_upgrade(there: FakeHosts, **only: list[str]) -> None:
+    """Through the API, because the only monitor and manager have no standby."""
+    path = f"orchestrator/{there.orchestrator.fsid}/command/start_upgrade"
+    accepted = ["no_quorum", "no_manager"]
+    there.service.write("POST", path, version="17.2.7", accept_risks=accepted, **only)
+
+
 def test_an_upgrade_is_checked_started_paused_and_stopped(there: FakeHosts) -> None:
     api, result_of = there.orchestrator, there.result_of
     api.pause()  # it stays at its beginning
@@ -175,7 +182,9 @@ def test_an_upgrade_is_checked_started_paused_and_stopped(there: FakeHosts) -> N
     assert "mon.a" in result_of(api.upgrade_check(version="17.2.7"))
     with pytest.raises(OrchestratorError, match="n9"):
         result_of(api.upgrade_start(version="17.2.7", hosts="n9"))
-    result_of(api.upgrade_start(version="17.2.7", hosts="n1"))
+    with pytest.raises(OrchestratorError, match=r"upgrade start 17\.2\.7 --hosts n1"):
+        result_of(api.upgrade_start(version="17.2.7", hosts="n1"))
+    start_upgrade(there, hosts=["n1"])
     result_of(api.upgrade_pause())
     status = result_of(api.upgrade_status())
     assert (status.progress, status.is_paused) == ("0/2 daemons upgraded", True)
@@ -189,7 +198,7 @@ def test_a_resumed_upgrade_does_not_give_the_pause_as_its_reason(there: FakeHost
     api, result_of = there.orchestrator, there.result_of
     reconciler = api._engine.reconciler(api.fsid)
     with reconciler.passing:
-        result_of(api.upgrade_start(version="17.2.7"))
+        start_upgrade(there)
         result_of(api.upgrade_pause())
     wait_for(lambda: any("is paused" in wait.why for wait in reconciler.waits))
     with reconciler.passing:

@@ -51,6 +51,28 @@ def test_replicas_go_to_different_hosts_once_a_second_host_has_all_its_osds(
     assert pending_changes(model.snapshot()) == []
 
 
+def test_one_host_is_enough_to_report_a_dead_osd_until_a_second_has_osds(model: CrushModel) -> None:
+    assert model.config == {("mon", "mon_osd_reporter_subtree_level"): "osd"}
+    model.add_host("n2")
+    declare(model)
+    model.settle()
+    assert model.config == {}
+
+
+def test_the_rule_waits_while_a_pool_has_more_replicas_than_there_are_hosts(
+    model: CrushModel,
+) -> None:
+    model.pools = [{"pool": 1, "pool_name": "rbd", "size": 3, "min_size": 2, "crush_rule": 0}]
+    model.add_host("n2")
+    declare(model)
+    assert ON_HOSTS not in model.settle()
+    (wait,) = model.waits
+    assert (wait.needs_person, "rbd could never be clean on 2 hosts" in wait.why) == (True, True)
+    model.add_host("n3")
+    declare(model)
+    assert ON_HOSTS in model.settle()
+
+
 def test_a_second_host_without_osds_changes_nothing(model: CrushModel) -> None:
     model.add_host("n2", disks=0)
     declare(model)

@@ -1,4 +1,4 @@
-"""Too few monitors are an advisory risk, and a drain that cannot finish is refused. The hosts are
+"""Too few monitors are refused, and so is a drain that cannot finish. The hosts are
 scripted, with the OSD map of a recorded cluster."""
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ import pytest
 
 from cthulhu.cluster.osd_map import OsdMap
 from cthulhu.errors import Conflict
+from cthulhu.orchestrator.interface import OrchestratorError
 from cthulhu.orchestrator.specs import PlacementSpec, ServiceSpec
 from tests.cephadm.scripted_cephadm import RECORDED
 from tests.fixtures.orchestrator.model import FSID
@@ -42,36 +43,36 @@ def three(there: FakeHosts) -> FakeHosts:
 @pytest.mark.parametrize(
     ("method", "path", "body"),
     [
-        ("POST", "service", {"spec": monitors(2)}),
+        ("PUT", "service/mon", {"spec": monitors(2)}),
         ("POST", "service_file", {"text": json.dumps(monitors(2))}),
         ("POST", "host/n3/command/drain", {}),
         ("PATCH", "host/n3", {"labels": []}),
     ],
 )
-def test_each_way_to_two_monitors_refuses_or_warns(three, method, path, body):
+def test_each_way_to_two_monitors_is_refused_until_accepted(three, method, path, body):
     fsid = None if path.startswith("host") else FSID
-    three.service.is_strict = True
     with pytest.raises(Conflict, match=f"{TWO_LEFT}.*few_monitors"):
         three.service.write(method, path, fsid, **body)
     assert three.service.get("host/n3")["labels"] == ["all"]
-    three.service.is_strict = False
-    assert TWO_LEFT.encode() in three.service.write(method, path, fsid, **body).body
+    assert (
+        three.service.write(method, path, fsid, **body, accept_risks=["few_monitors"]).status == 200
+    )
 
 
 def test_a_removed_monitor_is_a_risk_unless_its_service_replaces_it(three):
-    three.service.is_strict = True
     three.service.write("POST", "service", FSID, spec=monitors(3, unmanaged=True))
     with pytest.raises(Conflict, match=TWO_LEFT):
         three.service.write("POST", "daemon/mon.c/command/remove", FSID)
 
 
-def test_ceph_orch_prints_the_warning(three):
-    lines = three.result_of(
-        three.orchestrator.apply([ServiceSpec("mon", None, PlacementSpec(count=2))])
-    )
-    assert lines[-1].startswith(f"Warning: {TWO_LEFT}")
+def test_ceph_orch_is_refused_too(three):
+    with pytest.raises(OrchestratorError, match=f"{TWO_LEFT}.*--accept-risk few_monitors"):
+        three.result_of(
+            three.orchestrator.apply([ServiceSpec("mon", None, PlacementSpec(count=2))])
+        )
 
 
+@pytest.mark.refuses("osd_removal create")
 def test_a_drain_that_cannot_finish_changes_nothing(there, monkeypatch):
     told = json.loads(RECORDED.read_text())["maps"]["osd_map"]
     next(node for node in told["tree"]["nodes"] if node["name"] == "ceph2")["name"] = "n2"
@@ -84,5 +85,5 @@ def test_a_drain_that_cannot_finish_changes_nothing(there, monkeypatch):
     with pytest.raises(Conflict, match="could never finish"):
         there.service.write("POST", "osd_removal", FSID, osd=1, others=[2])
     assert (there.service.get("host/n2")["status"], engine.desired.removals(FSID)) == ("ok", [])
-    there.service.write("POST", "host/n2/command/drain", force=True)
+    there.service.write("POST", "host/n2/command/drain", accept_risks=["never_clean"])
     assert len(engine.desired.removals(FSID)) == 2

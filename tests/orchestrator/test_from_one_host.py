@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from cthulhu.orchestrator.steps.settings import REPORTER_LEVEL
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.deployed import Deployed, declare
 from tests.fixtures.rack import own_rack
@@ -57,16 +58,23 @@ def test_one_host_with_three_osds_becomes_healthy(lab: Deployed) -> None:
         ),
         lambda: lab.says("status"),
     )
+    assert lab.says(f"config get mon {REPORTER_LEVEL}").strip() == "osd"
 
 
-def test_a_second_host_gets_a_replica_of_everything_and_none_is_lost(lab: Deployed) -> None:
+def test_a_second_host_gets_a_replica_of_everything_once_the_pools_fit(lab: Deployed) -> None:
     plan = lab.change(hosts=["n1", "n2"], osds=[ON_N1, ON_N2])
     assert "Place replicas on different hosts" in [step["headline"] for step in plan]
+    lab.until(
+        lambda: "could never be clean on 2 hosts" in lab.admin.get(f"orchestrator/{lab.fsid}").text
+    )
+    for pool in lab.ceph("osd", "pool", "ls"):
+        lab.says(f"osd pool set {pool} size 2")
     ready(lab)
+    assert lab.says(f"config get mon {REPORTER_LEVEL}").strip() == "host"
     (second,) = lab.ceph("osd", "ls-tree", "n2")
     lab.wait_until(
         lambda: all(
-            second in it["up"] and second in it["acting"] and len(it["acting"]) == 3
+            second in it["up"] and second in it["acting"] and len(it["acting"]) == 2
             for it in placement_groups(lab)
         ),
         lambda: lab.says("pg ls"),
@@ -110,7 +118,10 @@ def test_an_osd_outside_of_its_hosts_bucket_has_noout_during_maintenance(lab: De
 
     lab.says(f"osd crush move osd.{number} host=n2-fast root=default")
     lab.until(lambda: "n2-fast" in str(lab.get("crush_node")))
-    assert lab.admin.post("host/n2/enter_maintenance", {"force": True}).status_code == 200
+    assert (
+        lab.admin.post("host/n2/enter_maintenance", {"accept_risks": ["pgs_inactive"]}).status_code
+        == 200
+    )
     lab.wait_until(lambda: state() == {"noout"}, state)
     assert lab.admin.post("host/n2/exit_maintenance").status_code == 200
     lab.wait_until(lambda: "noout" not in state(), state)

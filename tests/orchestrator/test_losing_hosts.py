@@ -78,7 +78,12 @@ def test_a_dead_disk_is_named_by_its_host(lab: Deployed) -> None:
 
 def test_a_host_that_will_never_come_back_is_forgotten_with_its_key(lab: Deployed) -> None:
     lab.hosts["n2"].power_off()
-    lab.until(lambda: lab.admin.post("host/n2/give_up").status_code < 300)
+    lab.until(
+        lambda: (
+            lab.admin.post("host/n2/give_up", {"accept_risks": ["not_safe_to_destroy"]}).status_code
+            < 300
+        )
+    )
     lab.until(lambda: lab.admin.get("host/n2").status_code == 404)
     assert len(lab.ceph("osd", "ls")) == len(lab.ceph("mon", "dump")["mons"]) == 2
     assert "calamari-host.n2" not in lab.says("auth ls")

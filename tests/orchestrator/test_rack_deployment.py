@@ -116,6 +116,15 @@ def test_what_would_stop_the_cluster_is_refused(deployed: Deployed) -> None:
     assert reply.status_code == 409
 
 
+def test_hosts_do_not_leave_a_root_that_needs_them(deployed: Deployed) -> None:
+    moved = "service_type: host\nhostname: {}\nlocation: {{root: ssd}}\n"
+    text = "---\n".join(map(moved.format, ("n3", "n4")))
+    reply = deployed.admin.post(deployed.path("service_file"), {"text": text})
+    assert reply.status_code == 409, reply.text
+    assert "never_clean" in {risk["code"] for risk in reply.json()["risks"]}
+    assert deployed.admin.get("host/n4").json()["location"] == {}
+
+
 def test_a_host_that_nobody_knows_is_refused_with_what_to_do(deployed: Deployed) -> None:
     reply = deployed.admin.post("host", {"name": "n9"})
     assert reply.status_code == 400

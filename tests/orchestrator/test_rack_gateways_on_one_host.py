@@ -19,7 +19,7 @@ def test_a_second_gateway_joins_the_first_and_a_misspelt_label_removes_neither(
     def apply(**placement: object):
         options = {"rgw_frontend_port": 8000, "rgw_frontend_extra_args": ["tcp_nodelay=1"]}
         spec = {"service_name": "rgw.pair", "placement": placement, "spec": options}
-        return deployed.admin.post(deployed.path("service"), {"spec": spec})
+        return deployed.admin.put(deployed.path("service/rgw.pair"), {"spec": spec})
 
     def running() -> dict[int, object]:
         rows = [row for row in deployed.daemons("rgw").values() if row["service"] == "rgw.pair"]
@@ -39,5 +39,6 @@ def test_a_second_gateway_joins_the_first_and_a_misspelt_label_removes_neither(
         assert "No host matches" in apply(label="rgww").json()["detail"]
         assert run(1) == one
     finally:
-        deployed.admin.delete(deployed.path("service/rgw.pair"))
+        accepted = {"accept_risks": ["no_gateway"]}
+        deployed.admin.request("DELETE", deployed.path("service/rgw.pair"), accepted)
         deployed.until(lambda: not running() and not deployed.missing())

@@ -88,7 +88,7 @@ def test_a_stop_shows_what_the_admission_check_says(ui: Ui, deployed: Deployed) 
         assert violations(ui.page) == []
     path = f"host/{gateway['host']}"
     assert "rgw.web" in deployed.admin.get(f"{path}/ok_to_stop").json()["reason"]
-    assert deployed.admin.post(f"{path}/enter_maintenance").json()["field"] == "force"
+    assert deployed.admin.post(f"{path}/enter_maintenance").json()["field"] == "accept_risks"
 
 
 def test_a_removal_that_the_manager_cannot_judge_says_so_and_raises_an_alert(

@@ -139,17 +139,18 @@ def test_every_entry_point_refuses_a_monitor_on_leveldb(offering: FakeHosts) -> 
 @pytest.mark.parametrize(
     ("version", "given", "risk"),
     [
-        ("18.2.6", {}, "a regression that Ceph calls critical"),
-        ("18.2.6", {"force": True}, None),
-        ("18.2.7", {}, None),
-        ("18.2.7", {"force": False}, "advises against going from 16 directly to 18"),
-        ("17.2.9", {"force": False}, "reached its end of life"),
+        ("18.2.6", [], "a regression that Ceph calls critical"),
+        ("18.2.6", ["risky_version"], None),
+        ("18.2.7", [], "advises against going from 16 directly to 18"),
+        ("17.2.9", [], None),  # it has ended, as has the release that runs
     ],
 )
-def test_a_risky_version_needs_force(there: FakeHosts, version, given, risk) -> None:
+def test_a_risky_version_is_refused_until_accepted(there: FakeHosts, version, given, risk) -> None:
     def start() -> None:
         path = f"orchestrator/{FSID}/command/start_upgrade"
-        there.service.write("POST", path, version=version, **given)
+        there.service.write(
+            "POST", path, version=version, accept_risks=["no_quorum", "no_manager", *given]
+        )
 
     if risk:
         with pytest.raises(Conflict, match=risk) as refusal:

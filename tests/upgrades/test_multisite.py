@@ -5,6 +5,7 @@ Hosts and replies are scripted. tests/s3/test_realm_before_upgrade.py asks a rea
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
 import pytest
@@ -44,10 +45,15 @@ class Cluster:
         }
         return [replies[prefix] for prefix, _ in commands]
 
-    def refusal(self, version: str = "19.2.6", **more: Any) -> str:
+    def refusal(self, version: str = "19.2.6", accept_risks: Sequence[str] = ()) -> str:
         path = f"orchestrator/{FSID}/command/start_upgrade"
         try:
-            self.there.service.write("POST", path, version=version, **more)
+            self.there.service.write(
+                "POST",
+                path,
+                version=version,
+                accept_risks=["no_quorum", "no_manager", *accept_risks],
+            )
         except Conflict as error:
             return error.detail
         return ""

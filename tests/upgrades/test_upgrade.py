@@ -138,10 +138,11 @@ def test_a_failure_pauses_it_and_no_client_sees_an_error(deployed: Deployed) -> 
     ) as client:
         try:
             client.stdout.readline()
-            plan = deployed.says(f"orch upgrade check --ceph-version {NEWER}")
+            check = f"orch upgrade check --ceph-version {NEWER}"
+            assert "from 16 directly to 18" in deployed.refuses(check)
+            plan = [step["headline"] for step in deployed.change(ceph_version=NEWER)]
             assert f"Install Ceph {NEWER} on n1" in plan
             assert "Set max_mds of home to 1" in plan
-            deployed.change(ceph_version=NEWER)
             wait_until(lambda: upgrade(deployed)["paused"])
             assert (
                 "on n4: The package repositories of this host do not have"

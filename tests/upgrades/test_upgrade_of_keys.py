@@ -147,7 +147,7 @@ def test_all_daemons_get_new_keys_despite_kills_and_an_old_client_sees_no_error(
     ) as client:
         try:
             client.stdout.readline()
-            control(lab, "start", version=NEW, **FORCE)
+            control(lab, "start", version=NEW)
             go_on_until(lab, lambda: rotates("mon"))
             lab.managed.crash("cthulhu", random.Random(0))
             go_on_until(lab, lambda: rotates("mgr"))
@@ -230,7 +230,7 @@ def test_an_upgrade_to_the_running_version_rotates_the_old_key_of_a_stopped_osd(
     host.run("tee", f"{directory}/keyring", stdin=lab.says(f"auth rotate {name} --key-type aes"))
     act(lab, name, "stop")  # its reply has the host's new report
     before = len(lab.headlines())
-    control(lab, "start", version=NEW, **FORCE)
+    control(lab, "start", version=NEW)
     go_on_until(lab, lambda: upgrade(lab) is None)
     lab.until(lambda: autoscale_mode(lab) == "on")
     steps = [line for line in lab.headlines()[:-before] if "pg_autoscale_mode" not in line]

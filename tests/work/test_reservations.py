@@ -93,6 +93,7 @@ def test_pgs_that_are_moving_to_a_host_count_as_being_there(site):
     assert "once their backfill has ended" in site.row(second).status
 
 
+@pytest.mark.refuses("host_reservation create")
 def test_nodown_refuses_a_reservation_and_a_reservation_refuses_nodown(site):
     site.by_hand("osd set-group", who=["n2"], flags="nodown")
     with pytest.raises(Conflict, match="accept_risks: nodown"):

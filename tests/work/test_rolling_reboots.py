@@ -8,6 +8,7 @@ from collections import Counter
 import pytest
 from msgspec.structs import replace
 
+from cthulhu.errors import Conflict
 from cthulhu.fleet import concerns, notes
 from tests.fixtures.orchestrator.model import FSID
 
@@ -23,6 +24,16 @@ def roll(site, **given):
 def until(site, path, state):
     site.until(lambda: site.call("GET", path)["state"] == state)
     return site.call("GET", path)
+
+
+@pytest.mark.refuses("rolling_reboot create")
+def test_it_does_not_begin_if_a_pool_cannot_spare_a_host(site):
+    site.by_hand("osd pool create", pool="scratch")
+    site.by_hand("osd pool set", pool="scratch", var="min_size", val=3)
+    site.wait(8)
+    with pytest.raises(Conflict, match="pgs_inactive:pool scratch"):
+        roll(site)
+    assert (site.call("GET", "rolling_reboot"), site.sent) == ([], [])
 
 
 @pytest.mark.parametrize("function", ["update_packages", "reboot"])

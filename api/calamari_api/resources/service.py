@@ -75,7 +75,7 @@ RESOURCE = Resource(
     id_pattern=r"[a-z-]{1,32}(?:\.[a-zA-Z0-9_.-]{1,255})?",
     identity="created_at",
     written="placement unmanaged changed_at",
-    create=_apply("Apply a service spec", CREATE),
+    create=_apply("Create a service from its spec. An existing one is not changed", CREATE),
     replace=_apply("Apply the spec of this service", (CREATE, UPDATE)),
     delete=Operation(
         "Delete the service and remove its daemons, except OSDs. With an iSCSI service, cephadm "

@@ -49,7 +49,8 @@ class ForeignServices(ForeignResource):
         (spec,) = specs.read([given.spec], "spec")
         if identifier not in ("", spec["service_name"]):
             raise Invalid(f"This is the spec of {spec['service_name']}", field="spec")
-        return specs.apply(self.cluster, [spec], given.override, caller)[0].request or UNCHANGED
+        (row,) = specs.apply(self.cluster, [spec], given.override, caller, bool(identifier))
+        return row.request or UNCHANGED
 
     def delete(self, identifier: str, caller: Caller) -> str:
         """`--force` only confirms that the OSDs of a service stay."""

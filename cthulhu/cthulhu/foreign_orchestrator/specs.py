@@ -14,6 +14,7 @@ from calamari_api.resources.service_plan import ServicePlanInput, ServicePlanRow
 from calamari_api.risks import Override
 
 from ..errors import Invalid
+from ..orchestrator.actions.services import exists_already
 from ..orchestrator.specs.files import read_document, read_entries
 from ..requests.caller import Caller
 from . import effects, inventory, predecessors
@@ -112,12 +113,20 @@ def _why_invalid(spec: Any) -> str:
 
 
 def apply(
-    cluster: ForeignCluster, specs: list[Spec], override: Override, caller: Caller
+    cluster: ForeignCluster,
+    specs: list[Spec],
+    override: Override,
+    caller: Caller,
+    replaces: bool = True,
 ) -> list[AppliedSpecRow]:
-    """One request applies all that differ from the stored ones. Raises Invalid, Conflict."""
+    """One request applies all that differ from the stored ones, which is refused unless it
+    `replaces`. Raises Invalid, Conflict."""
     with cluster.changing() as check:
         found = {each.service: each for each in _effects(check, specs) if not each.is_unchanged}
         changed = [spec for spec in specs if service_name(spec) in found]
+        for spec, before in zip(changed, stored_at(check.state, changed), strict=True):
+            if before and not replaces:
+                raise exists_already(service_name(spec))
         request = None
         if changed:
             step = ApplySpecs(

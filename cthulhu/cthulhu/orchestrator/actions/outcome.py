@@ -175,14 +175,20 @@ def _of_locations(engine: Engine, before: ClusterSnapshot, target: ClusterSnapsh
         if host.desired.location
         if host.desired.location != former.get(name) or locations.KEY + name in asked
     ]
-    if target.current and target.osd_map:
-        return _judged(engine, target, locations.plans(target, moved))
-    names = [it.name for it in moved if it.daemons(target.fsid) or osds_on(target, it.name)]
+    if moved and target.current and target.osd_map:
+        # Hosts are often given their locations one call after the other, faster than they move
+        pending = locations.to_move(before)
+        names = {host.name for host in (*pending, *moved)}
+        plans = locations.plans(target, (it for it in target.hosts.values() if it.name in names))
+        risks = _judged(engine, target, plans)
+        earlier = _judged(engine, before, locations.plans(before, pending)) if risks else []
+        return [risk for risk in risks if risk not in earlier]
+    used = [it.name for it in moved if it.daemons(target.fsid) or osds_on(target, it.name)]
     detail = (
-        f"It is not known what a new location of {listed(names, MOST_NAMES)} does to the PGs,"
+        f"It is not known what a new location of {listed(used, MOST_NAMES)} does to the PGs,"
         " because no monitor is in contact"
     )
-    return [Risk.of(CANNOT_CHECK, detail, names)] if names else []
+    return [Risk.of(CANNOT_CHECK, detail, used)] if used else []
 
 
 def _of_options(engine: Engine, before: ClusterSnapshot, target: ClusterSnapshot) -> list[Risk]:
