@@ -85,7 +85,8 @@ def test_deleting_goes_through_the_trash(images):
     assert images.read("back", 4) == b"data"
     images.rbd("rm", f"{images.pool}/child")
     images.done(images.command("rbd_image", f"{images.pool}/back", "remove", keep_days=3))
-    assert refused(images.delete("rbd_trash", spec)) == (409, "accept_risks")
+    kept = images.command("rbd_trash", spec, "purge", snapshots=True)
+    assert [risk["code"] for risk in kept.json()["risks"]] == ["still_kept"]
     assert refused(images.command("rbd_trash", spec, "purge", force=True)) == (409, "snapshots")
     images.done(images.command("rbd_trash", spec, "purge", force=True, snapshots=True))
     assert images.rbd("trash", "ls", images.pool) == ""

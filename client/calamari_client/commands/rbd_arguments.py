@@ -71,6 +71,10 @@ def namespace(given: str) -> str:
     return "/".join(part.translate(ESCAPES) for part in new_namespace(given).values() if part)
 
 
+def namespaces(given: str) -> list[str]:
+    return [namespace(each) for each in given.split(",")] if given else []
+
+
 def typed(id: str) -> str:
     """Return an id as a command takes it. Like `rbd`, none takes an image with `/` in its name."""
     return id.replace("%25", "%")

@@ -200,6 +200,7 @@ MOVING = (
     switch("--yes", "Do not ask on a terminal. A risk still has to be accepted"),
     NO_WAIT,
 )
+NAMESPACES = argument("--namespaces", parse=rbd_arguments.namespaces)
 CLUSTERS = (
     argument("--primary", metavar="CLUSTER"),
     argument("--secondary", metavar="CLUSTER"),
@@ -213,8 +214,8 @@ SUBJECTS = (
     Subject("recovery", PLAN, help="Disaster recovery: verify mirrored images, switch and fail over", id=NAME, commands=[
         command("list", "list", columns=output.PLANS, help="List the recovery plans"),
         command("show", "get", run=_show, help="Show whether a plan is ready, and each of its checks"),
-        command("create", "create", argument("PLAN", "name"), *CLUSTERS, run=_create),
-        command("update", "update", says="The plan {id} is changed"),
+        command("create", "create", argument("PLAN", "name"), *CLUSTERS, NAMESPACES, run=_create),
+        command("update", "update", NAMESPACES, says="The plan {id} is changed"),
         command("delete", "delete", says="The plan {id} is deleted. Its images are still mirrored"),
         command("check", "check", *judging.OPTIONS, run=_check, audited=False),
         command("images", "get images", run=_images),
