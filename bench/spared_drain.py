@@ -147,7 +147,8 @@ def _frozen(site: Calamari) -> Iterator[None]:
 
 def _undo(cluster: SlowDisks, site: Calamari) -> None:
     with cluster.at_full_speed():
-        site.admin.post(site.cluster_path(f"movement/{movement_of(site)['id']}/cancel"), {})
+        path = site.cluster_path(f"movement/{movement_of(site)['id']}/cancel")
+        site.admin.post(path, {"accept_risks": ["unpaced"]})
         site.wait_for(lambda: movement_of(site)["ended_at"], 300, 1)
         for upmap in cluster.command("osd dump")["pg_upmap_items"]:
             cluster.command("osd rm-pg-upmap-items", pgid=upmap["pgid"])

@@ -6,6 +6,7 @@ import time
 from collections import Counter
 
 ENDS = ("complete", "failed", "cancelled")
+CANCEL = {"accept_risks": ["unpaced"]}
 
 
 def call(site, path, body=None):
@@ -62,5 +63,5 @@ def cancel_last(site):
     """So that a test that has failed does not stop the next."""
     for row in call(site, "movement")[:1]:
         if not row["ended_at"]:
-            site.admin.post(site.cluster_path(f"movement/{row['id']}/cancel"), {})
+            site.admin.post(site.cluster_path(f"movement/{row['id']}/cancel"), CANCEL)
             until(site, row, lambda _: False)

@@ -7,7 +7,7 @@ import time
 import pytest
 
 from .cases import Map, Pool
-from .following import call, cancel_last, completed, start, until
+from .following import CANCEL, call, cancel_last, completed, start, until
 from .small import WEIGHT
 
 pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(900)]
@@ -24,7 +24,7 @@ def site(small_site, small_cluster):
 
 
 def cancelled(site, movement) -> dict:
-    call(site, f"movement/{movement['id']}/cancel", {})
+    call(site, f"movement/{movement['id']}/cancel", CANCEL)
     row = until(site, movement, lambda _: False)
     assert (row["stage"], row["verdict"]["state"]) == ("cancelled", "warning")
     return row
@@ -109,7 +109,11 @@ def test_a_cancelled_drain_names_the_osd_that_it_has_marked_in_and_the_weight_it
     small_cluster.command("osd set", key="norebalance")
     small_cluster.command("osd out", ids=["7"])
     small_cluster.command("osd crush reweight", name="osd.3", weight=0.0)
-    movement = call(site, "movement", DRAIN | {"drain": ["node4"], "accept_risks": ["unpaced"]})
+    movement = call(
+        site,
+        "movement",
+        DRAIN | {"drain": ["node4"], "accept_risks": ["unpaced", "redundancy_lost"]},
+    )
     until(site, movement, lambda row: "norebalance" in row["status"])
     status = cancelled(site, movement)["status"]
     assert "Out at the start, and now in: osd.7" in status
@@ -118,7 +122,10 @@ def test_a_cancelled_drain_names_the_osd_that_it_has_marked_in_and_the_weight_it
     assert (small_cluster.osds()[7]["in"], small_cluster.weights()[3] > 0) == (1, True)
 
 
-def test_the_progress_stays_true_in_a_pause_and_a_cancel_warns_of_the_balancer(site, small_cluster):
+@pytest.mark.refuses("movement cancel")
+def test_the_progress_stays_true_in_a_pause_and_the_balancer_is_a_risk_of_a_cancel(
+    site, small_cluster
+):
     command = small_cluster.command
     command("config set", who="mgr", name="mgr/balancer/sleep_interval", value="86400")
     command("balancer mode", mode="none")
@@ -148,6 +155,9 @@ def test_the_progress_stays_true_in_a_pause_and_a_cancel_warns_of_the_balancer(s
         time.sleep(0.5)
     assert max(seen) <= moving, "PGs of unknown state are not moving"
 
+    refusal = site.admin.post(site.cluster_path(f"movement/{movement['id']}/cancel"), {})
+    assert [risk["accept"] for risk in refusal.json()["risks"]] == [["unpaced:osd.7"]]
+    assert not command("balancer status")["active"]
     status = cancelled(site, movement)["status"]
     assert "Ceph's balancer is on again, and will move data back onto osd.7" in status
 

@@ -13,7 +13,7 @@ import pytest
 from cthulhu.movement.movement import LONGEST_PAUSE
 
 from .cases import HOSTS, OSDS, Case, case
-from .following import ENDS, call, cancel_last, start, until
+from .following import CANCEL, ENDS, call, cancel_last, start, until
 from .small import WEIGHT, Small
 
 pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(1200)]
@@ -74,7 +74,7 @@ def disturb(site, cluster: Small, made: Case, movement: dict) -> None:
         time.sleep(chance.uniform(2, 8))
         command("osd unset", key="nobackfill")
     elif made.fault == "cancel":
-        call(site, f"movement/{movement['id']}/cancel", {})
+        call(site, f"movement/{movement['id']}/cancel", CANCEL)
     elif made.fault == "pool split":
         command("osd pool set", pool="first", var="pg_num", val="12")
     elif made.fault == "pool deleted":
@@ -184,7 +184,10 @@ def carry_out(site, cluster: Small, made: Case) -> str:
         disturb(site, cluster, made, movement)
     if made.fault == "pool split" and is_split_stopped(site, cluster, movement):
         return "waiting: degraded PGs stop the split"
-    row = until(site, movement, lambda _: False)
+    while (row := until(site, movement, lambda row: row["risks"]))["risks"]:
+        assert made.fault in ("osd out", "weight changed", "pool split"), row["status"]
+        accepted = [risk["code"] for risk in row["risks"]]
+        call(site, f"movement/{movement['id']}/resume", {"accept_risks": accepted})
     assert row["holds"] == []
     if row["stage"] == "complete":
         assert row["verdict"]["state"] in ("ok", "warning")

@@ -78,9 +78,10 @@ def pin(cluster, changes):
     return found.unpinned
 
 
-def change(cluster, chance, **goal):
+def change(cluster, chance, accepted=(), **goal):
     found = evaluate(cluster, **goal)
-    assert found.plan.refusal is None
+    assert [risk.code for risk in found.plan.risks] == list(accepted)
+    assert accepted or found.plan.refusal is None
     unpinned = pin(cluster, found.early)
     move(cluster, chance, unpinned, late=found.late)
     unpinned += pin(cluster, found.late)
@@ -178,8 +179,9 @@ def test_an_addition_leaves_no_pin_and_keeps_a_colleagues_upmap(tmp_path):
 def test_a_drain_that_was_begun_with_osd_out_is_taken_over(tmp_path):
     cluster = generate(tmp_path, seeded("storm"), rules=[0], fullest=0.5)
     cluster.change(Changes(reweights={1: 0, 2: 0}))
-    assert evaluate(cluster, "take_over").plan.can_force
-    assert change(cluster, seeded("storm"), drain=["1", "2"], mark_out=True).pgs_unpinned == 0
+    assert evaluate(cluster, "take_over").plan.risks
+    plan = change(cluster, seeded("storm"), ["redundancy_lost"], drain=["1", "2"], mark_out=True)
+    assert plan.pgs_unpinned == 0
     assert (cluster.upmaps, cluster.weight(1)) == ({}, 0)
 
 
@@ -199,7 +201,7 @@ def test_a_drain_is_refused_if_replicas_would_be_lost_or_osds_too_full(tmp_path)
     assert "would lose a replica" in evaluate(cluster, drain=racks[2:]).plan.refusal
     hosts = sorted({it["host"] for it in cluster.disks.values() if not it["host"].endswith("0")})
     plan = evaluate(cluster, drain=hosts).plan
-    assert ("backfillfull_ratio" in plan.refusal, plan.can_force) == (True, False)
+    assert ("backfillfull_ratio" in plan.refusal, plan.risks) == (True, [])
 
 
 def test_it_stops_when_a_colleagues_change_leaves_no_room(tmp_path):

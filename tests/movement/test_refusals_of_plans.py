@@ -31,7 +31,7 @@ def with_data_of(case, reading):
 def test_a_drain_to_too_few_hosts_is_refused_with_any_bucket_type(tmp_path, algorithm):
     reading = case_of(tmp_path, FOUR_HOSTS, algorithm=algorithm).reading()
     found = plan(reading, drain=["host02", "host03"], mark_out=True)
-    assert ("would lose a replica" in found.refusal, found.can_force) == (True, False)
+    assert ("would lose a replica" in found.refusal, found.risks) == (True, [])
 
 
 def test_straws_that_the_dump_does_not_explain_make_a_change_unknown(tmp_path):
@@ -63,7 +63,7 @@ def test_a_drain_that_weights_of_0_have_begun_is_refused_for_its_replicas(tmp_pa
         for pg in pgs["pg_stats"]:
             pg["up"] = zeroed.up[pg["pgid"]]
     found = plan(reading, drain=["host02", "host03"])
-    assert ("would lose a replica" in found.refusal, found.can_force) == (True, False)
+    assert ("would lose a replica" in found.refusal, found.risks) == (True, [])
 
 
 def test_a_drain_is_refused_if_crush_keeps_osds_that_are_out(tmp_path):
@@ -71,10 +71,12 @@ def test_a_drain_is_refused_if_crush_keeps_osds_that_are_out(tmp_path):
     assert "PGs would stay on osd.0" in plan(reading, drain=["host00"], mark_out=True).refusal
 
 
-def test_the_plan_says_that_an_osd_is_marked_in_for_its_drain(tmp_path):
+def test_marking_an_osd_in_for_its_drain_is_a_risk(tmp_path):
     before = case_of(tmp_path, [[3] * 5])
     reading = with_data_of(before, case_of(tmp_path, [[3] * 5], states={7: Osd(0)}).reading())
-    assert any("marked in again" in text for text in plan(reading, drain=["osd.7"]).warnings)
+    assert [risk.accept for risk in plan(reading, drain=["osd.7"]).risks] == [
+        ["redundancy_lost:osd.7"]
+    ]
 
 
 def test_a_host_is_added_without_its_dead_osd(tmp_path):
@@ -93,7 +95,7 @@ def test_pins_that_the_monitors_would_drop_are_a_risk(tmp_path):
     reading = case_of(tmp_path, [[3] * 3] * 2, ODD["two takes that choose hosts"]).reading()
     found = plan(reading, new_disks=[NewDisks("new", 3, OSD_SIZE, parent="dc0")])
     assert found.pgs_unpinned == found.pgs > 0
-    assert ([risk.accept for risk in found.risks], found.can_force) == ([["unpaced:pool1"]], True)
+    assert [risk.accept for risk in found.risks] == [["unpaced:pool1"]]
 
 
 def test_all_is_pinned_under_two_takes_whichever_site_has_the_primary(tmp_path):

@@ -118,7 +118,8 @@ class Operator:
             return [work for work in self.work() if work["kind"] in kinds]
 
         for work in left():
-            self.api.post(self.stack.cluster_path(f"{work['kind']}/{work['object']}/cancel"))
+            body = {"accept_risks": ["unpaced"]} if work["kind"] == "movement" else {}
+            self.api.post(self.stack.cluster_path(f"{work['kind']}/{work['object']}/cancel"), body)
         assert within(90, lambda: not left()), left()
 
     def release_grants(self):

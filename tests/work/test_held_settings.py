@@ -90,7 +90,13 @@ def test_drift_repair_leaves_what_an_upgrade_and_a_movement_hold_and_repairs_the
     site.upgrade()
     site.until(lambda: site.ceph.max_mds == 1)
     site.ceph.is_frozen = True
-    site.call("POST", "movement", kind="change", rules=[{"pool": "data", "rule": "host"}])
+    site.call(
+        "POST",
+        "movement",
+        kind="change",
+        rules=[{"pool": "data", "rule": "host"}],
+        accept_risks=["redundancy_lost"],
+    )
     site.wait(60)
     site.sent.clear()
     site.by_hand("osd pool set-quota", pool="data", val=5)

@@ -149,7 +149,7 @@ def test_a_movement_needs_a_person_while_an_osd_stays_down(site):
     site.lab.run("osd set-require-min-compat-client", version="luminous")
     site.lab.run("osd set", key="noout")
     site.lab.stop(0)
-    reply = site.post("movement", kind="change", drain=["osd.1"], force=True)
+    reply = site.post("movement", kind="change", drain=["osd.1"], accept_risks=["unpaced"])
     assert reply.status_code == 201, reply.text
     assert "Start osd.0" in site.stuck("movement")
     site.lab.start(0)

@@ -11,7 +11,7 @@ from calamari_api.declaration import NEVER, UPDATE, Operation, Resource
 from calamari_api.formats import FSID, Time, Uuid, one_of
 from calamari_api.inputs import UNSET, Input, InvalidInput, Name, Unset, at_most, between
 from calamari_api.resources.movement_plan import BALANCE, KINDS, Goal
-from calamari_api.risks import AcceptedRisks, AcceptsRisks, Override
+from calamari_api.risks import AcceptedRisks, AcceptsRisks, Override, Risk, accepted_in
 from calamari_api.scopes import Scope
 from calamari_api.verdict import Verdict
 
@@ -123,6 +123,8 @@ class MovementRow(msgspec.Struct, kw_only=True):
     turns_balancer_on: bool
     """At its end. Ceph's balancer then moves PGs, also back onto an OSD that is half drained"""
     warnings: list[str]
+    risks: list[Risk] = []
+    """The risks that have arisen since its start, and for which it waits. `resume` accepts them"""
 
 
 class MovementCreate(Goal, kw_only=True):
@@ -141,15 +143,13 @@ class MovementCreate(Goal, kw_only=True):
     spare_clients: bool = False
     """Slow each backfill until clients hardly feel it, which can take four times as long. Under
     mClock this also slows scrubs and snapshot trimming. It needs the automatic pace"""
-    force: bool = False
-    """Accept every risk of the plan"""
     accept_risks: AcceptedRisks = []
     """Start despite these risks: codes, or the entries `accept` of the plan's `risks`. Any other
-    risk still refuses"""
+    risk still refuses, and one that arises later makes the movement wait"""
 
     @property
     def override(self) -> Override:
-        return Override(self.force, tuple(self.accept_risks))
+        return accepted_in(self)
 
     def check(self) -> None:
         AcceptsRisks(accept_risks=self.accept_risks).check()  # a Struct has one base with fields
@@ -179,8 +179,8 @@ def _check_pace(pace: object, backfills_per_osd: object, spare_clients: object) 
         raise InvalidInput.of("backfills_per_osd", "The automatic pace sets this by itself")
 
 
-def _command(text: str) -> Operation:
-    return Operation(text, UPDATE, NEVER, replies={200: MovementRow})
+def _command(text: str, harmless: str = "") -> Operation:
+    return Operation(text, UPDATE, NEVER, replies={200: MovementRow}, harmless=harmless)
 
 
 RESOURCE = Resource(
@@ -198,13 +198,21 @@ RESOURCE = Resource(
     written="paused",
     create=Operation("Start a movement", UPDATE, NEVER, MovementCreate, replies={201: MovementRow}),
     update=Operation(
-        "Change the movement's pace", UPDATE, NEVER, MovementUpdate, replies={200: MovementRow}
+        "Change the movement's pace",
+        UPDATE,
+        NEVER,
+        MovementUpdate,
+        replies={200: MovementRow},
+        harmless="It changes only when and how fast PGs move, within Ceph's own limit of backfills.",
     ),
     commands={
         "pause": _command(
-            "Pause the movement, so that no new backfills start; those that are backfilling finish"
+            "Pause the movement, so that no new backfills start; those that are backfilling finish",
+            "Each PG keeps its replicas where they are, and degraded PGs still recover.",
         ),
-        "resume": _command("Resume the movement"),
+        "resume": _command(
+            "Resume the movement, or let it go on despite the risks for which it waits"
+        ),
         "cancel": _command(
             "End the movement, and restore the settings that it has changed. The PGs stay where they are, unless Ceph's balancer "
             "is turned on again"

@@ -124,8 +124,6 @@ class MovementPlanRow(msgspec.Struct, kw_only=True):
     """Why the movement would not start"""
     risks: list[Risk] = []
     """If the refusal is only about these, a movement that accepts them starts"""
-    can_force: bool = False
-    """There are such risks"""
     lacks_upmaps: bool = False
     """The refusal is that the cluster admits clients that do not know upmaps"""
     warnings: list[str]
@@ -141,6 +139,11 @@ RESOURCE = Resource(
     post_only=True,
     timeout=300,
     create=Operation(
-        "Calculate a movement", READ, ALWAYS, MovementPlanInput, replies={200: MovementPlanRow}
+        "Calculate a movement",
+        READ,
+        ALWAYS,
+        MovementPlanInput,
+        replies={200: MovementPlanRow},
+        harmless="It only calculates.",
     ),
 )

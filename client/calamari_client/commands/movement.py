@@ -78,25 +78,12 @@ def _on_newest(options: argparse.Namespace, calls: Calls) -> Any:
     return perform(options, calls)
 
 
-def _cancel(options: argparse.Namespace, calls: Calls) -> Any:
-    _name_newest(options, calls)
-    row = calls.read("movement", options.id)
-    done = perform(options, calls)
-    if row.get("turns_balancer_on"):
-        calls.warn(
-            "Ceph's balancer is turned on again. It will move PGs at its own pace, also back onto "
-            "OSDs that are half drained. To keep them where they are, run `ceph balancer off` after "
-            "the movement has ended"
-        )
-    return done
-
-
 def _show(options: argparse.Namespace, calls: Calls) -> Row:
     _name_newest(options, calls)
     row: Row = calls.read("movement", options.id)
     pace = dict(row.get("automatic") or {})
     osds = pace.pop("osds", ())
-    _print({**row, **pace}, calls, "automatic")
+    _print({**row, **pace}, calls, "automatic", "risks")
     if osds:
         tell("")
         print_value(osds)
@@ -175,7 +162,7 @@ SUBJECTS = (
     Subject("movement", "movement", help="Balance, add and drain OSDs at a set pace", id=ID, commands=[
         command("list", "list", columns=MOVEMENTS),
         command("show", "get", ID, run=_show),
-        command("balance", "create", WINDOWS, fixed={"kind": "balance"}, without=f"{CHANGE} force accept_risks",
+        command("balance", "create", WINDOWS, fixed={"kind": "balance"}, without=f"{CHANGE} accept_risks",
                 help="Move PGs from the fullest OSDs to the emptiest", says=STARTED),
         command("change", "create", *GOAL, WINDOWS, fixed={"kind": "change"}, without=BALANCE,
                 help="Add or drain OSDs, or change weights and rules", says=STARTED),
@@ -184,7 +171,7 @@ SUBJECTS = (
         command("update", "update", WINDOWS, run=_on_newest, says="The pace is changed"),
         command("pause", "pause", run=_on_newest, says="Paused: {headline}"),
         command("resume", "resume", run=_on_newest, says="Resumed: {headline}"),
-        command("cancel", "cancel", run=_cancel, says="Cancelling: {headline}"),
+        command("cancel", "cancel", run=_on_newest, says="Cancelling: {headline}"),
         command("plan", "create", argument("KIND", "kind"), *GOAL, resource="movement_plan", run=_plan)]),
     Subject("capacity", "capacity", commands=[command("", "list", run=_capacity)]),
     Subject("failure-domain", "failure_domain", help="What the loss of each host or rack would do",

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import zlib
+from collections.abc import Iterable
 
 import msgspec
 
@@ -10,6 +11,7 @@ from calamari_api.resources.capacity import CapacityRow
 from calamari_api.resources.failure_domain import FailureDomainRow
 from calamari_api.resources.movement import AutomaticPace
 from calamari_api.resources.movement_plan import MovementPlanInput, MovementPlanRow
+from calamari_api.risks import Risk
 
 from ..unclean.facts import Placed
 
@@ -80,6 +82,16 @@ class Evaluation(msgspec.Struct):
     """Made before the PGs move, because only then may they go there."""
     late: Changes = msgspec.field(default_factory=Changes)
     """Made after they have moved, because then they may not stay where they are."""
+
+    @property
+    def is_impossible(self) -> bool:
+        """Return whether the plan has a refusal that nobody can accept."""
+        return bool(self.plan.refusal) and not self.plan.risks
+
+    def add_risks(self, risks: Iterable[Risk]) -> None:
+        """Add risks to a plan that is possible."""
+        self.plan.risks = [*self.plan.risks, *risks]
+        self.plan.refusal = ". ".join(risk.detail for risk in self.plan.risks) or None
 
 
 class Remembered(msgspec.Struct):

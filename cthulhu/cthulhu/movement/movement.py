@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import shlex
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -13,6 +14,8 @@ from gevent.event import Event
 
 from calamari_api.resources.movement import Stage
 from calamari_api.resources.movement_plan import BALANCE
+from calamari_api.risks import CANNOT_CHECK, Risk
+from calamari_client.risks import advised
 
 from ..availability.guard import ChangeGuard
 from ..base.clock import now
@@ -32,7 +35,7 @@ from ..unclean.reason import Reason
 from ..work import pg_waits
 from ..work.claims import HeldByWork
 from . import calculator, holds, messages, new_osds, outcome
-from .adopting import adopt, plan_input
+from .adopting import adopt, judge, plan_input
 from .client_latency import ClientLatency
 from .messages import Changes, Evaluation, Released, Task, Writes
 from .record import Record
@@ -172,6 +175,9 @@ class Movement:
         goal.add = [*goal.add, *empty]
         try:
             evaluation = calculator.run(Task(messages.Evaluate(goal), reading, ledger), Evaluation)
+            judge(evaluation, self._dependencies.guard, view)
+            if self._waits_for(record.given.override.remaining(evaluation.plan.risks)):
+                return
             adopt(record, evaluation, osd_map)
         except (Conflict, Invalid) as error:
             self._end(Stage.FAILED, f"The new OSDs cannot be added: {error}")
@@ -184,9 +190,12 @@ class Movement:
         known = self._calculate(messages.Remember(), messages.Remembered)
         # Backfills that are running are held back at any time; a change waits for a good moment
         why = known.hindrance or self._why_held()
+        may_wait = record.early and holds.NOREBALANCE not in self._settings
+        if may_wait and not why and self._waits_for(self._sender.remaining_risks()):
+            return
         if not why and record.early and (risk := self._sender.why_not_now(record.early)):
             why = f"Waiting, because {risk}"
-        if why and record.early and holds.NOREBALANCE not in self._settings:
+        if why and may_wait:
             if known.hindrance:
                 self._say_hindered(why, pg_waits.reasons_against_pinning(self._cluster.view))
                 self._woken.wait(RETRY)
@@ -522,6 +531,20 @@ class Movement:
         self.record.is_waiting = self.record.needs_person = False
         self.record.status = status
         self._save()
+
+    def _waits_for(self, risks: list[Risk]) -> bool:
+        """Wait a while if there are risks that nobody has accepted, and return whether there are."""
+        self.record.risks = risks
+        if not risks:
+            return False
+        details = ". ".join(risk.detail for risk in risks)
+        is_lasting = any(risk.code != CANNOT_CHECK for risk in risks)
+        codes = advised((risk.code, risk.accept) for risk in risks)
+        options = " ".join(f"--accept-risk {shlex.quote(code)}" for code in codes)
+        advice = f"To go on anyway, run `calamari movement resume {options}`"
+        self._say(f"Waiting. {details}. {advice}", True, needs_person=is_lasting)
+        self._woken.wait(LONGEST_PAUSE if is_lasting else RETRY)
+        return True
 
     def _say_hindered(
         self, status: str, reasons: list[Reason], awaited: str = "The movement waits for some PGs"

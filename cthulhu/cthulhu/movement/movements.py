@@ -24,10 +24,9 @@ from calamari_api.resources.movement import (
 from calamari_api.resources.movement_plan import BALANCE, TAKE_OVER, MovementPlanInput
 from calamari_api.resources.osd_removal import OsdRemovalCreate
 from calamari_api.resources.work import Kind
+from calamari_api.risks import REDUNDANCY_LOST, UNPACED, Override, Risk
 
-from ..availability.change import Change
 from ..availability.guard import ChangeGuard
-from ..availability.never_clean import Foresight
 from ..base.clock import now
 from ..base.hooks import Hooks
 from ..cluster.monitor import ClusterMonitor
@@ -39,15 +38,16 @@ from ..persistence.store import Store
 from ..rados.holds.keeper import Holds
 from ..requests.caller import Caller
 from ..requests.collection import RequestCollection
+from ..risk_check import require_accepted
 from ..work.claims import OSD, Claim, HeldByWork, Work
 from ..work.register import Source
 from . import calculator, outcome, sparing, surveys, windows
-from .adopting import adopt, plan_input
+from .adopting import adopt, judge, plan_input
 from .listed_work import work_of
 from .messages import Evaluate, Evaluation
 from .movement import Dependencies, Movement
 from .record import Record
-from .sender import RESOURCE, commands_of
+from .sender import RESOURCE
 
 log = logging.getLogger(__name__)
 
@@ -105,6 +105,8 @@ class Movements:
         stored, self._ledgers = self._store.run(table.load)
         for data in stored:
             record = msgspec.convert(data, Record, str_keys=True)
+            if data["given"].get("force"):  # up to 2.5.0, where a plan had no other risk
+                record.given.accept_risks.append(UNPACED)
             if not record.wanted:  # earlier releases did not store it
                 record.wanted = outcome.merged(record.early, record.late)
             self._records[record.fsid].append(record)
@@ -142,11 +144,8 @@ class Movements:
         view = self._cluster_of(fsid).view
         with self._calculations:
             found = calculator.calculate(view, Evaluate(goal), self.ledger_of(fsid), Evaluation)
-        if found.plan.refusal and not goal.new_disks:
-            # The model counts the PGs, but does not know which host the rule lacks
-            commands = commands_of(view.osd_map, outcome.merged(found.early, found.late))
-            causes = [risk.detail for risk in Foresight(Change(view, commands)).risks()]
-            found.plan.refusal = ". ".join([found.plan.refusal, *causes])
+        if not goal.new_disks:
+            judge(found, self._dependencies.guard, view)
         if self._holds.work.claims(fsid).absences:
             warning = "While hosts are reserved or in maintenance, steps that could stop I/O wait"
             found.plan.warnings = [*found.plan.warnings, warning]
@@ -182,7 +181,8 @@ class Movements:
             )
             evaluation = self.evaluate(fsid, plan_input(given))
             if given.new_osds and not evaluation.plan.lacks_upmaps:  # they may make it possible
-                evaluation.plan.refusal, evaluation.plan.risks = None, []
+                lasting = [risk for risk in evaluation.plan.risks if risk.code == REDUNDANCY_LOST]
+                evaluation.plan.refusal, evaluation.plan.risks = None, lasting
             adopt(record, evaluation, cluster.view.osd_map)
             self._require_no_removal(record)
             self._store.run(table.add, record.id, fsid, record.started_at, _json(record), KEPT)
@@ -225,11 +225,26 @@ class Movements:
         windows.is_open(given.windows, given.time_zone, now())
         self._alter(record, given=given)
 
-    def pause(self, record: Record, paused: bool) -> None:
-        self._alter(record, paused=paused)
+    def pause(self, record: Record) -> None:
+        self._alter(record, paused=True, risks=[])
+
+    def resume(self, record: Record, override: Override) -> None:
+        """Resume it, and keep what the caller accepts for its further steps. Raises Conflict."""
+        require_accepted(override, [] if record.ending else record.risks)
+        accepted = list(dict.fromkeys([*record.given.accept_risks, *override.accepted]))
+        given = msgspec.structs.replace(record.given, accept_risks=accepted)
+        self._alter(record, paused=False, given=given, risks=[])
 
     def cancel(self, record: Record, caller: Caller) -> None:
         """Even one that has arrived is cancelled, so that its removal does not begin."""
+        half_drained = outcome.drained(record.late) if record.bytes_released else []
+        if half_drained and not record.ending and self.row(record).turns_balancer_on:
+            detail = (
+                "Ceph's balancer would be turned on again, and move PGs back onto"
+                f" {outcome.names(half_drained)} at its own pace. Pause the movement instead"
+            )
+            about = [f"osd.{osd}" for osd in half_drained]
+            require_accepted(caller.override, [Risk.of(UNPACED, detail, about)])
         self._alter(record, ending=(Stage.CANCELLED, f"Cancelled by {caller.user}"))
 
     def _alter(self, record: Record, **fields: object) -> None:

@@ -19,6 +19,7 @@ from calamari_api.resources.movement import (
 )
 from calamari_api.resources.osd_removal import OsdRemovalCreate
 from calamari_api.resources.work import Kind
+from calamari_api.risks import Risk
 from calamari_api.verdict import Verdict
 
 from ..base.clock import iso, now
@@ -94,6 +95,8 @@ class Record(msgspec.Struct, kw_only=True):
     is_removal_sent: bool = False
     """Then it may have begun."""
     warnings: list[str] = []
+    risks: list[Risk] = []
+    """Those for which it waits. What has been accepted is in `given`."""
     unpinned: list[str] = []
     pgs_unpinned: int = 0
     pgs_moving: int = 0
@@ -216,4 +219,5 @@ class Record(msgspec.Struct, kw_only=True):
             holds=labels_of(holds),
             turns_balancer_on=turns_balancer_on(holds),
             warnings=[*self.warnings, *([SLOWS_SCRUBS] if is_sparing else [])],
+            risks=[] if self.ending else self.risks,
         )

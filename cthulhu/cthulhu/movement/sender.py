@@ -3,18 +3,21 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 
 import gevent
 
 from calamari_agent.protocol.movement import TOGETHER, UPMAPS
+from calamari_api.risks import Risk
 
+from ..availability.change import Change
 from ..availability.guard import ChangeGuard
 from ..cluster.crush import ONE
 from ..cluster.monitor import ClusterMonitor
 from ..cluster.osd_map import OsdMap
 from ..cluster.queries import Command
+from ..cluster.view import ClusterView
 from ..errors import CalamariError, Conflict
 from ..requests.caller import Caller
 from ..requests.collection import RequestCollection
@@ -61,6 +64,26 @@ def commands_of(osd_map: OsdMap, changes: Changes) -> list[Command]:
     return commands
 
 
+def risks_of_goal(
+    guard: ChangeGuard, view: ClusterView, wanted: Changes, before: Changes | None = None
+) -> list[Risk]:
+    """Return what the guard finds in all changes of a movement together. Raises Conflict.
+
+    They are compared with the values `before` the movement, because a step may only take back what
+    an earlier one has added, as when a new host takes the place of an old one."""
+    osd_map, before = view.osd_map, before or Changes()
+
+    def of_present_osds(values: dict[int, int], keys: Collection[int]) -> dict[int, int]:
+        return {osd: it for osd, it in values.items() if osd in keys and osd in osd_map.osd_by_id}
+
+    def commands(values: Changes) -> list[Command]:
+        weights = of_present_osds(values.crush_weights, wanted.crush_weights)
+        reweights = of_present_osds(values.reweights, wanted.reweights)
+        return commands_of(osd_map, Changes(weights, reweights, values.rules))
+
+    return guard.judge(Change(view, commands(wanted), earlier=commands(before)))
+
+
 class Sender:
     """Each method returns when its request has ended, however long the cluster is silent: only then
     is it certain that no command arrives after a later one. Each raises NotExecuted."""
@@ -86,6 +109,12 @@ class Sender:
         claims = self._guard.work.claims(self._record.fsid)
         return claims.absent_osds(self._cluster().view.osd_map)
 
+    def remaining_risks(self) -> list[Risk]:
+        """Return the risks of the goal, as the cluster is now, that nobody has accepted."""
+        with suppress(Conflict):  # `change` reports it
+            return self._record.given.override.remaining(self._judged())
+        return []
+
     def why_not_now(self, changes: Changes) -> str:
         """Return which grant the changes could break: not every PG can be pinned."""
         with suppress(Conflict):  # `change` reports it
@@ -93,6 +122,10 @@ class Sender:
             risks = self._guard.risks(view, commands_of(view.osd_map, changes))
             return ". ".join(risk.detail for risk in risks)
         return ""
+
+    def _judged(self) -> list[Risk]:
+        record = self._record
+        return risks_of_goal(self._guard, self._cluster().view, record.wanted, record.before)
 
     def change(self, changes: Changes) -> None:
         """Change weights and rules. Raises HeldByWork before anything is sent, and Conflict."""
@@ -103,7 +136,10 @@ class Sender:
         }
         command = TOGETHER, {"commands": commands, "osds": osds}
         plan = self._plan("Changing weights and rules", command, is_routine=False)
-        with self._guard.admitting(self._cluster().view, plan, work_id=self._record.holder.work):
+        # Without an override, any risk that is left makes the step wait
+        remaining = self._record.given.override.remaining(self._judged())
+        work_id = self._record.holder.work
+        with self._guard.admitting(self._cluster().view, plan, work_id=work_id, together=remaining):
             request = self._submit(plan)
         self._await(request)
 

@@ -45,8 +45,10 @@ class MovementResource(ListedResource, CtlResource):
         record = manager.movements.get(fsid or "", identifier)
         if command == "cancel":
             manager.movements.cancel(record, caller)
+        elif command == "pause":
+            manager.movements.pause(record)
         else:
-            manager.movements.pause(record, command == "pause")
+            manager.movements.resume(record, caller.override)
         return Result(200, manager.movements.row(record))
 
 

@@ -86,7 +86,12 @@ class OsdRemovalResource(_Unpaced):
         elif not manager.hosts.all(fsid):
             raise Conflict("No orchestrator runs this cluster's OSDs: drain them with a movement")
         names = [f"osd.{osd}" for osd in dict.fromkeys([attributes.osd, *attributes.others])]
-        drain = MovementCreate(kind=CHANGE, drain=names, mark_out=attributes.replace)
+        drain = MovementCreate(
+            kind=CHANGE,
+            drain=names,
+            mark_out=attributes.replace,
+            accept_risks=attributes.accept_risks,
+        )
         removal = msgspec.structs.replace(attributes, paced=False)
         record = manager.movements.start(fsid, drain, caller, removal)
         return Result(200, manager.movements.row(record))

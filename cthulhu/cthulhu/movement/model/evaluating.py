@@ -45,7 +45,6 @@ def evaluate(
         found = _change(layout, ledger, goal, reading)
     if why := why_no_upmaps(layout, reading):
         found.plan.refusal, found.plan.lacks_upmaps, found.plan.risks = why, True, []
-    found.plan.can_force = bool(found.plan.risks)
     return found
 
 
@@ -78,14 +77,18 @@ def _change(
         or destination.why_impossible(layout.up, weights.drained)
         or None
     )
-    if not row.refusal and len(unpinned) > row.pgs / 2:
-        row.refusal = (
+    if row.refusal:
+        return Evaluation(row, early, late)
+    if len(unpinned) > row.pgs / 2:
+        detail = (
             f"{len(unpinned)} of the {max(row.pgs, len(unpinned))} PGs that move cannot be held in "
             "place, and would backfill at once"
         )
         pools = [layout.pools[index].name for index in np.unique(layout.pool_of[unpinned])]
-        row.risks = [Risk.of(UNPACED, row.refusal, pools)]
-    return Evaluation(row, early, late)
+        row.risks = [Risk.of(UNPACED, detail, pools)]
+    found = Evaluation(row, early, late)
+    found.add_risks(weights.risks)
+    return found
 
 
 def _why_incalculable(

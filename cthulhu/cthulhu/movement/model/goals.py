@@ -8,6 +8,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from calamari_api.resources.movement_plan import MovementPlanInput
+from calamari_api.risks import REDUNDANCY_LOST, Risk
 
 from ...cluster.crush import ONE
 from ...cluster.osd_map import ERASURE
@@ -28,6 +29,7 @@ class Weights:
     drained: frozenset[int]
     """The OSDs that must end without PGs."""
     warnings: list[str]
+    risks: list[Risk]
 
 
 def weights_of(layout: Layout, goal: MovementPlanInput) -> Weights:
@@ -70,24 +72,32 @@ def weights_of(layout: Layout, goal: MovementPlanInput) -> Weights:
         if (not goal.mark_out or osd in early.crush_weights) and osd in weights:
             late.crush_weights[osd] = 0
     emptied = drained | {osd for osd, weight in given.items() if not weight}
-    return Weights(early, late, frozenset(emptied), _warnings(early, drained, dead))
+    return Weights(
+        early, late, frozenset(emptied), _warnings(early, drained, dead), _risks(early, drained)
+    )
 
 
 def _warnings(early: Changes, drained: set[int], dead: set[int]) -> list[str]:
     found = []
     if dead:
         found.append(f"These are down and out, and are not added: {_names(dead)}")
-    if marked_in := drained & early.reweights.keys():
-        found.append(
-            f"To pace the drain, these are marked in again, and serve clients until their PGs have "
-            f"moved: {_names(marked_in)}. For a failing disk, let Ceph's own backfill go on instead"
-        )
     if weighted := drained & early.crush_weights.keys():
         found.append(
             "To pace the drain, these get their size as CRUSH weight again, until their PGs have "
             f"moved: {_names(weighted)}"
         )
     return found
+
+
+def _risks(early: Changes, drained: set[int]) -> list[Risk]:
+    """Return the risk of undoing an `osd out`, with which Ceph or a person empties a failing disk."""
+    if not (marked_in := drained & early.reweights.keys()):
+        return []
+    detail = (
+        f"To pace the drain, these are marked in again until their PGs have moved: {_names(marked_in)}."
+        " If a disk is failing, replicas then depend on it for longer: let Ceph's own backfill go on"
+    )
+    return [Risk.of(REDUNDANCY_LOST, detail, [f"osd.{osd}" for osd in marked_in])]
 
 
 def _require_up(layout: Layout, needed: Mapping[str, set[int]]) -> None:
