@@ -23,6 +23,7 @@ from . import (
     during_recovery,
     event_latency,
     fresh_reads,
+    gate,
     graphite_render,
     host_cost,
     idle_host,
@@ -51,6 +52,7 @@ from .stack import DASHBOARD_OFFSET, Stack, calamari, scratch
 
 SMALL: dict[str, Callable[[Stack], Report]] = {
     "event_latency": event_latency.run,
+    "gate": gate.run,
     "mgr_module": mgr_module.run,
 }
 UNTOUCHED: dict[str, Callable[[Stack], Report]] = {

@@ -39,8 +39,8 @@ NO_IMAGES = {
 }
 
 
-def run() -> Report:
-    """In a new process, because Django can be set up only once."""
+def rows_of_own_process(module: str) -> dict[str, float]:
+    """Run a module in a new process, because Django can be set up only once."""
     with tempfile.TemporaryDirectory() as place:
         conf = Path(place, "calamari.conf")
         conf.write_text(
@@ -48,9 +48,13 @@ def run() -> Report:
         )
         settings = {"DJANGO_SETTINGS_MODULE": "cthulhu.persistence.settings"}
         environment = os.environ | settings | {"CALAMARI_CONFIG": str(conf)}
-        out = subprocess.check_output([sys.executable, "-m", __name__], env=environment)
-    report = Report("checkup_and_history", "their cost with 10,000 OSDs", msgspec.json.decode(out))
-    rows = report.rows
+        out = subprocess.check_output([sys.executable, "-m", module], env=environment)
+    return msgspec.json.decode(out)
+
+
+def run() -> Report:
+    rows = rows_of_own_process(__name__)
+    report = Report("checkup_and_history", "their cost with 10,000 OSDs", rows)
     report.aim("a checkup takes at most 1 s of CPU", rows["a whole checkup: CPU, s"] <= 1)
     report.aim("at rest it takes under 1 % of a core", rows["at rest: CPU, % of one core"] < 1)
     report.aim("10,000 changes take at most 100 MB", rows["10,000 changes: MB"] <= 100)
@@ -141,7 +145,7 @@ def _changed(osd_map, chance: Random):
     return replace(osd_map, osds=osds)
 
 
-def _view(cluster: SimulatedCluster, chance: Random, servers):
+def view_of(cluster: SimulatedCluster, chance: Random, servers):
     from cthulhu.cluster.connected import Connected
     from cthulhu.cluster.queries import QueryClient
     from cthulhu.cluster.sync_objects import SyncObject, SyncObjects, SyncType
@@ -241,7 +245,7 @@ def _history(manager, view, chance: Random) -> dict[str, float]:
     return rows
 
 
-def _measure() -> dict[str, float]:
+def new_manager():
     import django
     from django.core.management import call_command
 
@@ -251,10 +255,14 @@ def _measure() -> dict[str, float]:
     from cthulhu.manager import Manager
     from cthulhu.resource import discover
 
-    chance, manager = Random(1), Manager(Config.load(), discover(()))
+    return Manager(Config.load(), discover(()))
+
+
+def _measure() -> dict[str, float]:
+    chance, manager = Random(1), new_manager()
     hosts = {f"node-{n}": f"node-{n}.sim" for n in range(HOSTS)}
     cluster = SimulatedCluster("big", hosts, 3, OSDS_PER_HOST, pools=20)
-    view = _view(cluster, chance, manager.servers)
+    view = view_of(cluster, chance, manager.servers)
     rows = _checkup(view) | _history(manager, view, chance)
     return {name: round(it, 3) for name, it in rows.items()}
 

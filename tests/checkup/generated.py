@@ -51,6 +51,7 @@ def cluster(
         for step in text.split(", "):
             op, num, kind = step.split()
             yield {"op": f"{op}_firstn", "num": int(num), "type": kind}
+        yield {"op": "emit"}
 
     def monitor(rank, on):
         address = {"type": "v2", "addr": f"10.0.0.{on}:{3300 + rank}"}

@@ -230,7 +230,11 @@ class ModelCeph(Model):
             buckets.append(bucket(-10 - n, self.bucket_names[host], "host", {n} & {*self.osds}))
         take = {"op": "take", "item": -1}
         rules = [
-            CrushRule(n, kind, steps=[take, {"op": "chooseleaf_firstn", "num": 0, "type": kind}])
+            CrushRule(
+                n,
+                kind,
+                steps=[take, {"op": "chooseleaf_firstn", "num": 0, "type": kind}, {"op": "emit"}],
+            )
             for n, kind in enumerate(RULES)
         ]
         devices = [CrushDevice(osd, f"osd.{osd}") for osd in self.osds]

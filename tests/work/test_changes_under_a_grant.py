@@ -72,7 +72,7 @@ def test_a_stop_and_a_change_of_a_pool_do_not_overtake_each_other(site):
     with pytest.raises(Conflict, match=r"A request interrupts osd\.4"):
         site.call("PATCH", "pool/1", size=2)
     site.wait(60)
-    site.call("PATCH", "pool/1", size=2)
+    site.call("PATCH", "pool/1", size=2, accept_risks=["redundancy_lost", "finding"])
     for _ in range(3):
         with pytest.raises(Conflict):
             site.command("daemon/osd.4", "restart")
