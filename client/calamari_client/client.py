@@ -261,10 +261,12 @@ def _split(path: str) -> tuple[str, str]:
 def _require_quoted(path: str, query: str) -> None:
     """Refuse the path of a change if it has a name that is not quoted, and so means another object.
 
-    No change takes a query, and quoting never encodes a letter or digit: `v%41` would change `vA`.
+    Only the upload of a CRUSH map takes a query, and quoting never encodes a letter or digit: `v%41`
+    would change `vA`.
     """
     escaped = (unquote(each) for each in re.findall("%[0-9A-Fa-f]{2}", path))
-    if query or any(re.fullmatch("[A-Za-z0-9_-]", each) for each in escaped):
+    has_odd_query = query and not re.fullmatch("cluster/[^/]+/crush_map", path)
+    if has_odd_query or any(re.fullmatch("[A-Za-z0-9_-]", each) for each in escaped):
         how = 'Quote each id in the path, as urllib.parse.quote(id, safe="") does'
         raise BadSettings(
             f"A `?` or `%` in this path would name another object. {how}", field="path"

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from calamari_demo import processes
+from tests.fixtures.cephx import cephx_user as cephx_user
 from tests.fixtures.changes import carried_out, create_pool, wait_until_it_knows_enough
 
 pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20")]
@@ -129,7 +130,7 @@ def test_a_harmful_option_is_refused_until_its_check_is_named(calamari):
 
 
 @pytest.mark.refuses("cache_tier create")
-def test_the_clients_of_a_pool_keep_their_access(calamari, pool_name):
+def test_the_clients_of_a_pool_keep_their_access(calamari, pool_name, cephx_user):
     ceph = calamari.cluster
     pool = f"pool/{create_pool(calamari, pool_name, applications=['rgw'])['id']}"
     caps = {"client.by-name": f"allow rw pool={pool_name}", "client.by-tag": "allow rw tag rgw *=*"}

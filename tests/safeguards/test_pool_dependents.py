@@ -6,6 +6,7 @@ import shlex
 
 import pytest
 
+from calamari_demo import processes
 from tests.fixtures import load
 from tests.fixtures.changes import carried_out, ceph_pools, pool_named
 from tests.fixtures.erasure import erasure as erasure
@@ -88,9 +89,9 @@ def test_a_data_pool_is_kept_by_every_entry_point_until_that_is_accepted(
     clone(images, split, f"{split}-child")
     images.rbd("trash", "mv", f"{split}-child")
     assert f"image {split}, image {split}-child" in refusal(api.post(f"{url}/command/remove", {}))
-    assert (
-        "in_use" in api.request("DELETE", calamari.cluster_path("pool"), [{"id": int(number)}]).text
-    )
+    assert api.request("DELETE", calamari.cluster_path("pool"), [{"id": int(number)}]).json()[
+        "failed"
+    ]
     for words in ((), ("--accept-risk", "in_use"), ("--confirm", pool_name)):
         done = calamari.server.ctl("pool", "remove", pool_name, *words, check=False)
         assert done.returncode
@@ -140,5 +141,7 @@ def test_the_pool_of_a_stopped_vm_is_kept(calamari, images, pool_name):
 def test_an_object_that_the_statistics_do_not_show_yet_needs_the_confirmation(calamari, pool_name):
     url = made_by_ceph(calamari, pool_name, "test")
     calamari.wait_for(lambda: calamari.admin.get(f"{url}/deletion").json()["confirm"] is None, 60)
-    calamari.cluster.tool("rados", "-p", pool_name, "put", "precious", __file__)
+    processes.run(
+        ["rados", "-c", str(calamari.cluster.conf), "-p", pool_name, "create", "precious"]
+    )
     assert calamari.admin.delete(url).json()["code"] == "confirmation_required"

@@ -52,13 +52,6 @@ class Found(NamedTuple):
     dependents: list[Dependent]
     unknown: list[UnknownDependents]
 
-    def damaged(self) -> Found:
-        """Return those that a deletion would damage."""
-        return Found(
-            [each for each in self.dependents if each.damaged],
-            [each for each in self.unknown if each.damaged],
-        )
-
     def names(self) -> list[str] | None:
         """None: not all are known."""
         return None if self.unknown else [each.label for each in self.dependents]
@@ -103,7 +96,11 @@ def damaged(
     finders = [it for it in guards if only is None or it.kinds[0] in only]
     if not finders:
         return Found([], [UnknownDependents(kind, f"No check is registered for a {kind}")])
-    return find(Subject(view, identifier, fresh=True), finders).damaged()
+    found = find(Subject(view, identifier, fresh=True), finders)
+    return Found(
+        [each for each in found.dependents if each.damaged],
+        [each for each in found.unknown if each.damaged],
+    )
 
 
 def risks_of_deleting(

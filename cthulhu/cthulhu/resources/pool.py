@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from msgspec.structs import asdict
 
 from calamari_api.resources.pool import PoolContents, PoolDeletion, PoolRow
-from cthulhu.cluster.dependents import Found
+from cthulhu.cluster.dependents import damaged
 from cthulhu.cluster.osd_map import OsdMap, Pool
 from cthulhu.cluster.pool_attributes import OPTIONS, PERMANENT, current, type_of
 from cthulhu.cluster.sync_objects import SyncType
@@ -36,7 +36,8 @@ class PoolResource(ClusterResource):
         pool = view.osd_map.pool_by_id.get(self.parse_id(identifier))
         if pool and name == "deletion":
             users = used_by(view, self.name, identifier, {**query, "fresh": ["True"]})
-            held = contents_of(view, pool, Found(users.dependents, users.unknown).damaged())
+            # `users` lacks what the caller may not read, and the sentence counts that too
+            held = contents_of(view, pool, damaged(view, self.name, identifier))
             return PoolDeletion(**asdict(users), confirm=held.confirm)
         if pool is None or name != "contents":
             raise NotFound.of(self.name, identifier)

@@ -19,7 +19,7 @@ def register() -> None:
     subvolumes = Finder(("subvolume",), files.subvolumes, guards=False)
     FINDERS.update(
         pool=[
-            Finder(_IMAGES, images.of_pool),
+            Finder((*_IMAGES, "owner"), images.of_pool),
             Finder(("filesystem",), files.filesystems_of_pool),
             Finder(("fs_client",), files.mounts_of_pool, guards=False),
             Finder(("rgw",), objects.gateway_of_pool),

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
+from contextlib import contextmanager, suppress
 from functools import cached_property
 
 from calamari_api.risks import IN_USE, WIDER_ACCESS, Risk
@@ -14,8 +15,10 @@ from calamari_api.risks import IN_USE, WIDER_ACCESS, Risk
 from ...availability.change import Change
 from ...cluster import dependents
 from ...cluster.osd_map import Pool
+from ...cluster.pg_reports import why_figures_are_missing
+from ...cluster.space import read_quota_usage
 from ...cluster.view import ClusterView
-from ...errors import listed
+from ...errors import MissingCap, listed
 from ..cephx import caps, users
 
 _NAME = r"""("[^"]*"|'[^']*'|[^\s,;=]+)"""
@@ -26,21 +29,35 @@ _BY_NAME = "rbd_image", "rgw", "nfs_export", "smb_share"
 
 
 def risks_of(change: Change) -> Iterator[Risk]:
-    keys = _Keys(change.view)
+    view, keys = change.view, _Keys(change.view)
     for old, new in change.kept_pools:
-        if (old.name, old.application_metadata) == (new.name, new.application_metadata):
-            continue
-        before, after = keys.naming(old), keys.naming(new)
-        yield from _lockout(old, before - after, "their caps name it by its name or application")
-        if gaining := sorted(after - before):
-            detail = f"The caps of {listed(gaining, 8)} would give access to pool {old.name}"
-            yield Risk.of(WIDER_ACCESS, detail, gaining)
         if old.name != new.name:
-            yield from dependents.risks_of_renaming(change.view, old, _BY_NAME)
+            yield from dependents.risks_of_renaming(view, old, _BY_NAME)
+        if old.name != new.name or old.application_metadata.keys() - new.application_metadata:
+            with _unless_unused(view, old):
+                losing = keys.naming(old) - keys.naming(new)
+                yield from _lockout(old, losing, "their caps name it by its name or application")
+        if old.name != new.name or new.application_metadata.keys() - old.application_metadata:
+            with suppress(MissingCap):  # Ceph itself asks for an application on each pool
+                if gaining := sorted(keys.naming(new) - keys.naming(old)):
+                    detail = f"The caps of {listed(gaining, 8)} would cover pool {old.name}"
+                    yield Risk.of(WIDER_ACCESS, detail, gaining)
     for given in change.arguments_of("osd tier set-overlay"):
         base, cache = (change.before.pool_by_name[given[it]] for it in ("pool", "overlaypool"))
-        lacking = keys.naming(base) - keys.naming(cache)
-        yield from _lockout(base, lacking, f"their caps do not cover the cache pool {cache.name}")
+        with _unless_unused(view, base):
+            lacking = keys.naming(base) - keys.naming(cache)
+            yield from _lockout(base, lacking, f"their caps do not cover the pool {cache.name}")
+
+
+@contextmanager
+def _unless_unused(view: ClusterView, pool: Pool) -> Iterator[None]:
+    """Let an empty pool pass although Calamari's key may not read the caps of others."""
+    try:
+        yield
+    except MissingCap:
+        used = read_quota_usage(view).get(pool.id)
+        if why_figures_are_missing(view, str(pool.id)) or (used and used.num_objects):
+            raise
 
 
 class _Keys:
