@@ -182,7 +182,7 @@ def test_a_shared_host_is_seen_in_part_and_not_changed(two: TwoClusters, member:
         assert refusal(member, "POST", f"cluster/{OURS}/disk/{SHARED_HOST}:{MARK}/zap")[0] == 404
         if not forgotten:
             assert get(member_of(OURS, THEIRS, name="both"), f"{server}/log") == []
-            two.do("POST", f"orchestrator/{THEIRS}/give_up", {"force": True})
+            two.do("POST", f"orchestrator/{THEIRS}/give_up", {"accept_risks": ["cluster_alive"]})
 
 
 def test_cthulhu_refuses_any_other_json_value_in_place_of_an_own_name(two: TwoClusters) -> None:

@@ -97,7 +97,7 @@ def test_a_host_can_leave_maintenance_but_not_enter_it(there):
 
 
 @pytest.mark.parametrize("is_forgotten", [False, True])
-def test_a_cluster_is_given_up_when_no_monitor_runs_or_by_force(there, is_forgotten):
+def test_a_cluster_is_given_up_when_no_monitor_runs_or_that_is_accepted(there, is_forgotten):
     path = f"orchestrator/{FSID}/command/give_up"
     declare(there, HEAD)
     if is_forgotten:
@@ -109,7 +109,8 @@ def test_a_cluster_is_given_up_when_no_monitor_runs_or_by_force(there, is_forgot
     if is_forgotten:
         there.model.hosts["n1"].daemons.clear()
         there.say(there.model.hosts["n1"])
-    assert there.service.write("POST", path, force=not is_forgotten).status == 204
+    accepted = [] if is_forgotten else ["cluster_alive"]
+    assert there.service.write("POST", path, accept_risks=accepted).status == 204
     *gone, hosts = stored(there)
     assert gone == [[], [], []]
     assert [host.clusters for host in hosts] == [[], [], []]

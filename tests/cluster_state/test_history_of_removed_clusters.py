@@ -78,7 +78,7 @@ def test_the_history_of_a_cluster_that_stays_away_expires(two):
 @pytest.mark.refuses("cluster delete")
 def test_a_running_cluster_is_not_removed_in_the_middle_of_a_request(two, monkeypatch):
     monkeypatch.setattr(two.manager.gateway, "publish", lambda *_, **__: None)
-    request = two.do("PATCH", f"{CLUSTER}/pool/2", {"name": "renamed"})["request_id"]
+    request = two.do("PATCH", f"{CLUSTER}/osd_config", {"noscrub": True})["request_id"]
     refusal = call(two.admin, "DELETE", CLUSTER)
     assert refusal.status_code == 409
     assert [it["accept"] for it in refusal.json()["risks"]] == [[f"cluster_alive:{request}"]]

@@ -30,7 +30,7 @@ def troubled(two):
     """Each cluster has a row in every list."""
     two.fill()
     for fsid, site in ((OURS, "berlin"), (THEIRS, MARK)):
-        two.do("PATCH", f"cluster/{fsid}/pool/2", {"min_size": 1})
+        two.do("PATCH", f"cluster/{fsid}/pool/2", {"min_size": 1, "accept_risks": ["finding"]})
         wait_for(lambda fsid=fsid: not two.manager.requests.under_way(fsid))
         two.do("POST", f"cluster/{fsid}/flag", {"flag": "noscrub", "expires_in": 3600})
         two.open_incident(fsid)
