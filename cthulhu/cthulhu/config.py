@@ -6,6 +6,7 @@ A calamari.conf of the original Calamari works; its obsolete keys produce `Confi
 from __future__ import annotations
 
 import configparser
+import ipaddress
 import logging
 import os
 import pwd
@@ -101,6 +102,8 @@ class Config:
     """Directory of carbon's own files, which `calamari-ctl metrics configure` writes."""
     carbon_bind: Annotated[str, Key("graphite", "127.0.0.1")]
     """Address on which carbon receives points from hosts; its other ports are on loopback."""
+    carbon_senders: Annotated[tuple[str, ...], Key("graphite")]
+    """Addresses and networks from which carbon takes points, beside those of accepted hosts."""
     carbon_line: Annotated[tuple[str, int] | None, Key("graphite", "127.0.0.1:2003")]
     """Where points are sent to; None: nowhere."""
     carbon_query: Annotated[tuple[str, ...], Key("graphite", "127.0.0.1:7002")]
@@ -356,6 +359,11 @@ def _problems(config: Config) -> Iterator[str]:
             "[graphite] carbon_query: several carbon-caches need distinct "
             "instance names: host:port:instance"
         )
+    for sender in config.carbon_senders:
+        try:
+            ipaddress.ip_network(sender, strict=False)
+        except ValueError:
+            yield f"[graphite] carbon_senders: {sender!r} is no address or network"
     for server in config.graphite_cluster_servers:
         _address(server, f"{where} cluster_servers")
     for name in ("render_processes", "render_seconds", "render_targets", "render_points"):

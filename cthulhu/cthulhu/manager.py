@@ -62,6 +62,7 @@ from .problems.unclean_watch import UncleanWatch
 from .problems.watch import ProblemWatch
 from .provisioning.agents import AgentKeeper
 from .provisioning.diamond import DiamondKeeper
+from .provisioning.metric_senders import MetricSenders
 from .rados.holds.keeper import Holds
 from .rados.pools import kinds as pool_kinds
 from .recovery.keeper import RecoveryKeeper
@@ -215,6 +216,7 @@ class Manager(Core):
         CephadmWatch(self.foreign).register(self.hooks)
         RankErrorWatch(self.clusters).register(self.hooks)
         LargeIndexWatch(self.clusters).register(self.hooks)
+        MetricSenders(config, servers, self.key_watch, self.diamond.servers).register(self.hooks)
         # A feature comes after those that it depends on
         for feature in (
             self.connections,

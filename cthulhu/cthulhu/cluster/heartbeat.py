@@ -50,6 +50,7 @@ class ServiceReport(msgspec.Struct):
 class ServerHeartbeat(msgspec.Struct):
     fqdn: str = ""
     hostname: str = ""
+    addresses: Annotated[list[str], msgspec.Meta(max_length=1000)] = []
     boot_time: Epoch | None = None
     ceph_version: str | None = None
     agent_version: str | None = None

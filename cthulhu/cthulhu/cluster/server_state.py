@@ -40,6 +40,7 @@ class StoredDetails(msgspec.Struct):
     manage: bool = False
     problems: list[AgentProblem] = []
     services: list[StoredService] = []
+    addresses: list[str] = []
 
 
 class Service(msgspec.Struct, gc=False):
@@ -71,6 +72,8 @@ class ServerState:
     late: bool = False
     manage: bool = False
     """It allows Calamari to deploy daemons."""
+    addresses: list[str] = field(default_factory=list)
+    """The IP addresses that its agent has reported last."""
     restored: bool = False
     """Loaded from the database, and has not reported since."""
     claims: frozenset[ServiceKey] = frozenset()
@@ -153,6 +156,7 @@ class ServerState:
                 StoredService(*key, service.running, service.version)
                 for key, service in self.services.items()
             ],
+            addresses=self.addresses,
         )
         return StoredServer(
             fqdn=self.fqdn,
@@ -188,6 +192,7 @@ class ServerState:
             services=services,
             late=details.late,
             manage=details.manage,
+            addresses=details.addresses,
             claims=frozenset(key for key, service in services.items() if service.running)
             if stored.managed
             else frozenset(),

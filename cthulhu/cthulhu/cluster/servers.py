@@ -46,6 +46,7 @@ MAINTENANCE = "noout"
 """The flag that marks a host as in maintenance."""
 BATCH = 20
 """Servers that are stored and published between two pauses."""
+_Shown = tuple[HostRow, list[str], list[MonStatus | None]]
 
 
 class OsdPlaces(NamedTuple):
@@ -85,7 +86,7 @@ class ServerMonitor:
         """For daemons that no map lists: since when they are stopped, in monotonic seconds."""
         self._located: dict[str, tuple[Any, int]] = {}
         """By cluster: the last report of `on_metadata`, and the generation after it."""
-        self._shown: dict[str, tuple[HostRow, list[MonStatus | None]]] = {}
+        self._shown: dict[str, _Shown] = {}
 
     # Reading
 
@@ -369,6 +370,7 @@ class ServerMonitor:
         server.agent_version = heartbeat.agent_version
         server.period = heartbeat.period
         server.manage = heartbeat.manage
+        server.addresses = heartbeat.addresses
         if heartbeat.boot_time is not None:
             booted = from_epoch(heartbeat.boot_time)
             known = server.boot_time
@@ -421,7 +423,7 @@ class ServerMonitor:
             if shown == known:
                 continue
             self.generation += 1
-            if known is None or shown[0] != known[0]:
+            if known is None or shown[:2] != known[:2]:
                 changed.append(server)
                 self._stream.publish("server", None, msgspec.to_builtins(server.row()))
         if changed or removed:
@@ -447,7 +449,7 @@ def _running(heartbeat: ServerHeartbeat) -> dict[ServiceKey, Service]:
     }
 
 
-def _shown(server: ServerState) -> tuple[HostRow, list[MonStatus | None]]:
-    """What rows of resources depend on, without the fields that each heartbeat changes."""
+def _shown(server: ServerState) -> _Shown:
+    """What rows and records depend on, without the fields that each heartbeat changes."""
     row = msgspec.structs.replace(server.row(), last_contact=None, clock_ahead=None)
-    return row, [service.mon_status for service in server.services.values()]
+    return row, server.addresses, [service.mon_status for service in server.services.values()]

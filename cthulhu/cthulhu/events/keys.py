@@ -34,6 +34,11 @@ class KeyWatch:
         alternating."""
         self._seeded = False
 
+    def accepted(self) -> set[str] | None:
+        """Return the minions whose keys are accepted, or None before the first list of keys."""
+        accepted = {name for name, status in self._known.items() if status == "accepted"}
+        return accepted if self._seeded else None
+
     def on_event(self, data: dict[str, Any]) -> None:
         """An event `salt/auth` or `salt/key`."""
         minion_id, status = data.get("id"), _STATUS.get(str(data.get("act")))

@@ -9,7 +9,8 @@ Runs carbon-cache.py with these workarounds:
 - carbon does not cancel the idle time-out of a closed connection, which then stays in memory for
   an hour. Each batch of each host has a connection of its own.
 
-It also writes nothing while the disk is nearly full, so that the database keeps the last room.
+It also writes nothing while the disk is nearly full, so that the database keeps the last room, and
+takes points only from known senders (`senders.py`).
 """
 
 from __future__ import annotations
@@ -29,6 +30,7 @@ from ..config import Config, ConfigError
 from . import old_python
 from .carbon_files import caches
 from .disk_space import DiskSpace
+from .senders import Senders
 
 BLOCKED_IMPORTS = ("carbon.protobuf", "OpenSSL")
 _AMQP_IS_ON = re.compile(rb"^\s*ENABLE_AMQP\s*[=:]\s*(?!false)\S", re.IGNORECASE | re.MULTILINE)
@@ -110,6 +112,31 @@ def free_closed_connections() -> None:
     Connection.connectionLost = without_timeout  # type: ignore[method-assign,assignment]
 
 
+def admit_only(senders: Senders) -> None:
+    """Make Twisted reset the connections of all others. Diamond then keeps its points, whereas it
+    would take an orderly close for a receipt."""
+    from twisted.internet.protocol import Protocol, ServerFactory
+
+    class Refusal(Protocol):
+        def connectionMade(self) -> None:
+            transport: Any = self.transport
+            transport.abortConnection()
+
+    build_protocol: Callable[..., Any] = ServerFactory.buildProtocol
+
+    @lru_cache(maxsize=100)
+    def report(host: str, hour: int) -> None:
+        print(f"Refused {host}: it is no accepted host, and not in [graphite] carbon_senders")
+
+    def checked(factory: Any, peer: Any) -> Any:
+        if senders.admits(peer.host):
+            return build_protocol(factory, peer)
+        report(peer.host, int(time.monotonic() / 3600))
+        return Refusal()
+
+    ServerFactory.buildProtocol = checked  # type: ignore[method-assign,assignment]
+
+
 def prepare(config: Config, requested: str | None) -> tuple[str, list[str]]:
     """Program and arguments of a carbon-cache in the foreground. Raises ConfigError."""
     settings = config.carbon_config / "carbon.conf"
@@ -146,6 +173,7 @@ def main() -> None:
     old_python.install()
     give_way(config.whisper_path, not config.preallocate)
     free_closed_connections()
+    admit_only(Senders(config))
     runpy.run_path(program, run_name="__main__")
 
 

@@ -15,8 +15,10 @@ from gevent.event import Event
 from ..base.active_file import ActiveFile
 from ..config import Config, Standby
 from ..errors import GatewayError, GatewayUnavailable
+from ..metrics.senders import write_senders
 from ..persistence import lease as lease_table
 from ..persistence import management_servers as table
+from ..persistence import servers as hosts_table
 from ..remote.gateway import Gateway
 from .lease import POLL, Lease
 from .readiness import Readiness
@@ -42,7 +44,7 @@ def wait_until_active(
     gateway.connected.wait(POLL)
     readiness = Readiness(gateway, ActiveFile(config.run_dir))
     pings = gevent.spawn(readiness.ping_forever)
-    store, logged, keys_due = lease.store, "", 0.0
+    store, logged, keys_due, senders_due = lease.store, "", 0.0, 0.0
 
     def has_older_keys(seen: lease_table.LeaseState) -> bool:
         return seen.record.keys_of not in ("", own.name)
@@ -60,6 +62,9 @@ def wait_until_active(
                 if has_older_keys(seen) and time.monotonic() >= keys_due:
                     write_keys()
                     keys_due = time.monotonic() + KEYS_EVERY
+                if time.monotonic() >= senders_due:
+                    write_senders(config, [own.virtual_address, *store.run(_metric_senders)])
+                    senders_due = time.monotonic() + KEYS_EVERY
                 if seen.active not in (None, own.name):
                     on_standby()
                 state = f"the active server is {seen.active or 'not known'}"
@@ -80,3 +85,11 @@ def wait_until_active(
         gateway.stop()
     lease.announce()
     return True
+
+
+def _metric_senders() -> list[str]:
+    """List the addresses of the servers and the accepted hosts, which send to both carbons."""
+    accepted = {name for name, (status, _) in table.load_keys().items() if status == "accepted"}
+    hosts = [it.details for it in hosts_table.load() if it.details.get("minion_id") in accepted]
+    servers = [row.address for row in table.rows() if row.address]
+    return [*servers, *(address for host in hosts for address in host.get("addresses", ()))]

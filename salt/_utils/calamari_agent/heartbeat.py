@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import errno
 import json
+import socket
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
@@ -36,6 +37,7 @@ from .protocol.problems import (
 from .settings import Settings
 
 Payload = dict[str, Any]
+MAX_ADDRESSES = 64
 
 
 def boot_time() -> int:
@@ -44,6 +46,21 @@ def boot_time() -> int:
         if line.startswith("btime "):
             return int(line.split()[1])
     raise ValueError("no btime in /proc/stat")
+
+
+def addresses() -> list[str]:
+    """Return the addresses from which this host's Diamond may reach carbon."""
+    import psutil  # Salt needs it too, but Diamond, which shares this package, does not have it
+
+    families = socket.AF_INET, socket.AF_INET6
+    interfaces = [
+        [it.address.partition("%")[0] for it in each if it.family in families]
+        for each in psutil.net_if_addrs().values()
+    ]
+    # Kubernetes puts the address of each of its services on one interface, which then comes last
+    found = [it for each in sorted(interfaces, key=len) for it in each]
+    remote = [it for it in found if not it.startswith(("127.", "fe80:")) and it != "::1"]
+    return sorted(set(remote[:MAX_ADDRESSES]))
 
 
 def server(settings: Settings, found: daemons.Found, problems: list[Problem]) -> Payload:
@@ -64,6 +81,7 @@ def bare_server(settings: Settings, problems: list[Problem]) -> Payload:
     return {
         "fqdn": settings.fqdn,
         "hostname": settings.hostname,
+        "addresses": addresses(),
         "boot_time": boot_time(),
         "ceph_version": None,
         "agent_version": __version__,

@@ -62,7 +62,7 @@ def describe_ports(config: Config) -> str:
         f"{master['publish_port']} and {master['ret_port']} of Salt"
     )
     if config.carbon_line:
-        text += f", and {config.carbon_line[1]} of carbon, which has no authentication"
+        text += f", and {config.carbon_line[1]} of carbon"
     return text
 
 

@@ -5,6 +5,7 @@ The minion itself may not apply states, so a `salt-call` with a configuration of
 
 from __future__ import annotations
 
+import contextlib
 import errno
 import hashlib
 import json
@@ -229,13 +230,19 @@ def _require_reachable(carbon: str) -> None:
     for each in carbon.split(","):
         address, _, port = each.strip().rpartition(":")
         try:
-            return socket.create_connection((address.strip("[]"), int(port)), 5).close()
+            with socket.create_connection((address.strip("[]"), int(port)), 5) as wire:
+                # carbon resets the connection of a host that it does not admit
+                wire.shutdown(socket.SHUT_WR)
+                wire.settimeout(1)
+                with contextlib.suppress(socket.timeout):  # a busy carbon reads nothing
+                    wire.recv(1)
+                return
         except OSError as error:
             why = error.strerror or error
     raise refusal(
         "carbon_unreachable",
         f"Diamond runs, but cannot reach carbon at {carbon} ({why}), and spools its points",
         "Check `systemctl status calamari-carbon`, [graphite] carbon_bind and the firewall on "
-        "the server",
+        "the server. If NAT changes this host's address, add it to [graphite] carbon_senders",
         errno.EHOSTUNREACH,
     )
