@@ -189,7 +189,7 @@ class Arguments:
             case "preview", "POST":
                 return {"changes": [out]}
             case "rbd_image", "blocklist" if target in world.watchers:
-                return {"address": world.watchers[target], "force": True}
+                return {"address": world.watchers[target]}
             case "rbd_image", "resync":  # the pool has no peer
                 return {"accept_risks": ["no_primary", "cannot_check"]}
             case "rbd_namespace", "PATCH":

@@ -240,6 +240,12 @@ class Sweep:
             reply = api.request("POST", path, None, {"Content-Type": "text/plain"}, text)
         else:
             reply = api.request(call.method, path, body)
+            if accepted := _risks_in(
+                reply
+            ):  # this test is about the key's caps, not about the gate
+                more = {"accept_risks": accepted}
+                body = [it | more for it in body] if call.is_bulk else (body or {}) | more
+                reply = api.request(call.method, path, body)
         if str(call) == CREATE_MOVEMENT and reply.status_code == 201:
             self.world.end_movement()
         if str(call) == "POST connection":
@@ -268,6 +274,18 @@ class Sweep:
         by_code = {"needs_agent": AGENT, "not_found": ABSENT}
         named = by_code.get(fields.get("code", "")) or _need_in(fields.get("detail", ""))
         return named if named and status != 500 else f"{status} {body}"
+
+
+def _risks_in(reply: Any) -> list[str]:
+    """List the codes of a refusal. A check that the key does not allow is never accepted."""
+    is_json = "json" in reply.headers.get("Content-Type", "") and reply.content
+    fields = reply.json() if is_json else None
+    if not isinstance(fields, dict):
+        return []
+    parts = fields.get("results", ()) if reply.status_code == 202 else ()
+    refusals = [fields] if reply.status_code >= 400 else [it.get("error") or {} for it in parts]
+    codes = [risk["code"] for refusal in refusals for risk in refusal.get("risks") or ()]
+    return [] if "cannot_check" in codes else codes
 
 
 def _need_in(message: str) -> str | None:
