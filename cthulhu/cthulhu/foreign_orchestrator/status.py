@@ -10,8 +10,9 @@ from calamari_api.inputs import UNSET
 from calamari_api.resources import orchestrator as api
 
 from ..base.clock import from_epoch, iso
+from ..cluster.view import ClusterView
 from ..errors import CalamariError, Conflict, Invalid, NotFound
-from ..orchestrator import multisite, prerequisites, versions
+from ..orchestrator import monthly_snapshots, multisite, prerequisites, versions
 from ..orchestrator.actions.clusters import work_rows
 from ..orchestrator.engine import RESOURCES
 from ..orchestrator.prerequisites import NO_LEVELDB
@@ -19,6 +20,7 @@ from ..persistence import requests as journal
 from ..requests.caller import Caller
 from ..requests.plan import Command
 from ..requests.user_request import UserRequest
+from ..risk_check import require_accepted
 from ..work.claims import VERSION, HeldByWork
 from . import upgrades
 from .check import CEPH_TYPES, Check, snapshot_of
@@ -207,7 +209,12 @@ class ForeignStatus(ForeignResource):
             raise Conflict(f"An upgrade to {target} is in progress: stop it first")
         _require_no_new_wipes(state, given.version)
         versions.require_advisable(snapshot, given, "version")
-        multisite.require_prepared(lambda: self.cluster.monitor.view, snapshot, given, "version")
+
+        def view() -> ClusterView:
+            return self.cluster.monitor.view
+
+        multisite.require_prepared(view, snapshot, given, "version")
+        require_accepted(given.override, monthly_snapshots.risks_of(view, snapshot, given.version))
 
     def _switch(
         self, check: Check, words: str, headline: str, command: Command, caller: Caller

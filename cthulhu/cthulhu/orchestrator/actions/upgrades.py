@@ -7,10 +7,11 @@ from collections.abc import Sequence
 from calamari_api.resources.orchestrator import StartUpgrade, UpgradeRow
 from calamari_api.risks import NO_MDS, Risk
 
+from ...cluster.view import ClusterView
 from ...errors import Conflict, Invalid
 from ...persistence.orchestrator import Upgrade
 from ...risk_check import RiskCheck
-from .. import acceptances, multisite, prerequisites, versions
+from .. import acceptances, monthly_snapshots, multisite, prerequisites, versions
 from ..engine import Engine
 from ..snapshot import ClusterSnapshot
 from ..steps import upgrade as steps
@@ -78,10 +79,14 @@ def _require_accepted(
 ) -> None:
     """Raise Conflict with all risks at once."""
     check = RiskCheck(given.override)
-    realm = multisite.risks_of(lambda: engine.cluster_of(snapshot.fsid).view, snapshot, given)
+
+    def view() -> ClusterView:
+        return engine.cluster_of(snapshot.fsid).view
+
+    realm = multisite.risks_of(view, snapshot, given)
     for risk in (*versions.as_risks(snapshot, given.version), *realm):
         check.add(risk, versions.RiskyVersion, field)
-    for risk in outages:
+    for risk in (*monthly_snapshots.risks_of(view, snapshot, given.version), *outages):
         check.add(risk)
     check.require_accepted()
 
