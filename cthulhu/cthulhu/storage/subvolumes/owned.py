@@ -20,7 +20,8 @@ from .rows import named
 class FilesystemWithSubvolumes(FilesystemRequestFactory):
     def remove(self, name: str, arguments: FilesystemRemove) -> Plan:
         plan = super().remove(name, arguments)
-        plan.risks += self._risks_to_owners(name)
+        if arguments.confirm:  # otherwise it is known to be empty
+            plan.risks += self._risks_to_owners(name)
         return plan
 
     def _risks_to_owners(self, name: str) -> list[Risk]:
