@@ -187,7 +187,10 @@ class Operator:
         """The rows of several pools may offer the same call."""
         if fix not in self._sent:
             self._sent.append(fix)
-            self._call(fix["method"], fix["path"].lstrip("/"), fix["body"])
+            body = fix["body"]
+            if "lifecycle" in (body or ()):
+                body = body | {"accept_risks": ["data_lost"]}
+            self._call(fix["method"], fix["path"].lstrip("/"), body)
 
     def _call(self, method: str, path: str, body: Any) -> Any:
         deadline = time.monotonic() + 60

@@ -60,9 +60,9 @@ def post(calamari: Calamari, path: str, **body: Any) -> Any:
     return calamari.admin.post(calamari.cluster_path(path), body)
 
 
-def send(calamari: Calamari, fix: dict[str, Any]) -> None:
+def send(calamari: Calamari, fix: dict[str, Any], **more: Any) -> None:
     call = getattr(calamari.admin, fix["method"].lower())
-    carried_out(calamari, call(calamari.cluster_path(fix["path"]), fix["body"]))
+    carried_out(calamari, call(calamari.cluster_path(fix["path"]), fix["body"] | more))
 
 
 def rows_once(calamari: Calamari, lab: Lab, pool: str, **expected: tuple[int, str]) -> Any:
@@ -200,7 +200,7 @@ def test_each_row_is_exact_after_a_measurement_and_is_freed_by_its_way(
     assert post(calamari, "bucket/live/command/abort_uploads").status_code == 304
     rows = rows_once(calamari, lab, pool, s3=live, garbage=(25, "exact"), old_versions=old)
 
-    send(calamari, rows["old_versions"]["fix"])
+    send(calamari, rows["old_versions"]["fix"], accept_risks=["data_lost"])
     assert rule in get(calamari, "bucket/kept")["lifecycle"]["Rules"]
     time.sleep(2)
     lab.gateway.admin("lc", "process", "--bucket=kept", "--rgw-lc-debug-interval=1")

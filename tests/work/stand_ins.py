@@ -166,6 +166,7 @@ class Monitor:
             "balancer status": lambda: {"active": self.ceph.is_balancer_on},
             "osd ok-to-stop": dict,  # it always agrees
             "config dump": list,
+            "calamari cephfs schedule ls": lambda: {"schedules": []},
             "pg dump": lambda: {"pool_stats": []},
             COPIES: lambda: self.ceph.mirror.survey(self.fsid),
             READ_MANY: lambda: [[0, self.ceph.mirror.clients] for _ in given["images"]],
