@@ -49,7 +49,7 @@ def test_they_are_created_once_changed_and_never_deleted(calamari, pool_name, ce
     smaller = {"pools": [pool | {"size": 2, "quota": "2G"}]}
     plan = declared.plan(smaller)
     (step,) = plan["plan"]
-    assert step["risks"] == ["redundancy_lost"]
+    assert step["risks"] == ["redundancy_lost", "finding"]
     assert step["effect"] == "size from 3 to 2; quota_max_bytes from 1 GiB to 2 GiB"
     assert plan["notes"] == [f"No longer declared, and not deleted: cephx user {cephx_user}"]
     refusal = declared.put(smaller).json()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 
 import pytest
@@ -76,9 +77,7 @@ def test_a_spec_with_a_risk_needs_its_code_and_drift_is_applied(
     writer.module("cluster_spec", options, fails=True)
     assert "add to the task's accept_risks" in writer.output
     assert (declared.row()["version"], size()) == (1, 3)
-    options["accept_risks"] = re.findall(
-        r'\\"(.*?)\\"', writer.output.partition("task's accept_risks")[2].partition("]")[0]
-    )
+    options["accept_risks"] = json.loads(re.findall(r"accept_risks: (.*)", writer.output)[0])
     for _ in range(2):
         assert writer.module("cluster_spec", options) == 1
         declared.wait_until_ready()

@@ -55,7 +55,7 @@ def check_rows(engine: Engine, controller: SpecController, target: ClusterSnapsh
             was, now = (it.service(row.name) for it in (before, target))
             is_changed = (was and was.service) != (now and now.service)
         names += [name_of(row)] * is_changed
-    dead = []
+    dead: list[str] = []
     for name in sorted(controller.document.hostnames & target.hosts.keys() & before.hosts.keys()):
         host = target.hosts[name].desired
         if host.deleting and not before.hosts[name].desired.deleting:

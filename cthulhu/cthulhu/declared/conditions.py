@@ -13,7 +13,7 @@ from ..orchestrator.scheduler import schedule
 from ..orchestrator.snapshot import ClusterSnapshot
 from ..orchestrator.steps import bootstrap, deletion
 from ..orchestrator.steps.step import UPGRADE, Wait
-from .storage.controller import StorageStatus
+from .storage.progress import StorageStatus
 
 *_OF_DAEMONS, STORAGE_READY = PART_CONDITIONS
 PARTS = dict(zip(("mon", "mgr", "osd", ""), _OF_DAEMONS, strict=True))
