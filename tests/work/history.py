@@ -197,7 +197,7 @@ class History:
 
     def declare(self):
         self.counts["reasons to write"] += 1
-        self.site.declare({"pg_autoscale_mode": "on", "crush_rule": "rack"}, {"max_mds": 2})
+        self.site.declare({"pg_autoscale_mode": "on"}, {"max_mds": 2})
 
     def move_data(self):
         rule = {"pool": "data", "rule": self.chance.choice(RULES)}

@@ -84,7 +84,7 @@ def test_another_value_that_a_person_chooses_is_not_overwritten(site):
 
 
 def test_drift_repair_leaves_what_an_upgrade_and_a_movement_hold_and_repairs_the_rest(site):
-    pool = {"pg_autoscale_mode": "on", "crush_rule": "rack", "quota_max_bytes": 1}
+    pool = {"pg_autoscale_mode": "on", "crush_rule": "rack", "quota_max_bytes": 9}
     site.declare(pool, {"max_mds": 2})
     site.ceph.is_rank_stuck = True
     site.upgrade()
@@ -104,8 +104,22 @@ def test_drift_repair_leaves_what_an_upgrade_and_a_movement_hold_and_repairs_the
     assert [command for command, _ in site.sent] == ["osd pool set-quota"]
     assert "which holds" in site.work("declared_storage")[0].status
     site.ceph.is_rank_stuck = site.ceph.is_frozen = False
-    site.until(lambda: not site.work())
+    site.until(lambda: [work.state for work in site.work()] == ["needs_person"])
+    site.wait(70)
     assert (site.ceph.max_mds, site.ceph.pool("data").pg_autoscale_mode) == (2, "on")
+    assert 'crush_rule from "host" to "rack". Calamari does not take' in site.work()[0].status
+
+
+def test_a_raised_quota_stays_while_the_rest_of_its_pool_is_repaired(site):
+    site.declare({"pg_autoscale_mode": "on", "quota_max_bytes": 9})
+    site.until(lambda: site.ceph.pool("data").quota_max_bytes == 9)
+    site.by_hand("osd pool set-quota", pool="data", val=99)
+    site.by_hand("osd pool set", pool="data", var="pg_autoscale_mode", val="off")
+    site.restart()
+    site.wait(200)
+    pool = site.ceph.pool("data")
+    assert (pool.quota_max_bytes, pool.pg_autoscale_mode) == (99, "on")
+    assert site.work()[0].status.endswith("accept these risks: io_blocked")
 
 
 @pytest.mark.parametrize("is_stopped", [False, True])

@@ -118,21 +118,19 @@ def _storage(controller: SpecController, view: ClusterView, call: Call) -> Itera
     for key, found in survey(view, entries, READ_TIMEOUT).found.items():
         if str(found.id) != call.path[0]:
             continue
-        entry = entries[key]
-        after = None if deletes else _after(entry, found, call)
-        difference = Difference(entry, after)
-        if after != found and not (difference.is_settled or difference.risks_of_repair()):
+        left = Difference(entries[key], None) if deletes else _after(entries[key], found, call)
+        if left.harmless_part():
             yield key
 
 
-def _after(entry: Entry, found: Found, call: Call) -> Found | None:
-    """Return the object with its declared settings as a PATCH leaves them; None if it is renamed."""
+def _after(entry: Entry, found: Found, call: Call) -> Difference:
+    """Return how the settings that a PATCH changes would differ from the spec."""
     given = input_of(call.resource, "PATCH", "", call.body).given()
     if entry.kind == POOL and given.get("name", entry.id) != entry.id:
-        return None
+        return Difference(entry, None)
     if "applications" in given:
         given["application"] = given["applications"]
-    changed = {name: value for name, value in given.items() if name in entry.settings}
-    if not changed.keys().isdisjoint(KINDS[entry.kind].composite):
-        return found  # its repair has a risk, whatever the call gives
-    return Found(found.id, {**found.settings, **changed})
+    # The repair of a composite setting has a risk, whatever the call gives
+    names = given.keys() - set(KINDS[entry.kind].composite)
+    changed = {name: given[name] for name in names if given[name] != found.settings.get(name)}
+    return Difference(entry, Found(found.id, {**found.settings, **changed})).only(changed)

@@ -16,7 +16,6 @@ import logging
 import time
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
 from textwrap import shorten
 
 import gevent
@@ -252,8 +251,9 @@ class StorageController:
                 self._waits[key] = f"{key}: {seen.unknown[key]}"
                 continue
             difference = self._without_held(Difference(self._entries[key], seen.found.get(key)))
-            if difference and self._is_due(difference):
-                due.append(difference)
+            if difference and self._is_due(difference) and (part := self._allowed(difference)):
+                self._steps.setdefault(key, part.step())
+                due.append(part)
         self._save()
         for difference in due:
             if len(self._running()) < MAX_RUNNING:
@@ -266,13 +266,13 @@ class StorageController:
         if difference.is_settled or not (self._repairs or entry.key in self._progress.pending):
             return difference
         claims = self._engine.work.claims(self._row.fsid)
-        settings = dict(entry.settings)
+        free = set(entry.settings)
         for name in difference.changed:
             claim = Claim(entry.kind, entry.id, CEPH_NAMES.get(name, name))
             if holder := claims.holder_of(claim):
-                del settings[name]
+                free.remove(name)
                 self._held[entry.key] = self._waits[entry.key] = holder.awaited_for(claim)
-        rest = Difference(replace(entry, settings=settings), difference.found)
+        rest = difference.only(free)
         if not rest.is_settled:
             return rest
         self._unknown.pop(entry.key, None)
@@ -327,14 +327,22 @@ class StorageController:
                 return False
             pending.add(key)
             self._active_at = time.monotonic()
-        if key not in self.accepted and kept.is_kept(self._engine.cluster(self._row.fsid), key):
-            self._risky[key] = f"{difference.drift()}. {kept.WHY}"
-            return False
-        if key not in self.accepted and (risks := difference.risks_of_repair()):
-            self._wait_for_a_person(difference, risks)
-            return False
-        self._steps.setdefault(key, difference.step())
         return True
+
+    def _allowed(self, difference: Difference) -> Difference | None:
+        """Return the part that may go to the guard: all of a person's step, less of a repair."""
+        key = difference.entry.key
+        if key in self.accepted:
+            return difference
+        if kept.is_kept(self._engine.cluster(self._row.fsid), key):
+            self._risky[key] = f"{difference.drift()}. {kept.WHY}"
+            return None
+        if difference.conflict:
+            return difference
+        if (part := difference.harmless_part()) is None:
+            self._completed.pop(key, None)
+            self._wait_for_a_person(difference, difference.risks_of_repair())
+        return part
 
     def _begin(self, view: ClusterView, difference: Difference) -> None:
         entry = difference.entry
@@ -368,7 +376,7 @@ class StorageController:
                 if accepted is None:
                     message = f"{self._row.name}: {shorten(difference.drift(), 500)}; repairing it"
                     self._eventer.emit(Severity.INFO, message, fsid=self._row.fsid)
-                elif key not in self._held:  # otherwise the held settings need a further request
+                else:
                     plan.note[ACCEPTED] = [self._row.version, accepted]
                 self._risky.pop(key, None)
                 self._engine.requests.submit(view.fsid, plan, Caller(user=self._row.changed_by))

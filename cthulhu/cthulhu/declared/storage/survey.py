@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 import gevent
@@ -105,6 +105,21 @@ class Difference:
         return risks_of(self.openings()) or kind.risks_of_repair(
             self.entry, self.changed, self.found
         )
+
+    def only(self, names: Collection[str]) -> Difference:
+        settings = {name: it for name, it in self.entry.settings.items() if name in names}
+        return Difference(replace(self.entry, settings=settings), self.found)
+
+    def harmless_part(self) -> Difference | None:
+        """Return the part that has no `risks_of_repair`, or None if nothing of that differs."""
+        if self.found is None:
+            return None if self.risks_of_repair() else self
+        risky = {name for name in self.changed if self.only([name]).risks_of_repair()}
+        # Settings that are sent together would take the risky ones along
+        if not risky.isdisjoint(together := KINDS[self.entry.kind].together):
+            risky.update(together)
+        rest = self.only(self.entry.settings.keys() - risky)
+        return None if rest.is_settled or rest.risks_of_repair() else rest
 
     def drift(self) -> str:
         if self.found is None:
