@@ -28,6 +28,7 @@ def test_a_user_is_created_downloaded_changed_rotated_and_deleted(
     ui.field("Pool").fill("rbd")
     ui.confirm("Create")
     ui.done(f"Create {name}")
+    expect(ui.row(name)).to_contain_text("aes", timeout=PATIENCE)
 
     ui.menu(name, "Get key and ceph.conf")
     with ui.page.expect_download(timeout=PATIENCE) as download:
@@ -46,6 +47,7 @@ def test_a_user_is_created_downloaded_changed_rotated_and_deleted(
     ui.field("Cap for osd").fill("profile rbd pool=data")
     for line in ("Removes from osd: profile rbd pool=rbd", "Adds to osd: profile rbd pool=data"):
         expect(ui.dialog.get_by_text(line)).to_be_visible(timeout=PATIENCE)
+    ui.accept_risks("gains osd 'profile rbd pool=data'")
     ui.confirm("Save")
     ui.done(f"Change the caps of {name}")
 

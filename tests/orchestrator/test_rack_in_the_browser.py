@@ -48,7 +48,7 @@ def test_a_service_is_previewed_added_and_removed(ui: Ui, deployed: Deployed) ->
 def test_a_new_location_shows_its_osds_and_its_risk(ui: Ui, deployed: Deployed, tmp_path) -> None:
     ui.open("hosts")
     ui.menu(deployed.hosts["n4"].fqdn, "Edit labels and location")
-    ui.field("Location").fill("root=ssd")
+    ui.field("CRUSH location").fill("root=ssd")
     (disk,) = deployed.get("disk?host=n4")
     expect(ui.dialog.get_by_test_id("checks")).to_contain_text(f"osd.{disk['osd']}", timeout=LONG)
     expect(ui.risks.first).to_be_visible(timeout=PATIENCE)

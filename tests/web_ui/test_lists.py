@@ -123,8 +123,8 @@ def test_a_bulk_deletion_needs_the_sentence_of_each_bucket_with_objects(
     ui.item("nightly-backups").get_by_role("textbox").fill("nightly-backups", timeout=DONE)
     expect(ui.dialog).to_contain_text("This applies to 3 of 4", timeout=DONE)
     assert violations(ui.page) == []
-    change = calamari.admin.patch(calamari.cluster_path("bucket/changed"), {"owner": "backup"})
-    carried_out(calamari, change)
+    change = {"owner": "backup", "accept_risks": ["in_use", "wider_access"]}
+    carried_out(calamari, calamari.admin.patch(calamari.cluster_path("bucket/changed"), change))
     send(ui, "Delete")
     for name in ("empty", "website"):
         expect(ui.item(name)).to_contain_text("Done", timeout=DONE)

@@ -11,7 +11,7 @@ import { NewButton, PageButton } from "@/components/buttons";
 import { Card } from "@/components/Card";
 import { CodeBlock } from "@/components/CodeBlock";
 import { Cut } from "@/components/Cut";
-import { type Column, DataTable } from "@/components/DataTable";
+import { type Column, DataTable, plainColumn } from "@/components/DataTable";
 import { Dialog } from "@/components/Dialog";
 import { HostLink } from "@/components/ObjectLink";
 import { Page } from "@/components/Page";
@@ -225,6 +225,7 @@ function useColumns(): Column<UserRow>[] {
         sort: ({ key_created: created }) => created ?? "",
         optional: true,
       },
+      plainColumn("keyType", t("column.keyType"), (user) => user.key_type ?? "", { optional: true }),
       {
         key: "protected",
         title: t("column.protected"),

@@ -4,6 +4,7 @@ import { useTranslation } from "react-i18next";
 import { queries } from "@/api/queries";
 import { command, create, update } from "@/api/resources";
 import {
+  asOptions,
   type Check,
   type Focus,
   type FormField,
@@ -17,6 +18,7 @@ import { type Caps, difference, SERVICES } from "./caps";
 import { cephxQueries, type UserRow } from "./data";
 
 const FIELDS = ["pool", "namespace", "data_pool", "vms_pool", "images_pool", "fs", "path", "subvolume_group"] as const;
+const KEY_TYPES = ["aes", "aes256k"] as const;
 const IN_POOL = ["pool", "namespace", "data_pool"];
 /** The fields of each template, as in the server's `cephx/templates.py`. */
 const TEMPLATES = {
@@ -85,12 +87,21 @@ export function useCephxSheets(fsid: string) {
             when: ({ template }: FormValues) => (TEMPLATES[template as Template] as string[]).includes(name),
           })),
           ...capFields(isCustom),
+          {
+            name: "key_type",
+            label: t("column.keyType"),
+            help: t("field.keyTypeHelp"),
+            kind: "select",
+            options: [{ value: "", label: t("field.keyTypeDefault") }, ...asOptions(KEY_TYPES)],
+            advanced: true,
+          },
         ],
         initial: { name: "client.", template: "rbd" },
         action: (parsed, values) =>
           create(fsid, "cephx_user", {
             ...(isCustom(values) ? { caps: capsOf(parsed) } : parsed),
             name: String(parsed["name"]),
+            key_type: KEY_TYPES.find((one) => one === parsed["key_type"]),
           }),
         headline: ({ name }) => t("create.headline", { name }),
         returnTo,
