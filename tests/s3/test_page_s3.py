@@ -134,7 +134,6 @@ def test_a_bucket_names_its_uploads_and_old_versions_and_aborts_the_uploads(
     ui.button("Abort uploads").click()
     expect(ui.field("Hours since the last part")).to_have_value("24", timeout=PATIENCE)
     ui.field("Hours since the last part").fill("0")
-    ui.accept_risks("still in progress may fail")
     ui.confirm("Abort")
     ui.done("Abort unfinished uploads of drafts")
     expect(ui.toast("1 aborted, 0 kept")).to_be_visible()

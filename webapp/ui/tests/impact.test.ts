@@ -74,11 +74,17 @@ describe("what a change does to the data", () => {
     expect(tones({ verdict, pgs_remapped: 0 })).toContainEqual(["verdict", "err"]);
   });
 
+  it("has the risks of a change after which the groups do become clean", () => {
+    const risks = [{ code: "redundancy_lost", detail: "Fewer", accept: ["redundancy_lost:pool data"], manual: null }];
+    expect(impactChecks(preview({ pgs_remapped: 0, risks }), true)).toMatchObject([{ key: "moves", risks }]);
+  });
+
   it("has nothing green when the groups cannot become clean, and says why once", () => {
     const why = "osd.2 is marked out";
     const risks = [{ code: "never_clean", detail: why, accept: ["never_clean:pool data"], manual: null }];
     const stuck = preview({ pgs_remapped: 0, why_not_clean: why, risks, verdict: { state: "warning", reason: why } });
-    expect(impactChecks(stuck)).toMatchObject([{ tone: "warn", detail: `${why}.`, risks: [] }]);
+    expect(impactChecks(stuck)).toMatchObject([{ tone: "warn", detail: `${why}.` }]);
+    expect(impactChecks(stuck)[0]!.risks).toBeUndefined();
     expect(impactChecks(stuck, true)).toMatchObject([{ tone: "warn", detail: undefined, risks }]);
   });
 

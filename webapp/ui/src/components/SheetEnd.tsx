@@ -10,7 +10,7 @@ import { risksOf } from "@/api/problem";
 import { DialogFooter } from "./DialogFooter";
 import { NeedsNote } from "./NeedsNote";
 import { OutdatedNote } from "./OutdatedNote";
-import { isLacking, problemText } from "./problemText";
+import { isForbidden, isLacking, problemText } from "./problemText";
 import { type Acceptance, Risks } from "./Risks";
 import { runChecks } from "./runChecks";
 import classes from "./Sheet.module.css";
@@ -138,15 +138,15 @@ function Refusal({ send, showsRisks, fields }: Pick<Props, "send" | "fields"> & 
   const { t } = useTranslation();
   const lacking = isLacking(send.error) ? send.error : null;
   const forRisks = showsRisks && risksOf(send.error).length > 0;
+  // The server says which of the accepted risks the role may not accept.
+  const text = showsRisks && isForbidden(send.error) ? send.error?.detail : problemText(send.error, t);
   const shownAtField = !forRisks && Object.keys(send.error?.errors ?? {}).some((name) => fields?.has(name));
   return (
     <>
       {lacking && <NeedsNote problem={lacking} />}
       {((send.error && !lacking) || send.accepted) && !shownAtField && (
         <Alert color="red" variant="light" role="alert">
-          {send.error &&
-            !lacking &&
-            (forRisks && !send.accepted ? t("confirm.refusedForRisks") : problemText(send.error, t))}
+          {send.error && !lacking && (forRisks && !send.accepted ? t("confirm.refusedForRisks") : text)}
           {send.accepted && <div>{t("confirm.accepted", send.accepted)}</div>}
         </Alert>
       )}

@@ -128,7 +128,7 @@ export function removeOsd(
   });
 }
 
-export function changeRemoval(fsid: string, osd: number, body: { new_disk?: string; accept_risks?: string[] }): Action {
+export function changeRemoval(fsid: string, osd: number, body: { new_disk?: string }): Action {
   return action("patch", "/api/v2/cluster/{fsid}/osd_removal/{id}", {
     params: { fsid, id: osd },
     body,

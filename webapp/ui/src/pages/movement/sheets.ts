@@ -97,7 +97,12 @@ function starting<V extends Pace>(
     },
     dryRun: async ([first]: readonly Action[], signal: AbortSignal): Promise<Check[]> => {
       const goal = first && goals.get(first);
-      return goal ? findingsOf((await planOf(fsid, goal, signal)).data, t, format) : [];
+      if (!goal) return [];
+      const { data: plan } = await planOf(fsid, goal, signal);
+      const { risks = [] } = plan;
+      // The refusal of a plan with risks only repeats them.
+      const [head, ...rest] = findingsOf(risks.length > 0 ? { ...plan, refusal: null } : plan, t, format);
+      return [{ ...head!, risks }, ...rest];
     },
     headline: () => t(`${name}.form`),
     desiredState: true,
@@ -187,7 +192,8 @@ export function actionsOf(fsid: string, row: Movement, t: T): RowAction[] {
       returnTo,
     });
   return [
-    verb(row.paused ? "resume" : "pause"),
+    ...(row.paused || row.risks?.length ? [verb("resume")] : []),
+    ...(row.paused ? [] : [verb("pause")]),
     { key: "pace", label: t("pace.title"), run: changePace },
     verb("cancel"),
   ];

@@ -4,7 +4,7 @@ import { safeToDestroy } from "@/api/checks";
 import { impactOf } from "@/api/impact";
 import { command } from "@/api/resources";
 import type { OsdRow } from "@/api/types";
-import { type Focus, openForm, openSheet } from "@/components/sheets";
+import { type Check, type Focus, openForm, openSheet } from "@/components/sheets";
 import { changeRemoval, keepOsd, removeOsd, switchLight } from "@/orchestrator/actions";
 import { daemonAdmission } from "@/orchestrator/admission";
 import { type DiskRow, diskId, type Removal } from "@/orchestrator/data";
@@ -69,14 +69,21 @@ export function removalSheets(
     /** Its data cannot be moved or read: continue without it. */
     skipDrain: (returnTo: Focus) =>
       openSheet({
-        actions: [changeRemoval(fsid, id, { accept_risks: [`not_safe_to_destroy:osd.${id}`] })],
+        actions: [changeRemoval(fsid, id, {})],
         title: t("removal.skipDrain.title", { osd: name }),
         text: t("removal.skipDrain.text"),
         button: t("removal.skipDrain.button"),
         headline: t("removal.skipDrain.headline", { osd: name }),
         desiredState: true,
         danger: true,
-        checks: async (signal) => [...(await safeToDestroy(fsid, [id])(signal)), ...(await admission(signal))],
+        checks: async (signal) => {
+          // No refusal names this risk: accepting it is what skips the drain.
+          const [code, detail] = ["not_safe_to_destroy", t("removal.skipDrain.risk", { osd: name })];
+          const risks = [{ code, detail, accept: [`${code}:${name}`], manual: null }];
+          const unknown: Check = { key: "safe", tone: "unknown", text: t("removal.skipDrain.unknown") };
+          const [safety = unknown] = await safeToDestroy(fsid, [id])(signal).catch(() => []);
+          return [{ ...safety, risks }, ...(await admission(signal))];
+        },
         typed: name,
         returnTo,
       }),
