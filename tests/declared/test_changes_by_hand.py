@@ -62,6 +62,17 @@ def test_what_the_spec_would_undo_is_refused(there, method, path, fsid, body, na
     assert there.service.write(method, path, fsid, **body, **ANYWAY).status < 300
 
 
+def test_an_osd_of_a_host_that_the_spec_drains_cannot_be_kept(there):
+    declare(there)
+    there.manager.orchestrator.reconciler(FSID).stop()
+    put(there, LAB | {"hosts": ["n1", "n2"]}, accept_risks=["redundancy_lost", "never_clean"])
+    (removal,) = there.service.get("osd_removal", FSID)
+    with pytest.raises(Conflict, match="The cluster spec lab no longer lists n3"):
+        there.service.write("DELETE", f"osd_removal/{removal['osd']}", FSID)
+    put(there, LAB)
+    assert there.service.get("osd_removal", FSID) == []
+
+
 def test_what_the_spec_leaves_alone_passes(there):
     declare(there, LABELLED)
     there.service.write("PATCH", "host/n3", labels=["spare", "more"])

@@ -14,9 +14,9 @@ from ..cluster.sync_objects import SyncType
 from ..cluster.view import ClusterView
 from ..errors import Conflict, listed
 from ..orchestrator.engine import Engine
-from ..orchestrator.snapshot import ClusterSnapshot
+from ..orchestrator.snapshot import NO_SCHEDULE, ClusterSnapshot
 from ..orchestrator.steps import deletion, settings
-from ..persistence.orchestrator import DesiredHost
+from ..persistence.orchestrator import DesiredHost, OsdRemoval
 from ..requests.factory import input_of
 from ..requests.plan import Plan
 from . import desired_state, kept
@@ -69,6 +69,19 @@ def check_call(engine: Engine, controller: SpecController, view: ClusterView, ca
     """It may query the cluster. Raises Conflict."""
     names = [*_options(engine, view, call.plan), *_storage(controller, view, call)]
     _refuse_or_keep(engine, controller, names, call.is_dry_run)
+
+
+def check_keeping(engine: Engine, controller: SpecController | None, removal: OsdRemoval) -> None:
+    """Raise Conflict if the spec drains this OSD's host, which it does whatever its `drift` says."""
+    host = engine.hosts.peek(removal.host)
+    if not (controller and host) or host.name in controller.document.hostnames:
+        return
+    was_listed = host.name in engine.cluster(removal.fsid).policy.get("hosts", {})
+    if was_listed and NO_SCHEDULE in host.labels:
+        raise Conflict(
+            f"The cluster spec {controller.row.name} no longer lists {host.name}, and would remove"
+            f" osd.{removal.osd_id} again. List the host again, or stop its whole drain"
+        )
 
 
 def _refuse_or_keep(

@@ -95,6 +95,9 @@ class Registry:
         self.engine.requests.on_end.append(self._on_end)
         hooks.on_cluster_added.append(lambda _: self.name_clusters())
         self.engine.before_change.append(self._before_change)
+        self.engine.before_keeping_osd.append(
+            lambda removal: by_hand.check_keeping(self.engine, self.of(removal.fsid), removal)
+        )
         self.engine.on_drop.append(self.release)
         self.engine.before_pass.append(self._before_pass)
         self.engine.after_pass.append(self._after_pass)

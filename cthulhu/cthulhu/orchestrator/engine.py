@@ -15,6 +15,7 @@ from ..cluster.osd_map import OsdMap
 from ..errors import CalamariError
 from ..events.stream import Stream
 from ..persistence import requests as journal
+from ..persistence.orchestrator import OsdRemoval
 from ..persistence.store import Store
 from ..rados.holds.keeper import Holds
 from ..requests.collection import RequestCollection
@@ -75,6 +76,8 @@ class Engine:
         self.after_pass = Listeners[[str]]()
         self.before_change = Listeners[[ClusterSnapshot]]()
         """With the hosts and services as a caller wants them. It raises to refuse the call."""
+        self.before_keeping_osd = Listeners[[OsdRemoval]]()
+        """Likewise, with the removal that a caller wants to stop."""
         self.on_drop = Listeners[[str]]()
         """Before a cluster's desired state is dropped for good. May block."""
         self._store = store

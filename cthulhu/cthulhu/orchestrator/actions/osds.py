@@ -144,6 +144,7 @@ def halted(
 def stop_removal(engine: Engine, removal: OsdRemoval, caller: Caller) -> str | None:
     """Start the OSD and mark it in again; return the latter request. Raises Conflict if the OSD is
     already removed, or a step on it does not finish."""
+    engine.before_keeping_osd(removal)
     with halted(engine, removal.fsid, [removal]):
         snapshot = engine.snapshot(removal.fsid)
         gone = is_gone(snapshot, removal)

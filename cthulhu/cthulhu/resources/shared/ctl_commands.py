@@ -99,12 +99,12 @@ def lines_for(
             yield ["disk", "zap", host, path, *_option("--uuid", uuid), *override], ""
         case ClusterDeclaration(document=document):
             text = document if isinstance(document, str) else json.dumps(document)
-            yield ["apply", "--name", rest[0], *plan, "-f", "-"], text.rstrip() + "\n"
+            yield ["apply", "--name", rest[0], *plan, *override, "-f", "-"], text.rstrip() + "\n"
         case ClusterAdoption(fsid=fsid, storage=storage):
             options = [*_option("--storage", storage), "--cluster", fsid]
             yield ["declared", "adopt", rest[0], *options], ""
         case ClusterReversion(version=version):
-            yield ["declared", "revert", rest[0], str(version), *plan], ""
+            yield ["declared", "revert", rest[0], str(version), *plan, *override], ""
         case ClusterCreate(host=host, address=address, join=join) as new if not new.settings:
             joining = ["--join", *join] if join else []
             yield ["cluster", "create", host, *_option("--address", address), *joining], ""
