@@ -56,7 +56,8 @@ SECOND_CLUSTER = _code(
     "second_cluster", "A new cluster would be created on hosts that already run another one."
 )
 RISKY_VERSION = _code(
-    "risky_version", "The chosen version of Ceph has a known bug, or is not maintained."
+    "risky_version",
+    "The chosen version of Ceph has a known bug that the running one does not have.",
 )
 NOT_SAFE_TO_DESTROY = _code("not_safe_to_destroy", "The OSD may hold data that is still needed.")
 UNPACED = _code(
@@ -73,7 +74,7 @@ NO_MONITORING = _code(
 )
 NO_MIRRORING = _code("no_mirroring", "No rbd-mirror daemon would be left.")
 CLIENTS_DISCONNECTED = _code("clients_disconnected", "A gateway's clients would be disconnected.")
-LAST_ADMIN_HOST = _code("last_admin_host", "cephadm would have no host with the label `_admin`.")
+LAST_ADMIN_HOST = _code("last_admin_host", "No host would be left with the admin keyring.")
 NAMED_IN_PLACEMENT = _code(
     "named_in_placement",
     "The host that you want to drain is listed by name in a service's placement.",
@@ -201,7 +202,6 @@ class Override(msgspec.Struct, frozen=True):
 
 
 NOTHING_ACCEPTED = Override()
-FORCED = Override(force=True)
 AcceptedRisks = list[Annotated[str, EXACT]]
 
 

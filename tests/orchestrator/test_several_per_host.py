@@ -7,8 +7,10 @@ from typing import Any
 
 import pytest
 
+from calamari_api.risks import NO_GATEWAY, Risk
 from cthulhu.cluster.maps import MdsInfo, MdsMap
 from cthulhu.errors import Invalid
+from cthulhu.orchestrator import acceptances
 from cthulhu.orchestrator.pending_changes import pending_changes
 
 from .placing import Placing
@@ -50,6 +52,8 @@ def test_any_change_of_port_and_number_ends_with_consecutive_ports() -> None:
     model, dice = Placing(1), random.Random(1)
     for _ in range(60):
         each, port = dice.randint(1, 4), dice.randint(8000, 8005)
+        # New options restart a gateway even while it is the only one
+        acceptances.keep(model.cluster, "rgw.s3", [Risk.of(NO_GATEWAY, "", ())])
         gateways(model, each, port, rgw_frontend_extra_args=dice.choice([[], ["tcp_nodelay=1"]]))
         assert sorted(model.ports("rgw.s3").values()) == list(range(port, port + each))
 

@@ -190,7 +190,7 @@ class SpecController:
                     if all(
                         each.host != name for each in self._engine.desired.removals(cluster.fsid)
                     ):
-                        hosts.remove(self._engine, host, force=False)
+                        hosts.remove(self._engine, host)
 
     def _repairable(self, snapshot: ClusterSnapshot, target: ClusterSnapshot) -> list[str]:
         names = _names(desired_state.differing(snapshot, target), self.config.found)

@@ -304,9 +304,9 @@ def _of_lost_osds(
     )
 
 
-def remove(engine: Engine, host: DesiredHost, force: bool) -> None:
-    """Raises Conflict while it has daemons. `force` removes a dead host with its daemons."""
-    _require_empty(engine, host, force)
+def remove(engine: Engine, host: DesiredHost, is_dead: bool = False) -> None:
+    """Let the host leave its clusters. Raises Conflict while it has daemons, unless it `is_dead`."""
+    _require_empty(engine, host, is_dead)
     if not host.clusters:
         engine.hosts.drop(host)
         return
