@@ -60,7 +60,7 @@ def test_each_way_to_two_monitors_is_refused_until_accepted(three, method, path,
 
 
 def test_a_removed_monitor_is_a_risk_unless_its_service_replaces_it(three):
-    three.service.write("POST", "service", FSID, spec=monitors(3, unmanaged=True))
+    three.service.write("PUT", "service/mon", FSID, spec=monitors(3, unmanaged=True))
     with pytest.raises(Conflict, match=TWO_LEFT):
         three.service.write("POST", "daemon/mon.c/command/remove", FSID)
 

@@ -8,9 +8,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+import msgspec
 import pytest
 from msgspec.structs import replace
 
+from calamari_agent.protocol import checks
 from cthulhu.errors import Conflict, NoReply
 from tests.fixtures.orchestrator.model import FSID
 from tests.fixtures.service import fake_hosts, world
@@ -43,6 +45,7 @@ class Cluster:
             ],
             "calamari s3 other-zones": self.zones,
         }
+        replies[checks.LIVE_STATE] = msgspec.to_builtins(self.there.model.live_state())
         return [replies[prefix] for prefix, _ in commands]
 
     def refusal(self, version: str = "19.2.6", accept_risks: Sequence[str] = ()) -> str:
