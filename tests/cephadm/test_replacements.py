@@ -119,8 +119,8 @@ def test_no_spec_or_label_gives_an_encrypted_osd_a_plain_replacement_later(cepha
     assert risks(cephadm, "PATCH", "host/ceph2", labels=["big"]) == [PLAIN]
     options = {"data_devices": {"size": "1T:"}}
     spec = {"service_type": "osd", "service_id": "big", "placement": {"hosts": ["ceph2"]}}
-    assert risks(cephadm, "POST", "service", spec=spec | {"spec": options}) == [PLAIN]
-    cephadm.send("POST", "service", spec=spec | {"spec": options | {"encrypted": True}})
+    assert risks(cephadm, "PUT", "service/osd.big", spec=spec | {"spec": options}) == [PLAIN]
+    cephadm.send("PUT", "service/osd.big", spec=spec | {"spec": options | {"encrypted": True}})
 
 
 def test_a_paced_replacement_is_refused_before_its_drain(cephadm):

@@ -7,8 +7,10 @@ from dataclasses import replace
 import msgspec
 import pytest
 
+from calamari_api.risks import NO_GATEWAY, Risk
 from cthulhu.availability.live_state import Pg, PoolLimits
 from cthulhu.availability.pg_availability import bucket_of
+from cthulhu.orchestrator import acceptances
 from cthulhu.orchestrator.admission import Admission
 from cthulhu.orchestrator.disruptions import NEVER
 from cthulhu.orchestrator.reconciler import decide
@@ -161,12 +163,16 @@ def test_a_gateway_on_a_silent_host_does_not_count(model):
     assert why(model, "rgw.n1").endswith("rgw.n2 (its host does not report)")
 
 
-def test_a_rolling_restart_takes_an_only_gateway_but_waits_for_a_missing_peer(model):
+def test_a_rolling_restart_can_accept_an_only_gateway_but_not_a_missing_peer(model):
+    acceptances.keep(model.cluster, "rgw.web", [Risk.of(NO_GATEWAY, "", ())])
     model.hosts["n2"].desired.maintenance = True
     model.restart_service("rgw.web")
     assert model.settle() == []
     del model.hosts["n2"].daemons["rgw.n2"]
     assert model.settle() == ["Restarting rgw.n1 on n1"]
+    model.restart_service("rgw.web")
+    assert model.settle() == []
+    assert "service restart rgw.web --accept-risk no_gateway" in model.waits[0].why
 
 
 def test_a_service_that_is_deleted_loses_its_last_daemon(model):

@@ -33,7 +33,7 @@ def test_it_does_not_begin_if_a_pool_cannot_spare_a_host(site):
     site.wait(8)
     with pytest.raises(Conflict, match="pgs_inactive:pool scratch"):
         roll(site)
-    assert (site.call("GET", "rolling_reboot"), site.sent) == ([], [])
+    assert site.call("GET", "rolling_reboot") == site.call("GET", "host_reservation") == []
 
 
 @pytest.mark.parametrize("function", ["update_packages", "reboot"])
