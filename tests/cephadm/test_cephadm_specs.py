@@ -85,10 +85,8 @@ def test_the_disks_of_a_new_host_are_named_before_they_are_formatted(cluster, ho
 
 def test_a_placement_that_loses_the_quorum_is_refused(cluster):
     spec = {"service_type": "mon", "placement": {"hosts": ["ceph2"]}}
-    assert [risk["code"] for risk in cluster.refusal("service", spec=spec)["risks"]] == [
-        "no_quorum",
-        "io_blocked",
-    ]
+    refusal = cluster.send("put", "service/mon", spec=spec).json()
+    assert [risk["code"] for risk in refusal["risks"]] == ["no_quorum", "io_blocked"]
     assert orch(cluster, "ls mon")[0]["placement"] == {"hosts": ["ceph1"]}
 
 

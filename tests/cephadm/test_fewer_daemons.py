@@ -45,7 +45,7 @@ def test_a_count_is_met_when_no_host_is_left(three):
     assert three.get("service/mon")["why"] == "2 of 5 daemons are deployed"
 
 
-@pytest.mark.refuses("service create", "host drain", "host update")
+@pytest.mark.refuses("service replace", "host drain", "host update")
 def test_two_monitors_are_a_risk(three):
     three.plan = {"add": [], "remove": ["mon.ceph3"]}
     both = ["few_monitors:2", "io_blocked:monitors"]

@@ -155,6 +155,7 @@ def test_a_label_is_checked_for_the_daemons_that_it_moves(cephadm, shown):
     assert not cephadm.ended(request).error
 
 
+@pytest.mark.refuses("host activate")
 def test_a_new_host_waits_until_its_disks_are_confirmed(cephadm):
     cephadm.add_osd_service("all", "", data_devices={"all": True})["placement"] = {"label": "osd"}
     cephadm.replies["orch device ls"][1].append({"name": "ceph3", "devices": [cephadm.disk(2)]})

@@ -127,8 +127,12 @@ class CephadmRunner(SeparateRunner):
             if remaining := tuple(each for each in found if not _is_accepted(step, each)):
                 refusal = Refusal(remaining)
                 is_stuck = refusal.needs_person or (step.rolls and refusal.unavoidable)
-                self.request.stuck_status = str(refusal) if is_stuck else None
-                raise NotNow(str(refusal))
+                status = str(refusal)
+                if step.rolls and any(each.is_lasting for each in remaining):
+                    codes = ", ".join(sorted({it.code for it in remaining if it.is_lasting}))
+                    status += f". To proceed anyway, cancel this, and begin again accepting {codes}"
+                self.request.stuck_status = status if is_stuck else None
+                raise NotNow(status)
             before = step.baseline(Observation(self._cluster, check.state, self.request))
             self._note({ADMITTED: True, "before": before})
         return not self._hand_over()

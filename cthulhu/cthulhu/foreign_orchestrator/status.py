@@ -20,7 +20,7 @@ from ..persistence import requests as journal
 from ..requests.caller import Caller
 from ..requests.plan import Command
 from ..requests.user_request import UserRequest
-from ..risk_check import require_accepted
+from ..risk_check import RiskCheck
 from ..work.claims import VERSION, HeldByWork
 from . import upgrades
 from .check import CEPH_TYPES, Check, snapshot_of
@@ -32,6 +32,7 @@ from .plans import orch, plan_of
 from .resource import Call, ForeignResource
 from .state import PAUSED, State
 from .steps import Switch
+from .stored_steps import step_of
 from .upgrade_steps import (
     IS_PAUSED,
     Selection,
@@ -183,7 +184,20 @@ class ForeignStatus(ForeignResource):
             )
         if plan is None:
             raise Conflict(f"These daemons already run Ceph {given.version}")
-        return self.cluster.submit(check, plan, caller, upgrades.risks(check, wanted))
+        self.cluster.require(check, step_of(plan))
+        snapshot, risks = snapshot_of(self.cluster.monitor, check.state), RiskCheck(given.override)
+
+        def view() -> ClusterView:
+            return self.cluster.monitor.view
+
+        of_realm = multisite.risks_of(view, snapshot, given)
+        for risk in (*versions.as_risks(snapshot, given.version), *of_realm):
+            risks.add(risk, versions.RiskyVersion, "version")
+        of_snapshots = monthly_snapshots.risks_of(view, snapshot, given.version)
+        for risk in (*of_snapshots, *upgrades.risks(check, wanted)):
+            risks.add(risk)
+        risks.require_accepted()
+        return self.cluster.submit(check, plan, caller)
 
     def _require_possible(self, check: Check, given: api.StartUpgrade) -> None:
         state, snapshot = check.state, snapshot_of(self.cluster.monitor, check.state)
@@ -208,13 +222,6 @@ class ForeignStatus(ForeignResource):
             target = targets[0] if targets else state.upgrade and state.upgrade.target_image
             raise Conflict(f"An upgrade to {target} is in progress: stop it first")
         _require_no_new_wipes(state, given.version)
-        versions.require_advisable(snapshot, given, "version")
-
-        def view() -> ClusterView:
-            return self.cluster.monitor.view
-
-        multisite.require_prepared(view, snapshot, given, "version")
-        require_accepted(given.override, monthly_snapshots.risks_of(view, snapshot, given.version))
 
     def _switch(
         self, check: Check, words: str, headline: str, command: Command, caller: Caller

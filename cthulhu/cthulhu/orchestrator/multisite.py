@@ -18,7 +18,6 @@ from ..cluster.config_dump import options_in
 from ..cluster.reply_types import Always
 from ..cluster.view import ClusterView
 from ..errors import CalamariError, StateUnknown, listed
-from ..risk_check import require_accepted
 from . import versions
 from .snapshot import ClusterSnapshot
 
@@ -52,14 +51,6 @@ class _Services(msgspec.Struct):
 
 class _ServiceMap(msgspec.Struct):
     services: _Services
-
-
-def require_prepared(
-    view_of: Callable[[], ClusterView], snapshot: ClusterSnapshot, given: StartUpgrade, field: str
-) -> None:
-    """Raises RiskyVersion."""
-    found = risks_of(view_of, snapshot, given)
-    require_accepted(given.override, found, versions.RiskyVersion, field)
 
 
 def risks_of(

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import re
 
-from calamari_api.resources.orchestrator import StartUpgrade
 from calamari_api.risks import RISKY_VERSION, Risk
 
 from ..cluster import advisories
 from ..cluster.releases import RELEASES as RELEASES
 from ..cluster.releases import numbers as numbers
 from ..errors import Conflict, Invalid
-from ..risk_check import require_accepted
 from .snapshot import ClusterSnapshot
 
 MAX_JUMP = 2
@@ -82,8 +80,3 @@ def as_risks(snapshot: ClusterSnapshot, version: str) -> list[Risk]:
         Risk.of(RISKY_VERSION, f"Ceph {version} has a known risk: {each}", [each])
         for each in risks(snapshot, version)
     ]
-
-
-def require_advisable(snapshot: ClusterSnapshot, given: StartUpgrade, field: str) -> None:
-    """Raises RiskyVersion."""
-    require_accepted(given.override, as_risks(snapshot, given.version), RiskyVersion, field)
