@@ -105,7 +105,8 @@ class Movements:
         stored, self._ledgers = self._store.run(table.load)
         for data in stored:
             record = msgspec.convert(data, Record, str_keys=True)
-            if data["given"].get("force"):  # up to 2.5.0, where a plan had no other risk
+            # Up to 2.5.0, where a plan had no other risk
+            if isinstance(data, dict) and data["given"].get("force"):
                 record.given.accept_risks.append(UNPACED)
             if not record.wanted:  # earlier releases did not store it
                 record.wanted = outcome.merged(record.early, record.late)
