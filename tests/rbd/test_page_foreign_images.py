@@ -30,7 +30,7 @@ def test_a_volume_is_scheduled_only_after_the_switch_is_set(ui: Ui, images: Imag
     ui.open(f"images/{image}?tab=snapshots")
     ui.button("Create schedule").click(timeout=PATIENCE)
     ui.dialog.get_by_role("button", name="Create", exact=True).click()
-    shows(ui.dialog, "It belongs to Cinder")
+    shows(ui.dialog, "belongs to the Cinder volume")
     ui.dialog.get_by_role("switch", name="Include volumes of Kubernetes").check()
     ui.confirm("Create")
     shows(ui.card("Snapshot schedules"), "delay the deletion")

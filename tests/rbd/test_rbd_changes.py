@@ -189,7 +189,9 @@ def test_mirroring_is_enabled_and_an_image_is_demoted_and_promoted(images, mode)
         )
         assert images.get("rbd_image", spec)["mirroring"]["verdict"]["state"] != "ok"
     assert images.get("rbd_image", spec, "/mirror_status")[0]["site_name"] == ""
-    images.done(images.command("rbd_image", spec, "disable_mirroring"))
+    images.done(
+        images.command("rbd_image", spec, "disable_mirroring", accept_risks=["deletes_copy"])
+    )
     images.done(images.patch("rbd_namespace", images.pool, mirroring="disabled"))
     assert images.get("rbd_image", spec)["mirroring"] is None
 

@@ -87,7 +87,7 @@ def test_mirroring_is_switched(images, ctl):
     assert "not primary" in ctl("list", f"--search={spec}")
     ctl("mirror", "promote", spec)
     assert "demoted copy" in ctl("mirror", "resync", spec, status=1)
-    ctl("mirror", "disable", spec)
+    ctl("mirror", "disable", spec, "--accept-risk=deletes_copy")
 
 
 def test_a_schedule_is_created_changed_and_removed(images, ctl):
