@@ -201,7 +201,7 @@ class Command:
             return printable(f"--filter: {detail.removeprefix(f'{problem.field}: ')}")
         if isinstance(problem, ApiError) and problem.risks:
             if not any("accept_risks" in each.fields for each in self.all_arguments):
-                return printable(without_advice(problem))
+                return printable(detail)  # such as `calamari api`, whose body takes them
             codes = advised((risk["code"], risk["accept"]) for risk in problem.risks)
             options = " ".join(f"{ACCEPT_RISK.word} {shlex.quote(code)}" for code in codes)
             return printable(f"{without_advice(problem)}. To do it anyway, add {options}")
