@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 
 from .corrections import CAPTION, CORRECTIONS
+from .withdrawn import is_withdrawn
 
 HERE = Path(__file__).resolve().parent
 REPOSITORY = HERE.parents[1]
@@ -55,7 +56,8 @@ def write_lines(path: Path, content: Mapping[str, Any]) -> None:
 
 
 def uncorrected(lost: Iterable[str]) -> list[str]:
-    return [line for line in lost if line not in CORRECTIONS and not CAPTION.match(line)]
+    left = (line for line in lost if line not in CORRECTIONS and not CAPTION.match(line))
+    return [line for line in left if not is_withdrawn(line)]
 
 
 def require_nothing_lost(lost: Iterable[str], release: Path) -> None:
