@@ -81,6 +81,20 @@ def verdicts(plan):
     return {row["id"]: row["verdict"] for row in plan.get("/images")}
 
 
+def current_row(site, spec):
+    """Return the image's row. Every verdict of a stale one is `unknown`."""
+
+    def read():
+        reply = site.server.admin.get(site.path(f"rbd_image/{spec}"))
+        return (
+            reply.status_code == 200
+            and reply.headers.get("X-Calamari-Stale") != "true"
+            and reply.json()
+        )
+
+    return site.server.wait_for(read, 120, 2)
+
+
 def wait_for_mirror_snapshots(plan, specs):
     """Take mirror snapshots, and wait until rbd-mirror calls their copies complete."""
 
@@ -176,7 +190,7 @@ def test_a_flattened_clone_stays_damaged_across_a_restart(plan):
     assert damaged_in_failover(plan) == suspect
     assert plan.get()["takeover_verdict"]["state"] == "error"
     for site in (berlin, munich):
-        mirroring = server.admin.get(site.path(f"rbd_image/{BY_RBD}")).json()["mirroring"]
+        mirroring = current_row(site, BY_RBD)["mirroring"]
         assert (mirroring["problem"], mirroring["verdict"]["state"]) == ("damaged", "error")
 
 
