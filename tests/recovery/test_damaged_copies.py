@@ -54,7 +54,13 @@ def plan(new_path):
 
 
 def command(site, spec, name, **body):
-    return site.server.admin.post(site.path(f"rbd_image/{spec}/command/{name}"), body)
+    """Send it until the cluster answers. A 503 has changed nothing."""
+
+    def send():
+        reply = site.server.admin.post(site.path(f"rbd_image/{spec}/command/{name}"), body)
+        return reply.status_code != 503 and [reply]
+
+    return site.server.wait_for(send, 120, 2, why=name)[0]
 
 
 def complete(site, spec, name, **body):
@@ -198,7 +204,7 @@ def test_a_resync_or_an_equal_drill_ends_the_damage_and_a_discard_is_named(plan)
     berlin, munich = plan.berlin, plan.munich
     complete(munich, BY_CALAMARI, "resync", keep=False)
     with client_of(berlin) as client:
-        # A whole object, the middle of one, the end of one, and an object that is written again
+        # Ceph mirrors only the first: a whole object, the middle of one, the end of one, and an object that is written again
         for extent in ([0, 4 * MIB], [5 * MIB, MIB], [11 * MIB, MIB], [12 * MIB, 4 * MIB]):
             client("discard", [TRIMMED], extent)
         client("write", [TRIMMED], 15 * MIB // 512)
@@ -212,7 +218,7 @@ def test_a_resync_or_an_equal_drill_ends_the_damage_and_a_discard_is_named(plan)
     found = verdicts(plan)
     assert (found[BY_RBD]["state"], found[TRIMMED]["state"]) == ("error", "warning")
     assert "discard" in found[TRIMMED]["reason"]
-    assert "4 MiB at 0 MiB" in found[TRIMMED]["reason"]
+    assert found[TRIMMED]["reason"].endswith("at 4 MiB, 8 MiB, 12 MiB")
     assert {spec for spec in MIRRORED if found[spec]["state"] == "error"} == {BY_RBD}
     assert damaged_in_failover(plan) == {BY_RBD}
 
