@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 
 from calamari_demo import processes
+from cthulhu.orchestrator.refusal import ANY_OUTAGE
 from tests.fixtures.ceph import NewPath
 from tests.fixtures.service.scripted_gateway import ScriptedGateway
 
@@ -122,7 +123,8 @@ def test_replacement_and_removals_go_on_and_nothing_else_is_begun(
         # It has not stored that the maintenance was forced, and a drain could move PGs to n3
         assert processes.wait_until(lambda: "Maintenance of n3" in susan.get(orchestrator).text, 60)
         assert "draining" in missing()
-        assert susan.post("host/n3/enter_maintenance", {"force": True}).status_code < 300
+        accepted = {"accept_risks": ANY_OUTAGE.accepted}
+        assert susan.post("host/n3/enter_maintenance", accepted).status_code < 300
     processes.wait_until(lambda: not missing(), 90)
     assert not missing(), (asked, susan.get(orchestrator).text)
     others = {name for name, _ in asked if name.startswith("ceph_daemon.")}

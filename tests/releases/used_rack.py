@@ -132,7 +132,9 @@ class UsedRack:
         self.facts["new_disk"] = self.hosts["n2"].add_disk()
         self.hosts["n2"].pull_disk(old)
         self._wait_for_phase(replaced, "creating")
-        done(self.admin.post(f"{orchestrator}/start_upgrade", {"version": "18.2.7"}))
+        accepted = ["risky_version", "no_quorum", "no_manager", "no_mds", "no_gateway"]
+        upgrade = {"version": "18.2.7", "accept_risks": accepted}
+        done(self.admin.post(f"{orchestrator}/start_upgrade", upgrade))
         done(self.admin.post(f"{orchestrator}/pause_upgrade"))
 
     def last_events(self) -> dict[str, Any]:
