@@ -8,13 +8,13 @@ import msgspec
 from django.http import HttpResponse, HttpResponseNotModified
 from django.http.response import HttpResponseBase
 from msgspec.structs import asdict
-from rest_framework.exceptions import PermissionDenied
+from rest_framework.exceptions import PermissionDenied, UnsupportedMediaType
 from rest_framework.request import Request
 from rest_framework.response import Response
 from rest_framework.viewsets import ViewSet
 
 from calamari_api.formats import CLUSTER
-from calamari_api.risks import DATA_LOST, DELETES_COPY
+from calamari_api.risks import DATA_LOST, DELETES_COPY, RisksOnly
 from calamari_api.scopes import Permission
 from cthulhu import wire
 from cthulhu.rpc.client import Options, Reply
@@ -30,6 +30,7 @@ from .permissions import permits
 from .problems import ProblemError
 from .remote import caller_of, rpc
 from .roles import GrantedRole, role_of_request
+from .serializers import serializer_of
 
 DEFAULT_PAGE_SIZE = "10"
 
@@ -125,8 +126,7 @@ class ResourceViewSet(CalamariView, ViewSet):
     def destroy(
         self, request: Request, id: str, fsid: str | None = None, **kwargs: Any
     ) -> HttpResponseBase:
-        serializer = self.endpoint.deletion
-        body = self.validated(request, serializer) if serializer else None
+        body = self._optional_body(request, self.endpoint.deletion)
         reply = rpc().delete(self.endpoint.name, id, body, **self._options(request, fsid))
         return self.passed(request, reply)
 
@@ -176,12 +176,23 @@ class ResourceViewSet(CalamariView, ViewSet):
     def apply(
         self, request: Request, id: str, command: str, fsid: str | None = None, **kwargs: Any
     ) -> HttpResponseBase:
-        serializer = self.endpoint.arguments.get(command)
-        body = self.validated(request, serializer) if serializer else None
+        body = self._optional_body(request, self.endpoint.arguments.get(command))
         if self.endpoint.hides_objects and self._hidden_scopes(request):
             self._get(request, id, fsid, None)  # raises 404 if the role cannot see it
         reply = rpc().apply(self.endpoint.name, id, command, body, **self._options(request, fsid))
         return self.passed(request, reply)
+
+    def _optional_body(
+        self, request: Request, serializer: type[InputSerializer] | None
+    ) -> dict[str, Any] | None:
+        """Return the body of a command or DELETE. The original ignores it, so a call that takes only
+        `accept_risks` may still have one that is not JSON."""
+        try:
+            return self.validated(request, serializer) if serializer else None
+        except UnsupportedMediaType:
+            if serializer is not serializer_of(RisksOnly):
+                raise
+            return None
 
     def validated(
         self, request: Request, serializer_class: type[InputSerializer] | None

@@ -13,6 +13,7 @@ from calamari_api.declaration import WITH_KEY, Operation
 from calamari_api.docstrings import texts_of
 from calamari_api.fields import fields_of
 from calamari_api.inputs import Input
+from calamari_api.risks import RisksOnly
 from calamari_api.validation import decoded
 from cthulhu.errors import CommandNotValid
 from cthulhu.requests.factory import RequestFactory, input_of
@@ -51,10 +52,11 @@ def test_its_handler_is_annotated_with_its_input(resource, name, operation):
     handler = handler_of(resource, name)
     assert handler not in (*vars(RequestFactory).values(), *vars(ServiceResource).values())
     assert not re.search(r"\[str, Any\]", str(handler.__annotations__))
-    if operation.input and fields_of(operation.input):
-        assert issubclass(operation.input, inputs_taken_by(handler))
+    given = None if operation.input is RisksOnly else operation.input  # that goes to the gate
+    if given and fields_of(given):
+        assert issubclass(given, inputs_taken_by(handler))
     if handler.__name__ == name and name not in METHODS:
-        assert len(inspect.signature(handler).parameters) == 2 + bool(operation.input)
+        assert len(inspect.signature(handler).parameters) == 2 + bool(given)
 
 
 @every_operation

@@ -133,7 +133,9 @@ def test_an_osd_is_not_given_up_without_its_number_once_more(scripted, typed, ve
 @pytest.mark.parametrize("line", ["pool delete data", "pool rm 1 --confirm 1"])
 def test_a_pool_is_deleted_only_by_its_name_and_with_a_confirmation(scripted, typed, line):
     unused = {"dependents": [], "counts": {}, "unknown": [], "hidden": [], "in_use": False}
-    scripted.listen(ONE, (200, [{"id": 1, "name": "data"}]), (200, {}), (200, unused))
+    scripted.listen(
+        ONE, (200, [{"id": 1, "name": "data"}]), (200, {}), (200, unused | {"confirm": None})
+    )
     assert typed(f"calamari {line}").status == 1
     assert {call.command for call in scripted.calls} == {"GET"}
 
@@ -169,7 +171,6 @@ def test_the_list_of_a_pool_that_does_not_exist_is_an_error(scripted, typed):
             (409, "Data would be lost. Set allow_shrink", "allow_shrink"),
             "anyway, add --allow-shrink",
         ),
-        ((409, "It is in use", "force"), "It is in use. To do it anyway, add --force"),
         ((400, "size: Too small", "size"), "calamari: --size: Too small"),
         ((409, "Run `calamari-ctl host add n1`", None), "Run `calamari host add n1`"),
     ],

@@ -33,12 +33,11 @@ def _no_pause(monkeypatch):
     monkeypatch.setattr(ongoing, "POLL_INTERVAL", 0)
 
 
-def test_a_drain_names_its_request_and_its_warnings(capsys):
-    row = DRAINING | {"request": "r1", "warnings": ["Too few"]}
+def test_a_drain_names_its_request(capsys):
+    row = DRAINING | {"request": "r1"}
     run(ongoing.host_drain, "drain", {"host": [row]}, id=["n1"], wait=False)
     said = capsys.readouterr().err
     assert "`calamari request wait r1`" in said
-    assert "warning: Too few" in said
 
 
 def test_a_drain_is_waited_for_until_no_daemon_is_left(capsys):

@@ -112,7 +112,7 @@ def test_a_cluster_spec_names_the_same_field_inside_its_entry(resource):
         storage = {listed: [entry]}
         document = {"hosts": ["n1"], "mon": {"count": 1}, "storage": storage}
         with pytest.raises(Invalid) as caught:
-            plan_storage(None, Document(document).storage, {})
+            plan_storage(None, None, Document(document).storage, {})
         assert caught.value.field == f"storage.{listed}[0].{name}"
         assert caught.value.code in ("invalid", "spec_invalid")
         count += 1

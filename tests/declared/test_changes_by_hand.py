@@ -86,7 +86,7 @@ def test_a_change_during_an_outage_stays_until_the_spec_is_applied(there):
     there.service.cluster_says("n1.demo", FSID, health={"status": "HEALTH_ERR", "checks": {}})
     there.service.write("PUT", "service/rgw.web", FSID, spec=TWO_GATEWAYS)
     wait_for(lambda: len(daemons(there, "rgw")) == 2)
-    assert "It was changed during an outage" in drift(there)
+    wait_for(lambda: "It was changed during an outage" in drift(there))
     assert "service rgw.web" in needing_a_person(there)[0]
     declare(there)
     wait_for(lambda: daemons(there, "rgw") == ["rgw.web.n1"])

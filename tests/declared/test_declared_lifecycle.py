@@ -6,9 +6,12 @@ import random
 
 import pytest
 
+from calamari_api.risks import NO_GATEWAY, NO_MDS, Risk
 from cthulhu.errors import Invalid
+from cthulhu.orchestrator import acceptances
 from cthulhu.orchestrator.pending_changes import pending_changes, progress
 from cthulhu.orchestrator.reconciler import decide
+from cthulhu.orchestrator.steps.upgrade import UPGRADE
 from tests.fixtures.deployed import tutorial
 from tests.fixtures.orchestrator.declared import declared_model, shape
 from tests.fixtures.orchestrator.model import Model
@@ -87,6 +90,10 @@ def test_two_of_five_monitors_are_replaced_one_after_the_other() -> None:
 
 def test_an_upgrade_goes_as_planned_and_only_as_far_as_ceph_lets_it(model: Model) -> None:
     plan = pending_changes(declared_model(f"{TEXT}ceph_version: 18.2.7", model).snapshot())
+    # The tutorial's gateways have no standby, which the call that stores the spec has to accept
+    acceptances.keep(
+        model.cluster, UPGRADE, [Risk.of(code, "", []) for code in (NO_MDS, NO_GATEWAY)]
+    )
     model.safe = False
     done = model.settle()
     assert done == ["Installing Ceph 18.2.7 on n1"]

@@ -100,7 +100,7 @@ def test_the_step_on_a_managed_host_goes_through_the_admission_check(
     assert step["path"].endswith(verb)
     reply = call(two.admin, step["method"], step["path"], step["body"])
     assert reply.status_code == 409
-    assert "Without osd.1, I/O could stop" in reply.json()["force"][0]
+    assert "Without osd.1, I/O could stop" in reply.json()["accept_risks"][0]
 
 
 def test_of_two_calls_at_once_one_closes_it(two, path):

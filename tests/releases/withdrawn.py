@@ -15,7 +15,7 @@ WITHDRAWN = {
     "`force` overrode every risk. `accept_risks` names each.": (
         rf".*/({_FORCED})\b.*: body(\[\])?\.force is gone",
         r".*/movement_plan: 200\.can_force is gone",
-        r"calamari(-ctl)? (cephx|cluster give-up|daemon start|movement|pool|rbd|s3|subvolume group"
+        r"calamari(-ctl)?( --devmode)? (cephx|cluster give-up|daemon start|movement|pool|rbd|s3|subvolume group"
         r"|upgrade start) .* there is no option --(no-)?force\. See --help",
     ),
     "Risks that only warned, and wider access, are now refused.": (

@@ -5,7 +5,6 @@ from __future__ import annotations
 import pytest
 
 from calamari_demo import processes
-from tests.fixtures.cephx import cephx_user as cephx_user
 from tests.fixtures.changes import carried_out, create_pool, wait_until_it_knows_enough
 
 pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20")]

@@ -152,6 +152,7 @@ def test_a_risky_version_is_refused_until_accepted(there: FakeHosts, version, gi
             "POST", path, version=version, accept_risks=["no_quorum", "no_manager", *given]
         )
 
+    there.service.cluster_says("n1.demo", FSID, mds_map={"standbys": [], "filesystems": []})
     if risk:
         with pytest.raises(Conflict, match=risk) as refusal:
             start()

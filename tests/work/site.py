@@ -147,7 +147,11 @@ class Site:
             row, entries = self._declared
             storage = StorageController(row, entries, True, registry.engine, self.manager.eventer)
             registry._controllers["lab"] = SimpleNamespace(
-                row=row, storage=storage, repairs=False, work=list
+                row=row,
+                storage=storage,
+                repairs=False,
+                work=list,
+                document=SimpleNamespace(hostnames=self.ceph.hosts),
             )
             storage.start()
 

@@ -226,7 +226,9 @@ class Request(Scenario):
     word = "the request"
 
     def begin(self):
-        self.site.call("PATCH", "pool/1", min_size=3, pg_autoscale_mode="on")
+        self.site.call(
+            "PATCH", "pool/1", min_size=3, pg_autoscale_mode="on", accept_risks=["finding"]
+        )
 
     def has_acted(self):
         return self.ceph.pool("data").min_size == 3

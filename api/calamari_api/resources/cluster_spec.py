@@ -209,7 +209,7 @@ RESOURCE = Resource(
             ClusterAdoption,
             replies={201: ClusterDraftRow},
             harmless="It is refused if the generated spec would change anything, and that spec"
-            " only reports drift.",
+            " repairs no drift.",
         ),
         "plan_revert": _plan(
             "Show what restoring an earlier version would change", input=ClusterVersion

@@ -49,7 +49,7 @@ class ConfigDrift:
             gevent.spawn(self._ask, marks, state)
 
     def take(self, found: Collection[str]) -> None:
-        """Continue from the drift that a person has seen in a plan. Any other is judged anew."""
+        """Continue from the drift that a person has seen in a plan. Any other is judged again."""
         self.found, self._checked_state = list(found), None
 
     def repair(self, options: Collection[str]) -> None:

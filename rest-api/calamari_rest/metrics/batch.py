@@ -83,7 +83,7 @@ def _names(params: dict[str, Any], name: str) -> Sequence[str]:
     """Unique ids, in order. Raises ValidationError for an empty one."""
     if name not in params:
         return ()
-    found = [each.strip() for each in params[name].split(",")]
+    found = [each.strip().replace("%2C", ",") for each in params[name].split(",")]
     if not all(found):
         raise ValidationError({name: ["Contains an empty id; separate ids with single commas"]})
     return list(dict.fromkeys(found))

@@ -7,7 +7,7 @@
 What is pending is stored, so that a restart neither skips an object nor repairs a reported one.
 
 Each step passes the guard. What a person has accepted holds for one request, so the same step is
-judged anew after a change by hand. A step with any other risk stays pending, and needs a person.
+judged again after a change by hand. A step with any other risk stays pending, and needs a person.
 """
 
 from __future__ import annotations
