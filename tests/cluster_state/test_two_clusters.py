@@ -106,7 +106,7 @@ def test_a_dead_cluster_goes_stale_and_slows_nothing(
 
     calamari.wait_for(stale, 60)
     assert len(calamari.admin.get(theirs).json()) == 1
-    reply = calamari.admin.patch(f"{theirs}/0", {"in": False})
+    reply = calamari.admin.patch(f"{theirs}/0", {"in": False, "accept_risks": ["never_clean"]})
     assert (reply.status_code, reply.json()["code"]) == (503, "cluster_unavailable")
     reply = calamari.admin.get(calamari.cluster_path("osd"))
     assert reply.headers["X-Calamari-Stale"] == "false"

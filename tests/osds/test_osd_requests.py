@@ -36,7 +36,7 @@ def change(calamari: Calamari, **attributes: Any) -> dict[str, Any]:
 
 @pytest.mark.smoke
 def test_an_osd_is_marked_out_and_in_again(calamari: Calamari) -> None:
-    assert change(calamari, **{"in": False})["in"] is False
+    assert change(calamari, **{"in": False}, accept_risks=["never_clean"])["in"] is False
     assert ceph_osd(calamari, 0)["in"] == 0
     assert change(calamari, **{"in": True})["in"] is True
     assert ceph_osd(calamari, 0)["in"] == 1

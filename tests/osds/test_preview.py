@@ -8,7 +8,13 @@ from typing import Any
 
 import pytest
 
-from tests.fixtures.changes import carried_out, ceph_json, create_pool, wait_until_it_knows_enough
+from tests.fixtures.changes import (
+    TWO_REPLICAS,
+    carried_out,
+    ceph_json,
+    create_pool,
+    wait_until_it_knows_enough,
+)
 from tests.fixtures.stack import Calamari
 
 pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
@@ -37,7 +43,7 @@ def placement(calamari: Calamari) -> dict[str, set[int]]:
 
 
 def test_as_many_groups_move_as_was_foretold(calamari: Calamari, pool_name: str) -> None:
-    create_pool(calamari, pool_name, size=2, pg_num=16)
+    create_pool(calamari, pool_name, size=2, pg_num=16, **TWO_REPLICAS)
     calamari.cluster.wait_for_health()
     before = placement(calamari)
     body = {"in": False}

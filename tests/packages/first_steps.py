@@ -41,7 +41,7 @@ def connect_and_mark_out(server: Served, cluster: DefaultCeph, network: str) -> 
     out = {"changes": [{"method": "PATCH", "path": "osd/0", "body": {"in": False}}]}
     preview = admin.post(f"cluster/{cluster.fsid}/preview", out)
     assert preview.status_code == 200, preview
-    marked = admin.patch(osd, {"in": False})
+    marked = admin.patch(osd, {"in": False, "accept_risks": ["never_clean"]})
     assert marked.status_code == 202, marked
     assert processes.wait_until(lambda: cluster.json("osd stat")["num_in_osds"] == 2, 120, 1)
     request = f"request/{marked.json()['request_id']}"

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 import pytest
 
 from tests.fixtures.changes import (
+    TWO_REPLICAS,
     carried_out,
     ceph_pools,
     create_pool,
@@ -40,7 +41,13 @@ def test_a_get_right_after_completion_agrees_every_time(calamari: Calamari) -> N
 @pytest.mark.smoke
 def test_a_pool_is_created_with_what_was_asked_for(calamari: Calamari, pool_name: str) -> None:
     pool = create_pool(
-        calamari, pool_name, size=2, min_size=2, quota_max_objects=100, quota_max_bytes=1 << 30
+        calamari,
+        pool_name,
+        size=2,
+        min_size=2,
+        quota_max_objects=100,
+        quota_max_bytes=1 << 30,
+        **TWO_REPLICAS,
     )
     told = ceph_pools(calamari)[pool_name]
     assert (pool["size"], pool["min_size"]) == (2, 2) == (told["size"], told["min_size"])
@@ -55,7 +62,7 @@ def test_a_pool_is_changed_and_renamed_in_one_request(calamari: Calamari, pool_n
     renamed = f"{pool_name}-renamed"
     try:
         body = {"name": renamed, "quota_max_objects": 7, "size": 2, "min_size": 2}
-        row = carried_out(calamari, calamari.admin.patch(path, body))
+        row = carried_out(calamari, calamari.admin.patch(path, body | TWO_REPLICAS))
         assert row["headline"].startswith(f"Modifying pool '{pool_name}' (")
         shown = calamari.admin.get(path).json()
         told = ceph_pools(calamari)[renamed]
@@ -104,12 +111,15 @@ def test_a_small_pool_is_created_on_a_rule_for_small_pools(
     carried_out(calamari, calamari.admin.post(rules, rule))
     (number,) = (r["id"] for r in calamari.admin.get(rules).json() if r["name"] == rule["name"])
     try:
-        pool = create_pool(calamari, pool_name, size=2, crush_ruleset=number)
+        pool = create_pool(calamari, pool_name, size=2, crush_ruleset=number, **TWO_REPLICAS)
         told = ceph_pools(calamari)[pool_name]
         assert (told["size"], told["crush_rule"]) == (2, number)
         path = calamari.cluster_path(f"pool/{pool['id']}")
         carried_out(calamari, calamari.admin.patch(path, {"size": 3, "crush_ruleset": 0}))
-        carried_out(calamari, calamari.admin.patch(path, {"size": 2, "crush_ruleset": number}))
+        carried_out(
+            calamari,
+            calamari.admin.patch(path, {"size": 2, "crush_ruleset": number, **TWO_REPLICAS}),
+        )
         carried_out(calamari, calamari.admin.delete(path))
     finally:
         carried_out(calamari, calamari.admin.delete(f"{rules}/{number}"))

@@ -82,7 +82,7 @@ def test_requests_of_every_kind_survive_the_loss_of_their_agent(
 ) -> None:
     base = create_pool(calamari, pool_name)
     cache = create_pool(calamari, cache_name)
-    tier = {"pool": pool_name, "cache_pool": cache_name}
+    tier = {"pool": pool_name, "cache_pool": cache_name, "target_max_objects": 10**6}
     carried_out(calamari, calamari.admin.post(calamari.cluster_path("cache_tier"), tier))
     small = ceph_pools(calamari)[shrinking]["pool_id"]
     calamari.cluster.wait_for_health()

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from tests.fixtures.changes import create_pool
+from tests.fixtures.changes import TWO_REPLICAS, create_pool
 from tests.fixtures.stack import Calamari
 
 pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20")]
@@ -22,7 +22,9 @@ def told(calamari: Calamari, method: str, path: str, body: Any = None) -> list[s
 def test_more_placement_groups_also_make_the_autoscaler_only_warn(
     calamari: Calamari, pool_name: str
 ) -> None:
-    pool = create_pool(calamari, pool_name, size=2, pg_num=8, pg_autoscale_mode="on")["id"]
+    pool = create_pool(
+        calamari, pool_name, size=2, pg_num=8, pg_autoscale_mode="on", **TWO_REPLICAS
+    )["id"]
     path, body = calamari.cluster_path(f"pool/{pool}"), {"pg_num": 16}
     before = told(calamari, "PATCH", path, body)
     assert f"ceph osd pool set {pool_name} pg_num 16" in before

@@ -40,7 +40,11 @@ def test_what_a_stopped_minion_finds_after_the_end_of_its_request_is_never_done(
     scrub = calamari.admin.post(calamari.cluster_path("osd/2/command/scrub"))
     name = minion_name(host_of(calamari, carried_out(calamari, scrub)["server"]))
     with frozen(calamari, lambda process: process.name == name):
-        completed = accepted(calamari.admin.patch(calamari.cluster_path("osd/0"), {"in": False}))
+        completed = accepted(
+            calamari.admin.patch(
+                calamari.cluster_path("osd/0"), {"in": False, "accept_risks": ["never_clean"]}
+            )
+        )
         cancelled = accepted(
             calamari.admin.patch(calamari.cluster_path("osd/1"), {"reweight": 0.5})
         )
