@@ -25,6 +25,12 @@ def test_an_image_is_copied_after_the_set_up(new_path):
         munich.start_mirror()
         with client_of(munich) as client:
             plan.server.wait_for(lambda: client.attempt("records", SPECS) == {SPECS[0]: [5]}, 180)
-        verdicts = plan.check()
+
+        def checked():
+            """A cluster that answers late, as on a busy machine, makes its checks unknown."""
+            found = plan.check()
+            return found["schedules"]["state"] != "unknown" and found
+
+        verdicts = plan.server.wait_for(checked, 90, 2)
         assert verdicts["not_mirrored"]["state"] == verdicts["schedules"]["state"] == "ok"
         assert "No rbd-mirror of berlin" in verdicts["daemons"]["reason"]
