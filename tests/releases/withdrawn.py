@@ -21,18 +21,19 @@ WITHDRAWN = {
     "Risks that only warned, and wider access, are now refused.": (
         r".*: 202(\.results\[\])?\.warnings is gone",
         r".*/(host|service|service_file|crush_map)\b.*: \S+\.warnings is gone",
-        r"(cluster/\{fsid\}/)?(host|service): \[\S+\]\.warnings is gone",
+        r"(cluster/\{fsid\}/)?(host|service): \[\S+\]\.warnings is gone; it was \[\]",
         r"POST /api/v2/preview/commands: 200\.opens is gone",
         r"calamari_client\.Client\.send\(.*, strict=\.\.\.\) is now .*",
         r"cthulhu\.requests\.plan\.Plan(\(.*\bopens=\.\.\..*\) is now .*|\.(opens|advisory_risks) is gone)",
     ),
     "Owned volumes are always protected.": (
-        r".*\.protects_owned is gone",
+        r".*\.protects_owned is gone(; it was \w+)?",
         r".* there is no (command '(un)?protect'|option --(no-)?protects-owned)\. See --help",
     ),
     "An NFS export was open to everybody by default.": (
         r"POST \S+/nfs_export: body needs clients",
         r".* nfs create: error: the following arguments are required: --clients",
+        r"cluster_spec: \[stored\]\.text is .name: stored.* and was .name: stored.*",
     ),
     "The server always refused these names, and now they are refused before they are sent.": (
         r"POST \S+/cephx_user: body\.name has to be within 1 and 255",
