@@ -31,7 +31,7 @@ OF_THE_DEMO = {
 
 
 def run(stack: Stack) -> Report:
-    pools = stack.api.get(f"cluster/{stack.fsid}/pool").json()
+    pools = stack.api.get(f"cluster/{stack.fsid}/pool")
     pool = next(row["id"] for row in pools if row["name"] == "data")
     small = {}
     for name, (method, path, body) in OF_THE_DEMO.items():
@@ -49,9 +49,9 @@ def _dry_run(stack: Stack, change: dict[str, object]) -> float:
     times = []
     for _ in range(RUNS):
         began = time.perf_counter()
-        reply = stack.api.post("preview/commands", {"changes": [change]})
+        reply = stack.api.call("POST", "preview/commands", {"changes": [change]})
         times.append(time.perf_counter() - began)
-        assert reply.status_code == 200, reply.text
+        assert reply.status == 200, reply.data
     return round(median(times) * 1000, 1)
 
 
