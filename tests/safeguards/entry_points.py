@@ -92,6 +92,8 @@ class EntryPoints:
         if isinstance(call.body, str):
             (file := self._directory / "map.txt").write_text(call.body)
             return [program, "crush", "map", "set", "--file", str(file)]
+        if call.method == "DELETE" and call.object[0] == "config_option":  # its id is two words
+            return [program, "option", "unset", *call.object[1].rsplit(":", 1)]
         return shlex.split(fix_line(call._asdict(), _commands(), program, None))
 
 
