@@ -83,11 +83,11 @@ class ChangeGuard:
 
         For a part of a bulk call, `together` is what `judge` has found for all its parts.
         """
+        commands = relevant(plan.commands)
         if together is None:
             judged = self.judge(self.change(view, plan.commands))
         else:
-            judged = [*together] if _may_affect_pgs(view, relevant(plan.commands)) else []
-        commands = relevant(plan.commands)
+            judged = [*together] if _may_affect_pgs(view, commands) else []
         return [*plan.risks, *judged, *(self.risks(view, commands) if commands else ())]
 
     def change(self, view: ClusterView, commands: Sequence[Command]) -> Change:

@@ -129,7 +129,7 @@ class Check:
         try:
             arguments = [None if isinstance(fact, Unknown) else fact for fact in given]
             return [*filter(_is_found, islice(self.function(*arguments), MAX_COMPARED))]
-        except Exception:
+        except Exception:  # a plugin's check may raise anything
             log.exception("The check %s failed", self.name)
             return [
                 Found(f"The check {self.name} fails, so it is not known what it would find", "")

@@ -13,10 +13,9 @@ from typing import NamedTuple
 import gevent
 
 from calamari_api.resources.used_by import Dependent, UnknownDependents
-from calamari_api.risks import CANNOT_CHECK, IN_USE, OWNED, Override, Risk
+from calamari_api.risks import CANNOT_CHECK, IN_USE, OWNED, Risk
 
 from ..errors import CalamariError, InUse, listed
-from ..risk_check import require_accepted
 from .osd_map import Pool
 from .view import ClusterView
 
@@ -132,14 +131,6 @@ def risks_to(found: Found, identifier: str, what: str) -> list[Risk]:
         about = [f"{identifier} by any {each.kind}" for each in found.unknown]
         risks.append(Risk.of(CANNOT_CHECK, detail, about))
     return risks
-
-
-def require_unused_or_accepted(
-    view: ClusterView, kind: str, identifier: str, what: str, override: Override
-) -> None:
-    """Raises InUse with those of `risks_of_deleting` that are not accepted."""
-    if not override.force:
-        require_accepted(override, risks_of_deleting(view, kind, identifier, what), InUse)
 
 
 def require_unused(

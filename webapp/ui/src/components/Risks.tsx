@@ -24,7 +24,7 @@ export interface Acceptance extends Choice, Demands {
   pending: boolean;
 }
 
-/** Collects what the checks, the dry runs and the refusals of the actions demand. Editing a form starts anew. */
+/** Collects what the checks, the dry runs and the refusals of the actions demand. Editing a form starts again. */
 export function useRisks(actions: readonly Action[], checks: readonly Check[], refusal: unknown): Acceptance {
   const about = JSON.stringify(actions.map(({ path, body }) => [path, body]));
   const [heard, setHeard] = useState<{ error: unknown; about: string }[]>([]);
