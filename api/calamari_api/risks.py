@@ -177,7 +177,7 @@ class Risk(msgspec.Struct, frozen=True):
 
 
 class Override(msgspec.Struct, frozen=True):
-    """What a caller has accepted. `force` accepts everything, and the checks need not even run."""
+    """What a caller has accepted. Only work that 2.5.0 has stored has `force`, which accepts all."""
 
     force: bool = False
     accepted: tuple[str, ...] = ()
@@ -252,6 +252,5 @@ def override_of(arguments: AcceptsRisks | None) -> Override:
 
 def accepted_in(given: object) -> Override:
     """Return what any input accepts, whether or not it has the base `AcceptsRisks`."""
-    is_forced = getattr(given, "force", False) is True
-    accepted, forces = getattr(given, "accept_risks", ()), getattr(given, "forces", ())
-    return Override(is_forced and not forces, (*accepted, *(forces if is_forced else ())))
+    forced = getattr(given, "forces", ()) if getattr(given, "force", False) is True else ()
+    return Override(accepted=(*getattr(given, "accept_risks", ()), *forced))

@@ -107,6 +107,12 @@ def test_the_printed_command_sends_the_fix(scripted, typed, offered):
     assert json.loads(sent.body) == offered["body"]
 
 
+def test_a_command_that_needs_a_further_word_is_not_printed_without_it():
+    offered = fix("config_option/osd:debug_osd", method="DELETE")
+    line = fix_line(offered, all_commands(running.SUBJECTS), "calamari", None)
+    assert line == "calamari api DELETE 'cluster/{fsid}/config_option/osd:debug_osd'"
+
+
 def test_the_deletion_of_a_pools_snapshot_is_not_worded_as_that_of_the_pool():
     offered = fix("pool/1/snapshot/old", method="DELETE")
     line = fix_line(offered, all_commands(running.SUBJECTS), "calamari", "lab")

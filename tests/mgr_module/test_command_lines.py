@@ -9,7 +9,7 @@ import pytest
 from calamari_ctl.main import _parser
 from cthulhu.orchestrator.daemon_types import TYPES
 from cthulhu.orchestrator.specs import kind_of_field, read_specs
-from cthulhu.requests.factory import input_of
+from cthulhu.requests.factory import checked_input
 from cthulhu.resources.shared.ctl_commands import lines_for as lines_for_input
 
 MDS = {"service_type": "mds", "service_id": "home", "placement": {"count": 2}}
@@ -19,6 +19,7 @@ CALLS = [
     ("host", "POST", ("n1", "command", "stop_draining"), {}, "host stop-draining n1"),
     ("host", "POST", ("n1", "command", "give_up"), {}, "host remove --dead n1"),
     ("host", "DELETE", ("n1",), {}, "host remove n1"),
+    ("host", "DELETE", ("n1",), {"accept_risks": ["last_admin_host"]}, "host remove --accept-risk last_admin_host n1"),
     ("daemon", "POST", ("osd.3", "command", "stop"), {}, "daemon stop osd.3"),
     ("service", "POST", ("osd.all", "command", "restart"), {}, "service restart osd.all"),
     ("service", "POST", (), {"spec": MDS}, "service apply -f -"),
@@ -39,7 +40,7 @@ CALLS = [
 
 
 def lines_for(resource, method, rest, body):
-    given = input_of(resource, method, rest[2] if len(rest) == 3 else "", body)
+    given = checked_input(resource, method, rest[2] if len(rest) == 3 else "", body)
     return lines_for_input(resource, method, rest, given)
 
 

@@ -42,7 +42,7 @@ def test_a_removal_shows_what_is_left_and_a_cancel_ends_the_flush(
     create_pool(calamari, pool_name, applications=["rgw"])
     cache = create_pool(calamari, cache_name, applications=["rgw"])
     tiers = calamari.cluster_path("cache_tier")
-    body = {"pool": pool_name, "cache_pool": cache_name}
+    body = {"pool": pool_name, "cache_pool": cache_name, "target_max_objects": 100 * OBJECTS}
     carried_out(calamari, calamari.admin.post(tiers, body))
     for number in range(OBJECTS):
         rados(calamari, "-p", pool_name, "put", f"o{number}", "-", given=b"x")

@@ -5,7 +5,13 @@ from __future__ import annotations
 import pytest
 
 from calamari_demo import processes
-from tests.fixtures.changes import carried_out, create_pool, wait_until_it_knows_enough
+from tests.fixtures.changes import (
+    carried_out,
+    ceph_pools,
+    create_pool,
+    pool_named,
+    wait_until_it_knows_enough,
+)
 
 pytestmark = [pytest.mark.slow, pytest.mark.blocking("ceph20")]
 
@@ -149,6 +155,21 @@ def test_the_clients_of_a_pool_keep_their_access(calamari, pool_name, cephx_user
     carried_out(
         calamari, calamari.admin.patch(calamari.cluster_path(pool), {"applications": ["b"]})
     )
+
+
+def test_the_pool_of_the_managers_keeps_its_name(calamari):
+    ceph = calamari.cluster
+    is_new = ".mgr" not in ceph_pools(calamari)
+    if is_new:
+        ceph.command("osd pool create", pool=".mgr", pg_num=1, yes_i_really_mean_it=True)
+    try:
+        pool = calamari.wait_for(lambda: pool_named(calamari, ".mgr"), 60)
+        assert codes(calamari, "PATCH", f"pool/{pool['id']}", {"name": "other"}) == {"in_use"}
+    finally:
+        if is_new:
+            ceph.command(
+                "osd pool delete", pool=".mgr", pool2=".mgr", yes_i_really_really_mean_it=True
+            )
 
 
 def test_a_quota_is_refused_below_the_usage_and_can_be_raised_in_a_full_pool(calamari, pool_name):

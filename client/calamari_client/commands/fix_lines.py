@@ -53,6 +53,8 @@ def _words(command: Command, fix: Row) -> list[str] | None:
         return None
     words = command.words.split()
     for argument in command.all_arguments:
+        if not argument.fields and not argument.word.startswith("-"):
+            return None  # the command needs a word that is no field of the call
         if len(argument.fields) != 1 or argument.fields[0] not in left:
             continue
         value, word = left.pop(argument.fields[0]), argument.word.split()[-1]

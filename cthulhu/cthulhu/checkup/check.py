@@ -97,12 +97,10 @@ class Check:
 
     def run(self, facts: Facts) -> Outcome:
         """Never raises: a plugin's mistake must not end the checkup."""
-        given = [facts.get(kind, LACKING) for kind in self.needs]
-        for fact, is_required in zip(given, self.needs.values(), strict=True):
-            if is_required and isinstance(fact, Unknown):
-                return self._outcome("not_checked", [fact], [])
+        arguments = self._arguments(facts)
+        if isinstance(arguments, Unknown):
+            return self._outcome("not_checked", [arguments], [])
         try:
-            arguments = [None if isinstance(fact, Unknown) else fact for fact in given]
             yielded = list(islice(self.function(*arguments), MAX_FINDINGS + 1))
             found = [self._row(result) for result in yielded[:MAX_FINDINGS] if _is_found(result)]
             rows = {row.id: row for row in found}
@@ -112,7 +110,7 @@ class Check:
         gaps = [result for result in yielded if isinstance(result, Unknown)]
         gaps += [
             Unknown(fact.gap, getattr(fact, "unread", None))
-            for fact in given
+            for fact in arguments
             if getattr(fact, "gap", "")
         ]
         if len(yielded) > MAX_FINDINGS:
@@ -122,18 +120,24 @@ class Check:
 
     def found(self, facts: Facts) -> list[Found]:
         """Return all that it finds, without the limit of `run`. Its own failure counts as a finding."""
-        given = [facts.get(kind, LACKING) for kind in self.needs]
-        pairs = zip(given, self.needs.values(), strict=True)
-        if any(is_required and isinstance(fact, Unknown) for fact, is_required in pairs):
+        arguments = self._arguments(facts)
+        if isinstance(arguments, Unknown):
             return []
         try:
-            arguments = [None if isinstance(fact, Unknown) else fact for fact in given]
             return [*filter(_is_found, islice(self.function(*arguments), MAX_COMPARED))]
         except Exception:  # a plugin's check may raise anything
             log.exception("The check %s failed", self.name)
             return [
                 Found(f"The check {self.name} fails, so it is not known what it would find", "")
             ]
+
+    def _arguments(self, facts: Facts) -> list[Any] | Unknown:
+        """Return the arguments of its function, or the first required fact that is not known."""
+        given = [facts.get(kind, LACKING) for kind in self.needs]
+        for fact, is_required in zip(given, self.needs.values(), strict=True):
+            if is_required and isinstance(fact, Unknown):
+                return fact
+        return [None if isinstance(fact, Unknown) else fact for fact in given]
 
     def _outcome(self, state: str, gaps: list[Unknown], findings: list[FindingRow]) -> Outcome:
         note = ". ".join(dict.fromkeys(gap.reason for gap in gaps)) or None

@@ -74,16 +74,19 @@ def input_of(
 ) -> Any:
     """What a backend gets for the body of a call. Every entry point passes here. Raises Invalid,
     or CommandNotValid for the arguments of an undeclared command, which would otherwise be lost."""
-    given = _checked(resource, method, command, body, exact)
+    given = checked_input(resource, method, command, body, exact)
     return None if isinstance(given, RisksOnly) else given
 
 
 def accepted_by(resource: str, method: str, command: str, body: Mapping[str, Any]) -> Override:
     """Return the risks that the body of a call accepts. Raises as `input_of`."""
-    return accepted_in(_checked(resource, method, command, body, exact=False))
+    return accepted_in(checked_input(resource, method, command, body))
 
 
-def _checked(resource: str, method: str, command: str, body: Mapping[str, Any], exact: bool) -> Any:
+def checked_input(
+    resource: str, method: str, command: str, body: Mapping[str, Any], exact: bool = False
+) -> Any:
+    """Return the declared input of a call, even if it has only risks. Raises as `input_of`."""
     declared = declarations().get(resource)
     if declared is None:
         return body

@@ -60,11 +60,12 @@ class FlagResource(ListedResource):
         fsid: str | None,
         method: str,
         rest: Sequence[str],
-        body: FlagCreate | None,
+        body: object,
     ) -> Sequence[str]:
         view, _ = _view(manager, fsid)
-        scoped = _requested(manager, view, body) if body else ScopedFlag.of_id(rest[0])
-        return command_lines(scoped.plan(body is not None, view.name))
+        if isinstance(body, FlagCreate):
+            return command_lines(_requested(manager, view, body).plan(True, view.name))
+        return command_lines(ScopedFlag.of_id(rest[0]).plan(False, view.name))
 
 
 def _requested(manager: Manager, view: ClusterView, body: FlagCreate) -> ScopedFlag:

@@ -110,11 +110,12 @@ class KeyResource(ServiceResource):
         fsid: str | None,
         method: str,
         rest: Sequence[str],
-        attributes: KeyUpdate | None,
+        attributes: object,
     ) -> Sequence[str]:
-        if not rest or (attributes is None and method != "DELETE"):
+        update = attributes if isinstance(attributes, KeyUpdate) else None
+        if not rest or (update is None and method != "DELETE"):
             return super().commands_for(manager, fsid, method, rest, attributes)
-        verb = attributes.status.removesuffix("ed") if attributes else "delete"
+        verb = update.status.removesuffix("ed") if update else "delete"
         return [shlex.join(["salt-key", f"--{verb}={rest[0]}"])]
 
     def delete(self, manager: Manager, fsid: str | None, identifier: str, caller: Caller) -> Result:

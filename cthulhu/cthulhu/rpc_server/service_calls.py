@@ -18,7 +18,7 @@ from ..listing.rows import query_rows
 from ..listing.tags import Tag
 from ..manager import Manager
 from ..requests.caller import call_of
-from ..requests.factory import accepted_by, input_of
+from ..requests.factory import accepted_by, checked_input, input_of
 from ..resource import Caller, LastKnown, Query, Result, ServiceResource
 from ..wire import STALE, BulkCall, DryRun
 from .chosen_clusters import narrowed, with_fsids
@@ -143,7 +143,8 @@ class ServiceCalls:
         given = input_of(resource.name, method, command, attributes)
         check()
         if caller.dry_run:
-            commands = resource.commands_for(manager, fsid, method, rest, given)
+            with_risks = checked_input(resource.name, method, command, attributes)
+            commands = resource.commands_for(manager, fsid, method, rest, with_risks)
             return Answer.of(DryRun(list(commands)))
         if operation and operation.retry is WITH_KEY and (known := manager.requests.known(caller)):
             return _reply(Result.accepted(known))

@@ -26,6 +26,8 @@ _TAG = re.compile(rf"\btag\s+{_NAME}\s+{_NAME}\s*=\s*{_NAME}")
 _ANY = "*", "all"
 _BY_NAME = "rbd_image", "rgw", "nfs_export", "smb_share"
 """The finders of what opens a pool by its name. A file system has the ids of its pools."""
+_OF_MANAGERS = ".mgr", "device_health_metrics"
+"""The pool in which mgr modules keep their databases, since Ceph 17 and before it."""
 
 
 def risks_of(change: Change) -> Iterator[Risk]:
@@ -33,6 +35,8 @@ def risks_of(change: Change) -> Iterator[Risk]:
     for old, new in change.kept_pools:
         if old.name != new.name:
             yield from dependents.risks_of_renaming(view, old, _BY_NAME)
+            if old.name in _OF_MANAGERS:
+                yield from _lockout(old, ["The manager daemons"], "they open it by its name")
         if old.name != new.name or old.application_metadata.keys() - new.application_metadata:
             with _unless_unused(view, old):
                 losing = keys.naming(old) - keys.naming(new)
