@@ -58,9 +58,8 @@ def test_an_erasure_coded_pool_lives_its_life(calamari: Calamari, pool_name: str
     assert (shown["k"], shown["m"], shown["pools"]) == (2, 1, [])
     assert shown["parameters"] == told
 
-    pool = create_pool(
-        calamari, pool_name, type="erasure", erasure_code_profile=pool_name, applications=["rgw"]
-    )
+    erasure = {"type": "erasure", "erasure_code_profile": pool_name, "applications": ["rgw"]}
+    pool = create_pool(calamari, pool_name, **erasure, accept_risks=["finding:min_size_too_low"])
     assert (pool["type"], pool["size"], pool["erasure_code_profile"]) == ("erasure", 3, pool_name)
     found = ceph_pools(calamari)[pool_name]
     assert (found["type"], found["size"], found["erasure_code_profile"]) == (3, 3, pool_name)

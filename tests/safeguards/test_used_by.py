@@ -87,9 +87,11 @@ def test_an_exported_group_needs_in_use(calamari):
     assert calamari.admin.get(calamari.cluster_path(f"used_by/{group}")).status_code == 404
 
 
-def test_the_pool_of_a_file_system_is_refused_at_once_even_with_force(calamari):
+def test_the_pool_of_a_file_system_is_refused_whatever_is_accepted(calamari):
     for name in ("cephfs.shared.data", "cephfs.shared.meta"):
-        assert "file system shared" in refusal(remove(calamari, pool(calamari, name), force=True))
+        reply = remove(calamari, pool(calamari, name), accept_risks=["in_use", "cannot_check"])
+        assert (reply.status_code, reply.json()["code"]) == (409, "in_use")
+        assert "file system shared" in reply.json()["detail"]
 
 
 def test_a_file_system_does_not_take_the_data_of_an_image_with_it(calamari):

@@ -23,7 +23,9 @@ class Harm(NamedTuple):
 HARMS = (
     Harm("auth_(cluster|service)_required", "none", CEPHX),
     Harm("auth_client_required", "none", "no client can log in to daemons that require cephx"),
-    Harm("osd_max_object_size", r"\d{1,6}|\d{1,3}K.*|[1-3]M.*", "OSDs refuse objects of 4 MiB"),
+    Harm(
+        "osd_max_object_size", r"[1-3]?\d{1,6}|\d{1,3}K.*|[1-3]M.*", "OSDs refuse objects of 4 MiB"
+    ),
     Harm("osd_max_write_size", "[1-3]", "OSDs refuse writes of 4 MiB"),
     Harm("bluestore_csum_type", "none", "damaged data is written without a checksum to notice it"),
     Harm("bluestore_ignore_data_csum", ON, "clients get damaged data without an error"),
