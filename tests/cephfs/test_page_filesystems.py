@@ -78,6 +78,8 @@ def test_a_directory_gets_a_quota_and_a_schedule_and_its_client_is_evicted(
         ui.done("Create a snapshot schedule")
         ui.page.get_by_role("tab", name="Schedules").click()
         target = "shared:/home/ann & bob"
+        # Keeping fewer is a risk only if there are some. This is how the module names them
+        (mount / "home" / "ann & bob" / ".snap" / "scheduled-2026-01-01-00_00_00_UTC").mkdir()
         ui.menu(target, "Edit")
         ui.field("Daily snapshots to keep").fill("3")
         ui.accept_risks("older ones may be deleted")

@@ -154,7 +154,7 @@ class Arguments:
         out = {"method": "PATCH", "path": "osd/0", "body": {"in": False}}
         match call.resource, call.action or call.method:
             case "cache_tier", "POST":
-                return {"pool": world.pool_name(), "cache_pool": world.pool_name()}
+                return body | {"pool": world.pool_name(), "cache_pool": world.pool_name()}
             case "cephx_key", _:
                 return {"user": self._shared("cephx_user")}
             case "cephx_user", "rotate":

@@ -240,9 +240,8 @@ class Sweep:
             reply = api.request("POST", path, None, {"Content-Type": "text/plain"}, text)
         else:
             reply = api.request(call.method, path, body)
-            if accepted := _risks_in(
-                reply
-            ):  # this test is about the key's caps, not about the gate
+            # This test is about the key's caps, not about the gate
+            if accepted := _risks_in(reply):
                 more = {"accept_risks": accepted}
                 body = [it | more for it in body] if call.is_bulk else (body or {}) | more
                 reply = api.request(call.method, path, body)

@@ -355,6 +355,7 @@ def test_a_namespace_is_created_and_deleted_and_an_image_mirrored(ui: Ui, images
     expect(ui.card("Mirroring")).not_to_contain_text("non-primary", timeout=DONE)
     ui.menu(image, "Disable mirroring")
     shows(ui.dialog, "the other cluster deletes its copy")
+    ui.accept_risks("would delete its copy")
     type_name(ui, "mirrored")
     ui.confirm("Disable mirroring")
     shows(ui.card("Mirroring"), "is not mirrored")
