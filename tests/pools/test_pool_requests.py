@@ -79,8 +79,9 @@ def test_what_the_cluster_does_not_take_is_a_failure_in_its_own_words(
 ) -> None:
     """Its OSDs are no BlueStores, so only the last of the request's commands is refused."""
     body = {"name": pool_name, "pg_num": 4, "type": "erasure", "allow_ec_overwrites": True}
+    body["accept_risks"] = ["never_clean", "finding"]  # the default profile needs four hosts
     reply = calamari.admin.post(calamari.cluster_path("pool"), body)
-    row = calamari.wait_for_request(reply.json()["request_id"])
+    row = calamari.wait_for_request(accepted(reply))
     assert (row["phase"], row["error"], row["error_code"]) == ("failed", True, "command_failed")
     assert "must only be stored on bluestore" in row["error_message"]
     assert f"not rolled back: ceph osd pool create {pool_name} 4 erasure" in row["error_message"]

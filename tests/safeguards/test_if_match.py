@@ -98,10 +98,11 @@ def test_waiting_requests_spare_pools_and_snapshots_that_have_got_their_names(
     api, pools = calamari.admin, calamari.cluster_path("pool")
     first, second = (f"{pools}/{create_pool(calamari, it)['id']}" for it in ("first", "second"))
     carried_out(calamari, api.post(f"{second}/snapshot", {"name": "daily"}))
-    new = {"name": "third", "pg_num": 1, "quota_max_objects": 5}
+    change = {"target_size_bytes": 5}  # a quota would first need the pool's usage from a minion
+    new = {"name": "third", "pg_num": 1, **change}
     try:
         with minions_paused(calamari):
-            replies = [api.patch(first, {"quota_max_objects": 5}), api.post(pools, new)]
+            replies = [api.patch(first, change), api.post(pools, new)]
             replies.append(api.delete(f"{second}/snapshot/daily"))
             assert api.post(pools, new).status_code == 409
             calamari.ceph("osd", "pool", "rename", "first", "third")
@@ -111,7 +112,7 @@ def test_waiting_requests_spare_pools_and_snapshots_that_have_got_their_names(
         for reply in replies:
             assert "has got the name" in calamari.wait_for_request(accepted(reply))["error_message"]
         found = ceph_pools(calamari)
-        assert found["first"]["quota_max_objects"] == found["third"]["quota_max_objects"] == 0
+        assert not any("target_size_bytes" in found[it]["options"] for it in ("first", "third"))
         assert found["second"]["pool_snaps"]
     finally:
         for name in ("first", "second", "third"):
