@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+from contextlib import contextmanager
+
 import gevent
 import pytest
 
 from calamari_api.resources.cluster_spec import Application
+from calamari_api.risks import Risk
 from cthulhu.declared.plan import PlanChanged
-from cthulhu.errors import Conflict
+from cthulhu.declared.storage.kinds import Pools
+from cthulhu.errors import Conflict, NoReply
 from cthulhu.resource import Caller
 from tests.fixtures.service.lab import (
     ALL_DISKS,
@@ -88,3 +92,71 @@ def test_a_reversion_with_a_risk_is_refused_without_the_id_of_its_plan(there):
     with pytest.raises(PlanChanged):
         post(there, "revert", version=2, plan_id=draft["plan_id"])
     assert post(there, "revert", version=1, plan_id=draft["plan_id"])["version"] == 3
+
+
+@pytest.fixture
+def late(there, monkeypatch):
+    """Return a context in which the cluster does not answer one part of a plan in time."""
+    guard = there.manager.orchestrator.guard
+
+    def fail(*_):
+        raise NoReply("No reply")
+
+    def too_large(change):  # the scripted cluster has no CRUSH rule that could be short of hosts
+        if any(str(it["val"]) == "9" for it in change.arguments_of("osd pool set")):
+            yield Risk.of("never_clean", "There are three hosts", ["pool vms"])
+
+    guard.rules.append(too_large)
+    there.service.cluster_says("n1.demo", LAB["fsid"], config={"osd_pool_default_size": "3"})
+
+    @contextmanager
+    def during(part):
+        with monkeypatch.context() as patch:
+            if part == "reading":
+                patch.setattr(Pools, "read", fail)
+            elif part == "rule":
+                patch.setattr(guard, "rules", [*guard.rules, fail])
+            else:
+                patch.setattr("cthulhu.declared.storage.plan.PLAN_TIMEOUT", 0.0)
+            yield
+
+    return during
+
+
+def with_pool(size):
+    return LAB | {"storage": {"pools": [{"name": "vms", "size": size, "application": "rbd"}]}}
+
+
+@pytest.mark.parametrize("part", ["reading", "judging", "rule"])
+def test_a_late_answer_does_not_make_a_reviewed_plan_invalid(there, late, part):
+    declare(there)
+    there.manager.orchestrator.reconciler(LAB["fsid"]).stop()
+    reviewed = plan(there, with_pool(9))
+    assert "never_clean" in reviewed["plan"][0]["risks"]
+    with late(part):
+        assert put(there, with_pool(9), plan_id=reviewed["plan_id"]) == 200
+        reviewed = plan(there, with_pool(3))
+    assert put(there, with_pool(3), plan_id=reviewed["plan_id"]) == 200
+
+
+@pytest.mark.parametrize("part", ["reading", "judging"])
+def test_a_plan_names_the_steps_that_it_has_not_judged_and_accepts_nothing_for_them(
+    there, late, part
+):
+    declare(there)
+    with late(part):
+        reviewed = plan(there, with_pool(9))
+    (note,) = reviewed["notes"]
+    assert "pool vms" in note
+    with pytest.raises(PlanChanged):
+        put(there, with_pool(9), plan_id=reviewed["plan_id"])
+
+
+def test_a_reviewed_option_that_cannot_be_checked_again_is_refused_for_that_reason(there, late):
+    declare(there)
+    spec = LAB | {"config": {"osd": {"osd_max_scrubs": 2}}}
+    reviewed = plan(there, spec)["plan_id"]
+    with late("rule"):
+        with pytest.raises(Conflict, match=r"add to accept_risks: cannot_check$"):
+            put(there, spec, plan_id=reviewed)
+        assert put(there, spec, plan_id=reviewed, accept_risks=["cannot_check"]) == 200

@@ -44,7 +44,7 @@ def step_of(name, given, held=None):
 @pytest.mark.usefixtures("entries")
 def test_an_export_needs_its_clients_and_one_for_everybody_is_a_risk(there, apply, monkeypatch):  # noqa: F811
     # The scripted hosts know no file systems, so the check with the cluster would time out
-    monkeypatch.setattr("cthulhu.declared.storage.plan.CHECK_TIMEOUT", 0.1)
+    monkeypatch.setattr("cthulhu.declared.storage.plan.PLAN_TIMEOUT", 0.1)
     status, printed = apply(spec("nfs_exports", EXPORT | {"clients": None}), "--yes")
     assert status
     assert "storage.nfs_exports[0].clients: This key has no value" in printed

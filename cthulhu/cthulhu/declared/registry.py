@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import logging
-from dataclasses import dataclass
 from typing import Any
 from uuid import uuid4
 
@@ -45,6 +44,7 @@ from .document import Document
 from .fields import require
 from .plan import PlanChanged, SpecPlan, plan_of
 from .risks import Judgement, judged
+from .shown_plans import Draft, ShownPlans
 from .storage import controller as storage
 from .storage import present_values
 from .storage.entry import EXPORT
@@ -60,18 +60,6 @@ NETWORKS = ("public_network", "cluster_network")
 """The options that `networks` sets; only a monitor could check addresses."""
 
 
-@dataclass(frozen=True)
-class Draft:
-    """The next version of a cluster spec, not stored yet."""
-
-    controller: SpecController
-    plan: SpecPlan
-    notes: list[str]
-    """Of the validation."""
-    storage: StoragePlan
-    judgement: Judgement
-
-
 class Registry:
     def __init__(self, store: Store, eventer: Eventer, engine: Engine) -> None:
         self._store = store
@@ -79,6 +67,7 @@ class Registry:
         self.engine = engine
         self._versions: dict[str, list[Declaration]] = {}
         self._controllers: dict[str, SpecController] = {}
+        self.shown_plans = ShownPlans()
         self._writing = RLock()
         """Held only during database writes, never while waiting for a host."""
 
@@ -322,6 +311,7 @@ class Registry:
         controller, store = draft.controller, self._store
         row = controller.row
         self.require_writable(row.fsid)
+        draft = self.shown_plans.as_reviewed(draft, given)
         with self._writing:
             self._check_free(row, PlanChanged if given.plan_id else Conflict)
             # Again, because the draft has waited for hosts, and this call for the lock

@@ -9,7 +9,7 @@ from typing import TypeVar
 
 from calamari_api.resources.cluster_spec import PlannedRow
 from calamari_api.resources.orchestrator import StartUpgrade
-from calamari_api.risks import Risk
+from calamari_api.risks import Override, Risk
 from calamari_client.risks import advised
 
 from ..errors import CalamariError, listed
@@ -33,6 +33,11 @@ def distinct(risks: Iterable[Risk]) -> list[Risk]:
 def entries_for(risks: Iterable[Risk]) -> list[str]:
     """Return the entries of `accept_risks` that accept exactly these risks."""
     return sorted({entry for risk in risks for entry in risk.accept})
+
+
+def unseen(risks: Iterable[Risk], shown: Iterable[Risk]) -> list[Risk]:
+    """Return the risks that go beyond those which a plan has shown."""
+    return Override(accepted=tuple(entries_for(shown))).remaining(risks)
 
 
 def with_raised_risks(check: Callable[[list[str]], T]) -> tuple[T, list[Risk]]:

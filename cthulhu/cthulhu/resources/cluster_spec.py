@@ -16,7 +16,7 @@ from cthulhu.base.redaction import redacted
 from cthulhu.declared import adoption, deleting
 from cthulhu.declared.conditions import verdict_of
 from cthulhu.declared.controller import SpecController
-from cthulhu.declared.registry import Draft
+from cthulhu.declared.shown_plans import Draft
 from cthulhu.errors import CommandNotValid, Conflict
 from cthulhu.manager import Manager
 from cthulhu.orchestrator.pending_changes import progress, stored_plan
@@ -107,6 +107,7 @@ def _drafted(
 def _plan(manager: Manager, draft: Draft, rights: api.CallerRights) -> Result:
     plan = draft.plan
     plan.check_rights(rights)
+    manager.declared.shown_plans.add(draft)
     row = _draft(manager, draft.controller.row, [*plan.notes, *plan.storage.notes, *draft.notes])
     row.plan, row.plan_id, row.removes = plan.steps, plan.id, list(plan.removes)
     row.risks = plan.risks

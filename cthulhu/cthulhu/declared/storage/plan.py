@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -11,22 +11,23 @@ import gevent
 from msgspec.structs import replace
 
 from calamari_api.resources.cluster_spec import PlannedRow
-from calamari_api.risks import Override, Risk
+from calamari_api.risks import CANNOT_CHECK, Override, Risk
 
 from ...availability.guard import ChangeGuard
 from ...cluster.view import ClusterView
-from ...errors import CalamariError, Invalid, listed
+from ...errors import CalamariError, Invalid, NoReply, listed
 from ...orchestrator.specs.errors import SpecInvalid
-from ...requests.plan import risks_of
+from ...requests.plan import Plan, risks_of
 from ..fields import inside
-from ..risks import distinct, entries_for
+from ..risks import distinct, entries_for, unseen
 from .entry import GROUP, Entry
 from .kinds import KINDS
 from .survey import Difference, Survey, openings_of, survey, with_openings
 
 READ_TIMEOUT = 12.0
-CHECK_TIMEOUT = 6.0
-"""Seconds; together well within those of an API call."""
+PLAN_TIMEOUT = 18.0
+"""Seconds to read and to judge; well within those of an API call."""
+JUDGED_AT_ONCE = 4
 MAX_NAMED = 5
 SPEC_NAMES = {
     "applications": "application",
@@ -46,6 +47,27 @@ class StoragePlan:
     """Such as `s3:create`, with the first object that needs it."""
     risks: dict[str, list[Risk]] = field(default_factory=dict)
     """By the key of the step's object. One that shows only later makes the step wait."""
+    unread: Set[str] = frozenset()
+    """The objects whose steps are a guess."""
+
+    def as_reviewed(self, reviewed: StoragePlan, keys: Iterable[str]) -> StoragePlan:
+        """Return this plan with the reviewed steps and risks wherever it knows nothing against them.
+
+        The two then differ only if the cluster does, and not because it has answered late once. That
+        is safe, because a step is judged again in its turn, with only these risks accepted.
+        """
+        steps = {step.storage: step for step in self.steps}
+        shown = {step.storage: step for step in reviewed.steps}
+        merged = StoragePlan(notes=self.notes, permissions=self.permissions)
+        for key in keys:
+            risks = self.risks.get(key, [])
+            found = unseen(risks, reviewed.risks.get(key, []))
+            if key in self.unread or all(risk.code == CANNOT_CHECK for risk in found):
+                risks = reviewed.risks.get(key, [])
+            if step := (shown if key in self.unread or key in reviewed.unread else steps).get(key):
+                merged.steps.append(step)
+                merged.risks[key] = risks
+        return merged
 
     def marked_steps(self) -> list[PlannedRow]:
         return [
@@ -73,8 +95,9 @@ def plan_storage(
 ) -> StoragePlan:
     """`view` is None for a cluster that does not exist yet; `before` is the present version.
     Raises Invalid."""
+    deadline = time.monotonic() + PLAN_TIMEOUT
     seen = survey(view, entries, READ_TIMEOUT) if view else Survey()
-    plan, open_items = StoragePlan(), []
+    plan, open_items = StoragePlan(unread=seen.unknown.keys()), []
     for key, entry in entries.items():
         difference = Difference(entry, seen.found.get(key))
         is_new = not entry.means_the_same(before.get(key))
@@ -100,15 +123,13 @@ def plan_storage(
         if is_new or not difference.is_settled:
             for permission in KINDS[entry.kind].permissions(entry):
                 plan.permissions.setdefault(permission, key)
-    for why in dict.fromkeys(seen.unknown.values()):
-        keys = [key for key, reason in seen.unknown.items() if reason == why]
-        plan.notes.append(f"Could not be read: {listed(keys, MAX_NAMED)} ({why})")
+    plan.notes.extend(_by_reason("Could not be read", seen.unknown))
     if dropped := [key for key in before if key not in entries]:
         plan.notes.append(f"No longer declared, and not deleted: {listed(dropped, MAX_NAMED)}")
     if view:
         missing = entries.keys() - seen.found.keys()
-        ready = (it for it in open_items if missing.isdisjoint(it.entry.needs))
-        _check(guard, view, ready, plan)
+        ready = [it for it in open_items if missing.isdisjoint(it.entry.needs) and not it.conflict]
+        _check(guard, view, ready, plan, deadline)
     return plan
 
 
@@ -133,30 +154,42 @@ def _unknown_step(entry: Entry) -> PlannedRow:
 
 
 def _check(
-    guard: ChangeGuard, view: ClusterView, differences: Iterable[Difference], plan: StoragePlan
+    guard: ChangeGuard,
+    view: ClusterView,
+    differences: Sequence[Difference],
+    plan: StoragePlan,
+    deadline: float,
 ) -> None:
-    """Refuse the values that the API would refuse, and add its risks and warnings to the plan. What
-    there is no time for, or what depends on other steps, is checked when it is applied."""
-    warnings: list[str] = []
-    risks: dict[str, list[Risk]] = {}
-    deadline = time.monotonic() + CHECK_TIMEOUT
+    """Refuse the values that the API would refuse, and add its risks and warnings to the plan. A note
+    names the steps that cannot be judged by the deadline. Each step is judged again in its turn."""
+    outcomes: dict[str, Plan | CalamariError | None] = {}
+    left = iter(differences)
 
-    def refusal() -> Invalid | None:
-        for each in differences:
-            key = each.entry.key
+    def judge() -> None:
+        while time.monotonic() < deadline and (each := next(left, None)):
             try:
-                if time.monotonic() < deadline and not each.conflict and (step := each.plan(view)):
-                    warnings.extend(f"{key}: {it.message}" for it in step.warnings)
-                    risks[key] = distinct(guard.risks_of(view, step))
-            except Invalid as error:
-                return _refusal(each.entry, error)
-            except CalamariError:
-                continue
-        return None
+                if step := each.plan(view):
+                    step.risks = distinct(guard.risks_of(view, step))
+                outcomes[each.entry.key] = step
+            except CalamariError as error:
+                outcomes[each.entry.key] = error
 
-    checker = gevent.spawn(refusal)
-    checker.join(CHECK_TIMEOUT)
-    if checker.value:
-        raise checker.value
-    plan.notes.extend(warnings)
-    plan.risks.update(risks)
+    judges = [gevent.spawn(judge) for _ in differences[:JUDGED_AT_ONCE]]
+    gevent.joinall(judges, max(0.0, deadline - time.monotonic()), raise_error=True)
+    unjudged = {}
+    for entry in (each.entry for each in differences):
+        match outcomes.get(entry.key, NoReply("The cluster has not answered in time")):
+            case Invalid() as error:
+                raise _refusal(entry, error)
+            case CalamariError() as error:
+                unjudged[entry.key] = error.detail
+            case Plan() as step:
+                plan.notes.extend(f"{entry.key}: {it.message}" for it in step.warnings)
+                plan.risks[entry.key] = step.risks
+    plan.notes.extend(_by_reason("Not checked yet, and may wait for a risk later", unjudged))
+
+
+def _by_reason(beginning: str, reasons: Mapping[str, str]) -> Iterator[str]:
+    for why in dict.fromkeys(reasons.values()):
+        keys = [key for key, reason in reasons.items() if reason == why]
+        yield f"{beginning}: {listed(keys, MAX_NAMED)} ({why})"
