@@ -64,6 +64,15 @@ def test_a_new_cluster_needs_a_host_for_each_replica(there, more, words):
     assert [words in risk["detail"] for risk in found] == [True] * bool(words)
 
 
+def test_a_harmful_option_has_the_same_risk_in_a_new_cluster_as_in_one_that_runs(there):
+    config = {"config": {"osd": {"bluestore_ignore_data_csum": True}}}
+    there.options["bluestore_ignore_data_csum"] = {"type": "bool"}
+    for name, head in (("lab", HEAD), ("new", {"hosts": HEAD["hosts"]})):
+        with pytest.raises(Conflict, match=r"finding:harmful_option$"):
+            put(there, head | config, name)
+    assert versions(there) == {}
+
+
 def test_a_new_spec_does_not_replace_one_of_its_name(there):
     declare(there)
     for command in (put, lambda *given, **more: post(there, "plan", document=HEAD, **more)):

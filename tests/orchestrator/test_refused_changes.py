@@ -302,6 +302,17 @@ def test_a_new_cluster_does_not_get_more_replicas_than_hosts(there):
 
 
 @pytest.mark.parametrize(
+    "more",
+    [
+        {"settings": {"osd": {"bluestore ignore data csum": "true"}}},
+        {"services": [{**RGW, "config": {"auth_client_required": "none"}}]},
+    ],
+)
+def test_a_new_cluster_does_not_get_a_harmful_option(there, more):
+    assert refused(there, "POST", "cluster", host="n2", **more) == {"finding"}
+
+
+@pytest.mark.parametrize(
     ("method", "arguments", "command"),
     [
         ("remove_service", ["rgw.s3", True], "service remove rgw.s3 --accept-risk no_gateway"),

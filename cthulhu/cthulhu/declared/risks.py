@@ -93,7 +93,7 @@ def judged(
 ) -> Judgement:
     """`target` is the snapshot with the draft applied. Raises as `upgrades.checked`."""
     if bootstrap.is_due(target):
-        return Judgement()
+        return Judgement(outcome.of_options(engine, snapshot, target))
     risks, later = outcome.risks_of(engine, target, [applied.name for applied in target.services])
     if upgrade := target.cluster.upgrade:
         later[UPGRADE] = upgrades.risks_of_restarts(engine, target, upgrade)

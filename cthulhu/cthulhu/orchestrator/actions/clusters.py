@@ -27,6 +27,7 @@ from ..steps import failure_domain
 from ..steps.access import why_unavailable
 from ..steps.monitors import mon_address, name_of
 from .hosts import add, is_managed
+from .options import risks_without_maps
 from .services import check_types, checked, refuse_previews, store
 
 DEFAULT_COUNTS = {"mon": 3, "mgr": 2}
@@ -39,7 +40,10 @@ def bootstrap(engine: Engine, new: ClusterCreate, caller: Caller) -> str:
     specs = [checked(spec) for spec in new.services]
     refuse_previews(specs)
     names = dict.fromkeys([new.host, *new.join])
-    require_accepted(new.override, removal_risks.of_new_cluster(new.settings, len(names)))
+    sections = [*new.settings.values(), *(spec.config for spec in specs)]
+    risks = risks_without_maps(option for section in sections for option in section.items())
+    risks += removal_risks.of_new_cluster(new.settings, len(names))
+    require_accepted(new.override, risks)
     members = [_member(engine, name, caller) for name in names]
     host = members[0]
     there = engine.hosts.state_of(host)

@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+
+from calamari_api.risks import FINDING, Risk
 
 from ...errors import CalamariError, Invalid, listed
+from ...rados.configuration.harmful import harm_of
 from ...rados.configuration.library import LIBRARY, UnknownOption
 from ..engine import Engine
 from ..snapshot import ClusterSnapshot
@@ -45,6 +49,17 @@ def check(
     except CalamariError as error:
         return [_note(names, f"The cluster's list of options cannot be read ({error.detail})")]
     return [_note(later, "Unknown to the version that runs before the upgrade")] if later else []
+
+
+def risks_without_maps(options: Iterable[tuple[str, object]]) -> list[Risk]:
+    """Return what the checkup's `harmful_option` would find in these names and values. It stands in
+    for the guard, which needs a cluster that has reported."""
+    given = ((re.sub("[ -]", "_", name), settings.as_text(it).strip()) for name, it in options)
+    harms = [
+        f"{name} is {it}, so {harm.effect}" for name, it in given if (harm := harm_of(name, it))
+    ]
+    detail = f"After this change: {'. '.join(dict.fromkeys(harms))}"
+    return [Risk.of(FINDING, detail, ["harmful_option"])] if harms else []
 
 
 def _not_yet_set(

@@ -22,6 +22,7 @@ from ..steps import locations, settings
 from ..steps.daemons import SEPARATE
 from ..steps.host_removal import osds_on
 from ..steps.osds import choice_on, hosts_of
+from . import options
 
 MOST_NAMES = 5
 
@@ -70,7 +71,7 @@ def risks_of(
         risks += [risk for risk in found if risk not in earlier.get(service, ())]
     risks += _of_new_hosts(before, target, named)
     risks += _of_locations(engine, before, target)
-    risks += _of_options(engine, before, target)
+    risks += of_options(engine, before, target)
     return risks, later
 
 
@@ -191,11 +192,14 @@ def _of_locations(engine: Engine, before: ClusterSnapshot, target: ClusterSnapsh
     return [Risk.of(CANNOT_CHECK, detail, used)] if used else []
 
 
-def _of_options(engine: Engine, before: ClusterSnapshot, target: ClusterSnapshot) -> list[Risk]:
-    """Return the risks of the specs' `config`. A cluster that does not exist yet has no data."""
+def of_options(engine: Engine, before: ClusterSnapshot, target: ClusterSnapshot) -> list[Risk]:
+    """Return the risks of the specs' `config`, also for a cluster that does not exist yet."""
     earlier = [step.plan.commands for step in settings.missing(before)]
     plans = [step.plan for step in settings.missing(target) if step.plan.commands not in earlier]
-    return _judged(engine, target, plans) if target.osd_map else []
+    if target.osd_map:
+        return _judged(engine, target, plans)
+    given = (arguments for plan in plans for _, arguments in plan.commands)
+    return options.risks_without_maps((it["name"], it["value"]) for it in given if "value" in it)
 
 
 def _judged(engine: Engine, snapshot: ClusterSnapshot, plans: Sequence[Plan]) -> list[Risk]:
