@@ -8,6 +8,7 @@ import pytest
 
 from tests.fixtures.changes import (
     TWO_REPLICAS,
+    accepted,
     carried_out,
     ceph_pools,
     create_pool,
