@@ -5,6 +5,7 @@ from __future__ import annotations
 import runpy
 from types import SimpleNamespace
 
+import gevent
 import pytest
 
 from calamari_agent import cephx as agent
@@ -12,10 +13,10 @@ from calamari_api.resources import used_by
 from calamari_api.resources.cephx_user import TEMPLATES
 from calamari_demo.keyring import new_secret
 from cthulhu.base.redaction import redacted
-from cthulhu.cluster import dependents
+from cthulhu.cluster import dependents, single_flight
 from cthulhu.cluster.query_cache import QueryCache
 from cthulhu.errors import CalamariError, NoReply
-from cthulhu.storage.cephx import sessions
+from cthulhu.storage.cephx import sessions, users
 from cthulhu.storage.cephx.changes import CephxUserRequestFactory
 from cthulhu.storage.cephx.protection import protection_of
 from cthulhu.storage.used_by import finders
@@ -289,3 +290,28 @@ def test_a_rotation_that_cannot_keep_the_type_is_refused(allowed, code):
     view = View(a=[], b=[])
     view.types = allowed
     assert refusal(factory_of(view).apply, "client.a", "rotate", {"immediately": True})[0] == code
+
+
+class SlowView(View):
+    """Its agent needs longer than a list waits for it."""
+
+    def __init__(self):
+        super().__init__(a=[], b=[])
+        self._cache, self.resumed = QueryCache(lambda: 0), []
+
+    def cache(self, name):
+        return self._cache
+
+    def ask(self, commands, timeout, resume):
+        self.resumed.append(resume)
+        gevent.sleep(0.02)
+        return super().ask(commands, timeout, resume)
+
+
+def test_a_change_waits_for_a_reading_of_its_own(monkeypatch):
+    monkeypatch.setattr(single_flight, "STALE_TIMEOUT", 0.001)
+    view = SlowView()
+    users.recent(view)
+    view.resumed.clear()
+    assert not factory_of(view).delete("client.a").risks
+    assert view.resumed == [False]

@@ -90,6 +90,19 @@ class QueryCache(Generic[K, V]):
             self._read_at[key] = time.monotonic()
         return self.get_many([key], lambda _: {key: fetch()}, is_current)[key]
 
+    def read_now(self, key: K, fetch: Callable[[], V]) -> V:
+        """Fetch a value for a change, and keep it for later readers. Raises as `fetch`.
+
+        A change cannot use an older value, so it waits for as long as `fetch` does, and shares
+        neither another caller's fetch nor the pause after a failed one.
+        """
+        began, version = time.time(), self.version()
+        value = fetch()
+        if key not in self._entries or self._entries[key].when <= began:
+            self._entries[key] = entry = Cached(value, began, time.time() - began, version)
+            self._keep({key: entry})
+        return value
+
     def get_many(
         self,
         keys: Sequence[K],

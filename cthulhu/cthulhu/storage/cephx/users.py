@@ -11,7 +11,7 @@ from ...cluster import agent_commands
 from ...cluster.command_output import typed
 from ...cluster.query_cache import Cached
 from ...cluster.view import ClusterView
-from ...errors import AgentFailed, ClusterUnavailable, CommandRefused, NotFound
+from ...errors import AgentFailed, CommandRefused, NotFound
 
 LIST = "calamari cephx ls"
 MAX_AGE = 5.0
@@ -46,20 +46,18 @@ class Users(msgspec.Struct):
 
 
 def recent(view: ClusterView, max_age: float = MAX_AGE) -> Cached[Users]:
-    return view.cache(LIST).get(None, lambda: _read(view), max_age)
+    return view.cache(LIST).get(None, lambda: _read(view, resume=True), max_age)
 
 
 def current(view: ClusterView) -> Users:
-    """For planning a change. Raises ClusterUnavailable instead of returning stale users."""
-    cached = recent(view, max_age=0)
-    if cached.stale:
-        raise ClusterUnavailable(f"The cephx users of {view.name} cannot be read now")
-    return cached.value
+    """Read the users now, for planning a change. Raises as `agent_commands.ask`."""
+    found: Users = view.cache(LIST).read_now(None, lambda: _read(view, resume=False))
+    return found
 
 
-def _read(view: ClusterView) -> Users:
+def _read(view: ClusterView, resume: bool) -> Users:
     try:
-        return typed(agent_commands.ask(view, LIST, resume=True), Users)
+        return typed(agent_commands.ask(view, LIST, resume=resume), Users)
     except CommandRefused as error:
         if error.errno == errno.EINVAL:
             raise AgentFailed(

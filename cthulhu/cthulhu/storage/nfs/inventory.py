@@ -13,7 +13,7 @@ from calamari_api.resources.nfs_export import NfsRule
 from ...cluster.agent_commands import ask
 from ...cluster.command_output import typed
 from ...cluster.deployment_tool import deployment_tool, foreign_backend
-from ...cluster.query_cache import Cached
+from ...cluster.query_cache import Cached, QueryCache
 from ...cluster.view import ClusterView
 from ...errors import ClusterUnavailable, CommandRefused, NotFound
 
@@ -107,19 +107,22 @@ def _read(view: ClusterView) -> NfsInventory:
         raise ClusterUnavailable(f"The NFS exports cannot be read: {error.detail}") from error
 
 
-def recent(view: ClusterView, max_age: float = MAX_AGE) -> Cached[NfsInventory]:
-    def has_pool() -> bool:
-        return any(pool.name == POOL for pool in view.osd_map.pools)
-
-    def fetch() -> NfsInventory:
-        return _read(view) if has_pool() else NfsInventory()
-
-    return view.cache(LIST[0], has_pool).get(None, fetch, max_age)
+def recent(view: ClusterView) -> Cached[NfsInventory]:
+    return _cache(view).get(None, lambda: _fetch(view), MAX_AGE)
 
 
 def current(view: ClusterView) -> NfsInventory:
-    """For planning a change. Raises ClusterUnavailable instead of returning stale exports."""
-    cached = recent(view, max_age=0)
-    if cached.stale:
-        raise ClusterUnavailable(f"The NFS exports of {view.name} cannot be read now")
-    return cached.value
+    """Read the exports now, for planning a change. Raises a CalamariError if that fails."""
+    return _cache(view).read_now(None, lambda: _fetch(view))
+
+
+def _cache(view: ClusterView) -> QueryCache[None, NfsInventory]:
+    return view.cache(LIST[0], lambda: _has_pool(view))
+
+
+def _fetch(view: ClusterView) -> NfsInventory:
+    return _read(view) if _has_pool(view) else NfsInventory()
+
+
+def _has_pool(view: ClusterView) -> bool:
+    return any(pool.name == POOL for pool in view.osd_map.pools)
