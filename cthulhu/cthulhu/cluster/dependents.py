@@ -95,10 +95,15 @@ def damaged(
     finders = [it for it in guards if only is None or it.kinds[0] in only]
     if not finders:
         return Found([], [UnknownDependents(kind, f"No check is registered for a {kind}")])
-    found = find(Subject(view, identifier, fresh=True), finders)
+    return damaged_among(find(Subject(view, identifier, fresh=True), finders), kind)
+
+
+def damaged_among(found: Found, kind: str) -> Found:
+    """Return the part of the findings about an object of this kind that guards its deletion."""
+    kinds = {each for finder in FINDERS[kind] if finder.guards for each in finder.kinds}
     return Found(
-        [each for each in found.dependents if each.damaged],
-        [each for each in found.unknown if each.damaged],
+        [each for each in found.dependents if each.damaged and each.kind in kinds],
+        [each for each in found.unknown if each.damaged and each.kind in kinds],
     )
 
 

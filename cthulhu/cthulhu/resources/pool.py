@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from msgspec.structs import asdict
 
 from calamari_api.resources.pool import PoolContents, PoolDeletion, PoolRow
-from cthulhu.cluster.dependents import damaged
+from cthulhu.cluster.dependents import damaged_among
 from cthulhu.cluster.osd_map import OsdMap, Pool
 from cthulhu.cluster.pool_attributes import OPTIONS, PERMANENT, current, type_of
 from cthulhu.cluster.sync_objects import SyncType
@@ -19,7 +19,7 @@ from cthulhu.rados.pools.settings import number
 from cthulhu.rados.pools.sizes import default_rule, min_size
 from cthulhu.resource import ClusterResource, Query
 from cthulhu.storage.breakdown import contents
-from cthulhu.storage.used_by.reply import used_by
+from cthulhu.storage.used_by.reply import with_findings
 
 
 class PoolResource(ClusterResource):
@@ -35,9 +35,9 @@ class PoolResource(ClusterResource):
     ) -> PoolContents | PoolDeletion:
         pool = view.osd_map.pool_by_id.get(self.parse_id(identifier))
         if pool and name == "deletion":
-            users = used_by(view, self.name, identifier, {**query, "fresh": ["True"]})
+            users, found = with_findings(view, self.name, identifier, {**query, "fresh": ["True"]})
             # `users` lacks what the caller may not read, and the sentence counts that too
-            held = contents_of(view, pool, damaged(view, self.name, identifier))
+            held, _ = contents_of(view, pool, damaged_among(found, self.name))
             return PoolDeletion(**asdict(users), confirm=held.confirm)
         if pool is None or name != "contents":
             raise NotFound.of(self.name, identifier)

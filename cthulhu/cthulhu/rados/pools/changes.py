@@ -80,23 +80,24 @@ class PoolRequestFactory(RequestFactory):
         )
 
     def delete(self, pool_id: int) -> Plan | None:
-        plan, contents = self._deletion(pool_id)
+        plan, contents, unknown = self._deletion(pool_id)
         if contents.confirm:
+            why = f"is not known to be empty: {unknown}" if unknown else "has objects"
             raise ConfirmationRequired(
-                "The pool is not known to be empty. To delete it with all data, use its command "
-                f"remove, and confirm with: {contents.confirm}",
+                f"The pool {why}. To delete it with all data, use its command remove, and confirm "
+                f"with: {contents.confirm}",
                 field="confirm",
             )
         return plan
 
     def remove(self, pool_id: int, body: api.PoolRemove) -> Plan | None:
-        plan, contents = self._deletion(pool_id)
+        plan, contents, _ = self._deletion(pool_id)
         # A person is to read the risks before typing the confirmation
         require_accepted(body.override, plan.risks, InUse)
         require_confirmed(contents, body.confirm)
         return plan
 
-    def _deletion(self, pool_id: int) -> tuple[Plan, Deletion]:
+    def _deletion(self, pool_id: int) -> tuple[Plan, Deletion, str]:
         pool = self.view.osd_map.pool_by_id[pool_id]
         check_deletion(self.view, pool)
         users = dependents_of(self.view, pool)
@@ -107,7 +108,7 @@ class PoolRequestFactory(RequestFactory):
             expect=[PoolGone(pool_id)],
             risks=risks_to(users, str(pool.id), f"Pool {pool.name}"),
         )
-        return plan, contents_of(self.view, pool, users)
+        return plan, *contents_of(self.view, pool, users)
 
 
 def _listed(value: Any) -> str:

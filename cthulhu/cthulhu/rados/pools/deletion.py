@@ -65,13 +65,13 @@ def dependents_of(view: ClusterView, pool: Pool) -> dependents.Found:
     return found
 
 
-def contents_of(view: ClusterView, pool: Pool, users: dependents.Found) -> Deletion:
-    """Return what the pool holds. What is not known counts as data."""
+def contents_of(view: ClusterView, pool: Pool, users: dependents.Found) -> tuple[Deletion, str]:
+    """Return what the pool holds, and why that is not known, if so. Then it counts as data."""
     try:
         size, objects = _usage(view, pool)
-    except CalamariError:
-        return confirmation.deletion_of(pool.name, None, None, users.names())
-    return confirmation.deletion_of(pool.name, size, objects, users.names() if objects else [])
+    except CalamariError as error:
+        return confirmation.deletion_of(pool.name, None, None, users.names()), error.detail
+    return confirmation.deletion_of(pool.name, size, objects, users.names() if objects else []), ""
 
 
 class _Listing(msgspec.Struct):

@@ -8,7 +8,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
-from functools import cached_property
+
+import gevent
 
 from calamari_api.risks import IN_USE, WIDER_ACCESS, Risk
 
@@ -18,7 +19,7 @@ from ...cluster.osd_map import Pool
 from ...cluster.pg_reports import why_figures_are_missing
 from ...cluster.space import read_quota_usage
 from ...cluster.view import ClusterView
-from ...errors import MissingCap, listed
+from ...errors import CalamariError, MissingCap, listed
 from ..cephx import caps, users
 
 _NAME = r"""("[^"]*"|'[^']*'|[^\s,;=]+)"""
@@ -28,12 +29,15 @@ _BY_NAME = "rbd_image", "rgw", "nfs_export", "smb_share"
 """The finders of what opens a pool by its name. A file system has the ids of its pools."""
 _OF_MANAGERS = ".mgr", "device_health_metrics"
 """The pool in which mgr modules keep their databases, since Ceph 17 and before it."""
+_Grants = list[tuple[str, str]]
+"""Each grant of an OSD cap, after its user."""
 
 
 def risks_of(change: Change) -> Iterator[Risk]:
     view, keys = change.view, _Keys(change.view)
     for old, new in change.kept_pools:
         if old.name != new.name:
+            keys.begin_to_read()
             yield from dependents.risks_of_renaming(view, old, _BY_NAME)
             if old.name in _OF_MANAGERS:
                 yield from _lockout(old, ["The manager daemons"], "they open it by its name")
@@ -65,21 +69,33 @@ def _unless_unused(view: ClusterView, pool: Pool) -> Iterator[None]:
 
 
 class _Keys:
-    """Reads the cephx users when they are first needed."""
+    """Reads the cephx users once, and only if they are needed."""
 
     def __init__(self, view: ClusterView) -> None:
         self._view = view
+        self._reading: gevent.Greenlet[..., _Grants | CalamariError] | None = None
 
-    @cached_property
-    def _grants(self) -> list[tuple[str, str]]:
-        found = users.current(self._view).users
+    def begin_to_read(self) -> gevent.Greenlet[..., _Grants | CalamariError]:
+        """Start the reading, so that it can overlap with other queries."""
+        if self._reading is None:
+            self._reading = gevent.spawn(self._read)
+        return self._reading
+
+    def _read(self) -> _Grants | CalamariError:
+        try:
+            found = users.current(self._view).users
+        except CalamariError as error:  # gevent would log it
+            return error
         return [
             (it.entity, grant) for it in found for grant in caps.grants_in(it.caps.get("osd", ""))
         ]
 
     def naming(self, pool: Pool) -> set[str]:
         """Return the users with a grant that selects this pool among others."""
-        return {user for user, grant in self._grants if _selects(grant, pool)}
+        grants = self.begin_to_read().get()
+        if isinstance(grants, CalamariError):
+            raise grants
+        return {user for user, grant in grants if _selects(grant, pool)}
 
 
 def _selects(grant: str, pool: Pool) -> bool:

@@ -34,6 +34,13 @@ class Forbidden(CalamariError):
 def used_by(
     view: ClusterView, kind: str, identifier: str, query: Mapping[str, Sequence[str]]
 ) -> UsedBy:
+    return with_findings(view, kind, identifier, query)[0]
+
+
+def with_findings(
+    view: ClusterView, kind: str, identifier: str, query: Mapping[str, Sequence[str]]
+) -> tuple[UsedBy, Found]:
+    """Return the reply, and all that was found for it, also what the caller may not read."""
     if kind in FINDERS and not visible([kind], query):
         raise Forbidden(f"This needs the permission to read in the scope {SCOPE_OF[kind]}")
     subject = Subject(view, identifier, full_read.is_asked_for(query))
@@ -50,7 +57,7 @@ def used_by(
             if counts[each.kind] <= MAX_DEPENDENTS:
                 dependents.append(each)
     verdict = _verdict(found)
-    return UsedBy(
+    reply = UsedBy(
         dependents,
         dict(counts),
         [each for each in found.unknown if each.kind in shown],
@@ -58,6 +65,7 @@ def used_by(
         not verdict.is_ok,
         verdict,
     )
+    return reply, found
 
 
 def _verdict(found: Found) -> Verdict:
