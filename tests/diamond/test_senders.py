@@ -4,14 +4,19 @@ from __future__ import annotations
 
 import subprocess
 import sys
+from dataclasses import replace
 from pathlib import Path
+from unittest.mock import Mock, patch
 
 import pytest
 
 from calamari_demo import processes
-from cthulhu.config import ConfigError
+from cthulhu.base.clock import now
+from cthulhu.config import ConfigError, Standby
 from cthulhu.metrics.senders import Senders, write_senders
+from cthulhu.persistence import lease, management_servers
 from cthulhu.persistence import servers as stored_servers
+from cthulhu.standby import waiting
 from tests.fixtures.service.fake_hosts import wait_for
 from tests.fixtures.service.rpc_calls import Service
 from tests.metrics.carbons import Carbons
@@ -50,6 +55,23 @@ def test_a_host_is_admitted_from_its_heartbeat_until_its_key_is_deleted(calls: S
     manager.hooks.dispatch("salt/key", {"id": "node1", "act": "delete"})
     manager.hooks.on_tick()
     assert not senders.admits(HOST)
+
+
+def test_the_standby_admits_the_same_hosts_even_while_its_salt_is_down(calls: Service) -> None:
+    """The lease is a stand-in, which the other server holds. No salt-gateway listens."""
+    store, stop = calls.manager.store, Mock(is_set=Mock(side_effect=[False, True]))
+    config = replace(calls.manager.config, gateway_socket=calls.manager.config.run_dir / "none")
+    calls.server_says("node1", addresses=[HOST])
+    calls.server_says("node2", addresses=[STRANGER])
+    wait_for(lambda: len(store.run(stored_servers.load)) == 2)
+    store.run(management_servers.save_keys, {"node1": ["accepted", ""], "node2": ["rejected", ""]})
+    store.run(management_servers.announce, "one", SERVER, "")
+    seen = Mock(active="one", now=now(), record=Mock(keys_of="one", taken_at=None))
+    own = Standby("two", "203.0.113.12", "203.0.113.10")
+    with patch.object(waiting, "POLL", 0.01), patch.object(lease, "read", lambda: seen):
+        assert not waiting.wait_until_active(config, own, Mock(store=store), stop)
+    admitted = [*filter(Senders(config).admits, (SERVER, own.virtual_address, HOST, STRANGER))]
+    assert admitted == [SERVER, own.virtual_address, HOST]
 
 
 def test_a_mistyped_network_is_refused(tmp_path: Path) -> None:

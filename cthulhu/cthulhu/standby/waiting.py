@@ -59,12 +59,12 @@ def wait_until_active(
                 seen = store.run(lease_table.read)
                 if (gateway.connected.is_set() or not has_older_keys(seen)) and lease.take(seen):
                     break
-                if has_older_keys(seen) and time.monotonic() >= keys_due:
-                    write_keys()
-                    keys_due = time.monotonic() + KEYS_EVERY
                 if time.monotonic() >= senders_due:
                     write_senders(config, [own.virtual_address, *store.run(_metric_senders)])
                     senders_due = time.monotonic() + KEYS_EVERY
+                if has_older_keys(seen) and time.monotonic() >= keys_due:
+                    write_keys()
+                    keys_due = time.monotonic() + KEYS_EVERY
                 if seen.active not in (None, own.name):
                     on_standby()
                 state = f"the active server is {seen.active or 'not known'}"
