@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import time
+from unittest.mock import Mock
 
 import pytest
 
@@ -11,6 +12,7 @@ from calamari_rest.grants import parse_grants
 from cthulhu.errors import Conflict
 from cthulhu.problems.schedules import schedule_signs
 from cthulhu.storage.cephfs.schedule_watch import ScheduleWatch
+from cthulhu.storage.rbd import mirror_gate
 from tests.fixtures.service.world import FSID
 from tests.fixtures.web.in_process import CLUSTER, client_of, make_role
 
@@ -200,3 +202,19 @@ def test_after_a_restore_a_schedule_takes_snapshots_and_deletes_none_until_the_r
     it.manager.work.pauses.resume(FSID)
     it.tick(hours=1)
     assert times(image) == ["31T0400"]
+
+
+@pytest.mark.parametrize(("keep", "expected"), [(True, ["io_blocked"]), (False, [])])
+def test_a_resync_needs_room_for_the_content_that_it_keeps(site, monkeypatch, keep, expected):
+    """The comparison with the other cluster is a stand-in that finds no risk."""
+    mirroring = {"mode": "snapshot", "state": "enabled", "primary": False}
+    site.add("copy", size=900 * MIB, used=200 * MIB, mirroring=mirroring)
+    monkeypatch.setattr(mirror_gate, "pair_of", lambda _: Mock(own=Mock(global_id="g", id="i")))
+    monkeypatch.setattr(mirror_gate, "look_for_primary", lambda *_: ("west", Mock()))
+    monkeypatch.setattr(mirror_gate, "risks_of_resync", lambda *_: [])
+    refused = []
+    try:
+        site.call("POST", "rbd_image", "rbd/copy", "resync", dry_run=True, keep=keep)
+    except Conflict as refusal:
+        refused = [risk.code for risk in refusal.risks] or [refusal.detail]
+    assert refused == expected

@@ -120,17 +120,9 @@ def check_new_name(name: str) -> None:
         raise InvalidInput.of("name", f"Must be {rule}")
 
 
-class NewName(Input):
-    """The base of the inputs that create a subvolume or a group."""
-
+class SubvolumeCreate(AcceptsRisks):
     name: Name
     """The new name: up to 100 ASCII letters, digits and `_ . -`"""
-
-    def check(self) -> None:
-        check_new_name(self.name)
-
-
-class SubvolumeCreate(NewName):
     filesystem: Name
     group: Name | None = None
     """The subvolume group. By default, the subvolume is in no group"""
@@ -150,6 +142,7 @@ class SubvolumeCreate(NewName):
 
     def check(self) -> None:
         super().check()
+        check_new_name(self.name)
         if self.clone_of and (refused := [name for name in _CLONED if name in self.given()]):
             raise InvalidInput.of(refused[0], "A clone gets this setting from its snapshot")
         if self.mode and not re.fullmatch(r"[0-7]{3,4}", self.mode):
@@ -205,13 +198,7 @@ RESOURCE = Resource(
         "access": Detail("The cephx users that have access to the subvolume", list[SubvolumeUser]),
         "mount": Detail("The commands that mount the subvolume", list[SubvolumeMount]),
     },
-    create=Operation(
-        "Create a subvolume, or clone a snapshot",
-        CREATE,
-        WITH_KEY,
-        SubvolumeCreate,
-        harmless="It adds a directory under a free name, and gives no user access to it.",
-    ),
+    create=Operation("Create a subvolume, or clone a snapshot", CREATE, WITH_KEY, SubvolumeCreate),
     update=Operation("Change the subvolume's quota", UPDATE, WITH_KEY, SubvolumeUpdate),
     delete=Operation("Delete the subvolume if it is empty and unused", DELETE, WITH_KEY),
     commands={

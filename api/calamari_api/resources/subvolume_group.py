@@ -6,8 +6,8 @@ import msgspec
 
 from calamari_api.declaration import CREATE, DELETE, WITH_KEY, Operation, Resource
 from calamari_api.formats import PATH
-from calamari_api.inputs import Name
-from calamari_api.resources.subvolume import NewName
+from calamari_api.inputs import Input, Name
+from calamari_api.resources.subvolume import check_new_name
 from calamari_api.scopes import Scope
 
 
@@ -24,8 +24,13 @@ class SubvolumeGroupRow(msgspec.Struct):
     """The number of subvolumes in the group"""
 
 
-class SubvolumeGroupCreate(NewName):
+class SubvolumeGroupCreate(Input):
+    name: Name
+    """The new name: up to 100 ASCII letters, digits and `_ . -`"""
     filesystem: Name
+
+    def check(self) -> None:
+        check_new_name(self.name)
 
 
 RESOURCE = Resource(

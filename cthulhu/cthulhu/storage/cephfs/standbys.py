@@ -18,6 +18,8 @@ def risks_of(mds_map: MdsMap, name: str, change: FilesystemUpdate) -> list[Risk]
     held = rank_states.ranks_of(own) if own else []
     count = given.get("max_mds", own.max_mds if own else 1)
     replays = given.get("standby_replay", bool(own and own.allow_standby_replay))
+    if own and count <= own.max_mds and replays <= own.allow_standby_replay:
+        return []
     spare = len(mds_map.ready_standbys)
     # New ranks get their daemons first, and the rest may follow a rank's journal
     busy = sum(bool(it.daemon) + bool(it.standby_replay) for it in held)

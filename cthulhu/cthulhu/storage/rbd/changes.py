@@ -22,6 +22,7 @@ from ...errors import Conflict, InUse, Invalid
 from ...requests.plan import Command, Plan
 from ...risk_check import require_accepted
 from ..owner_risks import Unsafe
+from ..room import risks_of_writing
 from . import cache, room, validation
 from .creation import require_free
 from .inventory import QOS
@@ -247,7 +248,7 @@ def flatten(target: Target) -> Plan | None:
     unsafe = [Unsafe.FLATTEN] if _owner_tracks_parent(target) else []
     plan = target.plan(headline, [command], unsafe=unsafe, is_long=True, operation="flatten")
     inherited = room.bytes_of(target) - (target.image.used or 0)
-    plan.risks += room.risks_of_writing(target.view, target.pool_of_data, inherited)
+    plan.risks += risks_of_writing(target.view, target.pool_of_data, inherited)
     return plan
 
 

@@ -16,6 +16,7 @@ from ...errors import Conflict, Invalid, NotFound
 from ...requests.plan import Plan
 from ...requests.query_expectations import AnswerHas
 from ..owner_risks import Unsafe
+from ..room import risks_of_writing
 from . import cache, room, validation
 from .kinds import ImageChange, LongImageChange
 from .specs import Spec, parse_image, parse_snapshot
@@ -54,7 +55,7 @@ def plan_creation(view: ClusterView, new: RbdImageCreate) -> Plan:
         else:
             data_pool = view.osd_map.pool_by_name.get(new.data_pool or "", pool)
         if new.copy_of:
-            risks += room.risks_of_writing(view, data_pool, room.bytes_of(source))
+            risks += risks_of_writing(view, data_pool, room.bytes_of(source))
         words = [*arguments["args"], *place_args(pool.name, spec.namespace, "dest-")]
     _require_namespace(view, pool, spec)
     require_free(view, spec)

@@ -17,7 +17,8 @@ from calamari_api.risks import Override
 from ...base.clock import now
 from ...errors import Conflict
 from ...requests.plan import Command, Plan
-from . import mirror_gate
+from ..room import risks_of_writing
+from . import mirror_gate, room
 from .mirror_pairs import Pair
 from .specs import Spec
 from .targets import Target, reference
@@ -32,6 +33,8 @@ def resync(target: Target, override: Override, keep: bool = True) -> Plan:
     pair = mirror_gate.pair_of(target)
     plan = plan_of(target, pair, override, keep)
     plan.risks += mirror_gate.risks_of_resync(target.view, pair, keep)
+    if keep:
+        plan.risks += risks_of_writing(target.view, target.pool_of_data, room.bytes_of(target))
     return plan
 
 

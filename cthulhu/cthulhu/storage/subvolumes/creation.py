@@ -13,7 +13,8 @@ from ...cluster.command_output import read_reply
 from ...cluster.view import ClusterView
 from ...errors import Conflict, Invalid, NotFound
 from ...requests.plan import Plan
-from . import groups, snapshots
+from ..room import risks_of_writing
+from . import groups, inventory, snapshots
 from .command_lines import line
 from .names import NO_GROUP, SubvolumeId, parse_subvolume
 from .plans import answers, plan
@@ -82,7 +83,7 @@ def _plan_clone(view: ClusterView, place: SubvolumeId, clone_of: str) -> Plan:
             f"Must be the snapshot's file system, {source.filesystem}", field="filesystem"
         )
     group = place.group != NO_GROUP and place.group
-    return plan(
+    planned = plan(
         f"Starting to clone {snapshot.id} as the subvolume {place}",
         "clone",
         place,
@@ -93,3 +94,8 @@ def _plan_clone(view: ClusterView, place: SubvolumeId, clone_of: str) -> Plan:
         [answers("contents", place, {"clone_of": snapshot.id})],
         ["subvolume", str(place)],
     )
+    # Ceph does not tell the size of a snapshot, so that of its subvolume stands for it
+    row = inventory.one(view, snapshot.subvolume)
+    if pool := view.osd_map.pool_by_name.get(row.data_pool or ""):
+        planned.risks += risks_of_writing(view, pool, row.used_bytes or 0)
+    return planned
