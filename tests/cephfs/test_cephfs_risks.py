@@ -45,7 +45,9 @@ def test_a_clone_that_would_fill_its_pool_is_a_risk(monkeypatch, used, expected)
 def test_only_a_change_that_needs_more_daemons_takes_the_last_standby(change, expected):
     """`stopped` has no daemon, because somebody has run `ceph fs fail`."""
     dump = file_system("active", standbys=1, standby_count_wanted=1)
-    (stopped,) = file_system("failed", "failed", fs_name="stopped", flags=1, standby_count_wanted=1)["filesystems"]
+    (stopped,) = file_system(
+        "failed", "failed", fs_name="stopped", flags=1, standby_count_wanted=1
+    )["filesystems"]
     dump["filesystems"].append(stopped | {"id": 2})
     risks = standbys.risks_of(typed(dump, MdsMap), "stopped", FilesystemUpdate(**change))
     assert [risk.code for risk in risks] == expected

@@ -102,8 +102,8 @@ def test_a_daemon_is_stopped_and_started_and_goes_with_its_service(ctl):
     ctl("service apply -f -", "{service_type: mds, service_id: home, placement: {hosts: [n2]}}")
     ctl.shows("service list", "mds.home", "1/1")
     (name,) = (name for name in ctl.rows("daemon list") if name.startswith("mds."))
-    for verb, state in (("stop", "stopped"), ("start", "running")):
-        assert name in ctl(f"daemon {verb} {name} --force")
+    for verb, state in (("stop --force", "stopped"), ("start", "running")):
+        assert name in ctl(f"daemon {verb} {name}")
         ctl.shows("daemon list", name, state)
     assert ctl("service remove mds.home") == "removing mds.home\n"
     ctl.shows("daemon list", name, None)
@@ -111,7 +111,10 @@ def test_a_daemon_is_stopped_and_started_and_goes_with_its_service(ctl):
 
 def test_host_maintenance(ctl):
     osd = next(word for word in ctl.rows("disk list")["n3"] if word.startswith("osd."))
-    assert ctl("host enter-maintenance n3 --force").endswith("n3: maintenance\n")
+    # The cluster is so new that its PGs, monitors and managers may not all be there yet
+    codes = "pgs_inactive", "no_quorum", "no_manager", "cannot_check"
+    accepting = " ".join(f"--accept-risk {code}" for code in codes)
+    assert ctl(f"host enter-maintenance n3 {accepting}").endswith("n3: maintenance\n")
     assert "stopped" in ctl.rows("daemon list")[osd]
     ctl("host exit-maintenance n3")
     ctl.shows("daemon list", osd, "running")

@@ -47,7 +47,7 @@ report --month 2027-01 --label site=berlin --all
 pool list
 cluster waits
 cluster create n1 --join n2 --address 192.0.2.1
-cluster give-up lab --force
+cluster give-up lab --accept-risk cluster_alive
 connection create --mon-host 192.0.2.1 --keyring -
 connection update 5c3aa5c4-d5d4-4d0a-b8a0-b2a6f3a5d001 --ceph-conf - --name lab
 connection check 5c3aa5c4-d5d4-4d0a-b8a0-b2a6f3a5d001
@@ -119,7 +119,7 @@ mgr-module remove
 mgr-module status
 pool show a
 pool deletion a
-pool remove a --confirm a --force
+pool remove a --confirm a --accept-risk in_use
 request list --running --limit 5
 request show 1a
 request wait 1a
@@ -224,7 +224,7 @@ ROW = {
     **dict.fromkeys(("id", "fingerprint", "identity", "plan_id", "new_disk", "disk"), "1"),
     **{"fsid": FSID, "caps": {"mon": "r"}, "document": {}, "state": "Ready", "count": 0},
     **dict.fromkeys(("lists", "candidates", "missing", "gaps", "details"), ()),
-    **{"dependents": (), "counts": {}, "unknown": (), "hidden": ()},
+    **{"dependents": (), "counts": {}, "unknown": (), "hidden": (), "confirm": None},
     **{
         "age": 1,
         "lines": "",

@@ -85,7 +85,12 @@ def test_a_read_only_key_refuses_changes_until_its_caps_are_extended(site, pool_
     make_writable(site)
     assert site.admin.get(f"cluster/{site.fsid}").json()["read_only"] is None
     pool = create_pool(site, pool_name)
-    carried_out(site, site.admin.delete(site.cluster_path(f"pool/{pool['id']}")))
+    # This key cannot list the pool's objects, so it is not known to be empty
+    path = site.cluster_path(f"pool/{pool['id']}")
+    refused = site.admin.delete(path).json()
+    assert (refused["code"], "auth import" in refused["detail"]) == ("confirmation_required", True)
+    confirm = site.admin.get(f"{path}/deletion").json()["confirm"]
+    carried_out(site, site.admin.post(f"{path}/command/remove", {"confirm": confirm}))
 
 
 @pytest.mark.smoke

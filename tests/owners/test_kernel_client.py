@@ -156,9 +156,11 @@ def test_mirroring_by_journal_has_a_risk_that_is_real_until_the_journal_is_turne
     with kernel.using(spec):
         (risk,) = risks_of(images, "POST", "rbd_image", spec, "enable_mirroring", mode="journal")
         assert risk.startswith("unmappable: ")
-        images.done(images.command("rbd_image", spec, "enable_mirroring", mode="journal"), 180)
+        body = {"mode": "journal", "accept_risks": ["unmappable"]}
+        images.done(images.command("rbd_image", spec, "enable_mirroring", **body), 180)
         assert not kernel.maps_again(spec)
-        images.done(images.command("rbd_image", spec, "disable_mirroring"), 180)
+        body = {"accept_risks": ["deletes_copy"]}
+        images.done(images.command("rbd_image", spec, "disable_mirroring", **body), 180)
         reply = images.patch("rbd_image", spec, features=LOCKED)
         if reply.status_code != 304:
             images.done(reply, 180)
