@@ -104,6 +104,10 @@ def test_a_failing_prepare_leaves_its_disk_empty(server, host, fsid):
     row = disks(server, fsid)[f"disk{LATER}"]
     server.admin.patch(f"cluster/{fsid}/disk/{row['id']}", {"kept_empty": True})
     host.run(f"wipefs -qa {host.disk(LATER)}")
+    # The rest of swap's header is still there
+    wait_for(lambda: disks(server, fsid)[f"disk{LATER}"]["rejected_reasons"] == ["Is not blank"])
+    release = {"accept_risks": ["data_lost"]}
+    assert outcome(server, server.admin.post(f"cluster/{fsid}/disk/{row['id']}/zap", release)) == ""
     wait_for(lambda: disks(server, fsid)[f"disk{LATER}"]["available"])
     host.run("cd /usr/bin; mv ceph-osd ceph-osd.kept; ln -s false ceph-osd")
     reply = server.admin.post(f"cluster/{fsid}/disk/{row['id']}/make_osd", {"encrypted": True})

@@ -34,7 +34,7 @@ config: {global: {osd_pool_default_size: 2}}
 """
 DAEMONS = ["ceph-mgr", "ceph-mon", "ceph-osd", "ceph-osd"]
 CONTENT = "written before the maintenance"
-POOL = {"name": "data", "pg_num": 4}
+POOL = {"name": "data", "pg_num": 4, "accept_risks": ["finding:min_size_too_low"]}
 
 
 @pytest.fixture(scope="module")
