@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from cthulhu.errors import NoReply
 from cthulhu.maintenance.noout import noout_for
 from cthulhu.work.claims import HeldByWork
 from tests.fixtures.service.world import FSID, as_osd_map, osd_map
@@ -120,6 +121,23 @@ def test_a_raised_quota_stays_while_the_rest_of_its_pool_is_repaired(site):
     pool = site.ceph.pool("data")
     assert (pool.quota_max_bytes, pool.pg_autoscale_mode) == (99, "on")
     assert site.work()[0].status.endswith("accept these risks: io_blocked")
+
+
+def test_a_repair_that_cannot_be_checked_for_long_needs_a_person_until_it_can(site):
+    def unanswered(_):
+        raise NoReply("No reply")
+
+    site.declare({"pg_autoscale_mode": "on"})
+    site.wait(10)
+    rules = site.manager.orchestrator.guard.rules
+    rules.append(unanswered)
+    site.by_hand("osd pool set", pool="data", var="pg_autoscale_mode", val="off")
+    site.wait(300)
+    assert [work.state for work in site.work()] == ["waiting"]
+    site.until(lambda: site.work()[0].state == "needs_person")
+    assert site.work()[0].status.endswith("accept these risks: cannot_check")
+    rules.remove(unanswered)
+    site.until(lambda: site.ceph.pool("data").pg_autoscale_mode == "on" and not site.work())
 
 
 @pytest.mark.parametrize("is_stopped", [False, True])

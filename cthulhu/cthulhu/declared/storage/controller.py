@@ -62,6 +62,8 @@ ACCEPTED = "declared with"
 """There too: the version, and what was accepted for the step. A failure gives that back."""
 TRANSIENT = {CANNOT_CHECK, NODOWN, PGS_INACTIVE}
 """The risks that end without a person, when the cluster answers or its hosts are back."""
+UNCHECKED_FOR = 600.0
+"""Seconds after which a step that still cannot be checked needs a person."""
 CEPH_NAMES = {"standby_replay": "allow_standby_replay"}
 """The settings that Ceph names differently from a spec."""
 MAX_RUNNING = 16
@@ -92,6 +94,7 @@ class StorageController:
         """For each object, which other work holds a setting that differs."""
         self._risky: dict[str, str] = {}
         """For each object, why its step needs a person."""
+        self._unchecked_since: dict[str, float] = {}
         self._attempts: dict[str, Attempts] = {}
         self._completed = Counter[str]()
         """Requests that have completed since their object was last seen as declared."""
@@ -317,6 +320,7 @@ class StorageController:
             pending.discard(key)
             self._progress.accepted.pop(key, None)
             self._risky.pop(key, None)
+            self._unchecked_since.pop(key, None)
             self._steps.pop(key, None)
             self._attempts.pop(key, None)
             self._completed.pop(key, None)
@@ -382,7 +386,7 @@ class StorageController:
                 self._engine.requests.submit(view.fsid, plan, Caller(user=self._row.changed_by))
             self._spend_acceptance(plan)
         except Conflict as error:
-            if {risk.code for risk in error.risks} <= self._transient_codes():
+            if self._may_pass_later(key, {risk.code for risk in error.risks}):
                 self._risky.pop(key, None)
                 why = ". ".join(risk.detail for risk in error.risks) or error.detail
                 self._waits[key] = f"{key}: {why}"
@@ -394,10 +398,16 @@ class StorageController:
             self._progress.accepted.pop(plan.note[NOTE], None)
             self._save()
 
-    def _transient_codes(self) -> set[str]:
+    def _may_pass_later(self, key: str, codes: set[str]) -> bool:
+        """Return whether a step with these risks is likely to pass without a person."""
+        now = time.monotonic()
+        if CANNOT_CHECK not in codes:
+            self._unchecked_since.pop(key, None)
+        elif now - self._unchecked_since.setdefault(key, now) > UNCHECKED_FOR:
+            return False
         steps = pending_changes(self._engine.snapshot(self._row.fsid))
         gets_osds = any(FORMATS_DISKS in step.risks for step in steps)
-        return TRANSIENT | ({NEVER_CLEAN} if gets_osds else set())
+        return codes <= TRANSIENT | ({NEVER_CLEAN} if gets_osds else set())
 
     def _wait_for_a_person(self, difference: Difference, risks: Sequence[Risk]) -> None:
         self._risky[difference.entry.key] = f"{difference.drift()}. {why_waiting(risks)}"
