@@ -160,3 +160,17 @@ def test_a_reviewed_option_that_cannot_be_checked_again_is_refused_for_that_reas
         with pytest.raises(Conflict, match=r"add to accept_risks: cannot_check$"):
             put(there, spec, plan_id=reviewed)
         assert put(there, spec, plan_id=reviewed, accept_risks=["cannot_check"]) == 200
+
+
+def test_a_plan_says_so_if_the_cluster_does_not_tell_who_has_a_standby(there, monkeypatch):
+    def fail(*_):
+        raise NoReply("No reply")
+
+    there.offers = {name: ["16.2.16"] for name in there.offers}
+    spec = HEAD | {"ceph_version": "16.2.16"}
+    reviewed = plan(there, spec)
+    assert {risk["code"] for risk in reviewed["risks"]} == {"no_quorum", "no_manager"}
+    monkeypatch.setattr("cthulhu.orchestrator.safety_checks.live_state.read", fail)
+    (note,) = plan(there, spec)["notes"]
+    assert note.startswith("Not checked yet, and may wait for a risk later: upgrade")
+    assert put(there, spec, plan_id=reviewed["plan_id"]) == 201

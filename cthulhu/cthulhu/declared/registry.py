@@ -225,7 +225,7 @@ class Registry:
         if present and _is_same(present.row, row):
             planned.leave_out_accepted(present.storage.accepted)
         plan = self._plan(controller, source, planned, judgement)
-        return Draft(controller, plan, notes, planned, judgement)
+        return Draft(controller, plan, [*notes, *judgement.notes], planned, judgement)
 
     def _dropped_hosts(self, snapshot: ClusterSnapshot, controller: SpecController) -> set[str]:
         former = self._controllers.get(controller.row.name)

@@ -9,7 +9,7 @@ from typing import TypeVar
 
 from calamari_api.resources.cluster_spec import PlannedRow
 from calamari_api.resources.orchestrator import StartUpgrade
-from calamari_api.risks import Override, Risk
+from calamari_api.risks import CANNOT_CHECK, Override, Risk
 from calamari_client.risks import advised
 
 from ..errors import CalamariError, listed
@@ -24,6 +24,7 @@ from ..orchestrator.steps.step import UPGRADE
 
 T = TypeVar("T")
 MAX_NAMED = 10
+NOT_CHECKED = "Not checked yet, and may wait for a risk later"
 
 
 def distinct(risks: Iterable[Risk]) -> list[Risk]:
@@ -87,6 +88,17 @@ class Judgement:
     later: Mapping[str, Sequence[Risk]] = field(default_factory=dict)
     """Those that the reconciler's steps need accepted, by their subject in `acceptances`."""
 
+    @property
+    def notes(self) -> list[str]:
+        """Return what the plan would otherwise show as safe, only because the cluster is silent."""
+        unknown = {
+            name: it
+            for name, found in self.later.items()
+            for it in found
+            if it.code == CANNOT_CHECK
+        }
+        return [f"{NOT_CHECKED}: {name} ({risk.detail})" for name, risk in unknown.items()]
+
 
 def judged(
     engine: Engine, snapshot: ClusterSnapshot, target: ClusterSnapshot, dropped_hosts: Set[str]
@@ -103,7 +115,7 @@ def judged(
             given = StartUpgrade(upgrade["version"], accept_risks=accepted)
             upgrades.checked(engine, target, given, "ceph_version")
 
-        risks += with_raised_risks(check)[1] + later[UPGRADE]
+        risks += with_raised_risks(check)[1] + outcome.certain(later[UPGRADE])
     staying = {name: host for name, host in target.hosts.items() if name not in dropped_hosts}
     for name in sorted(dropped_hosts & target.hosts.keys()):
         of_host = of_keyring(replace(target, hosts=staying), target.hosts[name])

@@ -27,7 +27,7 @@ class Draft:
     controller: SpecController
     plan: SpecPlan
     notes: list[str]
-    """Of the validation."""
+    """What could not be checked on hosts."""
     storage: StoragePlan
     judgement: Judgement
 

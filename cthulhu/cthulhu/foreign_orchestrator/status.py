@@ -10,17 +10,16 @@ from calamari_api.inputs import UNSET
 from calamari_api.resources import orchestrator as api
 
 from ..base.clock import from_epoch, iso
-from ..cluster.view import ClusterView
 from ..errors import CalamariError, Conflict, Invalid, NotFound
-from ..orchestrator import monthly_snapshots, multisite, prerequisites, versions
+from ..orchestrator import prerequisites, versions
 from ..orchestrator.actions.clusters import work_rows
+from ..orchestrator.actions.upgrades import require_risks_accepted
 from ..orchestrator.engine import RESOURCES
 from ..orchestrator.prerequisites import NO_LEVELDB
 from ..persistence import requests as journal
 from ..requests.caller import Caller
 from ..requests.plan import Command
 from ..requests.user_request import UserRequest
-from ..risk_check import RiskCheck
 from ..work.claims import VERSION, HeldByWork
 from . import upgrades
 from .check import CEPH_TYPES, Check, snapshot_of
@@ -185,18 +184,9 @@ class ForeignStatus(ForeignResource):
         if plan is None:
             raise Conflict(f"These daemons already run Ceph {given.version}")
         self.cluster.require(check, step_of(plan))
-        snapshot, risks = snapshot_of(self.cluster.monitor, check.state), RiskCheck(given.override)
-
-        def view() -> ClusterView:
-            return self.cluster.monitor.view
-
-        of_realm = multisite.risks_of(view, snapshot, given)
-        for risk in (*versions.as_risks(snapshot, given.version), *of_realm):
-            risks.add(risk, versions.RiskyVersion, "version")
-        of_snapshots = monthly_snapshots.risks_of(view, snapshot, given.version)
-        for risk in (*of_snapshots, *upgrades.risks(check, wanted)):
-            risks.add(risk)
-        risks.require_accepted()
+        snapshot = snapshot_of(self.cluster.monitor, check.state)
+        outages = upgrades.risks(check, wanted)
+        require_risks_accepted(self.cluster.engine, snapshot, given, "version", outages)
         return self.cluster.submit(check, plan, caller)
 
     def _require_possible(self, check: Check, given: api.StartUpgrade) -> None:

@@ -19,7 +19,7 @@ from ...errors import CalamariError, Invalid, NoReply, listed
 from ...orchestrator.specs.errors import SpecInvalid
 from ...requests.plan import Plan, risks_of
 from ..fields import inside
-from ..risks import distinct, entries_for, unseen
+from ..risks import NOT_CHECKED, distinct, entries_for, unseen
 from .entry import GROUP, Entry
 from .kinds import KINDS
 from .survey import Difference, Survey, openings_of, survey, with_openings
@@ -186,7 +186,7 @@ def _check(
             case Plan() as step:
                 plan.notes.extend(f"{entry.key}: {it.message}" for it in step.warnings)
                 plan.risks[entry.key] = step.risks
-    plan.notes.extend(_by_reason("Not checked yet, and may wait for a risk later", unjudged))
+    plan.notes.extend(_by_reason(NOT_CHECKED, unjudged))
 
 
 def _by_reason(beginning: str, reasons: Mapping[str, str]) -> Iterator[str]:

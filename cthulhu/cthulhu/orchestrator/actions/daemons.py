@@ -131,7 +131,7 @@ def roll(
     if override is None:
         return _enqueue(engine, fsid, actions)
     risks = outcome.without_standby(engine, fsid, [[daemon.name] for _, daemon in found])
-    require_accepted(override, risks)
+    require_accepted(override, outcome.certain(risks))
     _enqueue(engine, fsid, actions)
     outcome.keep(engine, fsid, {service: risks}, override)
     return actions

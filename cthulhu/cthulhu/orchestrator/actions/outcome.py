@@ -65,10 +65,10 @@ def risks_of(
 ) -> tuple[list[Risk], dict[str, list[Risk]]]:
     """Return the risks that a change adds to one cluster, and its `outages` for `keep`."""
     before, later = engine.snapshot(target.fsid), outages(engine, target)
-    earlier = outages(engine, before) if later else {}
+    earlier = outages(engine, before) if any(map(certain, later.values())) else {}
     risks = _of_monitors(before, target)
     for service, found in later.items():
-        risks += [risk for risk in found if risk not in earlier.get(service, ())]
+        risks += [risk for risk in certain(found) if risk not in earlier.get(service, ())]
     risks += _of_new_hosts(before, target, named)
     risks += _of_locations(engine, before, target)
     risks += of_options(engine, before, target)
@@ -81,7 +81,7 @@ def keep(
     """Let the steps of each subject take those of its risks that the caller has accepted."""
     cluster = engine.cluster(fsid)
     changes = [
-        acceptances.keep(cluster, subject, filter(override.accepts, found))
+        acceptances.keep(cluster, subject, filter(override.accepts, certain(found)))
         for subject, found in risks.items()
     ]
     if any(changes):
@@ -106,7 +106,7 @@ def outages(engine: Engine, snapshot: ClusterSnapshot) -> dict[str, list[Risk]]:
 def without_standby(engine: Engine, fsid: str, groups: Sequence[Sequence[str]]) -> list[Risk]:
     """Return the risks of stopping each group of daemons that waiting would not cure.
 
-    Every step is checked again in its turn, so what the cluster does not tell now is left out.
+    If the cluster does not answer, that is among them as `cannot_check`.
     """
     names = [name for group in groups for name in group if not name.startswith("osd.")]
     if not names:
@@ -116,8 +116,13 @@ def without_standby(engine: Engine, fsid: str, groups: Sequence[Sequence[str]]) 
             objection.risk
             for group in groups
             for objection in checks[fsid].objections(it for it in group if it in names)
-            if objection.unavoidable
+            if objection.unavoidable or not objection.known
         ]
+
+
+def certain(outages: Iterable[Risk]) -> list[Risk]:
+    """Leave out what is not known. It refuses nothing, because each step is checked in its turn."""
+    return [risk for risk in outages if risk.code != CANNOT_CHECK]
 
 
 def _planned_monitors(snapshot: ClusterSnapshot) -> int:

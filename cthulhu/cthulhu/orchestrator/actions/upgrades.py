@@ -66,18 +66,18 @@ def checked(
     """Return the upgrade, if it is valid and the risks of its version are accepted. `field` names
     the version. Raises Invalid, Conflict."""
     upgrade = _selection(engine, snapshot, given, field)
-    _require_accepted(engine, snapshot, given, field)
+    require_risks_accepted(engine, snapshot, given, field)
     return upgrade
 
 
-def _require_accepted(
+def require_risks_accepted(
     engine: Engine,
     snapshot: ClusterSnapshot,
     given: StartUpgrade,
     field: str,
     outages: Sequence[Risk] = (),
 ) -> None:
-    """Raise Conflict with all risks at once."""
+    """Raise Conflict with all risks at once: those of the version, and the `outages`."""
     check = RiskCheck(given.override)
 
     def view() -> ClusterView:
@@ -146,8 +146,8 @@ def start(engine: Engine, fsid: str, given: StartUpgrade) -> None:
     cluster, upgrade = snapshot.cluster, _selection(engine, snapshot, given, "version")
     if cluster.upgrade is not None and cluster.upgrade["version"] != upgrade["version"]:
         raise Conflict(f"An upgrade to {cluster.upgrade['version']} is in progress: stop it first")
-    outages = risks_of_restarts(engine, snapshot, upgrade)
-    _require_accepted(engine, snapshot, given, "version", outages)
+    outages = outcome.certain(risks_of_restarts(engine, snapshot, upgrade))
+    require_risks_accepted(engine, snapshot, given, "version", outages)
     cluster.upgrade = upgrade
     acceptances.keep(cluster, UPGRADE, outages)
     cluster.annotations = {
