@@ -8,6 +8,7 @@ still refuses, even if it is of the same kind.
 from __future__ import annotations
 
 from collections.abc import Iterable
+from difflib import get_close_matches
 from typing import Annotated, Any, ClassVar
 
 import msgspec
@@ -209,10 +210,13 @@ def require_known(accepted: Iterable[str]) -> None:
     """A mistyped code would otherwise look like a refusal without a cause. Raises InvalidInput."""
     for entry in accepted:
         if (code := entry.partition(":")[0]) not in CODES:
-            known = ", ".join(sorted(CODES))
-            raise InvalidInput.of(
-                "accept_risks", f'There is no risk "{code}". The codes are {known}'
+            close = get_close_matches(code[:80], CODES, n=1, cutoff=0.75)
+            advice = (
+                f"Did you mean {close[0]}?"
+                if close
+                else f"The codes are {', '.join(sorted(CODES))}"
             )
+            raise InvalidInput.of("accept_risks", f'There is no risk "{code}". {advice}')
 
 
 class AcceptsRisks(Input, kw_only=True):

@@ -212,6 +212,8 @@ def test_a_plan_names_what_the_user_gains_and_a_pool_that_does_not_exist():
         ("allow rw pool=a", "allow r pool=a"),
         ("allow r", "allow r pool=a"),
         ("profile rbd", "profile rbd pool=a"),
+        ("profile rbd pool=a", "profile rbd-read-only pool=a"),
+        ("profile rbd pool=a", "profile rbd pool=a namespace=b"),
         ("allow *", "profile rbd"),
         ("allow r pool=a, allow r pool=b", "allow r pool=b"),
     ],

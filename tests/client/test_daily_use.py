@@ -69,6 +69,7 @@ def test_the_option_wins_over_the_variable_and_that_over_the_saved_cluster(
     ("line", "status", "said"),
     [
         ("rbd creat", 2, "Did you mean create?"),
+        ("pool remove a --force", 2, "A refusal names the --accept-risk to add"),
         ("pool list --jsno", 2, "Did you mean --json?"),
         ("", 2, "Show health, monitors"),
         ("osd", 2, "Mark OSDs out"),

@@ -88,7 +88,8 @@ def test_a_subtree_is_weighted_and_an_osd_alone(calamari: Calamari) -> None:
 def test_one_osd_is_moved_and_another_that_joins_meanwhile_stays(calamari: Calamari) -> None:
     before = osds(calamari)
     move = calamari.cluster_path("osd/2/command/move")
-    there = {"to": {"type": "host", "name": "node1"}, "accept_risks": ["never_clean"]}
+    there = {"to": {"type": "host", "name": "node1"}}
+    there["accept_risks"] = ["never_clean", "io_blocked"]  # one host is left
     # Our map does not show it yet.
     calamari.ceph("osd", "crush", "move", "osd.1", "host=node1")
     row = carried_out(calamari, calamari.admin.post(move, there))

@@ -65,7 +65,7 @@ def test_a_command_is_carried_out_by_the_osd(calamari: Calamari, command: str) -
 def test_flags_are_set_and_unset(calamari: Calamari) -> None:
     path = calamari.cluster_path("osd_config")
     body = {"noout": True, "nodeep-scrub": True, "pause": True}
-    carried_out(calamari, calamari.admin.patch(path, body))
+    carried_out(calamari, calamari.admin.patch(path, body | {"accept_risks": ["io_blocked"]}))
     shown = calamari.admin.get(path).json()
     assert {name for name, value in shown.items() if value} == set(body)
     flags = set(ceph_json(calamari, "osd", "dump")["flags_set"])

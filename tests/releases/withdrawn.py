@@ -16,7 +16,7 @@ WITHDRAWN = {
         rf".*/({_FORCED})\b.*: body(\[\])?\.force is gone",
         r".*/movement_plan: 200\.can_force is gone",
         r"calamari(-ctl)?( --devmode)? (cephx|cluster give-up|daemon start|movement|pool|rbd|s3|subvolume group"
-        r"|upgrade start) .* there is no option --(no-)?force\. See --help",
+        r"|upgrade start) .* there is no option --(no-)?force\. .*",
     ),
     "Risks that only warned, and wider access, are now refused.": (
         r".*: 202(\.results\[\])?\.warnings is gone",

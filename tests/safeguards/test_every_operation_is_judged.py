@@ -52,7 +52,9 @@ def test_what_can_be_refused_takes_accept_risks_and_refuses_a_mistyped_code(key)
     body, accepted = valid_body(resource, name), ["in_use", "cannot_check:osd.1"]
     given = decoded(operation.input, body | {"accept_risks": accepted})
     assert accepted_in(given).accepted == tuple(accepted)
-    with pytest.raises(InvalidInput, match=r'^accept_risks: There is no risk "inuse"'):
+    with pytest.raises(
+        InvalidInput, match=r'^accept_risks: There is no risk "inuse". Did you mean in_use'
+    ):
         decoded(operation.input, body | {"accept_risks": ["inuse"]})
 
 

@@ -74,13 +74,14 @@ def test_crush_keeps_finding_enough_hosts(calamari):
     for call in (
         ("PATCH", "osd/1", {"in": False}),
         ("POST", "osd/1/command/move", {"to": other}),
-        ("PATCH", "crush_rule/0", {"steps": BY_RACK}),
         ("PATCH", "crush_tunables", {"choose_total_tries": 1}),
         ("POST", "crush_node", alone),
         ("PATCH", host, {"items": []}),
         ("POST", f"{host}/command/reweight", {"weight": 0}),
     ):
         assert codes(calamari, *call) == {"never_clean"}, call
+    by_rack = {"steps": BY_RACK, "accept_risks": ["never_clean"]}
+    assert codes(calamari, "PATCH", "crush_rule/0", by_rack) == {"io_blocked"}
     calamari.cluster.command("osd crush add-bucket", name="aside", type="root")
     try:
         calamari.wait_for(
@@ -109,10 +110,11 @@ def test_the_text_of_a_crush_map_is_judged(calamari, command_line, tmp_path):
 
     file, before = tmp_path / "map.txt", state_of(calamari)
     assert refused("0 type host", "0 type osd") == {"redundancy_lost"}
-    assert refused("step emit", "") == refused("0 type host", "0 type rack") == {"never_clean"}
+    assert refused("step emit", "") == {"io_blocked"}
+    assert refused("0 type host", "0 type rack") == {"never_clean", "io_blocked"}
     words = "crush", "map", "set", "--file", str(file)
-    said = command_line(*words, "--accept-risk", "in_use", status=1)
-    assert "add --accept-risk never_clean" in said
+    said = command_line(*words, "--accept-risk", "never_clean", status=1)
+    assert "add --accept-risk io_blocked" in said
     assert state_of(calamari) == before
 
 

@@ -19,7 +19,7 @@ PROFILES = {
     "lrc": {"k": "2", "m": "1", "l": "3"},
     "own-steps": {"k": "4", "m": "2", "l": "3", "crush-locality": "rack"},
 }
-UNCLEAN, INACTIVE = "never_clean:pool data", "never_clean:pool data below min_size"
+UNCLEAN, INACTIVE = "never_clean:pool data", "io_blocked:pool data below min_size"
 RULES = "chooseleaf 0 host", "chooseleaf 0 rack"
 
 

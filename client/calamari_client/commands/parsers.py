@@ -60,6 +60,8 @@ class Parser(argparse.ArgumentParser):
             word = unknown[0].partition("=")[0]
             if not word.startswith("-"):
                 self.error("there are too many arguments")
+            if word == "--force" and "--accept-risk" in self._option_string_actions:
+                self.error("there is no option --force. A refusal names the --accept-risk to add")
             self.error(f"there is no option {word}{suggestion(word, self._option_string_actions)}")
         return options, []
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
-from calamari_api.risks import NEVER_CLEAN, Risk
+from calamari_api.risks import IO_BLOCKED, NEVER_CLEAN, Risk
 
 from ..cluster.crush import Crush
 from ..cluster.osd_map import OsdMap, Pool
@@ -23,7 +23,7 @@ class Foresight:
     """The shortages after a change."""
 
     def __init__(self, change: Change) -> None:
-        self._view, self._commands = change.view, relevant(change.commands)
+        self._change, self._commands = change, relevant(change.commands)
         self._old: dict[int, Shortage] = {}
         self._shortages: list[Shortage] = []
         if not change.edits_map:
@@ -53,8 +53,7 @@ class Foresight:
             )
             if not self._lacks_more(first):  # otherwise another risk gives the cause
                 detail += f". The cause is that {cause_of(self._after, first).text}"
-            about = [f"pool {each.pool.name} below min_size" for each in alike]
-            risks.append(Risk.of(NEVER_CLEAN, detail, about))
+            risks.append(_risk_to_io(self._change, detail, [each.pool for each in alike]))
         return risks
 
     def why_not_clean(self) -> str:
@@ -63,7 +62,7 @@ class Foresight:
             return ". ".join(risk.detail for risk in new)
         if not self._shortages:
             return ""
-        affected = effects_of(self._view.osd_map, self._commands).remapped
+        affected = effects_of(self._change.view.osd_map, self._commands).remapped
         groups = _grouped(each for each in self._shortages if each.pool.name in affected)
         return ". ".join(self._sentence(alike, "would still not be clean") for alike in groups)
 
@@ -107,7 +106,14 @@ def _risks_without_emit(change: Change) -> Iterator[Risk]:
         old = change.before.pool_by_id.get(pool.id)
         if _lacks_emit(change.after, pool) and not (old and _lacks_emit(change.before, old)):
             detail = f"I/O would stop on pool {pool.name}: its rule does not end with the step emit"
-            yield Risk.of(NEVER_CLEAN, detail, [f"pool {pool.name} below min_size"])
+            yield _risk_to_io(change, detail, [pool])
+
+
+def _risk_to_io(change: Change, detail: str, pools: Sequence[Pool]) -> Risk:
+    """Return the risk that pools fall below `min_size`. A new pool has no clients to block."""
+    is_in_use = any(pool.id in change.before.pool_by_id for pool in pools)
+    about = [f"pool {pool.name} below min_size" for pool in pools]
+    return Risk.of(IO_BLOCKED if is_in_use else NEVER_CLEAN, detail, about)
 
 
 def _lacks_emit(osd_map: OsdMap, pool: Pool) -> bool:

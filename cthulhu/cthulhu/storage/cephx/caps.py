@@ -64,7 +64,12 @@ def _includes(old: str, new: str) -> bool:
     wide, narrow = (re.fullmatch(r"allow ([rwxfps]+)( .*|)", grant) for grant in (old, new))
     if wide and narrow:
         return set(narrow[1]) <= set(wide[1]) and wide[2] in ("", narrow[2])
-    return old in (new, "allow *", "allow all") or new.startswith(f"{old} pool=")
+    if old.startswith("profile rbd") and not old.startswith("profile rbd-"):
+        new = new.replace("profile rbd-read-only", "profile rbd", 1)
+    is_confined = new.startswith(f"{old} pool=") or (
+        "pool=" in old and new.startswith(f"{old} namespace=")
+    )
+    return old in (new, "allow *", "allow all") or is_confined
 
 
 def _check(service: str, cap: str) -> None:
