@@ -40,8 +40,9 @@ def bootstrap(engine: Engine, new: ClusterCreate, caller: Caller) -> str:
     specs = [checked(spec) for spec in new.services]
     refuse_previews(specs)
     names = dict.fromkeys([new.host, *new.join])
-    sections = [*new.settings.values(), *(spec.config for spec in specs)]
-    risks = risks_without_maps(option for section in sections for option in section.items())
+    of_cluster = (option for section in new.settings.values() for option in section.items())
+    of_services = (option for spec in specs for option in spec.config.items())
+    risks = risks_without_maps([*of_cluster, *of_services])
     risks += removal_risks.of_new_cluster(new.settings, len(names))
     require_accepted(new.override, risks)
     members = [_member(engine, name, caller) for name in names]
