@@ -15,6 +15,8 @@ from .site import NEW_VERSION
 VERDICT_DELAY_SECONDS = 15
 """A verdict may be wrong for this long after something that Calamari was not asked about."""
 ACTIONS = 22
+WEAKER_POOL = {"accept_risks": ["finding", "redundancy_lost"]}
+"""These stop no I/O. Their refusals would keep the changes of pools from the checks of grants."""
 
 
 class History:
@@ -204,7 +206,7 @@ class History:
         goal = self.chance.choice(
             [{"drain": [self.host()]}, {"add": [self.host()]}, {"rules": [rule]}]
         )
-        self.site.call("POST", "movement", kind="change", **goal)
+        self.site.call("POST", "movement", kind="change", **goal, **WEAKER_POOL)
         self.counts["reasons to write"] += 1
 
     def change_pool(self):
@@ -216,7 +218,7 @@ class History:
             # Without an absent OSD, Calamari only warns of a min_size that new replicas have yet to reach
             sizes = [pool.size for pool in self.ceph.pools.values()]
             min_size = min(min_size, *sizes, *(len(pg.holders) for pg in self.ceph.pgs.values()))
-        change = self.chance.choice(
+        change = WEAKER_POOL | self.chance.choice(
             [{"size": size, "min_size": min_size}, {"crush_rule": self.chance.choice(RULES)}]
         )
         if len(self.ceph.pools) == 1 and self.chance.random() < 0.2:

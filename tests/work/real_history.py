@@ -7,6 +7,7 @@ from itertools import combinations
 
 from tests.fixtures.seeds import seeded
 
+from .history import WEAKER_POOL
 from .real_ceph import DOMAINS, HOST_OF_OSD, HOSTS, PGS_PER_POOL, POOLS, RACK_OF_HOST, say, within
 from .real_operator import Operator, Watcher
 
@@ -186,7 +187,12 @@ class History:
         self.operator.move(drain=[self.bucket_of("node4")], mark_out=mark_out)
 
     def patch_pool(self, name, **change):
-        self.operator.change("PATCH", f"pool/{self.ceph.pools()[name]['pool']}", **change)
+        self.operator.change(
+            "PATCH", f"pool/{self.ceph.pools()[name]['pool']}", **change, **WEAKER_POOL
+        )
+
+    def post_pool(self, name, **more):
+        self.operator.change("POST", "pool", name=name, pg_num=PGS_PER_POOL, **more, **WEAKER_POOL)
 
     def sizes(self):
         size, min_size = self.chance.choice([(3, 1), (3, 2), (3, 3), (2, 1), (2, 2)])
@@ -201,9 +207,7 @@ class History:
 
     def create_pool(self):
         rule = f"replicated-{self.chance.choice(DOMAINS)}"
-        self.operator.change(
-            "POST", "pool", name="new", pg_num=PGS_PER_POOL, crush_rule=rule, **self.sizes()
-        )
+        self.post_pool("new", crush_rule=rule, **self.sizes())
 
     def change_crush(self):
         osd = self.chance.choice(OSDS)
@@ -317,7 +321,7 @@ class History:
         self.patch_pool("replicated", size=2, min_size=2)
         self.patch_pool("erasure", min_size=3)
         self.patch_pool("replicated", crush_rule="replicated-osd")
-        self.operator.change("POST", "pool", name="two", pg_num=PGS_PER_POOL, size=2, min_size=2)
+        self.post_pool("two", size=2, min_size=2)
 
     def an_osd_fails_under_a_grant(self):
         self.operator.obtain("node3", self.chance.choice(["node4", "node5"]))

@@ -1,4 +1,4 @@
-"""What an operator does and sees through REST and calamari-ctl. No risk is ever accepted."""
+"""What an operator does and sees through REST and calamari-ctl. No outage is ever accepted."""
 
 from __future__ import annotations
 
