@@ -10,7 +10,13 @@ from typing import Any
 
 import pytest
 
-from tests.fixtures.changes import carried_out, ceph_json, create_pool, wait_until_it_knows_enough
+from tests.fixtures.changes import (
+    carried_out,
+    ceph_json,
+    ceph_osd,
+    create_pool,
+    wait_until_it_knows_enough,
+)
 from tests.fixtures.stack import Calamari
 
 pytestmark = [pytest.mark.slow, pytest.mark.rotating("ceph20"), pytest.mark.timeout(300)]
@@ -47,6 +53,7 @@ def spoil(calamari: Calamari, osd: int, group: str, name: str, rotten: Path) -> 
         env={**os.environ, "CEPH_CONF": str(calamari.cluster.conf)},
     )
     calamari.cluster.start_daemon(f"osd.{osd}")
+    calamari.wait_for(lambda: ceph_osd(calamari, osd)["up"], 60)
 
 
 def state(calamari: Calamari, group: str) -> str:
@@ -68,6 +75,8 @@ def test_an_inconsistent_group_is_found_and_repaired(
     acting = ceph_json(calamari, "pg", "map", group)["acting"]
     (tmp_path / "rotten").write_bytes(b"X" * len(GOOD))
     spoil(calamari, acting[-1], group, "thing", tmp_path / "rotten")
+    # The reported state may be from before the restart, and a PG that peers drops a scrub
+    rados(calamari, "-p", pool_name, "stat", "thing")
     calamari.wait_for(lambda: state(calamari, group) == "active+clean", 60)
 
     run(calamari, group, "deep_scrub")

@@ -49,7 +49,8 @@ def test_as_many_groups_move_as_was_foretold(calamari: Calamari, pool_name: str)
     body = {"in": False}
     told = foretold(calamari, {"method": "PATCH", "path": "osd/0", "body": body})
     assert placement(calamari) == before
-    carried_out(calamari, calamari.admin.patch(calamari.cluster_path("osd/0"), body))
+    accepting = {"accept_risks": ["never_clean"]}  # for the pools with three replicas
+    carried_out(calamari, calamari.admin.patch(calamari.cluster_path("osd/0"), body | accepting))
 
     def moved() -> Counter[int]:
         after = placement(calamari)
