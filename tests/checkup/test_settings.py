@@ -33,6 +33,8 @@ def options(*lines):
         (["client.rgw rgw_sigv4_insecure true"], "harmful_option"),
         (["client.rgw rgw_sigv4_insecure false"], None),
         (["osd ms_inject_delay_probability 0.100000"], "harmful_option"),
+        (["client ms_client_mode secure", "osd ms_service_mode crc"], "harmful_option"),
+        (["client ms_client_mode secure", "osd ms_service_mode crc,secure"], None),
         (["osd osd_recovery_sleep_hdd 0.100000"], "ignored_option"),
         (["osd osd_recovery_sleep_hdd 0.100000", "osd osd_op_queue wpq"], None),
         (["osd osd_max_backfills 4"], "ignored_option"),
@@ -47,6 +49,23 @@ def options(*lines):
 )
 def test_an_option_is_judged_by_its_value_and_by_the_others(found, lines, expected):
     assert [it.check for it in found(None, options(*lines)).values()] == [expected] * bool(expected)
+
+
+@pytest.mark.parametrize(
+    ("lines", "is_found"),
+    [
+        (["global public_network 192.0.2.0/24"], True),
+        (["global public_network 192.0.2.0/24,10.0.0.0/8"], False),
+        (["global public_network 192.0.2.0/24", "osd public_network 10.0.0.0/8"], False),
+        (["mon public_network 192.0.2.0/24"], False),
+        (["global public_network 192.0.2.0/24", "osd.0 public_addr 10.0.0.1"], False),
+    ],
+)
+def test_a_network_in_which_the_osds_could_not_start_is_found(found, lines, is_found):
+    report = cluster([[3] * 4])
+    for osd in report["osdmap"]["osds"]:
+        osd["public_addr"] = "10.0.0.1:6801/77"
+    assert ("harmful_option:global:public_network" in found(report, options(*lines))) == is_found
 
 
 def test_an_unknown_option_is_found_unless_it_is_a_modules(found):

@@ -33,6 +33,9 @@ class EntryPoints:
 
     def ways_for(self, call):
         resource, identifier = call.object
+        if call.method == "PATCH" and "pg_num" in call.body:
+            # A command would wait for the new PGs, which Ceph does not move while some are degraded
+            return [self.rest, self.bulk]
         ways = [self.rest, self.client]
         if self._words(call, "calamari-ctl")[0] == "calamari-ctl":
             ways.append(self.ctl)

@@ -23,7 +23,7 @@ UNCLEAN, INACTIVE = "never_clean:pool data", "io_blocked:pool data below min_siz
 RULES = "chooseleaf 0 host", "chooseleaf 0 rack"
 
 
-def three_hosts(out=()):
+def three_hosts(out=(), down=()):
     """Each has two OSDs. The rule r2 takes the class hdd."""
     report = cluster([[2, 2, 2]], rules=RULES, erasure_code_profiles=PROFILES)
     crush = report["crushmap"]
@@ -33,6 +33,8 @@ def three_hosts(out=()):
     crush["rules"].append({"rule_id": 2, "rule_name": "r2", "steps": steps})
     for osd in out:
         report["osdmap"]["osds"][osd] |= {"in": 0, "weight": 0}
+    for osd in down:
+        report["osdmap"]["osds"][osd]["up"] = 0
     maps = Maps()
     maps.receive(SyncType.OSD_MAP, report["osdmap"] | {"crush": crush})
     maps.receive(SyncType.CONFIG, {})
@@ -91,6 +93,12 @@ BY_RACK = {"rule": {"id": 0, "steps": [[1, -6, 0], [6, 0, 3], [4, 0, 0]]}}
 )
 def test_the_risk_says_why_the_rule_cannot_be_met(commands, words):
     assert words in foresee(three_hosts(), commands).risks()[0].detail
+
+
+def test_dead_osds_may_be_marked_out_unless_io_would_stay_blocked_after_their_return():
+    assert entries(foresee(three_hosts(down=(4, 5)), [out(4, 5)])) == []
+    assert entries(foresee(three_hosts(down=(4,)), [out(4, 5)])) == [UNCLEAN]
+    assert entries(foresee(three_hosts(down=range(6)), [out(*range(6))])) == [INACTIVE]
 
 
 @pytest.mark.parametrize(

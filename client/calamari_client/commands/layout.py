@@ -94,7 +94,8 @@ def pool_remove(options: argparse.Namespace, calls: Calls) -> None:
             way += " --accept-risk cannot_check"
         way += f" --if-match {shlex.quote(tag)}" if tag else ""
         harm = ", and what uses it would be damaged" * found["in_use"]
-        detail = f"It cannot be undone{harm}. To delete it with all data, add {way}"
+        stale = "The confirmation does not match what the pool holds now. " * bool(options.confirm)
+        detail = f"{stale}It cannot be undone{harm}. To delete it with all data, add {way}"
         raise CommandError(detail, code="confirmation_required")
     body = {**options.fields, "confirm": found["confirm"]}
     calls.follow(calls.send("pool", "remove", pool, body).data["request_id"])

@@ -11,7 +11,7 @@ from calamari_client import sizes
 from ..cluster.osd_map import Pool
 from ..cluster.pg_reports import why_figures_are_missing
 from ..cluster.space import QuotaUsage, read_quota_usage
-from ..errors import NotReady, listed
+from ..errors import NoReply, NotReady, listed
 from ..rados.configuration.harmful import OFF
 from .change import Change
 
@@ -30,10 +30,14 @@ def quotas(change: Change) -> Iterator[Risk]:
     tighter = [(old, new) for old, new in change.kept_pools if _has_tighter_quota(old, new)]
     if not tighter:
         return
-    usage = read_quota_usage(change.view)
-    for old, new in tighter:
+    for old, _ in tighter:
         if why := why_figures_are_missing(change.view, str(old.id)):
             raise NotReady(f"The usage of pool {old.name} is not known. {why}")
+    try:
+        usage = read_quota_usage(change.view)
+    except NoReply as error:
+        raise NotReady(f"The manager was asked for the pools' usage, but {error.detail}") from error
+    for old, new in tighter:
         used = usage.get(old.id, QuotaUsage(0, 0))
         if (excess := _excess(new, used)) and not _excess(old, used):
             detail = f"Pool {old.name} holds {excess}, so all writes to it would be blocked"

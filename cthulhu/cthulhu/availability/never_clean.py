@@ -40,7 +40,8 @@ class Foresight:
 
     def risks(self) -> list[Risk]:
         """Return what the commands cause or make worse."""
-        return [*self._risks_to_replicas(), *self.risks_to_io()]
+        to_replicas = [] if self._only_gives_up_dead_osds() else self._risks_to_replicas()
+        return [*to_replicas, *self.risks_to_io()]
 
     def risks_to_io(self) -> list[Risk]:
         """Return those of the risks that leave PGs below `min_size`."""
@@ -65,6 +66,13 @@ class Foresight:
         affected = effects_of(self._change.view.osd_map, self._commands).remapped
         groups = _grouped(each for each in self._shortages if each.pool.name in affected)
         return ". ".join(self._sentence(alike, "would still not be clean") for alike in groups)
+
+    def _only_gives_up_dead_osds(self) -> bool:
+        """Return whether it only marks out OSDs that are down, whose replicas are missing anyway."""
+        if not self._shortages or any(prefix != "osd out" for prefix, _ in self._commands):
+            return False
+        named = {int(osd) for _, given in self._commands for osd in given["ids"]}
+        return not any(osd.up and osd.id in named for osd in self._change.before.osds)
 
     def _risks_to_replicas(self) -> list[Risk]:
         return [

@@ -13,6 +13,7 @@ from ...cluster.osd_map import OsdMap
 from ...errors import listed
 from ...rados.configuration.harmful import harm_of
 from ...rados.configuration.options import MCLOCK_LIMITS, MCLOCK_OVERRIDE, option_id
+from .. import messenger
 from ..check import DOCS, ERROR, INFO, WARNING, Fix, Found, Unknown, check
 from ..facts import Options, Setting
 
@@ -52,15 +53,21 @@ def debug_logging(options: Options) -> Iterator[Found]:
 
 @check(
     ERROR,
-    "An option turns a protection off",
-    "The cluster can lose or expose data, or become slow, while its health is OK.",
+    "An option has a harmful value",
+    "The cluster can lose or expose data, lock clients out, or become slow, while its health is OK.",
     f"{DOCS}rados/configuration/",
     Scope.CONFIG,
 )
-def harmful_option(options: Options) -> Iterator[Found]:
+def harmful_option(options: Options, osd_map: OsdMap | None) -> Iterator[Found]:
     for it in options.settings:
         if it.is_known and (harm := harm_of(it.name, it.value)):
             yield _found(it, f"{_said(it)}, so {harm.effect}", ERROR if harm.is_grave else WARNING)
+    for of_clients, of_daemons in messenger.modes_that_differ(options):
+        both = f"{_said(of_clients)}, and {_said(of_daemons)}"
+        yield _found(of_clients, f"{both}, so clients cannot connect")
+    for it, osds in messenger.osds_outside_networks(options, osd_map) if osd_map else ():
+        outside = f"which has none of the addresses of {listed([f'osd.{n}' for n in osds], 3)}"
+        yield _found(it, f"{_said(it)}, {outside}. An OSD without an address there cannot start")
 
 
 @check(
