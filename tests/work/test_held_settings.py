@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from cthulhu.declared.storage import controller
 from cthulhu.errors import NoReply
 from cthulhu.maintenance.noout import noout_for
 from cthulhu.work.claims import HeldByWork
@@ -121,6 +122,21 @@ def test_a_raised_quota_stays_while_the_rest_of_its_pool_is_repaired(site):
     pool = site.ceph.pool("data")
     assert (pool.quota_max_bytes, pool.pg_autoscale_mode) == (99, "on")
     assert site.work()[0].status.endswith("accept these risks: io_blocked")
+
+
+def test_a_pool_is_compared_each_minute_although_the_other_storage_is_slow_to_read(
+    site, monkeypatch
+):
+    def slowly(*given):
+        controller.gevent.sleep(10)
+        return survey(*given)
+
+    survey = controller.survey
+    monkeypatch.setattr(controller, "survey", slowly)
+    site.declare({"pg_autoscale_mode": "on"})
+    site.wait(100)
+    site.by_hand("osd pool set", pool="data", var="pg_autoscale_mode", val="off")
+    site.until(lambda: site.ceph.pool("data").pg_autoscale_mode == "on", 120)
 
 
 def test_a_repair_that_cannot_be_checked_for_long_needs_a_person_until_it_can(site):

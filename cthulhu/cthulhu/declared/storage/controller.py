@@ -48,7 +48,7 @@ from ...requests.user_request import State, UserRequest
 from ...work.claims import Claim, Work
 from .. import kept
 from ..risks import distinct, why_waiting
-from .entry import Entry
+from .entry import POOL, Entry
 from .kinds import KINDS
 from .progress import Attempts, Progress, StorageStatus
 from .survey import Difference, survey
@@ -221,7 +221,7 @@ class StorageController:
             gevent.sleep(MIN_PAUSE)
             # The longer nothing has happened, the less often it looks
             pause = min((time.monotonic() - self._active_at) / 20, DRIFT_INTERVAL)
-            rest = max(self._survey_at - time.monotonic(), MIN_PAUSE)
+            rest = min(max(self._survey_at - time.monotonic(), MIN_PAUSE), DRIFT_INTERVAL)
             self._woken.wait(pause if self._progress.pending else rest)
 
     def _pass(self) -> None:
@@ -235,7 +235,9 @@ class StorageController:
         is_full = began >= self._survey_at
         # Before the reading: a request that ends during it may not show in it
         running = self._running()
-        keys = (self._progress.known if is_full else pending) - running
+        # Pools are in the OSD map, so a slow gateway or manager need not delay their comparison
+        pools = {key for key, entry in self._entries.items() if entry.kind == POOL}
+        keys = (self._progress.known if is_full else pending | pools) - running
         keys -= {key for key, it in self._attempts.items() if it.retry_at > began}
         seen = survey(view, keys, READ_TIMEOUT)
         if is_full:

@@ -144,7 +144,8 @@ def _check_input(entry: Entry, changed: dict[str, Any] | None) -> None:
 def _refusal(entry: Entry, error: Invalid) -> SpecInvalid:
     name = (error.field or "").partition(".")[0]
     name = "group" if (entry.kind, name) == (GROUP, "name") else SPEC_NAMES.get(name, name)
-    return SpecInvalid(error.detail, field=f"{entry.field}.{name}".rstrip("."))
+    detail = error.detail.replace("Required during POST", "Required to create it")
+    return SpecInvalid(detail, field=f"{entry.field}.{name}".rstrip("."))
 
 
 def _unknown_step(entry: Entry) -> PlannedRow:

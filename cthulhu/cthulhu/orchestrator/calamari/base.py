@@ -70,6 +70,7 @@ class AdapterBase(Orchestrator):
             details = ". ".join(risk.detail.removesuffix(".") for risk in error.risks)
             command = shlex.join(["calamari", *words, "--cluster", self.fsid])
             advice = how_to_accept(command, error.risks)
+            advice += ", with the spec in FILE" * ("FILE" in words)
             raise type(error)(
                 f"{details}. {advice}", field=error.field, risks=error.risks
             ) from None
