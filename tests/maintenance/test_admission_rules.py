@@ -54,6 +54,17 @@ def test_a_second_osd_is_refused_while_the_statistics_still_show_the_first(model
     assert why(model, "osd.3") == ""
 
 
+def test_the_osds_of_a_host_that_has_just_lost_its_monitor_do_not_count(model):
+    lost = {"quorum": ["n1", "n3"], "quorum_age": 2}
+    assert why(model, "osd.0", **lost).endswith(
+        "osd.1 (n2 may be down: its monitor has just left the quorum)"
+    )
+    assert why(model, "osd.1", **lost) == ""
+    assert why(model, "osd.0", **lost | {"quorum_age": 60}) == ""
+    stop(model, "n2", "mon.n2")
+    assert why(model, "osd.0", **lost) == ""
+
+
 def test_statistics_from_before_an_osd_came_up_do_not_count_for_it(model):
     up_from = {0: 1, 1: 5, 2: 1}
     assert why(model, "osd.0", up_from=up_from).endswith("recovery and new PG statistics")

@@ -78,7 +78,9 @@ RESOURCES = discover([])
 def _live_state(stage: Stage) -> Any:
     state = live_state.read(stage.view(), ["osd.0"])
     # An OSD whose PGs were not listed makes them count as unknown
-    return None if state.unknown_pgs else msgspec.structs.replace(state, quorum_since=0)
+    return (
+        None if state.unknown_pgs else msgspec.structs.replace(state, quorum_since=0, quorum_age=0)
+    )
 
 
 def _identities(stage: Stage) -> Any:

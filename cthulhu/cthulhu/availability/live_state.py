@@ -61,6 +61,8 @@ class LiveState(msgspec.Struct, frozen=True, dict=True):
     mds_standbys: list[str]
     mds_ranks: list[tuple[str, list[str]]]
     """The file system of each rank, and the daemons that hold or follow it."""
+    quorum_age: float | None = None
+    """Seconds since the election, for which no clock need be right."""
     osds: frozenset[int] = frozenset()
     up_from: dict[int, int] = {}
     """Of the OSDs that are up."""

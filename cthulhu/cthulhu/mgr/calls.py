@@ -101,7 +101,8 @@ class Calls:
             return self.answer(name, {**given, "refresh": False})
         why = self._api.available()[1] or "A host has not yet answered through salt-master"
         raise OrchestratorError(
-            f"{why}. The operation continues: repeat the command for the result", -errno.EINPROGRESS
+            f"{why}. The command may still be carried out or refused: repeat it now for the result",
+            -errno.EINPROGRESS,
         )
 
     def progress(self) -> dict[str, Any]:

@@ -6,6 +6,7 @@ only if all of these hold:
 
 - its host does not report it as stopped, and is neither in maintenance nor reserved;
 - no admitted request interrupts it (`disruptions`);
+- its host has not just lost a monitor for an unknown reason;
 - the live maps show it, and for an OSD the PG's statistics do too (`pg_availability`).
 
 Every rule is applied, so that a caller who accepts one risk is still refused for the others.
@@ -40,6 +41,8 @@ GATEWAYS = ("rgw", "nfs", "iscsi")
 RECOVERY = "peering, recovery and new PG statistics"
 LISTED = 5
 """The most names in a message."""
+UNTIL_MARKED_DOWN = 45
+"""Seconds after an election for which the maps may still show the other daemons of a dead host."""
 
 
 class Admission:
@@ -147,7 +150,21 @@ class Admission:
             return "failed" if daemon.state == "error" else daemon.state
         if name in self._admitted or self._epoch(name) <= self._snapshot.disrupted.get(name, -1):
             return "being stopped or restarted"
+        if host and host.name in self._hosts_that_may_be_dead and _type(name) != "mon":
+            return f"{host.name} may be down: its monitor has just left the quorum"
         return ""
+
+    @cached_property
+    def _hosts_that_may_be_dead(self) -> set[str]:
+        """The hosts whose monitor is missing after a recent election, and is not known to have
+        stopped. Monitors notice a dead host sooner than OSDs do, and sooner than Calamari."""
+        live = self._snapshot.live
+        if not live or live.quorum_age is None or live.quorum_age > UNTIL_MARKED_DOWN:
+            return set()
+        missing = {f"mon.{each}" for each in live.mons if each not in live.quorum}
+        unexplained = (missing & self._daemons.keys()) - self._snapshot.disrupted.keys()
+        homes = (self._daemons[name] for name in unexplained)
+        return {host.name for host, daemon in homes if daemon.state == "running"}
 
     def _epoch(self, name: str) -> int:
         """The epoch of the map in which the daemon last joined; 0 if there is none."""

@@ -75,6 +75,7 @@ def read(query: Query, osds: Sequence[int]) -> dict[str, Any]:
     return {
         "election_epoch": status["election_epoch"],
         "quorum_since": time.time() - status.get("quorum_age", 0),
+        "quorum_age": status.get("quorum_age", 0),
         "mons": [mon["name"] for mon in status["monmap"]["mons"]],
         "quorum": status["quorum_names"],
         "mgrs": [name for name in mgrs if name],
