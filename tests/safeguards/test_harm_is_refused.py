@@ -166,7 +166,8 @@ def test_the_pool_of_the_managers_keeps_its_name(calamari):
         ceph.command("osd pool create", pool=".mgr", pg_num=1, yes_i_really_mean_it=True)
     try:
         pool = calamari.wait_for(lambda: pool_named(calamari, ".mgr"), 60)
-        assert codes(calamari, "PATCH", f"pool/{pool['id']}", {"name": "other"}) == {"in_use"}
+        renaming = {"name": "other", "accept_risks": ["cannot_check"]}  # caps may not be read
+        assert codes(calamari, "PATCH", f"pool/{pool['id']}", renaming) == {"in_use"}
     finally:
         if is_new:
             ceph.command(
