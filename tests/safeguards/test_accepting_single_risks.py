@@ -95,6 +95,7 @@ def test_a_dialog_shows_a_further_client_before_it_goes_on(ui, images, name):
         expect(ui.risks).to_have_count(1, timeout=PATIENCE)
         expect(submit).to_be_disabled()
         ui.accept_risks("is in use by")
+        expect(submit).to_be_enabled(timeout=PATIENCE)  # a tick is followed by another dry run
         with images.opened(name):
             submit.click()
             expect(ui.dialog.get_by_role("alert")).to_contain_text(
