@@ -39,8 +39,9 @@ def test_the_ten_images_with_the_most_io_in_the_range_are_drawn(
 
 
 def test_an_image_with_a_comma_is_percent_encoded_in_a_batch(reader: Client, store: Path) -> None:
-    write(store, f"{SERIES}.{component_of(Spec('rbd', 'ns', 'a,b'))}.write_ops", [5])
-    [part] = get(reader, f"{METRICS}/batch?graphs=rbd_image_ops:rbd/ns/a%252Cb")["graphs"]
+    write(store, f"{SERIES}.{component_of(Spec('rbd', 'ns', 'a, b'))}.write_ops", [5])
+    [part] = get(reader, f"{METRICS}/batch?graphs=rbd_image_ops:rbd/ns/a%252C%2520b")["graphs"]
+    assert part["object"] == "rbd/ns/a%2C%20b"
     assert [line["legend"] for line in part["data"]["series"]] == ["write"]
 
 

@@ -64,7 +64,9 @@ class BatchView(MetricsView):
         def graph(text: str) -> dict[str, Any]:
             id, colon, object_id = text.partition(":")
             given = object_id if colon else None
-            work = partial(graph_of, objects, id, given, times)
+            # The list is split at commas and trimmed, so a name has these two characters escaped
+            named = given and given.replace("%2C", ",").replace("%20", " ")
+            work = partial(graph_of, objects, id, named, times)
             return {"graph": id, "object": given, **_part(request, work)}
 
         found: dict[str, Any] = {
@@ -83,7 +85,7 @@ def _names(params: dict[str, Any], name: str) -> Sequence[str]:
     """Unique ids, in order. Raises ValidationError for an empty one."""
     if name not in params:
         return ()
-    found = [each.strip().replace("%2C", ",") for each in params[name].split(",")]
+    found = [each.strip() for each in params[name].split(",")]
     if not all(found):
         raise ValidationError({name: ["Contains an empty id; separate ids with single commas"]})
     return list(dict.fromkeys(found))
