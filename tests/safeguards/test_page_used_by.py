@@ -27,8 +27,8 @@ def test_a_pool_names_the_image_that_its_deletion_damages(ui, calamari, images, 
     ui.menu(pool_name, "Delete")
     expect(ui.dialog.get_by_test_id("checks")).to_contain_text(f"Image: {image}", timeout=PATIENCE)
     expect(ui.button("Delete the pool and its data")).to_be_disabled()
-    ui.dialog.get_by_label(f"Type {pool_name} to confirm").fill(pool_name)
     ui.accept_risks(f"is in use by image {image}")
+    ui.type_the_phrase()
     ui.confirm("Delete the pool and its data")
     calamari.wait_for(lambda: pool_name not in calamari.cluster.command("osd pool ls"), 60)
 

@@ -24,6 +24,8 @@ class Change:
     command: str = ""
     shown: bool = True
     """False for calls that only put back what another one changed."""
+    needs_confirmation: bool = False
+    """A deletion of what holds data, which is sent as the command `remove`."""
 
 
 _LAST_CHANGE = "Modifying pool 'documents' (quota_max_objects=1000)"
@@ -89,7 +91,14 @@ BEFORE: tuple[Change, ...] = (
 )
 AFTER: tuple[Change, ...] = (
     Change("DELETE", f"{CLUSTER}/cephx_user/{{id}}", None, {"id": "client.proxmox"}),
-    Change("DELETE", f"{CLUSTER}/pool/{{id}}", None, {"name": "disks"}, shown=False),
+    Change(
+        "DELETE",
+        f"{CLUSTER}/pool/{{id}}",
+        {"accept_risks": ["owned"]},
+        {"name": "disks"},
+        shown=False,
+        needs_confirmation=True,
+    ),
     Change("PATCH", "metrics/board/{id}", {"shared": True}, {"name": "Morning"}),
     Change("DELETE", "metrics/board/{id}", None, {"name": "Morning"}),
     Change("PATCH", "role/{id}", {"description": "Looks after pools"}, {"name": "pool-keeper"}),

@@ -122,7 +122,11 @@ class Explorer:
         path = self._concrete(change.path, change.pick, change.command)
         if path is None:
             return
-        reply = self._call(change.method, path, change.body)
+        if change.needs_confirmation:
+            confirm = self._call("GET", f"{path}/deletion").json()["confirm"]
+            reply = self._call("POST", f"{path}/command/remove", change.body | {"confirm": confirm})
+        else:
+            reply = self._call(change.method, path, change.body)
         if reply.status_code >= 400:
             raise ExampleFailed(f"{change.method} {path}: {reply.status_code} {reply.text}")
         if change.shown:
