@@ -9,6 +9,7 @@ from contextlib import ExitStack, closing, contextmanager
 import pytest
 
 from calamari_demo import storage
+from calamari_demo.api_client import ApiClient
 from tests.fixtures.connected import bare_server
 from tests.fixtures.lived_in import lived_in
 from tests.fixtures.seeds import seeded
@@ -27,6 +28,9 @@ def site_with_clients(new_path, has_troubles):
     with ExitStack() as stack:
         server = stack.enter_context(bare_server(new_path("bare")))
         site = stack.enter_context(lived_in(server, new_path("lived"), "storage", has_troubles))
+        # The gate waits 35 s for a gateway that hangs
+        cookies, site.admin = site.admin.cookies, ApiClient(site.url, 150)
+        site.admin.cookies = cookies
         gateway = stack.enter_context(storage.gateway(site.cluster))
         clients = stack.enter_context(closing(Clients(site.cluster, new_path("clients"), gateway)))
         clients.check()

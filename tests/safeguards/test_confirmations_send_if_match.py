@@ -108,7 +108,7 @@ def test_a_sentence_deletes_only_the_bucket_that_it_was_shown_for(program, s3):
     assert owner.list_buckets()["Buckets"] == []
 
 
-def test_wider_access_and_warnings_are_shown_before_the_question(program, s3, tmp_path):
+def test_all_risks_are_shown_before_the_question(program, s3, tmp_path):
     name, file = uuid.uuid4().hex, tmp_path / "policy.json"
     s3.create("s3_user", name)
     s3.create("bucket", name, owner=name)
@@ -118,13 +118,12 @@ def test_wider_access_and_warnings_are_shown_before_the_question(program, s3, tm
     file.write_text(json.dumps({"Version": "2012-10-17", "Statement": [statement]}))
     change = "s3", "bucket", "update", name, f"--policy={file}", "--quota=1K"
     asked = Terminal(*program(*change, "--ask"))
-    assert "OPENS DATA TO EVERYBODY" in asked.until("[y/N]")
-    assert "Warning: " in asked.text
+    assert "Risk wider_access: The policy allows everybody" in asked.until("[y/N]")
+    assert "Risk io_blocked: " in asked.text
     assert asked.finish("n") == 1
     assert s3.row("bucket", name)["policy"] is None
-    told = Terminal(*program(*change))
-    assert told.finish() == 0
-    assert "OPENS DATA TO EVERYBODY" in told.text
+    assert Terminal(*program(*change, "--ask")).finish("y") == 0
+    assert s3.row("bucket", name)["policy"]
 
 
 def test_a_python_program_passes_the_etag_that_it_has_read(calamari, images, token):
