@@ -122,7 +122,7 @@ def test_all_risks_are_shown_before_the_question(program, s3, tmp_path):
     assert "Risk io_blocked: " in asked.text
     assert asked.finish("n") == 1
     assert s3.row("bucket", name)["policy"] is None
-    assert Terminal(*program(*change, "--ask")).finish("y") == 0
+    assert Terminal(*program(*change, "--ask")).finish("y\ny") == 0
     assert s3.row("bucket", name)["policy"]
 
 
